@@ -135,12 +135,10 @@ impl Format {
     #[must_use]
     pub fn description(self) -> &'static str {
         match self {
-            Self::Native => {
-                "JSON Lines, one operation a line (tribunal's own; also event lines, or an array)"
-            }
-            Self::Notation => "the notation of textbooks, one line a process: P1: W(x)a R(x)a",
+            Self::Native => "the native format: JSON Lines or a JSON array, of operations or events",
+            Self::Notation => "textbook notation, with one line per process: P1: W(x)a R(x)a",
             Self::JepsenEdn => "Jepsen and Knossos histories in EDN",
-            Self::JepsenJson => "Jepsen histories in JSON, an array or one event a line",
+            Self::JepsenJson => "Jepsen histories in JSON, as an array or one event per line",
             Self::EtcdLog => "logs of Jepsen's etcd test (INFO jepsen.util - 0 :invoke :read nil)",
             Self::JepsenLog => "Jepsen's history.txt and jepsen.log (0 :invoke :read nil)",
             Self::Porcupine => {
@@ -153,12 +151,12 @@ impl Format {
             Self::Parquet => {
                 "tables in Apache Parquet, with the columns of a CSV file (needs the Python package)"
             }
-            Self::Arrow => "tables in Apache Arrow's files, also called Feather, likewise",
+            Self::Arrow => "tables in Apache Arrow or Feather files (needs the Python package)",
             Self::Log => {
-                "operations on logs and streams, one a line behind {\"tribunal\":1,\"spec\":\"log\"}; events of S2's tests"
+                "operations on logs and streams, after the header {\"tribunal\":1,\"spec\":\"log\"}; events of S2's tests"
             }
             Self::Protocol => {
-                "messages, leaders, critical sections and write-ahead logs: JSON, tables, or words"
+                "messages, leaders, critical sections and write-ahead logs: JSON, tables or plain text"
             }
             Self::ShiViz => "events with vector clocks, as GoVector writes them and ShiViz reads them",
             Self::RaftLog => "the messages of etcd (8e9e05c5 became leader at term 2)",

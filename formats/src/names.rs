@@ -312,8 +312,7 @@ pub(crate) fn event_type(name: &str) -> Option<Option<Outcome>> {
 /// have them.
 #[cold]
 pub(crate) fn unknown_function(name: &str) -> (String, String) {
-    let all: Vec<_> = Function::ALL.iter().map(|function| function.name()).collect();
-    let expected = format!("a function: {}", all.join(", "));
+    let expected = "a function such as read or write".to_owned();
     let wanted = plain(name);
     let near = |function: &&Function| {
         function.name().len() > 2
@@ -340,8 +339,7 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
         ),
         [] => {
             format!(
-                "leave these operations out, or say in a few lines what they do: `tribunal specs --for HISTORY > my-type.rhai`, then \
-                 `--spec my-type.rhai`; if it is one of these under another name, add to [read] in tribunal.toml or --mapping FILE: \
+                "define it with `tribunal specs --for HISTORY`, or add its standard name to [read] in tribunal.toml or --mapping FILE: \
                  functions = {{ {} = \"{}\" }}",
                 tribunal_history::history::Datum::text(&crate::error::shorten(name)),
                 name.split(['-', '_', ' ', '.']).find_map(Verb::called).map_or("NAME", Verb::name)

@@ -131,7 +131,7 @@ pub(crate) fn known(record: &Record, look: &Look) -> String {
 fn labels(outcome: &Outcome, history: &History) -> Option<String> {
     let model = outcome.model;
     Some(match outcome.labelling? {
-        Labelling::Proper => format!("properly labelled: {model} orders all that conflicts"),
+        Labelling::Proper => format!("properly labelled: {model} orders all conflicting operations"),
         Labelling::Race(a, b) => {
             let (a, b) = (words(history, a), words(history, b));
             format!("not properly labelled: {model} does not order {a} and {b}")

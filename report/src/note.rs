@@ -164,7 +164,7 @@ impl fmt::Display for Note {
                 let guards: Vec<String> = held.iter().map(|(key, lock)| format!("{key}={lock}")).collect();
                 write!(
                     f,
-                    "no lock guards a key; the holds suggest --guards {}",
+                    "no lock guards a key; judging by the locks that were held, try --guards {}",
                     shell_word(&guards.join(","))
                 )
             }

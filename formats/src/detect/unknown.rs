@@ -115,10 +115,9 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
         || match extension {
             _ if table::is_headless(head) => table::HELP.to_owned(),
             "csv" | "tsv" => table::HELP.to_owned(),
-            _ => "no format fits. The shortest way to a history is a line of JSON for each operation: \
-             {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}; \
-             or the textbook notation, a line for each process: `P1: W(x)1 R(x)1`; \
-             `tribunal formats` lists the others, --input-format names one"
+            _ => "no format fits. Write each operation as a line such as \
+             {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
+             or see `tribunal formats`"
                 .to_owned(),
         },
         |(.., help)| (*help).to_owned(),

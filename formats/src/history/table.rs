@@ -34,7 +34,7 @@ const ABOVE: usize = 30;
 const CHUNK: usize = 64 << 10;
 
 /// What a table without a header needs.
-pub(crate) const HELP: &str = "name the columns in the first row, such as process,f,key,value,start,end,outcome (of psql: \\copy … csv header)";
+pub(crate) const HELP: &str = "name the columns in the first row, such as process,f,key,value,start,end, or translate your own column names with --mapping FILE";
 
 /// The header of a table.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -260,7 +260,7 @@ pub(crate) fn scan(
             {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
                 let help = near.unwrap_or_else(|| {
-                    "operations of one client never overlap: a column tells whose each is".into()
+                    "name the column that identifies the client in a mapping, or pass --join if each file is one client".into()
                 });
                 let found = "no column for the process";
                 return Err(FormatError::new(file, line, 0, found, "such a column: process, client, worker")

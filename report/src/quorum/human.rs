@@ -160,6 +160,8 @@ fn measures(text: &mut String, outcome: &Outcome, look: &Look) {
     match measures.nondominated {
         // The user cannot choose the quorums of a product.
         _ if outcome.product.is_some() => {}
+        // Advice on smaller quorums presumes that the present ones are safe.
+        _ if outcome.judgement.verdict != Verdict::Safe => {}
         Ok(true) => {
             text.push_str("  quorums nondominated: it is not safe to make one smaller, or to add one\n");
         }

@@ -17,7 +17,7 @@ pub fn no_times(model: &Model) -> String {
 pub fn not_registers(model: &Model, spec: &impl Display) -> String {
     let types = if model.is_replicated() { "registers, sets, lists and counters" } else { "registers" };
     format!(
-        "{model} is about {types}, but the history is of {spec}; ask for strict, linearizable or sequential"
+        "{model} applies only to {types}, but the history is of {spec}; ask for strict, linearizable or sequential"
     )
 }
 

@@ -65,8 +65,8 @@ fn unguarded(history: &History) -> Option<String> {
     let what = format!("{}{more}", names.join(", "));
     match keys.len() {
         0 => None,
-        1 => Some(format!("nobody takes the guard of key {what}, so entry orders nothing on it")),
-        _ => Some(format!("nobody takes the guards of keys {what}, so entry orders nothing on them")),
+        1 => Some(format!("no process acquires the guard of key {what}, so its reads may be stale")),
+        _ => Some(format!("no process acquires the guards of keys {what}, so their reads may be stale")),
     }
 }
 
@@ -89,7 +89,7 @@ mod tests {
         let entry = notes(&odd, Model::Entry);
         assert_eq!(
             entry.last().map(String::as_str),
-            Some("nobody takes the guard of key x, so entry orders nothing on it")
+            Some("no process acquires the guard of key x, so its reads may be stale")
         );
         let fine = history("P: Acq(Lx) W(x)1 Rel(Lx)\nQ: Acq(Lx)?");
         assert!(notes(&fine, Model::Entry).is_empty());

@@ -186,8 +186,10 @@ impl Registers {
     pub(crate) fn notes(&self) -> Vec<String> {
         match self.set_aside {
             0 => Vec::new(),
-            1 => vec!["1 mismatched cas was set aside: only the one-view models use it".into()],
-            some => vec![format!("{some} mismatched cas were set aside: only the one-view models use them")],
+            1 => vec!["1 mismatched cas was ignored: models below sequential do not check it".into()],
+            some => {
+                vec![format!("{some} mismatched cas were ignored: models below sequential do not check them")]
+            }
         }
     }
 }

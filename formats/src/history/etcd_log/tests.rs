@@ -68,7 +68,7 @@ fn what_begins_as_an_event_must_be_one() {
         ("INFO  jepsen.util - 0 :invoke", 0, "process, type, function and value"),
         ("INFO  jepsen.util - 0 :invoke :read", 0, "process, type, function and value"),
         ("INFO  jepsen.util - 0 :begin :read nil", 23, ":type"),
-        ("INFO  jepsen.util - 0 :invoke :shake nil", 31, "a function: read"),
+        ("INFO  jepsen.util - 0 :invoke :shake nil", 31, "a function such as read"),
         ("INFO  jepsen.util - 0 :invoke :cas [1 2", 21, "process, type, function and value"),
         ("INFO  jepsen.util - 0 :invoke :cas [1 2 3]", 36, "[old new]"),
         ("INFO  jepsen.util - 0 :invoke :cas [1 2}", 40, "a value"),

@@ -35,7 +35,7 @@ pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Pro
         }
         Token::Absent => {
             let error = row.missing(Field::Process, expected);
-            let help = "a field must say whose each operation is, unless each file is one client and --join reads them as one history";
+            let help = "name the field that identifies the client in a mapping, or pass --join if each file is one client";
             return Err(if error.help.is_none() { error.help(help) } else { error });
         }
         Token::Raw(raw) if raw.starts_with(['[', '{']) => {

@@ -258,7 +258,7 @@ fn errors_say_where_and_what() {
         ("{\"process\":null,\"f\":\"read\"}", "2:12: found `null,"),
         (
             "{\"process\":0,\"f\":\"frobnicate\"}",
-            "2:18: found `\"frobnicate\"}`, expected a function: read, write",
+            "2:18: found `\"frobnicate\"}`, expected a function such as read",
         ),
         (
             "{\"process\":0,\"f\":\"write\",\"start\":1,\"end\":2}",

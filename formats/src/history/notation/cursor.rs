@@ -1,7 +1,7 @@
 //! Parses the items of a line, by the grammar in [`super::tokens`].
 
 use super::item::{Item, Operation, Spelling, What};
-use super::names::{NAMES, named};
+use super::names::named;
 use super::{Wrong, name, tokens};
 use crate::json::{self, Scanner};
 use tribunal_history::history::{Datum, Function};
@@ -206,7 +206,7 @@ impl<'a> Cursor<'a> {
             }
         }
         if !self.ends_item(self.remaining()) && !tokens::begins_item(self.remaining()) {
-            return Err(Wrong::new(self.at, "a space behind the operation"));
+            return Err(Wrong::new(self.at, "a space after the operation"));
         }
         if unknown && !matches!(what, What::Operation(_) | What::Transaction(_)) {
             return Err(Wrong::new(at, "no `?`, which belongs to operations"));
@@ -260,7 +260,7 @@ impl<'a> Cursor<'a> {
         }
         if word == "WS" {
             let versions = self.until(')');
-            self.expect(')', "`)` behind the versions")?;
+            self.expect(')', "`)` after the versions")?;
             let versions = versions.split([';', ',']).map(str::trim).filter(|version| !version.is_empty());
             return Ok(What::Applied(versions.map(Into::into).collect()));
         }
@@ -282,13 +282,13 @@ impl<'a> Cursor<'a> {
             if self.remaining().starts_with(',') && !function.is_sync() {
                 return self.enclosed_values(operation);
             }
-            self.expect(')', "`)` behind the name")?;
+            self.expect(')', "`)` after the name")?;
             return self.arguments(operation);
         }
 
         let inside = &rest[..rest.find(['(', ')']).unwrap_or(rest.len())];
         self.at += inside.len();
-        self.expect(')', "`)` behind the name")?;
+        self.expect(')', "`)` after the name")?;
 
         // A key may have a comma or a colon in it, if its value follows or its result is unknown.
         let link = tokens::end_of_key(inside);
@@ -368,7 +368,7 @@ impl<'a> Cursor<'a> {
         let start = self.time()?.ok_or_else(|| Wrong::new(self.at, "a start, `@[3,9]`"))?;
         self.expect(',', "`,` between start and end")?;
         let end = self.time()?;
-        self.expect(']', "`]` behind the interval")?;
+        self.expect(']', "`]` after the interval")?;
         Ok((start, end))
     }
 
@@ -394,8 +394,8 @@ impl<'a> Cursor<'a> {
 }
 
 fn unknown_operation(at: usize) -> Wrong {
-    let names: Vec<_> = NAMES.iter().map(|(_, name, _)| format!("{name}(…)")).collect();
-    Wrong::new(at, format!("an operation: {}, S, flush or crash", names.join(", ")))
+    Wrong::new(at, "an operation such as W(x)1, R(x)1, Acq(L) or Rel(L)")
+        .help("docs/recording.md lists the others under \"Textbook notation\"")
 }
 
 /// A value without quotes: numbers, true and false are typed, `NIL` is null, anything else is a text.

@@ -289,7 +289,7 @@ fn transaction(
 ) -> Result<(), FormatError> {
     let (start, end) = clock.times(row, item, source)?;
     if let Some(step) = steps.iter().find(|step| step.value.is_none() && !step.may_lack_value()) {
-        return Err(row.wrong(source, item, format!("a value behind each {}, `W(x)a`", step.function)));
+        return Err(row.wrong(source, item, format!("a value after each {}, `W(x)a`", step.function)));
     }
     let micros: Vec<Micro> = steps.iter().flat_map(|step| micro_operations(step, builder)).collect();
     let outcome = match (item.unknown, item.aborted) {

@@ -42,7 +42,7 @@ pub(super) fn parse(text: &str) -> Result<Line, Wrong> {
     if trimmed.starts_with('"') {
         cursor.space();
         let name = cursor.string()?;
-        cursor.expect(':', "`:` behind the label")?;
+        cursor.expect(':', "`:` after the label")?;
         return Ok(Line::Operations(Some(name), cursor.items()?));
     }
     if let Some(operations) = without_colon(text) {

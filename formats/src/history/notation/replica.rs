@@ -105,7 +105,7 @@ impl Replicas {
         let mut ops = Vec::new();
         for text in item.versions() {
             let Some(version) = version(text) else {
-                let expected = "versions: a key and a number behind it, as in `WS(x1;x2)`";
+                let expected = "versions: a key and a number after it, as in `WS(x1;x2)`";
                 return Err(row.wrong(source, item, expected));
             };
             let Some(&op) = self.writer.get(&version) else { continue };

@@ -81,7 +81,7 @@ pub(super) fn operation(
 ) -> Result<OpId, FormatError> {
     let (start, end) = clock.times(row, item, source)?;
     if written.value.is_none() && !written.may_lack_value() {
-        return Err(row.wrong(source, item, format!("a value behind the {}, `W(x)a`", written.function)));
+        return Err(row.wrong(source, item, format!("a value after the {}, `W(x)a`", written.function)));
     }
     let micros = micro_operations(written, builder);
     let operation = Operation {

@@ -217,11 +217,11 @@ fn errors_say_where_and_what() {
     for (text, expected) in [
         ("W(x)a\n", "1:1: found `W(x)a`, expected a line of operations"),
         (": W(x)a\n", "1:1: found `: W(x)a`, expected the name of a process"),
-        ("P1: Foo(x)a", "1:5: found `Foo(x)a`, expected an operation: R(…), W(…), CAS(…)"),
-        ("P1: W(x", "1:8: found the end of the line, expected `)` behind the name"),
-        ("P1: R(x)a W(x)", "1:11: found `W(x)`, expected a value behind the write"),
+        ("P1: Foo(x)a", "1:5: found `Foo(x)a`, expected an operation such as W(x)1"),
+        ("P1: W(x", "1:8: found the end of the line, expected `)` after the name"),
+        ("P1: R(x)a W(x)", "1:11: found `W(x)`, expected a value after the write"),
         ("P1: CAS(x)a", "1:12: found the end of the line, expected the old and the new value"),
-        ("P1: W(x)\"a\"b", "1:12: found `b`, expected a space behind the operation"),
+        ("P1: W(x)\"a\"b", "1:12: found `b`, expected a space after the operation"),
         ("P1: W(x)a@[-3,4]", "1:12: found `-3,4]`, expected a time of at least 0"),
         (
             "P1: W(x)a@[3,99999999999999999999]",

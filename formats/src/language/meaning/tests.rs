@@ -188,7 +188,7 @@ fn what_would_change_a_verdict_is_asked_about() {
         ),
         (r#"{"process":1,"f":"enque","value":1}"#, "the nearest is `enqueue` (queue, bag"),
         ("{:process 1 :type :invoke :f :transfer :value {:from 1 :to 2}}", "a transfer such as"),
-        ("{:process 1 :type :invoke :f :shuffle}", "leave these operations out"),
+        ("{:process 1 :type :invoke :f :shuffle}", "add its standard name"),
     ] {
         let error = error(line);
         assert!(error.contains(expected), "{error}");

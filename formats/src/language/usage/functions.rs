@@ -114,14 +114,14 @@ pub(super) fn infer(
         rows.iter().filter(|row| row.called.is_none()).filter_map(Told::function).collect();
     for name in open {
         let by_company = meant.get(&plain(name)).copied();
-        taken.extend(by_company.map(|meant| format!("{} as {meant}", plain(name))));
+        taken.extend(by_company.map(|meant| format!("{} = {meant}", plain(name))));
         if let Some(standard) = by_company.or(Verb::called(name).map(Verb::name)).filter(|&to| to != name) {
             mapping.functions.insert(name.into(), standard.into());
         }
     }
     if !taken.is_empty() {
         let taken: Vec<String> = taken.into_iter().collect();
-        notes.push(format!("functions were read by what the others are: {}", taken.join(", ")));
+        notes.push(format!("assumed that {}", taken.join(", ")));
     }
     mapping
 }

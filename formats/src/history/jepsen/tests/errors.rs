@@ -10,7 +10,7 @@ const CALL: &str = "{:process 0 :type :invoke :f :write :value 3}\n";
 #[test]
 fn errors_name_line_and_column() {
     for (second, column, expected) in [
-        ("{:process 1 :type :invoke :f :shake :value nil}", 30, "a function: read"),
+        ("{:process 1 :type :invoke :f :shake :value nil}", 30, "a function such as read"),
         ("{:process 1 :type :begin :f :read}", 19, ":type"),
         ("{:process 1.5 :type :invoke :f :read}", 11, "a process"),
         ("{:type :invoke :f :read}", 1, ":process"),
