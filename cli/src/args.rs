@@ -7,7 +7,7 @@ pub(crate) mod settings;
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use clap::error::ErrorKind;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Args, Command, ValueEnum};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -28,54 +28,63 @@ use tribunal_pipeline::read::Reader;
 #[derive(Args, Clone, Default)]
 #[command(next_help_heading = "Reading")]
 pub(crate) struct ReadArgs {
-    /// Data type, such as register, queue, set or map (`tribunal specs` lists all), or a spec file: my-type.rhai [default: the header's,
-    /// else inferred]
+    /// The data type, such as register, queue or set [default: inferred]
+    ///
+    /// `tribunal specs` lists the types. You can also name a spec file, such as my-type.rhai. This overrides the header.
     #[arg(long, value_name = "SPEC", value_parser = DataTypeParser, hide_possible_values = true)]
     spec: Option<DataType>,
 
-    /// A spec file for the histories whose functions or header match it; may be repeated
-    #[arg(long, value_name = "FILE", value_parser = ListedParser)]
+    /// Use this spec file for the histories whose functions or header match it; may be repeated
+    #[arg(long, value_name = "FILE", value_parser = ListedParser, hide_short_help = true)]
     types: Vec<Listed>,
 
-    /// Initial value of every key: JSON, or a bare string [default: the header's, else null]
+    /// The initial value of every key [default: null]
+    ///
+    /// Give JSON or a bare string. This overrides the header.
     #[arg(long, value_name = "VALUE", value_parser = units::value, allow_hyphen_values = true)]
     initial: Option<Datum>,
 
-    /// Initial values of single keys, a JSON object: '{"x":3,"y":4}'
-    #[arg(long, value_name = "OBJECT", value_parser = units::object)]
+    /// The initial values of individual keys, as a JSON object: '{"x":3,"y":4}'
+    #[arg(long, value_name = "OBJECT", value_parser = units::object, hide_short_help = true)]
     initial_of: Option<Datum>,
 
-    /// For entry consistency, the lock that guards each key: x=L1,y=L2 [default: the header's, else Lx guards x]
+    /// The lock that guards each key under entry consistency: x=L1,y=L2
+    ///
+    /// This overrides the mapping and the header. By default, the lock Lx guards the key x.
     #[arg(long, value_name = "GUARDS", value_parser = units::guards)]
     guards: Option<BTreeMap<String, String>>,
 
-    /// The clocks of two processes differ by at most this: an integer in the unit of the recorded times, or 5ms in a clock of nanoseconds
+    /// The largest difference between the clocks of two processes
+    ///
+    /// Give a number in the unit of the recorded times, or a duration such as 5ms.
     #[arg(long, value_name = "TIME", value_parser = units::clock_error)]
     clock_error: Option<ClockError>,
 
-    /// The histories are parts of longer ones: a value that nobody wrote may be from an operation that is not shown
-    #[arg(long)]
+    /// Treat each history as part of a longer one, so reads may return values that were written outside it
+    #[arg(long, hide_short_help = true)]
     excerpt: bool,
 
-    /// What a read of null means: the initial value, or a result that was not recorded
-    #[arg(long, value_name = "MEANING")]
+    /// What a read of null means [default: depends on the format]
+    #[arg(long, value_name = "MEANING", hide_short_help = true)]
     nil_read: Option<NilReadArg>,
 
-    /// Whether values are `[key value]` pairs of independent keys [default: found from the calls]
-    #[arg(long, value_name = "WHETHER")]
+    /// Whether values are `[key value]` pairs, as with Jepsen's independent keys [default: inferred]
+    #[arg(long, value_name = "WHETHER", hide_short_help = true)]
     keyed: Option<KeyedArg>,
 
-    /// What decides the order of invocations and responses [default: their index, else their position, unless the time contradicts it]; `none`: the
-    /// queue under test guarantees no order
-    #[arg(long, value_name = "ORDER")]
+    /// What orders invocations and responses [default: inferred]
+    #[arg(long, value_name = "ORDER", hide_short_help = true)]
     order: Option<OrderArg>,
 
-    /// Format of the histories (`tribunal formats` lists all) [default: detected]
-    #[arg(long, value_name = "FORMAT", value_parser = format_parser(|_| true), hide_possible_values = true)]
+    /// The format of the histories; `tribunal formats` lists them [default: detected]
+    #[arg(
+        long, value_name = "FORMAT", value_parser = format_parser(|_| true), hide_possible_values = true, hide_short_help = true
+    )]
     input_format: Option<Format>,
 
-    /// What the fields, functions and results of the histories mean: a TOML file with a [read] table, such as `tribunal inspect --format
-    /// toml` prints [default: that of tribunal.toml]
+    /// A TOML file that translates your field and function names
+    ///
+    /// `tribunal inspect --format toml HISTORY` prints one to start from. The default is the mapping in tribunal.toml.
     #[arg(long, value_name = "FILE", value_parser = mapping::of_file)]
     mapping: Option<Arc<Mapping>>,
 
@@ -83,7 +92,9 @@ pub(crate) struct ReadArgs {
     #[arg(long, hide = true, value_name = "TOML", value_parser = mapping::of_text, conflicts_with = "mapping")]
     mapping_text: Option<Arc<Mapping>>,
 
-    /// Refuse unused fields, skipped input, unmet `expect:` lines and histories without a result to check, instead of warning
+    /// Fail on doubtful input instead of warning
+    ///
+    /// This covers unused fields, skipped files, unmet `expect:` lines, and histories in which no result could be wrong.
     #[arg(long)]
     strict: bool,
 }
@@ -143,20 +154,20 @@ enum NilReadArg {
 /// What decides the order of events.
 #[derive(ValueEnum, Clone, Copy, Debug)]
 enum OrderArg {
-    /// Their place in the history
+    /// Their position in the file
     Position,
     /// The time that was recorded
     Time,
-    /// As by default; but a queue guarantees none: it is checked as a bag, or as a priority-bag
+    /// Events keep the default order, but a queue is checked as an unordered bag or priority-bag
     None,
 }
 
 /// Whether values are pairs of a key and a value.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 enum KeyedArg {
-    /// They are
+    /// Each value is a pair of a key and a value
     Yes,
-    /// They are not: a vector of two is a value like any other
+    /// A vector of two elements is an ordinary value
     No,
     /// What `keyed = "yes"` in a file becomes: it may hold for a folder of mixed formats
     #[value(hide = true)]
@@ -204,16 +215,16 @@ impl ReadArgs {
 #[derive(Args, Clone, Default, Debug)]
 #[command(next_help_heading = "Limits")]
 pub(crate) struct LimitArgs {
-    /// Threads [default: one for each core]
-    #[arg(long, value_name = "N")]
+    /// The number of threads [default: one for each core]
+    #[arg(long, value_name = "N", hide_short_help = true)]
     threads: Option<NonZeroUsize>,
 
-    /// Time for each history and model, such as 30s, 250ms or 2m [default: none]
+    /// The time limit for each history and model, such as 30s [default: none]
     #[arg(long, value_name = "TIME", value_parser = units::duration)]
     pub(crate) timeout: Option<Duration>,
 
-    /// Memory of the whole process, such as 2GiB [default: three quarters of the machine's or the cgroup's]
-    #[arg(long, value_name = "SIZE", value_parser = units::bytes)]
+    /// The memory limit of the process, such as 2GiB [default: three quarters of the machine's or the cgroup's memory]
+    #[arg(long, value_name = "SIZE", value_parser = units::bytes, hide_short_help = true)]
     pub(crate) memory: Option<u64>,
 }
 
@@ -295,14 +306,24 @@ impl TypedValueParser for ModelParser {
             let message = format!("{} is no model here; {advice}\n", value.to_string_lossy());
             return Err(clap::Error::raw(ErrorKind::InvalidValue, message).with_cmd(command));
         }
-        // An unknown name gets the error that lists all names and the nearest one.
-        let name = PossibleValuesParser::new(Self::names()).parse_ref(command, arg, value)?;
+
+        let parsed = PossibleValuesParser::new(Self::names()).parse_ref(command, arg, value);
+        let name = parsed.map_err(without_model_list)?;
         Ok(Model::from_name(&name).expect("only names of models pass"))
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         Some(Box::new(Self::names().map(PossibleValue::new)))
     }
+}
+
+/// Shortens the error for an unknown model. The list of all names would bury the suggestion of the nearest one.
+fn without_model_list(mut error: clap::Error) -> clap::Error {
+    let tip = "`tribunal models` lists the models, such as linearizable, sequential and causal";
+
+    error.remove(ContextKind::ValidValue);
+    error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    error
 }
 
 /// Accepts any text, and lets shells offer these values. The code that reads the text validates it.

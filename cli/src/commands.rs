@@ -33,41 +33,41 @@ use clap::Subcommand;
 pub(crate) enum Command {
     /// Check histories against consistency models
     Check(check::CheckArgs),
-    /// Check histories against every model that applies: the strongest that hold, the weakest that are violated
+    /// Check every model, and name the strongest ones that hold
     Profile(profile::ProfileArgs),
-    /// Run a workload against a database or an adapter program, with faults, and check the history
-    #[cfg(all(feature = "run", not(target_family = "wasm")))]
-    Run(Box<run::RunArgs>),
-    /// Test a program that speaks Maelstrom's protocol, on a simulated network
-    #[cfg(all(feature = "run", not(target_family = "wasm")))]
-    Maelstrom(Box<run::maelstrom::MaelstromArgs>),
-    /// Check certificates again, with code that shares nothing with the engine
-    Certify(certify::CertifyArgs),
-    /// Find a minimal counterexample in a violated history
-    Shrink(shrink::ShrinkArgs),
-    /// Show how histories are understood, without checking them, or print their mapping
-    Inspect(inspect::InspectArgs),
-    /// Draw a history without checking it, such as one that a Rust test saved
-    Show(show::ShowArgs),
-    /// Rewrite histories in another format
-    Convert(convert::ConvertArgs),
-    /// Check the litmus histories that come with the program, and compare with the expected verdicts
-    Corpus(corpus::CorpusArgs),
-    /// Make a random history: valid, or with an injected violation
-    Generate(generate::GenerateArgs),
-    /// Check a history while it is recorded, and report the first violation when the event that proves it comes
-    Monitor(monitor::MonitorArgs),
-    /// Put the results of several jobs together, such as the shards of a run
-    Merge(merge::MergeArgs),
+    /// Check whether a quorum configuration is safe, and which failures it survives
+    #[cfg(feature = "quorum")]
+    Quorum(Box<quorum::QuorumArgs>),
     /// List the consistency models, or explain one
     Models(models::ModelsArgs),
     /// List the data types, or explain one
     Specs(specs::SpecsArgs),
     /// List the history formats
     Formats,
-    /// Check a quorum configuration: is it safe, what does it survive, what does it cost
-    #[cfg(feature = "quorum")]
-    Quorum(Box<quorum::QuorumArgs>),
+    /// Show how the fields and functions of a history are read
+    Inspect(inspect::InspectArgs),
+    /// Draw a history without checking it
+    Show(show::ShowArgs),
+    /// Find a minimal counterexample in a violated history
+    Shrink(shrink::ShrinkArgs),
+    /// Verify the certificates of earlier results, independently of the checker
+    Certify(certify::CertifyArgs),
+    /// Check a history while it is being recorded
+    Monitor(monitor::MonitorArgs),
+    /// Run a workload against a database or an adapter program, with faults, and check the history
+    #[cfg(all(feature = "run", not(target_family = "wasm")))]
+    Run(Box<run::RunArgs>),
+    /// Test a program that speaks Maelstrom's protocol, on a simulated network
+    #[cfg(all(feature = "run", not(target_family = "wasm")))]
+    Maelstrom(Box<run::maelstrom::MaelstromArgs>),
+    /// Rewrite histories in another format
+    Convert(convert::ConvertArgs),
+    /// Generate a random history, optionally with a violation
+    Generate(generate::GenerateArgs),
+    /// Combine the results of several jobs into one report
+    Merge(merge::MergeArgs),
+    /// Check the built-in litmus histories against their expected verdicts
+    Corpus(corpus::CorpusArgs),
     /// Print a completion script for a shell
     Completions(completions::CompletionsArgs),
     /// Print the manual page of the program or of a command

@@ -24,11 +24,13 @@ use tribunal_formats::{ReadOptions, Recording, is_report, read_path};
 // How the folders among the inputs are read.
 #[derive(Args, Clone, Copy, Default, Debug)]
 pub(crate) struct FolderArgs {
-    /// Read the subfolders of folders, too
-    #[arg(long, help_heading = "Reading")]
+    /// Also read subfolders
+    #[arg(long, help_heading = "Reading", hide_short_help = true)]
     recursive: bool,
 
-    /// The files are one history, such as one file for each client; a file without a process field is one process
+    /// Read all files as one history, such as one log for each client
+    ///
+    /// A file without a process field counts as one process.
     #[arg(long, help_heading = "Reading")]
     pub(crate) join: bool,
 

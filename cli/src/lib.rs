@@ -45,12 +45,19 @@ use tribunal_report as report;
 #[derive(Parser, Debug)]
 #[command(name = "tribunal", version, after_help = EXIT_CODES)]
 struct Cli {
-    /// Read options from a file [default: tribunal.toml in the working directory, if it is there]
-    #[arg(long = "config", value_name = "FILE", global = true)]
+    /// Read options from this file [default: tribunal.toml in the working directory]
+    #[arg(long = "config", value_name = "FILE", global = true, hide_short_help = true)]
     config_file: Option<PathBuf>,
 
     /// When to use colours
-    #[arg(long, value_name = "WHEN", global = true, default_value = "auto", hide_default_value = true)]
+    #[arg(
+        long,
+        value_name = "WHEN",
+        global = true,
+        default_value = "auto",
+        hide_default_value = true,
+        hide_short_help = true
+    )]
     color: Color,
 
     #[command(subcommand)]
@@ -58,20 +65,19 @@ struct Cli {
 }
 
 const EXIT_CODES: &str = "\
-First steps:
-  tribunal check history.jsonl                    is it linearizable? if not, why
-  tribunal check -m sequential,causal runs/       each history of a folder, by other models
-  tribunal profile history.jsonl                  every model at once
-  tribunal generate --violation stale-read -o h.jsonl && tribunal check h.jsonl
-                                                  see a violation, without a recording of your own
-  tribunal formats                                what histories may look like
+Examples:
+  tribunal check history.jsonl               Check one history for linearizability
+  tribunal check -m sequential,causal runs/  Check each history in a folder against two models
+  tribunal profile history.jsonl             Find out which models hold
+  tribunal quorum -n 5 -r 2 -w 4             Check a quorum configuration
+  tribunal specs register                    See what a history looks like
 
-Exit codes of check, the first that applies:
-  1  a history violates the model (profile: a model that --require names)
-  2  an input cannot be read, or the command line is wrong
-  3  a verdict is unknown
-  4  no operation has a result to check, or there are fewer than --require-ops
-  0  none of these";
+`check` exits with the first code that applies:
+  1  A history violates the model
+  2  An input cannot be read, or the command line is wrong
+  3  A check reached a limit, so its verdict is unknown
+  4  No result could have been wrong, or --require-ops is not met
+  0  Every history passes";
 
 /// Why a command ended without a result of its own.
 #[derive(Debug)]

@@ -28,7 +28,7 @@ NOW = 1_766_206_800_123_456_789
 def data_types():
     _, listing, _ = tribunal._native.call(["tribunal", "specs"])
     names = [line.split()[0] for line in listing.decode().split("\n\n")[0].split("\n")]
-    return [name for name in names if name != "protocol"]
+    return [name for name in names if name not in ("log", "protocol")]
 
 
 @pytest.fixture(params=["with pyarrow", "without pyarrow"])

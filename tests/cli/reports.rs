@@ -148,7 +148,7 @@ fn no_report_prints_the_text_of_a_history_raw() {
     }
     let mut histories = String::new();
     let specs = run_in(here, &["specs"]).out;
-    for spec in specs.lines().filter_map(|line| line.split_whitespace().next()).chain(["log"]) {
+    for spec in specs.lines().filter_map(|line| line.split_whitespace().next()) {
         let text = run_in(here, &["specs", spec]).out;
         let mut lines: Vec<Value> = text
             .lines()
@@ -210,5 +210,5 @@ fn help_is_short_and_has_a_command() {
         "{}",
         help.out
     );
-    assert!(run_in(folder.path(), &["check", "-h"]).out.lines().count() < 120);
+    assert!(run_in(folder.path(), &["check", "-h"]).out.lines().count() <= 40);
 }

@@ -41,7 +41,7 @@ pub(crate) struct CertifyArgs {
     #[arg(short, long, value_name = "MODEL", value_parser = model_parser(), hide_possible_values = true)]
     model: Option<Model>,
 
-    /// eventual: the settle time that the history was checked with [default: the result's]
+    /// For eventual consistency, the settle time that the history was checked with [default: the result's]
     #[arg(long, value_name = "TIME", value_parser = units::settle)]
     settle: Option<i64>,
 
@@ -54,7 +54,7 @@ pub(crate) struct CertifyArgs {
     #[command(flatten)]
     limits: LimitArgs,
 
-    /// Form of the results
+    /// The format of the results
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
 

@@ -42,12 +42,12 @@ use tribunal_pipeline::{Detail, Pipeline, Question};
 // The arguments of `check`.
 #[derive(Args, Debug)]
 pub(crate) struct CheckArgs {
-    /// Histories: files, folders (their files, sorted by name), `-` for standard input
+    /// Files or folders of histories, or `-` for standard input
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 
-    /// Models to check, separated by commas, such as linearizable, sequential, causal, eventual, strict-serializable, serializable,
-    /// snapshot-isolation, read-committed; `tribunal models` lists all
+    /// The models to check, separated by commas: sequential, causal, fifo, release, entry, client-centric, or any other that
+    /// `tribunal models` lists
     #[arg(
         short, long = "model", value_name = "MODEL", value_delimiter = ',', default_value = "linearizable",
         value_parser = model_parser(), hide_possible_values = true
@@ -64,20 +64,22 @@ pub(crate) struct TrialArgs {
     #[command(flatten)]
     given: given::Given,
 
-    /// What an unknown verdict means for the exit code: 3, or a warning
-    #[arg(long, value_name = "MEANING", default_value = "fail")]
+    /// Whether an unknown verdict fails the run
+    #[arg(long, value_name = "MEANING", default_value = "fail", hide_short_help = true)]
     unknown: UnknownArg,
 
     /// Exit with 4 if a history has fewer operations than this
-    #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
+    #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true, hide_short_help = true)]
     require_ops: usize,
 
-    /// eventual: how long after the last write a read must start to be final; 5s in a clock of nanoseconds, or a number
-    /// in the history's own clock
-    #[arg(long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::settle)]
+    /// For eventual consistency, how long after the last write the replicas must agree. Give an integer in the unit of the
+    /// recorded times, or a duration such as 5s if they are nanoseconds
+    #[arg(
+        long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::settle, hide_short_help = true
+    )]
     settle: i64,
-    /// Check only part I of N of the histories, chosen by their names; `merge` puts the parts together
-    #[arg(long, value_name = "I/N")]
+    /// Check only part I of N of the histories; `merge` combines the results
+    #[arg(long, value_name = "I/N", hide_short_help = true)]
     shard: Option<Shard>,
 
     #[command(flatten)]
@@ -89,23 +91,22 @@ pub(crate) struct TrialArgs {
     #[command(flatten)]
     limits: LimitArgs,
 
-    /// Time for the whole run [default: none]
-    #[arg(long, value_name = "TIME", value_parser = units::duration, help_heading = "Limits")]
+    /// The time limit for the whole run [default: none]
+    #[arg(long, value_name = "TIME", value_parser = units::duration, help_heading = "Limits", hide_short_help = true)]
     total_timeout: Option<Duration>,
 
-    /// Check histories that ran out of time or memory again, up to N times, when all others are done
-    /// [default: 1 with --total-timeout and no --timeout, else 0]
-    #[arg(long, value_name = "N", help_heading = "Limits")]
+    /// Retry the checks that ran out of time or memory, up to N times [default: 1 with --total-timeout and no --timeout, else 0]
+    #[arg(long, value_name = "N", help_heading = "Limits", hide_short_help = true)]
     retry_unknown: Option<u32>,
 
-    /// Save progress in this file; the same command continues from there
-    #[arg(long, value_name = "FILE", help_heading = "Limits")]
+    /// Save progress in this file, so that the same command can resume
+    #[arg(long, value_name = "FILE", help_heading = "Limits", hide_short_help = true)]
     checkpoint: Option<PathBuf>,
 
-    /// How often the checkpoint is written, besides at the end
+    /// How often the checkpoint is written
     #[arg(
         long, value_name = "TIME", value_parser = units::duration, default_value = "30s", requires = "checkpoint",
-        help_heading = "Limits"
+        help_heading = "Limits", hide_short_help = true
     )]
     every: Duration,
 
@@ -123,33 +124,39 @@ pub(crate) struct TrialArgs {
 // How results are shown, and where.
 #[derive(Args, Clone, Default, Debug)]
 pub(crate) struct ResultArgs {
-    /// Format of the results [default: human, or the one that the extension of --output names]
+    /// The format of the results [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
     #[arg(long, value_name = "FORM", help_heading = "Output")]
     format: Option<ReportFormat>,
 
-    /// Also write a report, in the format that its extension names: .html, .md, .xml, .json, .jsonl, .txt; may be repeated
+    /// Also write a report: .html, .md, .xml (JUnit), .json, .jsonl or .txt
+    ///
+    /// The extension chooses the format. You can repeat this option.
     #[arg(long, value_name = "FILE", value_parser = reports::parse, help_heading = "Output")]
     report: Vec<(PathBuf, ReportFormat)>,
 
     /// Show an example of each anomaly, or of each failing key
-    #[arg(long, help_heading = "Output")]
+    #[arg(long, help_heading = "Output", hide_short_help = true)]
     all: bool,
 
-    /// Leave out consistent histories, and the diagram of a profile (human format only)
+    /// Leave out consistent histories
+    ///
+    /// This affects only the human format, where it also omits the diagram of a profile.
     #[arg(short, long, help_heading = "Output")]
     pub(super) quiet: bool,
 
-    /// Show why a short history passes, and the steps that lead to each violation
+    /// Show why a short history passes, or each step up to a violation
     #[arg(long, help_heading = "Output")]
     pub(super) explain: bool,
 
     /// Give only verdicts, without the search for a small counterexample
-    #[arg(long, overrides_with_all = ["explain", "all"], help_heading = "Output")]
+    #[arg(long, overrides_with_all = ["explain", "all"], help_heading = "Output", hide_short_help = true)]
     no_explain: bool,
 
-    /// Where certificates go: `none`, `inline` in json and jsonl results, or a folder for one file each
-    /// [default: inline up to 1,000 operations; beyond that those of violations, where they are small]
-    #[arg(long, value_name = "WHERE", help_heading = "Output")]
+    /// Where to put certificates: `none`, `inline` in JSON results, or a folder. By default they are inline for histories of up
+    /// to 1,000 operations, and for violations whose certificate is small
+    #[arg(long, value_name = "WHERE", help_heading = "Output", hide_short_help = true)]
     certificates: Option<Certificates>,
 
     #[command(flatten)]

@@ -15,7 +15,7 @@ use tribunal_formats::{Format, Recording, WriteError, write};
 // The arguments of `convert`.
 #[derive(Args, Debug)]
 pub(crate) struct ConvertArgs {
-    /// Histories: files, folders (their files, sorted by name), `-` for standard input
+    /// Files or folders of histories, or `-` for standard input
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 

@@ -28,7 +28,7 @@ pub(crate) struct CorpusArgs {
     #[arg(short, long = "model", value_name = "MODEL", value_delimiter = ',', value_parser = model_parser(), hide_possible_values = true)]
     models: Vec<Model>,
 
-    /// Form of the results
+    /// The format of the results
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: CorpusFormat,
 

@@ -15,8 +15,8 @@ pub(super) fn run(console: &mut Console<'_>) -> Result<Exit, Failure> {
     }
     writeln!(
         console.stdout,
-        "\nA history's format is told by its content, and by its name where that fits several; --input-format names it.\n\
-         gzip, zstd and UTF-16 are undone on the way."
+        "\nThe format is detected from the content and the file name; --input-format overrides that.\n\
+         Files may be compressed with gzip or zstd, and encoded in UTF-8 or UTF-16."
     )?;
     Ok(Exit::Good)
 }

@@ -27,19 +27,19 @@ pub(crate) struct GenerateArgs {
     #[arg(short, long, value_name = "MODEL", default_value = "linearizable", value_parser = model_parser(), hide_possible_values = true)]
     model: Model,
 
-    /// Operations
+    /// The number of operations
     #[arg(short = 'n', long, value_name = "N", default_value_t = 1_000)]
     operations: usize,
 
-    /// Clients at a time; one whose operation stays unknown goes on as a new process
+    /// The number of concurrent clients; after a timeout, a client continues as a new process
     #[arg(short, long, value_name = "N", default_value_t = 5)]
     processes: usize,
 
-    /// Keys, or locks
+    /// The number of keys or locks
     #[arg(short, long, value_name = "N", default_value_t = 1)]
     keys: usize,
 
-    /// What is written: `unique` for each value once, or N for 1 to N again and again
+    /// `unique` writes each value once, and a number N draws values from 1 to N
     #[arg(long, value_name = "VALUES", default_value = "unique", value_parser = values)]
     values: Values,
 
@@ -92,7 +92,7 @@ pub(crate) struct GenerateArgs {
     #[arg(long, value_name = "FRACTION", default_value_t = 0.9)]
     at: f64,
 
-    /// Other seeds give other histories; the same seed always the same
+    /// The random seed; the same options always give the same history
     #[arg(long, value_name = "N", default_value_t = 1)]
     seed: u64,
 

@@ -51,9 +51,12 @@ pub(super) fn run(args: &ManArgs, program: Command, console: &mut Console<'_>) -
 }
 
 fn page(command: &Command, name: &str) -> std::io::Result<Vec<u8>> {
+    // clap_mangen would drop the descriptions of the options that `-h` leaves out.
+    let command = command.clone().mut_args(|option| option.hide_short_help(false));
+
     let mut text = Vec::new();
     // An empty date would be left out, and the next field would take its place.
-    let page = Man::new(command.clone())
+    let page = Man::new(command)
         .title(name.to_uppercase())
         .date(" ")
         .source(concat!("tribunal ", env!("CARGO_PKG_VERSION")));

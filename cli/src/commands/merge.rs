@@ -23,7 +23,7 @@ pub(crate) struct MergeArgs {
     #[arg(required = true, value_name = "RESULTS")]
     results: Vec<PathBuf>,
 
-    /// What an unknown verdict means for the exit code: 3, or a warning [default: as in the shards]
+    /// Whether an unknown verdict fails the run [default: as in the shards]
     #[arg(long, value_name = "MEANING")]
     unknown: Option<UnknownArg>,
 
@@ -31,7 +31,7 @@ pub(crate) struct MergeArgs {
     #[arg(long, value_name = "N")]
     require_ops: Option<usize>,
 
-    /// Form of the results
+    /// The format of the results
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
 

@@ -10,7 +10,7 @@ use crate::console::Console;
 use crate::report::{Exit, Lines, Look, Role, draw_lattice, wrap};
 use about::{about, example};
 use clap::Args;
-use tribunal_checker::model::{Condition, Model, implied};
+use tribunal_checker::model::{Condition, Guarantees, Model, implied};
 
 // The arguments of `models`.
 #[derive(Args, Debug)]
@@ -33,14 +33,23 @@ pub(super) fn run(args: &ModelsArgs, console: &mut Console<'_>) -> Result<Exit, 
     Ok(Exit::Good)
 }
 
+/// The default model and the classic models of replicated data. The list opens with them.
+const CORE: [Model; 7] = [
+    Model::Linearizable,
+    Model::Sequential,
+    Model::Causal,
+    Model::Fifo,
+    Model::Release,
+    Model::Entry,
+    Model::Session(Guarantees::ALL),
+];
+
 fn list(look: &Look) -> String {
-    let width = Model::NAMED.iter().map(|model| model.name().len()).max().unwrap_or(0);
-    let mut text = String::new();
-    for &model in Model::NAMED {
-        let name = look.paint(Role::Name, &format!("{:width$}", model.name()));
-        text.push_str(&format!("{name}  {}\n", about(model).line));
-    }
-    text.push_str("\nA model implies those below it to which a line leads:\n\n");
+    let others: Vec<Model> = Model::NAMED.iter().copied().filter(|model| !CORE.contains(model)).collect();
+    let mut text = section("Core models", &CORE, look);
+    text.push_str(&section("\nRelated models", &others, look));
+
+    text.push_str("\nA model implies the models that a line connects below it or to its right:\n\n");
     for line in draw_lattice(Lines::ALL, look, &|_| (' ', Role::Name)) {
         text.push_str(&line);
         text.push('\n');
@@ -57,17 +66,34 @@ fn list(look: &Look) -> String {
         text.push_str(&line);
         text.push('\n');
     }
-    text.push_str("\nOf systems that crash and recover (histories with crash lines):\n\n");
-    let width = Model::RECOVERY.iter().map(|model| model.name().len()).max().unwrap_or(0);
-    for &model in Model::RECOVERY {
-        let name = look.paint(Role::Name, &format!("{:width$}", model.name()));
-        text.push_str(&format!("{name}  {}\n", about(model).line));
-    }
+
+    text.push_str(&section("\nModels for systems that crash and recover", Model::RECOVERY, look));
     text.push_str("\nEach implies those below it, except that recoverable-linearizable and transient-atomic do not imply each other;\nlinearizable implies durable-linearizable.\n");
     text.push_str(&levels::list(look));
     text.push_str(&promises::list(look));
     text.push_str("\n`tribunal models NAME` explains one.\n");
     text
+}
+
+/// A heading, and one line for each model.
+fn section(heading: &str, models: &[Model], look: &Look) -> String {
+    let width = models.iter().map(|model| model.name().len()).max().unwrap_or(0);
+
+    let mut text = format!("{heading}:\n\n");
+    for &model in models {
+        let name = look.paint(Role::Name, &format!("{:width$}", model.name()));
+        text.push_str(&format!("{name}  {}\n", about(model).line));
+    }
+    text
+}
+
+/// What the recorded times mean to a model.
+fn use_of_times(model: Model) -> &'static str {
+    match model {
+        Model::Weak | Model::Release | Model::Entry => "optional; they order the synchronisation operations",
+        _ if model.needs_times() => "needed",
+        _ => "not needed",
+    }
 }
 
 fn explain(model: Model, look: &Look) -> String {
@@ -83,7 +109,7 @@ fn explain(model: Model, look: &Look) -> String {
         }
     };
     say("", about.definition);
-    say("times", if model.needs_times() { "needed" } else { "not looked at" });
+    say("times", use_of_times(model));
     let all: Vec<Model> = Model::NAMED.iter().chain(Model::RECOVERY).copied().collect();
     say("stronger", &names(&all, |other| condition(other, model)));
     say("weaker", &names(&all, |other| condition(model, other)));

@@ -48,8 +48,7 @@ const PATIENCE: Duration = Duration::from_secs(1);
 // The arguments of `monitor`.
 #[derive(Args, Debug)]
 pub(crate) struct MonitorArgs {
-    /// Events, one a line: `{"type":"invoke","process":0,"f":"write","value":1}`, later its `ok`, `fail` or `info` [default:
-    /// standard input]
+    /// A file with one invocation or response on each line [default: standard input]
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
 
@@ -61,12 +60,11 @@ pub(crate) struct MonitorArgs {
     #[arg(short, long, requires = "file")]
     follow: bool,
 
-    /// Each value is written once to a key: then the models that go by program order report a violation at once, not at
-    /// the end
+    /// Promise that no value is written twice to a key, so that models without real time can report a violation at once
     #[arg(long)]
     unique_values: bool,
 
-    /// End when nothing has come for so long, such as 10s
+    /// Stop after this long without input, such as 10s
     #[arg(long, value_name = "TIME", value_parser = units::duration)]
     idle: Option<Duration>,
 
@@ -74,7 +72,7 @@ pub(crate) struct MonitorArgs {
     #[arg(long)]
     keep_going: bool,
 
-    /// What an unknown verdict means for the exit code: 3, or a warning
+    /// Whether an unknown verdict fails the run
     #[arg(long, value_name = "MEANING", default_value = "fail")]
     unknown: UnknownArg,
 
@@ -88,7 +86,7 @@ pub(crate) struct MonitorArgs {
     #[command(flatten)]
     limits: LimitArgs,
 
-    /// Form of the results
+    /// The format of the results
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
     format: ReportFormat,
 

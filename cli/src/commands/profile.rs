@@ -13,7 +13,7 @@ use tribunal_pipeline::Question;
 // The arguments of `profile`.
 #[derive(Args, Debug)]
 pub(crate) struct ProfileArgs {
-    /// Histories: files, folders (their files, sorted by name), `-` for standard input
+    /// Files or folders of histories, or `-` for standard input
     #[arg(required = true, value_name = "HISTORY")]
     histories: Vec<PathBuf>,
 

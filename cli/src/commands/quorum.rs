@@ -101,7 +101,7 @@ pub(crate) struct QuorumArgs {
     /// What the strategy optimises: load, network or latency.
     #[arg(long, value_parser = Offered(OBJECTIVES), hide_possible_values = true)]
     objective: Option<String>,
-    /// Strategies whose contacted sets survive the loss of any F of their members.
+    /// Contact enough replicas that any F of them may fail
     #[arg(long, value_name = "F")]
     resilient: Option<u64>,
     /// The failure probability of every replica that has none of its own.
@@ -110,10 +110,10 @@ pub(crate) struct QuorumArgs {
     /// Replicas known to be down.
     #[arg(long, value_delimiter = ',', value_name = "NAME,…")]
     down: Vec<String>,
-    /// How often reads miss all of the last K versions, where quorums need not meet.
+    /// Compute the probability that a read misses all of the last K versions
     #[arg(long, value_delimiter = ',', value_name = "K,…", help_heading = "Staleness")]
     stale: Vec<u64>,
-    /// Writes of a key for each read of one client: how often a client then reads something older than before.
+    /// Compute the probability of a non-monotonic read, given this many writes between a client's reads
     #[arg(long, value_name = "RATE", help_heading = "Staleness")]
     writes_per_read: Option<f64>,
     /// The delay of all messages, such as exponential:1, or of one (write, ack, read, response), such as

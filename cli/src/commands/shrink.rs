@@ -53,9 +53,8 @@ pub(crate) struct ShrinkArgs {
     #[arg(long, value_name = "FORMAT", help_heading = "Output", value_parser = format_parser(Format::can_write))]
     format: Option<Format>,
 
-    /// Also write the forced orders as a graph (`dot=FILE`, for Graphviz), the diagram of the violation (`svg=FILE`), or the
-    /// whole history, the violation marked, as a trace (`trace=FILE`, for Perfetto); of several histories, of the first
-    /// that is violated
+    /// Also export the first violation: `dot=FILE` for Graphviz, `svg=FILE` for its diagram, or `trace=FILE` for the whole
+    /// history in Perfetto
     #[arg(long = "export", value_name = "WHAT=FILE", help_heading = "Output", value_parser = Export::parse)]
     exports: Vec<Export>,
 

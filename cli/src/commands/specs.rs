@@ -32,6 +32,16 @@ pub(crate) struct SpecsArgs {
     history: Option<PathBuf>,
 }
 
+/// A log has a reader of its own, so no table of functions describes it.
+const LOG_USAGE: &str = r#"A `send` appends a record to the partition in `key`. A `poll` returns offsets and records by
+partition. docs/versions.md describes transactions, consumer groups and streams.
+
+A history:
+
+    {"tribunal":1,"spec":"log"}
+    {"process":0,"f":"send","key":"orders","value":"a","offset":0,"start":1,"end":4}
+    {"process":1,"f":"poll","value":{"orders":[[0,"a"]]},"start":3,"end":8}"#;
+
 /// A data type as a definition.
 #[cfg(feature = "scripts")]
 fn source(kind: SpecKind) -> Result<&'static str, Failure> {
@@ -70,6 +80,9 @@ pub(super) fn run(args: &SpecsArgs, console: &mut Console<'_>) -> Result<Exit, F
                 "{spec}: {}\n{promises}\n`tribunal models NAME` has a log for each.",
                 spec.description()
             )?;
+        }
+        Some(DataType::BuiltIn(spec @ SpecKind::Log)) => {
+            writeln!(console.stdout, "{spec}: {}\n\n{LOG_USAGE}", spec.description())?;
         }
         Some(DataType::BuiltIn(spec)) => match spec.definition() {
             Some(definition) => return by_name::built_in(*spec, definition, console),
@@ -119,15 +132,15 @@ fn begun(file: &Path) -> Result<String, Failure> {
 }
 
 fn list(console: &mut Console<'_>) -> Result<(), Failure> {
-    let all = || SpecKind::ALL.iter().chain(SpecKind::NAMED).chain(&[SpecKind::Protocol]);
+    let all = || SpecKind::ALL.iter().chain(SpecKind::NAMED).chain(&[SpecKind::Log, SpecKind::Protocol]);
     let width = all().map(|spec| spec.name().len()).max().unwrap_or(0);
     for spec in all() {
         writeln!(console.stdout, "{:width$}  {}", spec.name(), spec.description())?;
     }
     writeln!(
         console.stdout,
-        "\nThe type of a history is what --spec says, else its header, else what its functions tell; `tribunal specs NAME`\n\
-         lists a type's functions, with a history of it."
+        "\nA history's type comes from --spec or its header, or else is inferred from its functions.\n\
+         `tribunal specs NAME` shows the functions of a type, and an example history."
     )?;
     Ok(())
 }
@@ -138,9 +151,9 @@ type Cell = fn(&Row) -> &'static str;
 /// The columns of a type's table.
 const COLUMNS: [(&str, Cell); 4] = [
     ("function", |row| row.function.name()),
-    ("is called with", |row| row.argument),
-    ("answers", |row| row.result),
-    ("and", |row| row.meaning),
+    ("argument", |row| row.argument),
+    ("result", |row| row.result),
+    ("effect", |row| row.meaning),
 ];
 
 fn explain(spec: SpecKind, console: &mut Console<'_>) -> Result<(), Failure> {
@@ -161,7 +174,7 @@ fn explain(spec: SpecKind, console: &mut Console<'_>) -> Result<(), Failure> {
     let others = rows.iter().filter(|row| !row.also.is_empty());
     let others: Vec<_> = others.map(|row| format!("{} for {}", row.also.join(", "), row.function)).collect();
     if !others.is_empty() {
-        writeln!(console.stdout, "\nAlso understood: {}.", others.join("; "))?;
+        writeln!(console.stdout, "\nAliases: {}.", others.join("; "))?;
     }
     let answered = rows.iter().filter(|row| !answers(row.function).is_empty());
     let answered: Vec<_> = answered
@@ -173,7 +186,7 @@ fn explain(spec: SpecKind, console: &mut Console<'_>) -> Result<(), Failure> {
     if !answered.is_empty() {
         writeln!(
             console.stdout,
-            "\nAnswers that are read under any usual name:\n  {}",
+            "\nThese results are recognised under their usual field names:\n  {}",
             answered.join("\n  ")
         )?;
     }

@@ -80,7 +80,7 @@ class Columns(NamedTuple):
         """
         is_local = _native.is_local(model)
         if is_local is None:
-            call(["models", model])  # This raises an error that lists the models.
+            call(["models", model])  # This raises an error that suggests a model.
         # A definition may say that calls on several keys belong together.
         spans = str(spec).endswith(".rhai") or any(self._is_transaction(example) for example in examples)
         if is_local and not spans and not self._has_statements(examples):

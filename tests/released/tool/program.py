@@ -30,7 +30,7 @@ SAMPLES += ["mapping.toml", "report.html"]
 def listed(text: str) -> list[str]:
     """The possible values that a help text or an error names."""
     found = re.search(r"\[possible values: ([^\]]*)\]", " ".join(text.split()))
-    return found[1].split(", ") if found else []
+    return found[1].split(", ") if found else re.findall(r"^ +- ([\w-]+)(?::|$)", text, re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -68,11 +68,17 @@ class Program:
     def options(self, *command: str) -> list[Option]:
         """The options that the help of a command lists."""
         options = []
-        for entry in re.split(r"\n(?=  -\w|      --\w)", self.run(*command, "-h").stdout)[1:]:
+        for entry in re.split(r"\n(?=  -\w|      --\w)", self.run(*command, "--help").stdout)[1:]:
             head = entry.strip().split("\n")[0].split("  ")[0]
             names = re.findall(r"(?:^|, )(--?[\w-]+)", head)
-            options.append(Option(names, "<" in head, listed(entry.split("\n\n")[0])))
+            values = self.models() if "<MODEL>" in head else listed(re.split(r"\n\S", entry)[0])
+            options.append(Option(names, "<" in head, values))
         return options
+
+    def models(self) -> list[str]:
+        """The names of all models. They are too many for the help, so only completions have them."""
+        script = self.run("completions", "bash").stdout
+        return script.partition("--model)")[2].split('"')[1].split()
 
     def values(self, command: str, name: str) -> list[str]:
         """The values that the help lists for an option."""

@@ -7,26 +7,26 @@ use std::fmt;
 /// The list goes to the macro `$then`: once here, and once in [`dispatch`](super::dispatch).
 macro_rules! kinds {
     ($then:ident) => { $then! {
-            Register = "register": "holds a value, which is read, written, or compared and set", register, Register, Key;
-            Counter = "counter": "a number, which is read, and added to or taken from", counter, Counter, Key;
+            Register = "register": "a value with read, write and compare-and-set", register, Register, Key;
+            Counter = "counter": "a number that is read, incremented and decremented", counter, Counter, Key;
             AppendList = "append-list": "a string or a list, which is read whole, appended to, or replaced", append_list, AppendList, Key;
-            Set = "set": "elements without order, added, removed, looked for, or read all together", set, Set, Key;
-            Queue = "queue": "gives its values back first in, first out", queue, Queue, Key;
-            Stack = "stack": "gives its values back last in, first out", stack, Stack, Key;
-            PriorityQueue = "priority-queue": "gives its values back, the greatest first", priority_queue, PriorityQueue, Key;
+            Set = "set": "an unordered set with add, remove, contains, and reads of all elements", set, Set, Key;
+            Queue = "queue": "a first-in, first-out queue", queue, Queue, Key;
+            Stack = "stack": "a last-in, first-out stack", stack, Stack, Key;
+            PriorityQueue = "priority-queue": "a queue that returns its greatest value first", priority_queue, PriorityQueue, Key;
             Mutex = "mutex": "a lock that one process holds, or several in shared mode", lock, Cells, Lock;
             Semaphore = "semaphore": "a number of permits, acquired and released", permits, Cells, Lock;
             MultiRegister = "multi-register": "registers by key, read and written together by transactions", multi_register, MultiRegister, Whole;
             ReentrantMutex = "reentrant-mutex": "a lock that its holder may take again", reentrant_lock, Cells, Lock;
             Bag = "bag": "a queue that promises no order: each value comes out once", bag, Cells, Key;
             AtLeastOnce = "at-least-once": "a queue that promises no order and may deliver a value again", at_least_once, Cells, Key;
-            PriorityBag = "priority-bag": "gives its values back by priority, equal ones in any order", priority_bag, Cells, Key;
+            PriorityBag = "priority-bag": "a priority queue that returns values of equal priority in any order", priority_bag, Cells, Key;
             Ids = "ids": "identifiers, none of which is given out twice", ids, Cells, Key;
             GrowingIds = "growing-ids": "identifiers, each of which is greater than those before it", growing_ids, Cells, Key;
             Bank = "bank": "accounts, between which amounts are transferred", bank, Cells, Key;
-            Echo = "echo": "answers with what it was sent", echo, Cells, Key;
-            LwwRegister = "lww-register": "a replicated value, of which the last writer's wins", lww_register, Register, Key;
-            MvRegister = "mv-register": "a replicated value; those written beside each other are all kept", mv_register, Cells, Key;
+            Echo = "echo": "a service that returns its argument", echo, Cells, Key;
+            LwwRegister = "lww-register": "a replicated register in which the last writer wins", lww_register, Register, Key;
+            MvRegister = "mv-register": "a replicated register that keeps all concurrent writes", mv_register, Cells, Key;
             BoundedQueue = "bounded-queue": "a fixed-capacity queue that rejects only when full", bounded_queue, Cells, Key;
             @by_name
             VersionedRegister = "versioned-register", versioned_register;

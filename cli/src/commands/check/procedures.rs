@@ -11,12 +11,14 @@ use tribunal_checker::limits::{Asked, Procedures};
 #[derive(Args, Clone, Default, Debug)]
 #[command(next_help_heading = "Procedures")]
 pub(crate) struct ProcedureArgs {
-    /// Say which procedures were tried, which of them decided, why the others did not, and how long each took
-    #[arg(long, conflicts_with = "checkpoint")]
+    /// Show which decision procedures ran, which one decided, and how long each took
+    #[arg(long, conflicts_with = "checkpoint", hide_short_help = true)]
     trace: bool,
 
-    /// Check without these procedures: verdicts stay as they are, or become unknown
-    #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = names(), hide_possible_values = true)]
+    /// Disable these procedures; a verdict can only change to unknown
+    #[arg(
+        long, value_name = "NAME", value_delimiter = ',', value_parser = names(), hide_possible_values = true, hide_short_help = true
+    )]
     without: Vec<String>,
 }
 

@@ -135,7 +135,7 @@ fn history(example: &str) -> History {
 /// The levels, with one line for each isolation.
 pub(super) fn list(look: &Look) -> String {
     let mut text = String::from(
-        "\nOf transactions, each also with the prefixes strong-session- and strong-, which respect sessions and real time:\n\n",
+        "\nIsolation levels (the prefix strong-session- adds session order, and strong- adds real time):\n\n",
     );
     let plain = |isolation| Level::new(isolation, Strength::Free);
     let isolations = Level::ALL.iter().map(|level| level.isolation());
@@ -179,7 +179,7 @@ pub(super) fn explain(level: Level, look: &Look) -> String {
         }
     };
     say("", &format!("{} {strength}", about.definition));
-    say("times", if level.needs_times() { "needed" } else { "not looked at" });
+    say("times", if level.needs_times() { "needed" } else { "not needed" });
     let names = |levels: Vec<Level>| {
         let names: Vec<&str> = levels.iter().map(|level| level.name()).collect();
         if names.is_empty() { "none".to_owned() } else { names.join(", ") }

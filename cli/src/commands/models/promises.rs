@@ -6,9 +6,7 @@ use tribunal_checker::protocols::{Promise, Promises};
 /// Each promise on a line, topic by topic.
 pub(in crate::commands) fn list(look: &Look) -> String {
     let width = Promise::ALL.iter().map(|promise| promise.name().len()).max().unwrap_or(0);
-    let mut text = String::from(
-        "\nOf messages, clocks, write-ahead logs, elections, schedules, commits and more (join them by +):\n",
-    );
+    let mut text = String::from("\nInvariants of protocol logs (you can join several with +):\n");
     for topic in Promise::ALL.chunk_by(|a, b| a.topic() == b.topic()) {
         text.push('\n');
         for promise in topic {

@@ -15,7 +15,7 @@ pub(super) const STRICT: About = About {
 };
 
 pub(super) const LINEARIZABLE: About = About {
-    line: "every operation takes effect at one moment between its call and its return",
+    line: "every operation takes effect at one moment between its invocation and response",
     definition: "One total order of all operations explains every result, and it respects real time: an operation \
                  that ended before another started comes first. Operations that overlap, or only touch, may take \
                  either order. An operation whose outcome is unknown takes effect at any time after its start, or \
@@ -27,13 +27,12 @@ pub(super) const LINEARIZABLE: About = About {
 };
 
 pub(super) const SEQUENTIAL: About = About {
-    line: "one order explains every result and keeps each process's own order; real time is free",
-    definition: "One total order of all operations explains every result, and the operations of each process stand \
-                 in it in the order in which the process made them. When things happened does not matter: a process \
-                 may see the past for ever, as long as it never turns back. Not local: each key by itself may be \
-                 sequential and the whole not.",
+    line: "all operations fit one order that keeps the order of each process",
+    definition: "One total order of all operations explains every result, and it keeps the operations of each process in \
+                 program order. Real time does not matter, so a process may lag behind as long as it never goes back. The \
+                 model is not local: a history can violate it although each key alone satisfies it.",
     source: "Lamport, How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs, 1979",
-    cost: "NP-complete; polynomial for a fixed number of processes, which is the exponent",
+    cost: "NP-complete; the search is exponential in the number of processes",
     holds: "textbook/sequential-a.hist",
     breaks: "textbook/sequential-b.hist",
 };

@@ -5,7 +5,7 @@ use super::About;
 const COST: &str = "that of linearizable: a crash gives an operation that it cut off a latest moment";
 
 pub(super) const STRICT: About = About {
-    line: "linearizable; what a crash cut off took effect before the crash, or never",
+    line: "an interrupted operation may take effect until the crash",
     definition: "The history is linearizable, and an operation that had not returned when a crash ended its process took \
                  effect before the crash or not at all: nothing that is begun afterwards can see it appear. A history \
                  says by crash lines whom a crash ended: every process, one, or what ran at one replica.",
@@ -16,7 +16,7 @@ pub(super) const STRICT: About = About {
 };
 
 pub(super) const PERSISTENT: About = About {
-    line: "linearizable; what a crash cut off took effect before its process called again, or never",
+    line: "an interrupted operation may take effect until its process's next operation",
     definition: "As strict-linearizable, but an operation that a crash cut off may take effect until its process comes back \
                  and calls anything: recovery may finish what was begun.",
     source: "Guerraoui & Levy, Robust emulations of shared memory in a crash-recovery model, ICDCS 2004",
@@ -26,7 +26,7 @@ pub(super) const PERSISTENT: About = About {
 };
 
 pub(super) const RECOVERABLE: About = About {
-    line: "linearizable; what a crash cut off took effect before its process called that object again, or never",
+    line: "an interrupted operation may take effect until its process next uses that object",
     definition: "As persistent-atomic, but only a call on the same object ends the time in which an operation that a crash cut \
                  off may take effect: each object recovers when it is needed.",
     source: "Berryhill, Golab & Tripunitara, Robust shared objects for non-volatile main memory, OPODIS 2015",
@@ -36,7 +36,7 @@ pub(super) const RECOVERABLE: About = About {
 };
 
 pub(super) const TRANSIENT: About = About {
-    line: "linearizable; what a crash cut off took effect before its process's next change was answered, or never",
+    line: "an interrupted operation may take effect until its process's next update returns",
     definition: "As persistent-atomic, but an operation that a crash cut off may take effect until its process has the answer \
                  to the next operation that changes anything: the two may overlap.",
     source: "Guerraoui & Levy, Robust emulations of shared memory in a crash-recovery model, ICDCS 2004",

@@ -6,11 +6,11 @@ const SOURCE: &str = "Terry et al., Session Guarantees for Weakly Consistent Rep
 const COST: &str = "near-linear where every value is written once; NP-complete where values repeat";
 
 pub(super) const CLIENT_CENTRIC: About = About {
-    line: "all four session guarantees together; any set of them is their names joined by +",
-    definition: "Each read has a set of visible writes, and reads from the last of them to its key in one order of all writes \
-                 that everybody shares. The guarantees say how the visible sets and the order follow the sessions; all \
-                 of them hold for the same sets and the same order. Where replicas' logs were recorded, the guarantees \
-                 are read off the logs.",
+    line: "each client gets all four session guarantees, such as read-your-writes",
+    definition: "Each read returns the last write that is visible to it, by one order of all writes. Visibility and that \
+                 order must satisfy monotonic-reads, monotonic-writes, read-your-writes and writes-follow-reads together. \
+                 To check only some of them, join their names with +. If the history has the logs of replicas, they \
+                 determine what was visible.",
     source: SOURCE,
     cost: COST,
     holds: "terry/all-four-hold.hist",
@@ -37,7 +37,7 @@ const SET: &str = "One choice of what each read saw, and one order of all writes
                    one, and client-centric, which is all four.";
 
 pub(super) const MONOTONIC_READS: About = About {
-    line: "a session never reads older than it has read",
+    line: "a session never reads an older value than it has already read",
     definition: "What was visible to a read is visible to the later reads of its process.",
     source: SOURCE,
     cost: COST,
@@ -48,7 +48,8 @@ pub(super) const MONOTONIC_READS: About = About {
 pub(super) const MONOTONIC_WRITES: About = About {
     line: "a session's writes take effect everywhere in the order in which it made them",
     definition: "The writes of a process are ordered as it made them, and a later one is visible only together with the \
-                 earlier. Clients alone never see it violated: it takes a cas, a thin-air read, or replicas' logs.",
+                 earlier ones. Plain reads of written values cannot violate this guarantee alone, so record the logs of \
+                 the replicas, or check it together with monotonic-reads.",
     source: SOURCE,
     cost: COST,
     holds: "textbook/monotonic-writes-a.hist",

@@ -5,7 +5,7 @@ use super::About;
 const LAMPORT: &str = "Lamport, On Interprocess Communication, 1986";
 
 pub(super) const K_ATOMIC: About = About {
-    line: "each read returns one of the last k writes; k-atomic=2 asks for a k, k-atomic tells the least",
+    line: "each read returns one of the last k writes; k-atomic=2 sets the bound",
     definition: "There is one view of all operations that respects real time and program order, and in which each read returns \
                  one of the last k values of its key, the initial one being the first. Only reads may be stale: a cas finds \
                  the last value. 1-atomic is linearizable. Without a k it is violated only if none will do: \
@@ -17,7 +17,7 @@ pub(super) const K_ATOMIC: About = About {
 };
 
 pub(super) const DELTA_ATOMIC: About = About {
-    line: "linearizable if reads had started delta earlier; delta-atomic=50 asks for a delta, delta-atomic tells the least",
+    line: "each read is stale by at most the time delta; delta-atomic=50 sets the bound",
     definition: "Once the start of every read is moved back by delta, in the history's clock, the history is linearizable. A \
                  read that is moved is ordered by time alone. 0-atomic in this sense is linearizable. Without a delta it is \
                  violated only if none will do.",
@@ -28,7 +28,7 @@ pub(super) const DELTA_ATOMIC: About = About {
 };
 
 pub(super) const REGULAR: About = About {
-    line: "one writer a key: a read returns the last write before it, or one that overlaps it",
+    line: "a read returns the last completed write or an overlapping one (single writer)",
     definition: "Each key is written by one process. A read returns the value of the last write to its key that was over when \
                  it began, or of one that overlaps it. Two reads that overlap one write may return the new value, then the \
                  old one. A write of unknown outcome overlaps everything after its start. With several writers, or \
@@ -40,7 +40,7 @@ pub(super) const REGULAR: About = About {
 };
 
 pub(super) const SAFE: About = About {
-    line: "one writer a key: a read that overlaps no write returns the last one",
+    line: "a read that overlaps no write returns the last one (single writer)",
     definition: "Each key is written by one process. A read that overlaps no write to its key returns the value of the last \
                  one before it; any other read returns some value that the key holds at some time. What nobody ever writes is \
                  no such value. With several writers, or a cas, the model does not apply.",

@@ -6,7 +6,7 @@ const COST: &str =
     "near-linear where times or the locks force the order of synchronisation; NP-complete otherwise";
 
 pub(super) const WEAK: About = About {
-    line: "after a synchronisation everybody agrees about what came before it",
+    line: "after a sync, a process sees the writes that preceded all earlier syncs",
     definition: "All synchronisation operations have one order; an operation happens before the later synchronisations of \
                  its process, and a synchronisation before the later operations of its process. No read skips a write \
                  that happens before it, and the writes to each key have one order that extends this and program \
@@ -18,10 +18,10 @@ pub(super) const WEAK: About = About {
 };
 
 pub(super) const RELEASE: About = About {
-    line: "whoever acquires a lock sees all that was done before it was released",
-    definition: "As weak, but an acquire orders only what its process does later, a release only what it did earlier, and a \
-                 release of a lock happens before the later acquires of that lock. A sync is both, of one variable for \
-                 all.",
+    line: "a process that acquires a lock sees all writes made before its last release",
+    definition: "An operation happens before the later releases of its process, a release happens before the later \
+                 acquires of that lock, and an acquire happens before the later operations of its process. A read must not \
+                 miss a write that happens before it. A sync counts as both a release and an acquire.",
     source: "Gharachorloo et al., Memory Consistency and Event Ordering in Scalable Shared-Memory Multiprocessors, 1990",
     cost: COST,
     holds: "textbook/release-figure.hist",
@@ -29,9 +29,9 @@ pub(super) const RELEASE: About = About {
 };
 
 pub(super) const ENTRY: About = About {
-    line: "whoever acquires the lock of a key sees what was done to that key before its release",
-    definition: "As release, but each key only through the lock that guards it: the one that --guards or the header names, or Lx \
-                 for key x. Syncs do not count.",
+    line: "a process that acquires a lock sees the writes to the keys that the lock guards",
+    definition: "This is release consistency in which a lock orders only the keys that it guards. Name the guards with \
+                 --guards or in the header. By default, the lock Lx guards the key x. Syncs are ignored.",
     source: "Bershad, Zekauskas & Sawdon, The Midway Distributed Shared Memory System, 1993",
     cost: COST,
     holds: "textbook/entry-figure.hist",

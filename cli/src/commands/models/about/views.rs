@@ -3,9 +3,9 @@
 use super::About;
 
 pub(super) const FIFO: About = About {
-    line: "each process sees every process's writes in the order in which it made them (PRAM)",
-    definition: "Each process has a view of all writes and its own reads that respects every process's program order. \
-                 Processes need not agree on the order of writes by different processes.",
+    line: "every process sees each writer's writes in the order they were made (PRAM)",
+    definition: "For each process, some order of all writes and its own reads must respect every process's program order \
+                 and explain those reads. Processes may disagree about the order of writes by different processes.",
     source: "Lipton & Sandberg, PRAM: A Scalable Shared Memory, 1988",
     cost: "polynomial where every value is written once; NP-complete where values repeat",
     holds: "textbook/fifo-figure.hist",
@@ -33,7 +33,7 @@ pub(super) const CACHE: About = About {
 };
 
 pub(super) const SLOW: About = About {
-    line: "each process sees the writes of another to one key in the order in which it made them",
+    line: "fifo holds for each key separately",
     definition: "Each process and key have a view of all writes to the key and the process's reads of it that respects \
                  each process's program order among its operations on that key.",
     source: "Hutto & Ahamad, Slow Memory, 1990",
