@@ -116,19 +116,14 @@ pub use report::Report;
 #[doc = include_str!("../README.md")]
 struct Readme;
 
-/// Runs the examples of the page on tests as doctests.
-#[cfg(doctest)]
-#[doc = include_str!("../docs/testing.md")]
-struct Testing;
-
-/// Runs the example of the page on checks as a doctest.
+/// Runs the examples of the page on the library as doctests.
 #[cfg(doctest)]
 #[doc = include_str!("../docs/library.md")]
 struct Library;
 
 /// Runs the examples of the guide as doctests.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/guide/harness.md")]
+#[doc = include_str!("../docs/guide/rust.md")]
 struct Guide;
 
 /// Runs the example of the page on versioned stores as a doctest.

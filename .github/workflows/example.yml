@@ -1,4 +1,4 @@
-# An example of the action in this repository. docs/ci.md describes its inputs.
+# An example of the action in this repository. docs/guide/ci.md describes its inputs.
 name: example
 on: workflow_dispatch
 

@@ -27,13 +27,13 @@ fn certified(model: &str, figure: &str) -> Value {
 #[test]
 fn each_model_has_an_example_that_holds_and_one_that_does_not() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let readme = std::fs::read_to_string(root.join("README.md")).unwrap();
+    let guide = std::fs::read_to_string(root.join("docs/guide/core-models.md")).unwrap();
 
     let mut reports = String::new();
     for model in MODELS {
         for (verdict, options, code) in [("holds", &["--explain"][..], 0), ("violated", &[], 1)] {
             let file = format!("examples/models/{model}-{verdict}.hist");
-            assert!(readme.contains(&file), "{file}");
+            assert!(guide.contains(&file), "{file}");
 
             let ran = run_in(root, &[&["check", "-m", model, &file], options].concat());
             assert_eq!((ran.code, &*ran.err), (code, ""), "{}", ran.out);

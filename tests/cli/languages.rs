@@ -1,4 +1,4 @@
-//! Runs the examples of `docs/other-languages.md`, and the tests of the Go module and of the JVM files.
+//! Runs the examples of `docs/guide/languages.md`, and the tests of the Go module and of the JVM files.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -7,7 +7,7 @@ use std::process::{Command, Output, Stdio};
 /// The first block of that language.
 fn snippet(language: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let text = std::fs::read_to_string(root.join("docs/other-languages.md")).unwrap();
+    let text = std::fs::read_to_string(root.join("docs/guide/languages.md")).unwrap();
     let (_, rest) = text.split_once(&format!("```{language}\n")).expect("the document has the snippet");
     rest.split_once("```").expect("the snippet ends").0.to_owned()
 }

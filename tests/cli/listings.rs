@@ -1,5 +1,7 @@
 //! Help, listings, completions: everything that is offered works.
 
+mod reference;
+
 use crate::support::{folder, run_in};
 use std::path::Path;
 
@@ -9,10 +11,32 @@ fn out(args: &[&str]) -> String {
     ran.out
 }
 
-/// The first word of each line up to a blank one.
+/// The cells of a line of a listing, if it is a row: a name, and its description after a gap.
+fn row(line: &str) -> Option<Vec<&str>> {
+    let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).collect();
+    (!line.starts_with(' ') && cells.len() > 1).then_some(cells)
+}
+
+/// The names in a listing.
 fn names(listing: &str) -> Vec<String> {
-    let lines = listing.lines().take_while(|line| !line.is_empty());
-    lines.filter_map(|line| line.split_whitespace().next()).map(str::to_owned).collect()
+    listing.lines().filter_map(row).map(|cells| cells[0].to_owned()).collect()
+}
+
+#[test]
+fn the_common_commands_and_models_come_first() {
+    assert_eq!(commands()[..3], ["check", "profile", "quorum"]);
+    assert_eq!(
+        names(&out(&["models"]))[..7],
+        ["linearizable", "sequential", "causal", "fifo", "release", "entry", "client-centric"]
+    );
+}
+
+#[test]
+fn a_misspelt_model_gets_a_suggestion_and_no_list() {
+    let error = run_in(Path::new("."), &["check", "-m", "casual", "-"]).err;
+
+    assert!(error.contains("'causal'") && error.contains("tribunal models"), "{error}");
+    assert!(!error.contains("cursor-stability"), "{error}");
 }
 
 #[test]
@@ -29,8 +53,7 @@ fn every_model_and_data_type_that_is_listed_is_explained() {
     assert!(names(&out(&["formats"])).contains(&"jsonl".to_owned()));
 }
 
-/// Each type has a valid example history, and the documentation describes it as `specs NAME` does. `UPDATE_SNAPSHOTS=1` rewrites
-/// the page.
+/// Each type has a valid example history.
 #[test]
 fn data_types_are_what_their_tables_say() {
     let folder = folder(&[]);
@@ -52,7 +75,7 @@ fn data_types_are_what_their_tables_say() {
 #[test]
 fn the_examples_of_models_hold() {
     let folder = folder(&[]);
-    for name in names(&out(&["models"])) {
+    for name in tribunal::Model::NAMED.iter().map(ToString::to_string) {
         let text = out(&["models", &name]);
         let example = |heading: &str| {
             let lines: Vec<&str> = text
@@ -149,6 +172,7 @@ fn manual_pages_tell_of_everything() {
             assert!(text.contains(&option), "the page of {command} lacks {word}");
         }
     }
+    assert!(page("tribunal-check.1").contains("Also read subfolders"), "rare options are described too");
     assert_eq!(run_in(Path::new("."), &["man", "magic"]).code, 2);
 }
 
@@ -159,17 +183,6 @@ fn repository_file(name: &str) -> String {
 
 #[test]
 fn the_documents_tell_of_everything_that_is_offered() {
-    let interface = repository_file("docs/command-line.md");
-    for word in out(&["check", "--help"]).split_whitespace().filter(|word| word.starts_with("--")) {
-        let option = word.trim_end_matches([',', ':', '.', '`']);
-        assert!(
-            option == "--help" || interface.contains(option),
-            "docs/command-line.md lacks {option} of check"
-        );
-    }
-    for command in commands() {
-        assert!(interface.contains(&format!("`{command}")), "docs/command-line.md lacks {command}");
-    }
     let models = repository_file("docs/models.md");
     for model in tribunal::Model::NAMED {
         assert!(models.contains(&format!("**{model}**")), "docs/models.md lacks {model}");

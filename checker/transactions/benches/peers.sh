@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Judges the same history by tribunal, AWDIT and Plume, whole processes one after the other, and prints the table of docs/comparison.md.
+# Judges the same history by tribunal, AWDIT and Plume, whole processes one after the other, and prints a table.
 #
 #   checker/transactions/benches/peers.sh AWDIT PLUME.jar [OPERATIONS] [SHAPE]
 #

@@ -45,10 +45,7 @@ fn commands(page: &str, language: &str, block: &str) -> Vec<(String, String)> {
             let steps = block.lines().map(|line| line.trim_start_matches([' ', '-']));
             let steps = steps.map(|step| step.trim_start_matches("run: "));
             let own = steps.filter(|step| step.starts_with("tribunal "));
-            let each = |step: &str| ["1", "2", "3", "4"].map(|at| step.replace("${{ matrix.shard }}", at));
-            let mut commands: Vec<_> = own.flat_map(each).map(|step| (step, String::new())).collect();
-            commands.dedup();
-            commands
+            own.flat_map(one).collect()
         }
         "rust" => {
             let is_doctest =
@@ -96,16 +93,15 @@ fn every_snippet_and_command_runs() {
         std::fs::create_dir_all(here.join("results/TestRobustness/client-1")).unwrap();
         let report = Path::new(ROOT).join("formats/tests/seeds/etcd-report.json");
         std::fs::copy(report, here.join("results/TestRobustness/client-1/operations.json")).unwrap();
-        // A fence may name its file, as in `json run.jsonl`. Then the commands of the page run it.
-        for (fence, block) in text.split("```").skip(1).step_by(2).filter_map(|part| part.split_once('\n')) {
-            if let Some((_, name)) = fence.split_once(' ') {
-                std::fs::write(here.join(name), block).unwrap();
-            }
-        }
+
         for (at, part) in text.split("```").enumerate() {
             let commands = if at % 2 == 1 {
                 let (language, block) = part.split_once('\n').unwrap();
-                std::fs::write(here.join("pasted"), block).unwrap();
+
+                // A fence may name its file, as in `json run.jsonl`. The later commands of the page use it.
+                let file = here.join(language.split_once(' ').map_or("pasted", |(_, name)| name));
+                std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+                std::fs::write(file, block).unwrap();
 
                 commands(&page, language, block)
             } else {

@@ -117,8 +117,8 @@ fn a_history_that_is_none() {
 #[test]
 fn a_document_shows_it() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    let page = std::fs::read_to_string(root.join("docs/testing.md")).unwrap();
+    let page = std::fs::read_to_string(root.join("docs/library.md")).unwrap();
     let message = failure(&Trial::new(), &stale(), &Store::new()).to_string();
     let (shown, _) = message.split_once("  meanwhile").expect("the remark");
-    assert!(page.contains(shown.trim_end()), "docs/testing.md has\n{shown}");
+    assert!(page.contains(shown.trim_end()), "docs/library.md has\n{shown}");
 }

@@ -161,7 +161,7 @@ fn what_is_no_definition_is_refused_where_it_is_read() {
 
 #[test]
 fn the_manual_s_example_sells_each_seat_once() {
-    let page = include_str!("../../../../docs/own-types.md");
+    let page = include_str!("../../../../docs/data-types.md");
     let definition = page
         .split("```rust train.rhai\n")
         .nth(1)

@@ -141,7 +141,7 @@ fn a_built_in_type_printed_as_a_definition_says_the_same() {
     let differences = Differences::default();
     each(cases::<u64>(20, 200).div_ceil(4), &|spec, text| {
         let Some(file) = sources.get(spec) else { return };
-        // A definition is about plain calls (docs/own-types.md).
+        // A definition is about plain calls (docs/data-types.md#user-defined-types).
         let more = ["versions", "level", "mode", "until", "drain", "permits", "fence", "flush", "sync"];
         let has_locks = *spec == *"register" && text.contains("\"lock\"");
         if !NAMED.contains(&spec) && more.iter().any(|member| text.contains(&format!("\"{member}\"")))

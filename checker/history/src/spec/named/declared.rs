@@ -1,6 +1,6 @@
 //! The calls of a type that its user defines, as a [`Definition`]. The readers then treat it like a built-in type.
 //!
-//! A declaration is a list with one object for each call. `docs/own-types.md` describes the members.
+//! A declaration is a list with one object for each call. `docs/data-types.md` describes the members.
 
 use super::call::{Call, Effect, Parameter};
 use super::definition::Definition;
