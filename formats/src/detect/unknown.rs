@@ -117,7 +117,7 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
             "csv" | "tsv" => table::HELP.to_owned(),
             _ => "no format fits. Write each operation as a line such as \
              {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
-             or see `tribunal formats`"
+             or name one of `tribunal formats` with --input-format"
                 .to_owned(),
         },
         |(.., help)| (*help).to_owned(),

@@ -48,8 +48,10 @@ pub(super) fn follows_from_value(column: &Column, context: &Context<'_>, has_key
     }
 
     let (read, replaced) = replaced_values(column, context);
-    let is_chosen = match fields.len() < written.len() || cells().all(|cell| is_word(cell.1)) {
-        true => replaced * CHOSEN_ONE_IN >= read,
+    let are_words = cells().all(|cell| is_word(cell.1));
+    let is_chosen = match are_words || fields.len() < written.len() {
+        // A single such value is just what one stale read leaves.
+        true => replaced * CHOSEN_ONE_IN >= read && (are_words || replaced != 1),
         // Each key is written once, and all are read later.
         false => !has_keys && replaced >= FEWEST && 2 * replaced > read,
     };

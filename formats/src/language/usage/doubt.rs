@@ -133,8 +133,10 @@ fn has_odd_results(history: &History) -> bool {
         && written(history, &[Function::Write, Function::Put, Function::Inc])
             .find(|&value| value != Value::NULL)
             .is_some_and(|value| value.as_small_int().is_some())
+        || has_collection && written(history, &[Function::Write]).next().is_some_and(is_plain)
         || has_collection
-            && written(history, &[Function::Write, Function::Enqueue, Function::Push, Function::Insert])
+            && !history.has(Function::Transfer)
+            && written(history, &[Function::Enqueue, Function::Push, Function::Insert])
                 .next()
                 .is_some_and(is_plain)
         || has_other_than_balances
