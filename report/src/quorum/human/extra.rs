@@ -67,7 +67,7 @@ pub(super) fn staleness(text: &mut String, stale: &Stale) {
     text.push_str("\nif quorums are picked at random and nothing repairs replicas (an upper bound):\n");
     for (k, p) in &stale.versions {
         let what =
-            if *k == 1 { "the last version".to_owned() } else { format!("any of the last {k} versions") };
+            if *k == 1 { "the last version".to_owned() } else { format!("all of the last {k} versions") };
         let _ = writeln!(text, "  {:>9.5}%  of reads miss {what}", 100.0 * p);
     }
     if let Some(p) = stale.non_monotonic {
