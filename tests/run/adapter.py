@@ -70,7 +70,7 @@ def apply(f, key=None, value=None, process=None, **rest):
     if f == "dequeue":
         put(key, (old or [])[1:])
         return {"value": old[0] if old else None}
-    if f == "transfer" and old[value["from"]] < value["amount"]:
+    if f == "transfer" and FAULT != "overdraws" and old[value["from"]] < value["amount"]:
         return {"outcome": "fail"}
 
     applies, new = {

@@ -151,6 +151,14 @@ fn the_death_of_an_adapter_by_a_signal_is_reported() {
 }
 
 #[test]
+#[ignore = "needs python3"]
+fn an_overdraft_fails_each_model_that_prevents_it() {
+    for (model, code) in [("linearizable", 1), ("serializable", 1), ("read-committed", 0)] {
+        adapter("overdraws").run(&format!("--workload bank -m {model}")).assert(code, "");
+    }
+}
+
+#[test]
 #[ignore = "slow: runs for three seconds"]
 fn a_store_that_is_full_for_most_of_the_run_is_no_pass() {
     let words = "sqlite:test.db --workload set --value-size 8KiB --duration 3s --rate 200 -m linearizable";

@@ -21,7 +21,7 @@ fn a_malformed_script_gets_an_error_with_its_line() {
         ("/* A */ BEGIN;\n/* A BEGIN;", "s.sql:4: /* is not closed"),
         ("/* A */ BEGIN;\n\n/* A */ BEGIN;", "s.sql:5: A has had a transaction open since line 3"),
         ("/* A */ COMMIT;", "s.sql:3: A has no open transaction"),
-        ("BEGIN; -- T1", "s.sql:3: no statement has a session"),
+        ("BEGIN; -- first", "s.sql:3: no statement has a session"),
         ("/* A */ SELECT * FROM t; -- expect: ten", "s.sql:3: `ten` is no result"),
         ("/* A */ SELECT * FROM t;\n-- expect: ok", "s.sql:4: `-- expect:` must follow"),
         ("/* A */ SELECT * FROM t;\n-- model: serialisible", "s.sql:4: `serialisible` is no model"),

@@ -83,7 +83,7 @@ impl History {
             start: event.start,
             end: event.end,
             outcome: Outcome::Unknown,
-            steps: vec![json!(["r", "result"])],
+            steps: vec![json!(["r", "its reply"])],
             impossible: impossible.clone(),
         };
 

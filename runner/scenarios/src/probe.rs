@@ -38,7 +38,7 @@ pub(crate) fn probe(lane: &mut Lane, settings: &Settings, watch: Watch<'_>) -> R
             None => schemas.push(schema),
             Some(reason) if schema == 0 => return Err(format!("cannot create and read a table: {reason}")),
             Some(reason) => {
-                trials.skipped.push(format!("the schema `{}` ({reason})", sql.replace("{t}", "t")))
+                trials.skipped.push(format!("the schema `{}` ({reason})", sql.replace("{t}", "t")));
             }
         }
     }

@@ -1,7 +1,7 @@
 //! What the concurrent part of a run has exercised. The warm-up and the final reads do not count.
 
 use crate::history::Invocation;
-use crate::{Counts, Error, Response};
+use crate::{Counts, Error, Operation, Response};
 use std::collections::BTreeMap;
 
 /// The operations of a run by client, node and function, and their conflicts.
@@ -17,6 +17,8 @@ pub struct Coverage {
     pub write_write: u64,
     /// The completed operations that read a key while another was writing it, or wrote it while another was reading it.
     pub read_write: u64,
+    /// The lowest balance that a read of a bank has returned, or 0.
+    pub lowest_balance: i64,
     /// For each node, the latest start of an operation that completed.
     pub(super) last_answered: Vec<i64>,
     /// By the number of the key: its reads, and its writes.
@@ -54,6 +56,10 @@ impl Coverage {
         self.clients[caller.client].count(result);
         self.nodes[caller.node].1.count(result);
         self.functions.entry(operation.function()).or_default().count(result);
+
+        if let (Operation::ReadBank(_), Ok(Response::Values(balances))) = (operation, result) {
+            self.lowest_balance = balances.iter().copied().fold(self.lowest_balance, i64::min);
+        }
 
         // Its own steps must not count as other operations.
         for (key, writes) in operation.accesses() {

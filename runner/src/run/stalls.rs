@@ -57,12 +57,15 @@ impl Stalls {
         }
     }
 
-    /// The functions that failed for most of the run, each with that percentage.
+    /// The functions that failed for most of the run, or for its whole last fifth, each with that percentage.
     pub(super) fn found(&self) -> impl Iterator<Item = (&'static str, i64)> {
-        let stalls = self.updates.iter().map(|(&function, update)| (function, update.longest_stall));
-        stalls
-            .filter(|&(_, stall)| stall >= SHORTEST && stall > self.clock / 2)
-            .map(|(function, stall)| (function, stall / (self.clock / 100)))
+        self.updates.iter().filter_map(|(&function, update)| {
+            let never_resumed =
+                update.failures >= FEWEST && self.clock - update.last_success > self.clock / 5;
+            let is_long =
+                update.longest_stall >= SHORTEST && (never_resumed || update.longest_stall > self.clock / 2);
+            is_long.then(|| (function, update.longest_stall / (self.clock / 100)))
+        })
     }
 }
 
@@ -92,10 +95,12 @@ mod tests {
     }
 
     #[test]
-    fn only_a_stall_for_most_of_the_time_without_faults_counts() {
+    fn only_a_long_stall_without_faults_counts() {
         assert_eq!(stalls(31..101, 0..0), [("write", 70)]);
         assert_eq!(stalls(10..70, 0..0), [("write", 60)]);
-        assert_eq!(stalls(61..101, 0..0), []);
+        assert_eq!(stalls(61..101, 0..0), [("write", 40)]);
+        assert_eq!(stalls(30..70, 0..0), []);
+        assert_eq!(stalls(85..101, 0..0), []);
         assert_eq!(stalls(10..90, 10..80), []);
     }
 }

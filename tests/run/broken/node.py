@@ -74,7 +74,10 @@ for number, line in enumerate(sys.stdin):
         reply = apply(dict(states[-1 - LAG]), body)
     if flaw == "AppliesTwice" and "code" not in reply:
         retries[number + LAG] = body
-    if state != states[-1]:
+    # Commits would let an old state catch up with the log, which is no violation.
+    if body["type"] == "commit_offsets":
+        states[-1] = state
+    elif state != states[-1]:
         states.append(state)
 
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], **reply}

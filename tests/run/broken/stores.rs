@@ -12,7 +12,9 @@ use std::time::Duration;
 use tribunal_runner::run::{Settings, System, run};
 use tribunal_runner::{Client, Error, Key, Memory, Node, Operation, Response, Workload};
 
+/// A request that is applied twice shows only if another one came between, so it needs more.
 const OPERATIONS: usize = 600;
+const OPERATIONS_WITH_RETRIES: usize = 3_000;
 
 /// How many requests an old state lacks, and after how many a request is applied again.
 const LAG: usize = 5;
@@ -172,10 +174,11 @@ fn is_caught(row @ (words, _, flaw): Row, seed: usize) -> bool {
     let (lab, store) = (Lab::new(), Arc::<Mutex<Store>>::default());
     let system = System { nodes: vec![Arc::new(Broken(Arc::clone(&store), row))], ..System::default() };
     let file = File::create(lab.path().join("history.jsonl")).unwrap();
+    let operations = if flaw == AppliesTwice { OPERATIONS_WITH_RETRIES } else { OPERATIONS };
     let summary = run(&settings, system, Box::new(file), &AtomicBool::new(false), &mut |status| {
         // The clients go on until the display returns.
         if status.activity == "no fault" {
-            wait_for("the operations", || store.lock().unwrap().requests >= OPERATIONS);
+            wait_for("the operations", || store.lock().unwrap().requests >= operations);
         }
     });
 

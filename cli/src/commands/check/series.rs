@@ -19,6 +19,8 @@ pub(crate) struct Example {
     pub(crate) notes: Vec<String>,
     /// What the run knows the anomaly to be, beyond what the history shows.
     pub(crate) anomaly: Option<&'static str>,
+    /// The same for the sentence about it.
+    pub(crate) summary: Option<String>,
     /// Why it does not fail the run.
     pub(crate) known: Option<String>,
 }
@@ -57,7 +59,7 @@ pub(crate) fn report_series(
         shown = Totals::of(whole.outcomes.iter().map(Outcome::verdict));
     }
 
-    for Example { name, history, models, notes, anomaly, known } in examples {
+    for Example { name, history, models, notes, anomaly, summary, known } in examples {
         let case = Case { name, history, notes, supervisor: &judge.supervisor(name, None) };
         // The usual notes look for mistakes of a recorder, and count anomalies.
         let notes = Vec::from_iter(notes.iter().cloned().map(Note::Info));
@@ -65,6 +67,7 @@ pub(crate) fn report_series(
             let mut outcome = judge.pipeline.check(case, model);
             if let Some((explanation, anomaly)) = outcome.explanation.as_mut().zip(*anomaly) {
                 explanation.anomaly = Some(anomaly.into());
+                summary.iter().for_each(|summary| explanation.summary.clone_from(summary));
             }
             Outcome { notes: notes.clone(), known: known.clone(), ..outcome }
         });

@@ -156,7 +156,7 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), help_heading = "Scenarios")]
     pub(super) scenarios: Option<u64>,
 
-    /// Run the transactions of each scenario one after another, so that a failure is none of isolation
+    /// Run the transactions of each scenario one after another, so that concurrency cannot cause a failure
     #[arg(long, help_heading = "Scenarios")]
     pub(super) serial: bool,
 

@@ -8,6 +8,7 @@ use crate::report::{Answer, Exit, NOTHING, Problem, ProblemKind};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_checker::model::Model;
 use tribunal_pipeline::{Pipeline, Question, conclusion, error};
 use tribunal_runner::run::Summary;
@@ -22,6 +23,18 @@ pub(super) fn problems(summary: &Summary, models: &[Model]) -> Vec<Problem> {
     }
     problems.extend(summary.failures.iter().map(|failure| Problem::new(ProblemKind::RunFailed, failure)));
     problems.extend(ending(summary.error.as_deref(), summary.was_interrupted));
+
+    // To an isolation level a transfer is only two increments. Below snapshot isolation, a test of the balance may be outdated.
+    let snapshots = Level::new(Isolation::Snapshot, Strength::Free);
+    let balance = summary.coverage.lowest_balance;
+    if balance < 0
+        && models.iter().any(|model| matches!(model, Model::Isolation(level) if level.implies(snapshots)))
+    {
+        problems.push(Problem::new(
+            ProblemKind::RunFailed,
+            format!("the store let a transfer overdraw an account: a read returned the balance {balance}"),
+        ));
+    }
 
     // Transactions that ran one after the other say nothing about their isolation.
     let needs_overlap = models.is_empty()

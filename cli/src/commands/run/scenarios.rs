@@ -83,7 +83,15 @@ pub(super) fn run(
     if let Some(Ran { report, header, .. }) = &ran {
         summarize(report, &store(header), &settings, script.is_some(), console);
         summary.counts = report.tally.counts;
-        summary.doubts = doubts(report, &settings, script.as_ref());
+        // A crash or a hang fails the run, and explains why so little has completed.
+        if !report
+            .findings
+            .iter()
+            .any(|finding| finding.cause.breakdown().is_some() && finding.known.is_none())
+        {
+            summary.doubts = doubts(report, &settings, script.as_ref());
+        }
+
         // The script says more about a crash, and may be a known one.
         let shows_crash = report.findings.iter().any(|finding| finding.cause.is_crash());
         if shows_crash || report.has_known_crash {

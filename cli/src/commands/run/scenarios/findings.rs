@@ -154,6 +154,7 @@ impl Examples<'_> {
             models: models.clone(),
             notes,
             anomaly: headline.and_then(|headline| headline.anomaly),
+            summary: finding.cause.breakdown().and(finding.history.impossible.clone()),
             known: excuse(finding),
         })
     }
