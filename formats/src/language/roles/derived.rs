@@ -58,6 +58,26 @@ pub(super) fn follows_from_value(column: &Column, context: &Context<'_>, has_key
     !is_chosen
 }
 
+/// Whether a field varies with the written value, and comes back with it when another client reads that. The id of a transaction does not.
+pub(super) fn travels_with_value(column: &Column, context: &Context<'_>) -> bool {
+    let history = context.history;
+    let writes: FxHashMap<_, _> = column
+        .set()
+        .filter(|cell| context.stores(cell.0))
+        .map(|write| (context.cell(write.0), write))
+        .collect();
+    let reads = || {
+        column
+            .set()
+            .filter(|cell| context.is_read(cell.0))
+            .filter_map(|read| Some((read, *writes.get(&context.cell(read.0))?)))
+    };
+
+    reads().all(|(read, write)| read.1 == write.1)
+        && reads().any(|(read, write)| history.process(read.0) != history.process(write.0))
+        && writes.values().map(|write| write.1).collect::<FxHashSet<_>>().len() > 1
+}
+
 /// How many values were read from registers, and how many of them after a write with another value of the field had ended.
 fn replaced_values(column: &Column, context: &Context<'_>) -> (usize, usize) {
     let history = context.history;

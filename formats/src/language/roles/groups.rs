@@ -1,7 +1,7 @@
 //! The roles of a field that reads and updates have alike: part of the key, the id of a transaction, a time.
 
 use super::column::{Column, Context, time};
-use super::derived::follows_from_value;
+use super::derived::{follows_from_value, travels_with_value};
 use super::reading::{Doubt, Reading, Tried};
 use crate::mapping::{Mapping, TXN};
 use crate::names::Member;
@@ -210,6 +210,7 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     };
     let longest = if is_of_client { STATEMENTS_OF_AN_EXAMPLE } else { STATEMENTS };
     if statements > longest * seen.len()
+        || travels_with_value(column, context)
         || column.follows_from(history, REPEATS, |op| context.object(op))
         || column.follows_from(history, REPEATS, |op| context.function(op))
     {
