@@ -48,7 +48,7 @@ pub fn hunt(
     let mut warnings = Vec::new();
     let prepared = probe(&mut first, settings, &mut *watch).and_then(|abilities| {
         first.player.may_wait = abilities.may_wait;
-        Ok((known::causes(&mut first, settings, checker, &mut warnings)?, abilities))
+        Ok((known::causes(&mut first, settings, checker, &mut *watch, &mut warnings)?, abilities))
     });
     let (known, abilities) = match prepared {
         Ok(prepared) => prepared,

@@ -2,7 +2,7 @@
 
 use crate::cause::Cause;
 use crate::lane::Lane;
-use crate::{Checker, Known, Settings};
+use crate::{Checker, Known, Settings, Tally, Watch};
 
 /// How often a script may pass before it counts as fixed.
 const TRIES: usize = 3;
@@ -12,10 +12,15 @@ pub(crate) fn causes<'a>(
     lane: &mut Lane,
     settings: &'a Settings,
     checker: &dyn Checker,
+    watch: Watch<'_>,
     warnings: &mut Vec<String>,
 ) -> Result<Vec<(&'a str, Cause)>, String> {
     let mut causes = Vec::new();
     for known in &settings.known {
+        if !watch(&Tally::default()) {
+            return Err("the run has ended".into());
+        }
+
         let found = (0..TRIES).find_map(|_| cause(lane, known, checker).transpose());
         match found.transpose().map_err(|error| format!("{}: {error}", known.name))? {
             Some(cause) => causes.push((&*known.name, cause)),
