@@ -1,4 +1,4 @@
-//! The rows of `tribunal run`: its default clients and keys on a store in memory, for far fewer operations than a default run has.
+//! The rows of `tribunal run`: its default clients and keys on a store in memory, for fewer operations than a default run has.
 
 use super::Flaw::{AnswersFromOldState, AppliesTwice, DropsEffect, IgnoresCondition, NeverAnswers};
 use super::{Flaw, Row, assert_table};
@@ -12,9 +12,9 @@ use std::time::Duration;
 use tribunal_runner::run::{Settings, System, run};
 use tribunal_runner::{Client, Error, Key, Memory, Node, Operation, Response, Workload};
 
-/// A request that is applied twice shows only if another one came between, so it needs more.
-const OPERATIONS: usize = 600;
-const OPERATIONS_WITH_RETRIES: usize = 3_000;
+/// Most flaws show in a short run. The long one is still shorter than the default five seconds on this store.
+const SHORT: usize = 600;
+const LONG: usize = 15_000;
 
 /// How many requests an old state lacks, and after how many a request is applied again.
 const LAG: usize = 5;
@@ -157,7 +157,12 @@ impl Node for Broken {
     }
 }
 
-fn is_caught(row @ (words, _, flaw): Row, seed: usize) -> bool {
+fn is_caught(row: Row, seed: usize) -> bool {
+    let is_flawed = !row.1.is_empty() && !HARMLESS.contains(&row);
+    is_caught_within(SHORT, row, seed) || is_flawed && is_caught_within(LONG, row, seed)
+}
+
+fn is_caught_within(operations: usize, row @ (words, _, flaw): Row, seed: usize) -> bool {
     let workload =
         *Workload::ALL.iter().find(|workload| words.split(' ').next() == Some(workload.name())).unwrap();
     let settings = Settings {
@@ -174,7 +179,7 @@ fn is_caught(row @ (words, _, flaw): Row, seed: usize) -> bool {
     let (lab, store) = (Lab::new(), Arc::<Mutex<Store>>::default());
     let system = System { nodes: vec![Arc::new(Broken(Arc::clone(&store), row))], ..System::default() };
     let file = File::create(lab.path().join("history.jsonl")).unwrap();
-    let operations = if flaw == AppliesTwice { OPERATIONS_WITH_RETRIES } else { OPERATIONS };
+
     let summary = run(&settings, system, Box::new(file), &AtomicBool::new(false), &mut |status| {
         // The clients go on until the display returns.
         if status.activity == "no fault" {
