@@ -47,11 +47,11 @@ pub(super) fn follows_from_value(column: &Column, context: &Context<'_>, has_key
         return false;
     }
 
-    let (read, replaced) = replaced_values(column, context);
+    let [read, overwritten, replaced] = replaced_values(column, context);
     let are_words = cells().all(|cell| is_word(cell.1));
     let is_chosen = match are_words || fields.len() < written.len() {
-        // A single such value is just what one stale read leaves.
-        true => replaced * CHOSEN_ONE_IN >= read && (are_words || replaced != 1),
+        // A single overwritten value is just what one stale read leaves.
+        true => replaced * CHOSEN_ONE_IN >= read && (are_words || overwritten != 1),
         // Each key is written once, and all are read later.
         false => !has_keys && replaced >= FEWEST && 2 * replaced > read,
     };
@@ -78,15 +78,16 @@ pub(super) fn travels_with_value(column: &Column, context: &Context<'_>) -> bool
         && writes.values().map(|write| write.1).collect::<FxHashSet<_>>().len() > 1
 }
 
-/// How many values were read from registers, and how many of them after a write with another value of the field had ended.
-fn replaced_values(column: &Column, context: &Context<'_>) -> (usize, usize) {
+/// How many values were read from registers, how many of them after the next write had ended, and for how many that write has another
+/// value of the field.
+fn replaced_values(column: &Column, context: &Context<'_>) -> [usize; 3] {
     let history = context.history;
     let precedes =
         |a: OpId, b: OpId| if history.is_timed() { history.end(a) < history.start(b) } else { a < b };
 
     let mut writes: FxHashMap<_, Vec<OpId>> = FxHashMap::default();
     let mut writer = FxHashMap::default();
-    let mut read: FxHashMap<_, bool> = FxHashMap::default();
+    let [mut read, mut overwritten, mut replaced] = [(); 3].map(|()| FxHashSet::default());
     for op in context.by_start().filter(|&op| context.is_ok(op) && context.value(op) != Value::NULL) {
         let writes = writes.entry(context.object(op)).or_default();
         if context.stores(op) {
@@ -96,9 +97,13 @@ fn replaced_values(column: &Column, context: &Context<'_>) -> (usize, usize) {
             writer.get(&context.cell(op)).filter(|_| context.kind(op) == Function::Read)
         {
             let next = writes.get(writes.partition_point(|&write| !precedes(source, write)));
-            *read.entry(context.cell(op)).or_default() |=
-                next.is_some_and(|&next| precedes(next, op) && column.get(next) != column.get(op));
+            let next = next.filter(|&&next| precedes(next, op));
+            let cell = context.cell(op);
+
+            read.insert(cell);
+            overwritten.extend(next.map(|_| cell));
+            replaced.extend(next.filter(|&&next| column.get(next) != column.get(op)).map(|_| cell));
         }
     }
-    (read.len(), read.values().filter(|&&is_replaced| is_replaced).count())
+    [read.len(), overwritten.len(), replaced.len()]
 }
