@@ -99,6 +99,8 @@ pub fn around(store: &Store, foci: &[Focus]) -> io::Result<Vec<Entry>> {
     let each = (SHOWN / foci.len().max(1)).max(4);
     let mut nearest: Vec<Vec<(i64, Entry)>> = vec![Vec::new(); foci.len()];
 
+    let mut nearest_loss: Option<(i64, Entry)> = None;
+
     let is_involved =
         |name: &String| Service::named(name).is_some() || foci.iter().any(|focus| focus.node == *name);
 
@@ -107,6 +109,12 @@ pub fn around(store: &Store, foci: &[Focus]) -> io::Result<Vec<Entry>> {
         let is_among_involved = [&entry.src, &entry.dest].into_iter().all(is_involved);
 
         for (focus, nearest) in foci.iter().zip(&mut nearest) {
+            if let Some(distance) = focus.distance(&entry, true).filter(|_| entry.delivered.is_none())
+                && nearest_loss.as_ref().is_none_or(|loss| distance < loss.0)
+            {
+                nearest_loss = Some((distance, entry.clone()));
+            }
+
             let Some(distance) = focus.distance(&entry, is_among_involved) else { continue };
             let place = nearest.partition_point(|other| other.0 <= distance);
             if place < each {
@@ -117,6 +125,11 @@ pub fn around(store: &Store, foci: &[Focus]) -> io::Result<Vec<Entry>> {
     }
 
     let mut entries: Vec<Entry> = nearest.into_iter().flatten().map(|near| near.1).collect();
+    // Nodes that are no neighbours lose their messages on the way to a third one, which is then involved too.
+    if entries.iter().all(|entry| entry.delivered.is_some()) {
+        entries.extend(nearest_loss.map(|loss| loss.1));
+    }
+
     entries.sort();
     entries.dedup();
     Ok(entries)
