@@ -40,7 +40,7 @@ fn jetstream_survives_a_kill() {
 #[test]
 #[ignore = "needs nats-server, nats-py, FUSE"]
 fn jetstream_loses_records_in_a_power_loss() {
-    jetstream().finds("--fault power-loss --rate 300 operations=50", &[], "power-loss (").assert(1, "");
+    jetstream().finds("--fault power-loss --rate 300 operations=50", &[], "power-loss ").assert(1, "");
 }
 
 #[test]

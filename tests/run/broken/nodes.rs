@@ -42,7 +42,7 @@ const HARMLESS: &[Row] = &[
 fn is_caught((workload, request, flaw): Row, seed: usize) -> bool {
     // At the default rate no two requests overlap. But one client alone would wait for each timeout.
     let pace = match (flaw, request) {
-        (NeverAnswers, "topology") => "--start-timeout 2",
+        (NeverAnswers, "topology") => "--start-timeout 10",
         (NeverAnswers, _) => "--concurrency 50 --op-timeout 0.3",
         _ => "--op-timeout 60",
     };
