@@ -23,7 +23,7 @@ def test_files_are_joined_under_a_clock_error(tmp_path: Path) -> None:
     assert tribunal.certify(files, result, join=True)
     assert isinstance(tribunal.profile(files, join=True), tribunal.Profile)
 
-    with pytest.raises(tribunal.HistoryError, match="missing"):
+    with pytest.raises(FileNotFoundError, match="missing"):
         tribunal.check([*files, tmp_path / "missing.jsonl"], join=True)
     with pytest.raises(tribunal.UsageError, match="paths"):
         tribunal.check([[WRITE], [READ]], join=True)
