@@ -16,8 +16,9 @@ fn replay(lab: &Lab, script: &Path) -> Ran {
 #[ignore = "needs python3"]
 fn a_crash_gets_a_shrunk_script() {
     let lab = sqlite_with("crashes");
-    hunt(&lab, 4, "--forms read,delete")
-        .assert(1, "the store crashed or closed the connection in `DELETE FROM tribunal_t");
+    let ran = hunt(&lab, 4, "--forms read,delete");
+    ran.assert(1, "the store crashed or closed the connection in `DELETE FROM tribunal_t");
+    ran.assert(1, "did not get a valid response");
 
     let script = saved(&lab)[0].with_file_name("1.sql");
     let text = std::fs::read_to_string(&script).unwrap();

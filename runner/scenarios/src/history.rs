@@ -27,7 +27,7 @@ use versions::Versions;
 pub struct History {
     /// The rows at first, as a JSON object.
     initial: String,
-    /// In the order of their starts. Those without steps are not written.
+    /// In the order of their starts.
     operations: Vec<Operation>,
     /// How the transactions of the sessions ended.
     pub counts: Counts,
@@ -83,7 +83,7 @@ impl History {
             start: event.start,
             end: event.end,
             outcome: Outcome::Unknown,
-            steps: vec![json!(["r", "its reply"])],
+            steps: Vec::new(),
             impossible: impossible.clone(),
         };
 
@@ -116,7 +116,7 @@ impl History {
     /// Whether it has no operation.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.operations.iter().all(|operation| operation.steps.is_empty())
+        !self.operations.iter().any(Operation::is_written)
     }
 
     /// It in the standard format. `run` is the JSON of that field of its header.
@@ -124,7 +124,7 @@ impl History {
     pub fn text(&self, run: &str) -> String {
         let Self { initial, operations, .. } = self;
         let lines: String =
-            operations.iter().filter(|operation| !operation.steps.is_empty()).map(Operation::line).collect();
+            operations.iter().filter(|operation| operation.is_written()).map(Operation::line).collect();
         format!(
             "{{\"tribunal\":1,\"spec\":\"multi-register\",\"initial_of\":{initial},\"run\":{run}}}\n{lines}"
         )
@@ -134,6 +134,11 @@ impl History {
 impl Operation {
     fn is(&self, transaction: &Transaction<'_>) -> bool {
         self.process == transaction.process && self.start == transaction.start
+    }
+
+    /// Whether it says anything about the store.
+    fn is_written(&self) -> bool {
+        !self.steps.is_empty() || self.impossible.is_some()
     }
 
     fn line(&self) -> String {
@@ -195,7 +200,7 @@ fn unmet_expectation(script: &Script, events: &[Event]) -> Option<Operation> {
             start,
             end,
             outcome: Outcome::Aborted,
-            steps: vec![json!(["r", "result"])],
+            steps: Vec::new(),
             impossible: Some(format!("the script expects {expected}, but {found}")),
         })
     })

@@ -101,10 +101,7 @@ impl<'a> Steps<'a> {
         }
 
         let is_kept = |step: &(Origin, Value)| step.0.writes() || transaction.outcome != Outcome::Aborted;
-        let mut steps: Vec<Value> = this.steps.into_iter().filter(is_kept).map(|step| step.1).collect();
-        if impossible.is_some() && steps.is_empty() {
-            steps.push(json!(["r", "result"]));
-        }
+        let steps: Vec<Value> = this.steps.into_iter().filter(is_kept).map(|step| step.1).collect();
 
         let Transaction { start, end, outcome, .. } = *transaction;
         this.others.push(Operation {

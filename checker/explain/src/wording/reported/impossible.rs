@@ -3,7 +3,7 @@
 use crate::explanation::{Explanation, Name};
 use crate::notation::{label, who};
 use crate::text::clean;
-use tribunal_checker::history::{History, OpId};
+use tribunal_checker::history::{Function, History, OpId};
 
 /// The most characters of an operation's label.
 const LABEL: usize = 60;
@@ -11,8 +11,14 @@ const LABEL: usize = 60;
 pub(super) fn render(history: &History, op: OpId, reason: &str, base: Explanation) -> Explanation {
     let reason = clean(reason.trim_end_matches('.'));
 
-    let label = label(history, op, LABEL, true).trim_end_matches(['?', ' ']).to_owned();
-    let sentence = format!("{} got an impossible response to {label}", who(history, op));
+    let who = who(history, op);
+    let (sentence, label) = if history.function(op) == Function::Txn && history.micros(op).len() == 0 {
+        (format!("{who} did not get a valid response"), "transaction".to_owned())
+    } else {
+        let label = label(history, op, LABEL, true).trim_end_matches(['?', ' ']).to_owned();
+        (format!("{who} got an impossible response to {label}"), label)
+    };
+
     Explanation {
         summary: format!("{sentence}: {reason}"),
         operations: vec![op],
