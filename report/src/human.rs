@@ -115,7 +115,11 @@ pub(crate) fn problems<'a>(problems: impl Iterator<Item = &'a Problem>, look: &L
     for problem in problems {
         if !shown.contains(&problem) {
             shown.push(problem);
-            text += &paragraph(&format!("no pass: {}", clean(&problem.message)), "  ", look, Role::Bad);
+            let (cause, quoted) = problem.message.split_once('\n').unwrap_or((&problem.message, ""));
+            text += &paragraph(&format!("no pass: {cause}"), "  ", look, Role::Bad);
+
+            // The bar keeps a server's output from passing for a line of the report.
+            text.extend(quoted.lines().map(|line| paragraph(line, "  | ", look, Role::Faint)));
         }
     }
     text
@@ -448,6 +452,17 @@ pub(crate) fn paragraph(text: &str, indent: &str, look: &Look, role: Role) -> St
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_problem_quotes_its_further_lines() {
+        let look = Look { color: false, unicode: true, width: 80 };
+        let problem = Problem::new(crate::ProblemKind::RunFailed, "it crashed:\na: consistent\r\nb");
+
+        assert_eq!(
+            problems([&problem].into_iter(), &look),
+            "  no pass: it crashed:\n  | a: consistent\n  | b\n"
+        );
+    }
 
     #[test]
     fn counts_are_english() {
