@@ -29,6 +29,8 @@ type Open<'a, 'r> = &'a mut dyn FnMut(usize) -> io::Result<Box<dyn Read + 'r>>;
 pub struct Join {
     text: String,
     files: Arc<Files>,
+    /// The format of the first file.
+    format: Option<Format>,
     options: ReadOptions,
     notes: Vec<String>,
 }
@@ -66,14 +68,14 @@ impl Join {
             records.add(&mut Input::new(Watched(file, go_on), name)?, name, process)?;
         }
 
-        let Records { mut text, header, files, notes, is_jepsen, .. } = records;
-        let format = (is_jepsen && header.is_empty()).then_some(Format::JepsenJson);
+        let Records { mut text, header, files, format, notes, is_jepsen, .. } = records;
+        let format_of_text = (is_jepsen && header.is_empty()).then_some(Format::JepsenJson);
         if !header.is_empty() {
             text.insert_str(0, &Datum::map(header.into_iter().collect()).to_string());
         }
 
-        let options = ReadOptions { format, is_joined: names.len() > 1, ..options.clone() };
-        Ok(Self { text, files: Arc::new(files), options, notes })
+        let options = ReadOptions { format: format_of_text, is_joined: names.len() > 1, ..options.clone() };
+        Ok(Self { text, files: Arc::new(files), format, options, notes })
     }
 
     /// What stands for the history if one of its files cannot be read. It has the name of that file.
@@ -127,7 +129,7 @@ impl Join {
         notes.extend_from_slice(&self.notes);
         notes.extend(history.as_ref().ok().and_then(shared_process));
         let name = history.as_ref().map_or_else(|error| error.file.to_string(), |_| format!("{name}{part}"));
-        Recording { name, format, history, notes }
+        Recording { name, format: self.format.unwrap_or(format), history, notes }
     }
 
     fn located_error(&self, error: FormatError, name: &str) -> FormatError {

@@ -20,6 +20,8 @@ pub(super) struct Records<'o> {
     /// The fields of all headers.
     pub(super) header: BTreeMap<Box<str>, Datum>,
     pub(super) files: Files,
+    /// The format of the first file.
+    pub(super) format: Option<Format>,
     pub(super) notes: Vec<String>,
     /// Some records are Jepsen's events.
     pub(super) is_jepsen: bool,
@@ -53,6 +55,7 @@ impl<'o> Records<'o> {
             lines: 1,
             header,
             files,
+            format: None,
             notes,
             is_jepsen: false,
             is_porcupine: None,
@@ -71,6 +74,7 @@ impl<'o> Records<'o> {
         let format = format.map_or_else(|| detect::detect(input, name), Ok)?;
         let is_porcupine = format == Format::Porcupine;
 
+        self.format.get_or_insert(format);
         self.files.begin(name);
         let field = if is_porcupine { "ClientId" } else { Member::Process.name() };
         let process = format!("\"{field}\":{}", Datum::text(process));

@@ -144,6 +144,18 @@ fn a_violation_names_files_and_the_clock_error_that_excuses_it() {
 }
 
 #[test]
+fn a_join_has_the_format_of_its_files() {
+    let reader = "process,f,value\nann,read,1\n";
+    let folder = folder(&[("a.csv", "process,f,value\nbob,write,1\n"), ("b.csv", reader)]);
+    let format = |args: &[&str]| {
+        let ran = run_in(folder.path(), args);
+        ran.out.lines().find(|line| line.starts_with("  format")).expect("a format").to_owned()
+    };
+
+    assert_eq!(format(&["inspect", "--join", "a.csv", "b.csv"]), format(&["inspect", "a.csv"]));
+}
+
+#[test]
 fn a_duration_is_converted_to_the_unit_of_the_times() {
     // The read is stale by 90 ms.
     let stale = |[start, end]: [&str; 2], time: &dyn Fn(u32) -> Value, form| {
