@@ -80,7 +80,7 @@ const KNOWN: &[(Test, &str, &str)] = &[
                 .iter()
                 .any(|magic| head.starts_with(magic))
         },
-        "a compressed file of a kind that is not undone here",
+        "a file compressed with xz, bzip2, 7z or lz4",
         "unpack it, or pack it with gzip or zstd",
     ),
     (
@@ -170,4 +170,17 @@ fn first_name(head: &[u8]) -> Option<u8> {
     let length =
         head[inside..].iter().take_while(|byte| byte.is_ascii_alphanumeric() || **byte == b'_').count();
     (length > 0).then(|| head.get(inside + length).copied())?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::KNOWN;
+    use crate::error::shorten;
+
+    #[test]
+    fn an_error_shows_each_description_whole() {
+        for (_, description, _) in KNOWN {
+            assert_eq!(shorten(description), *description);
+        }
+    }
 }

@@ -179,7 +179,7 @@ pub(super) fn settle(
         if is_expected {
             notes.push("the version of a write was read as the one that it expected".into());
         } else if is_blamed || is_sure && same == 0 {
-            let found = format!("{} with a version that may be the expected one or the new one", first.word);
+            let found = format!("{} with an expected or a new version", first.word);
             return Err((
                 first.line,
                 found,
