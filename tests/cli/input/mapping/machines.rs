@@ -152,7 +152,7 @@ fn a_join_has_the_format_of_its_files() {
         ran.out.lines().find(|line| line.starts_with("  format")).expect("a format").to_owned()
     };
 
-    assert_eq!(format(&["inspect", "--join", "a.csv", "b.csv"]), format(&["inspect", "a.csv"]));
+    assert_eq!(format(&["inspect", "--join", "."]), format(&["inspect", "a.csv"]));
 }
 
 #[test]
