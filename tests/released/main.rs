@@ -6,6 +6,7 @@
 #[cfg(all(unix, feature = "run"))]
 mod adapters;
 mod calls;
+mod checks;
 mod flags;
 mod forged;
 mod later_calls;
@@ -22,7 +23,7 @@ use tribunal::{Calls, Model, Trial, assert_consistent};
 fn releases() -> Vec<PathBuf> {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/stored");
     let folders: Vec<PathBuf> = fs::read_dir(stored).unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert!(folders.len() >= 5, "the releases were found");
+    assert!(folders.len() >= 6, "the releases were found");
     folders
 }
 
@@ -49,6 +50,11 @@ fn saved_calls_open_whole() {
             typed_calls::hold(Files::Read(&folder));
         }
     }
+}
+
+#[test]
+fn a_program_that_uses_check_gets_the_same_answers() {
+    checks::hold(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/inputs"));
 }
 
 #[test]

@@ -22,16 +22,14 @@ HARNESS = {
 }
 
 
-def save_calls(release: Release, folder: Path) -> None:
-    """Compiles the harness of the test against the release, and lets it save its calls."""
+def run_program(release: Release, modules: list[str], body: str, folder: Path) -> None:
+    """Compiles modules of the test against the release, and runs these statements in a folder."""
     workspace = release.main()
     package = next(each["id"] for each in workspace.published() if each["name"] == "tribunal")
-    modules = [module for module, needed in HARNESS.items() if (release.source / needed).exists()]
 
     source = release.folder / "harness.rs"
     declared = "".join(f'#[path = "{RELEASED / module}.rs"] mod {module};\n' for module in modules)
-    called = "".join(f'{module}::hold(calls::Files::Write(".".as_ref()));' for module in modules)
-    source.write_text(f"{declared}fn main() {{ {called} }}\n")
+    source.write_text(f"{declared}fn main() {{ {body} }}\n")
 
     harness = release.folder / "harness"
     library = workspace.library(package)["filenames"][0]
@@ -45,9 +43,16 @@ def save_calls(release: Release, folder: Path) -> None:
         str(harness),
     ]
     subprocess.run([*command, f"--extern=tribunal={library}", *workspace.externs(package)], check=True)
+    subprocess.run([harness], cwd=folder, check=True)
+
+
+def save_calls(release: Release, folder: Path) -> None:
+    """Lets the harness of the test save its calls with the release."""
+    modules = [module for module, needed in HARNESS.items() if (release.source / needed).exists()]
+    called = "".join(f'{module}::hold(calls::Files::Write(".".as_ref()));' for module in modules)
 
     folder.mkdir()
-    subprocess.run([harness], cwd=folder, check=True)
+    run_program(release, modules, called, folder)
 
 
 def store(release: Release) -> None:
@@ -57,10 +62,17 @@ def store(release: Release) -> None:
     folder.mkdir(parents=True)
 
     save_calls(release, folder / "calls")
+    if (release.source / "src" / "checking.rs").exists():
+        # The test may only expect of `Check` what the release did.
+        run_program(release, ["checks"], 'checks::hold(".".as_ref());', INPUTS)
+
     files = Store(release.program, release.source, folder)
     files.write()
     if files.program.has("check", "--mapping"):
         mapped.write(files)
+    if files.program.has("check", "--join"):
+        files.joined()
+        files.rare_certificates()
     if "run" in files.program.commands():
         driven.write(files)
     files.save_runs()

@@ -248,6 +248,38 @@ class Store:
         version = self.program.run("--version").stdout.split()[-1]
         self.record(*command, "--format", "jsonl", resumes={"version": version, "elapsed_ms": times})
 
+    def joined(self) -> None:
+        """A history of several files, whose results name them. It is violated unless their clocks may differ."""
+        shutil.copytree(INPUTS / "joined", self.folder / "joined")
+        for results, options in [("joined.jsonl", []), ("joined-clocks.jsonl", ["--clock-error", "20"])]:
+            check = ["check", "--format", "jsonl", "--join", *options, "joined"]
+            self.record(*check)
+            self.program.run(*check, "--output", results)
+            self.record("certify", "--format", "jsonl", "joined", results)
+            self.record("merge", "--format", "jsonl", results)
+
+    def rare_certificates(self) -> None:
+        """The forms of certificates that no small generated history has."""
+        repeated_values = "P1: W(x)1 W(y)1\nP2: W(x)1 W(y)1\nP3: R(y)1 R(x)NIL\n"
+
+        # Whole views for so many clients would have millions of entries.
+        calls = ((client, f) for client in range(2100) for f in ("write", "read"))
+        rows = (f"{client},{f},{client},{2 * at},{2 * at + 1}\n" for at, (client, f) in enumerate(calls))
+        short_lived_clients = "process,f,value,start,end\n" + "".join(rows)
+
+        for history, text in [("cases.hist", repeated_values), ("windows.csv", short_lived_clients)]:
+            (self.folder / history).write_text(text)
+            form = Path(history).stem
+
+            check = ["check", "--model", "causal", history]
+            self.record(*check, "--format", "jsonl")
+            [(line, result)] = self.program.results(*check, "--certificates", "inline")
+            assert form in result["certificate"], f"{history} has another form of certificate"
+
+            (self.folder / f"{form}.jsonl").write_text(line + "\n")
+            self.record("certify", "--format", "jsonl", history, f"{form}.jsonl")
+            self.record("merge", "--format", "jsonl", f"{form}.jsonl")
+
     def project(self) -> None:
         """Options in a file, specs in Rhai, and quorum configurations."""
         self.record("check", "late.jsonl", folder="project")

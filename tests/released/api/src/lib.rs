@@ -26,3 +26,4 @@ include!("releases/bc20dca1.rs");
 include!("releases/3a1aac3f.rs");
 include!("releases/ade89551.rs");
 include!("releases/b1e34d2d.rs");
+include!("releases/68887dfc.rs");
