@@ -1,9 +1,9 @@
 """A real server, killed in the middle of the work, recorded and checked.
 
-    pip install tribunal pytest redis
+    pip install ./python pytest redis
     pytest examples/python
 
-It needs redis-server on the path.
+Run these in the root of a clone. The test needs redis-server on the path.
 """
 
 from __future__ import annotations

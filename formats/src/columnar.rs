@@ -44,7 +44,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         let found = file_of(source.format);
         return Err(FormatError::new(source.name, 0, 0, found, "a format that this program was built with")
             .kind(ErrorKind::UnknownFormat)
-            .help("the program of the Python package reads it (pip install tribunal), or save it as CSV"));
+            .help("the program of the Python package reads it (in a clone: pip install './python[parquet]'), or save it as CSV"));
     };
     // One input holds one history: there is nothing to stop.
     _ = sink(reader(&mut Rest(input), source.name, source.format, source.options)?);

@@ -2,6 +2,7 @@
 
 mod graph;
 mod modules;
+mod registries;
 mod skips;
 
 use serde_json::Value;

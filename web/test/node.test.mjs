@@ -17,7 +17,7 @@ writeFileSync(join(folder, "package.json"), "{}");
 execFileSync("npm", ["install", "--silent", "--no-audit", "--no-fund", join(folder, packed)], { cwd: folder });
 
 const run = (program, args, options = {}) => spawnSync(program, args, { cwd: folder, encoding: "utf8", maxBuffer: 1 << 28, ...options });
-const here = (args, options) => run("npx", ["tribunal", ...args], options);
+const here = (args, options) => run(join(folder, "node_modules/.bin/tribunal"), args, options);
 
 test("every example gets the verdicts of the native program", () => {
   const { examples } = JSON.parse(readFileSync(join(dist, "page/lists.json"), "utf8"));

@@ -331,7 +331,8 @@ def explained(error: BaseException) -> BaseException:
     if "No module named 'tribunal'" not in str(error):
         return error
     return TribunalError(
-        "the workers have no package `tribunal`: install it where they run, or name the interpreter that has it (PYSPARK_PYTHON)"
+        "the workers have no package `tribunal`: install it from your clone where they run, "
+        "or name the interpreter that has it (PYSPARK_PYTHON)"
     )
 
 

@@ -24,7 +24,7 @@ pub(super) fn read(
     });
     let stream = stream.map_err(|error| {
         if Python::attach(|py| error.is_instance_of::<PyImportError>(py)) {
-            let missing = "the package pyarrow beside it: pip install 'tribunal[parquet]'";
+            let missing = "the package pyarrow beside it: pip install pyarrow";
             return FormatError::new(name, 0, 0, columnar::file_of(format), missing);
         }
         columnar::broken(name, format, &error)
