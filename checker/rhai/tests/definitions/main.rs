@@ -160,6 +160,19 @@ fn what_is_no_definition_is_refused_where_it_is_read() {
 }
 
 #[test]
+fn a_definition_cannot_sleep_but_may_have_a_function_of_that_name() {
+    let line = "{\"process\":0,\"f\":\"go\",\"start\":1,\"end\":2}\n";
+    let with_step = |body: &str| format!("fn initial() {{ 0 }}\nfn step(state) {{ {body}; state }}");
+
+    for body in ["sleep(1)", "sleep(0.5)", "let seconds = 1; seconds.sleep()", "Fn(\"sl\" + \"eep\").call(1)"]
+    {
+        let told = judge(line, &with_step(body), Model::Linearizable).expect_err(body).to_string();
+        assert!(told.contains("cannot sleep"), "{told}");
+    }
+    assert!(is_consistent(line, &(with_step("sleep(1)") + "\nfn sleep(hours) { hours }")));
+}
+
+#[test]
 fn the_manual_s_example_sells_each_seat_once() {
     let page = include_str!("../../../../docs/data-types.md");
     let definition = page
