@@ -121,7 +121,7 @@ impl<'r> Input<'r> {
 
     fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, FormatError> {
         let (reader, packed) =
-            decompress::open_either(reader).map_err(|error| FormatError::io(file, 0, &error))?;
+            decompress::open_either(Box::new(reader)).map_err(|error| FormatError::io(file, 0, &error))?;
         let mut input = Self::empty(reader, file);
         input.whole = whole.filter(|_| !packed);
         input.peek(HEAD)?;

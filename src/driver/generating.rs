@@ -4,6 +4,7 @@ use super::orders::{Finishes, can_finish};
 use super::roles::Filter;
 use super::scenario::{Phase, Scenario, Step};
 use crate::SequentialSpec;
+use tribunal_base::sort::Sort;
 
 /// The operations before and after the parallel phase. With roles, each thread has some after it.
 const BEFORE: usize = 2;
@@ -90,7 +91,7 @@ impl<Op: Clone> Draft<Op> {
     }
 
     pub(super) fn sort(&mut self) {
-        self.0.sort_by_key(|entry| entry.step.rank());
+        self.0.sort_by_rank_of(|entry| entry.step.rank());
     }
 
     /// Removes calls of the phases up to `last` that could wait for ever. A thread cannot be ended from outside, so each such call
@@ -168,7 +169,7 @@ pub(super) fn generate<S: SequentialSpec>(
     // An operation that may run only once goes to the first place that draws it. That should be anywhere in the parallel phase.
     let mut empty: Vec<usize> = (0..places.len()).collect();
     random.shuffle(&mut empty);
-    empty.sort_by_key(|&place| places[place].0 != Phase::Parallel);
+    empty.sort_by_rank_of(|&place| places[place].0 != Phase::Parallel);
 
     let mut entries: Vec<Option<Entry<S::Op>>> = places.iter().map(|_| None).collect();
     for round in 0..ROUNDS {

@@ -8,6 +8,7 @@ use super::executor::Run;
 use super::scenario::Scenario;
 use crate::SequentialSpec;
 use std::collections::HashSet;
+use tribunal_base::sort::Sort;
 
 /// The budget of [`explore`].
 const CONFIGURATIONS: usize = 20_000;
@@ -48,7 +49,7 @@ pub(super) fn find<S: SequentialSpec>(
         let head = |thread: usize| Some((thread, *threads[thread].get(positions[thread])?));
         let mut heads: Vec<(usize, usize)> = (0..threads.len()).filter_map(head).collect();
         // The call that returned first is tried first.
-        heads.sort_by_key(|&(_, step)| std::cmp::Reverse(run[step].end));
+        heads.sort_by_rank_of(|&(_, step)| std::cmp::Reverse(run[step].end));
         let Some(first_end) = heads.last().map(|&(_, step)| run[step].end) else {
             if accept(&state) {
                 return Ok(Some(order));

@@ -2,6 +2,7 @@
 
 use std::fmt::{Debug, Write};
 use std::ops::Range;
+use tribunal_base::sort::Sort;
 
 /// A fixed scenario for [`Driver::scenario`](super::Driver::scenario). A failure prints the code of its own.
 ///
@@ -84,7 +85,7 @@ impl<Op> Scenario<Op> {
     }
 
     pub(super) fn of(mut steps: Vec<Step<Op>>) -> Self {
-        steps.sort_by_key(Step::rank);
+        steps.sort_by_rank_of(Step::rank);
         Self { steps }
     }
 
@@ -124,8 +125,8 @@ impl<Op> Default for Scenario<Op> {
 
 impl<Op> Step<Op> {
     /// The key by which a scenario is sorted.
-    pub(super) fn rank(&self) -> (Phase, u32) {
-        (self.phase, if self.phase == Phase::Parallel { self.thread } else { 0 })
+    pub(super) fn rank(&self) -> (u8, u32) {
+        (self.phase as u8, if self.phase == Phase::Parallel { self.thread } else { 0 })
     }
 }
 

@@ -11,6 +11,7 @@ use crate::{Failure, SequentialSpec};
 use std::collections::HashMap;
 use std::fmt;
 use std::time::{Duration, Instant};
+use tribunal_base::sort::Sort;
 
 /// A race may show rarely. So a smaller scenario gets at least this many batches in a quick pass and in a thorough one, and more if
 /// the last failure took long.
@@ -269,7 +270,7 @@ impl<S: SequentialSpec> Shrinking<'_, S> {
         let mut untried: Vec<usize> = (first.unwrap_or(0)..self.draft.0.len()).collect();
 
         // What started last is the least likely to matter, and a try that fails again is the cheapest.
-        untried.sort_by_key(|&index| self.last().starts[index]);
+        untried.sort_by_rank_of(|&index| self.last().starts[index]);
         while let Some(gone) = untried.pop() {
             if self.try_without(|index| index == gone) {
                 untried.iter_mut().filter(|index| **index > gone).for_each(|index| *index -= 1);

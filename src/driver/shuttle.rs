@@ -162,7 +162,7 @@ fn run_once<Op, Ret>(
 {
     let spawn = |(thread, open): (u32, Handle<Op, Ret>)| {
         let (scenario, log, turns) = (Arc::clone(scenario), Arc::clone(log), Arc::clone(turns));
-        shuttle::thread::spawn(move || {
+        spawn_boxed(Box::new(move || {
             let block_on: &BlockOn<'_> = &|future| shuttle::future::block_on(future);
             let mut apply = open();
             let lanes = scenario.lanes();
@@ -177,7 +177,7 @@ fn run_once<Op, Ret>(
             }
             // The handle lives until the run is over.
             wait_for_lanes(&turns, lanes.len());
-        })
+        }))
     };
 
     let mut handles = handles.into_iter();
@@ -186,6 +186,11 @@ fn run_once<Op, Ret>(
 
     drop(handles);
     threads.into_iter().for_each(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic)));
+}
+
+/// Shuttle's code for a thread is long, and would be compiled again for each closure.
+fn spawn_boxed(work: Box<dyn FnOnce() + Send>) -> shuttle::thread::JoinHandle<()> {
+    shuttle::thread::spawn(work)
 }
 
 fn runner(turns: &Arc<Mutex<Turns>>, seed: u64, schedules: usize, most_yields: usize) -> Runner<RandomTurns> {

@@ -8,6 +8,7 @@ use super::orders::{self, TooLong};
 use super::scenario::Scenario;
 use crate::{Call, Model, Outcome, SequentialSpec};
 use std::fmt::Write as _;
+use tribunal_base::sort::Sort;
 use tribunal_explain::call_text;
 
 /// The budget of the search.
@@ -72,7 +73,7 @@ pub(super) fn calls<Op: Clone, Ret: Clone>(scenario: &Scenario<Op>, run: &Run<Re
             end: if timed.is_open() { timed.start } else { timed.end },
         })
         .collect();
-    calls.sort_by_key(|call| call.start);
+    calls.sort_by_rank_of(|call| call.start);
     calls
 }
 

@@ -4,6 +4,7 @@ use crate::checker::history::OperationLevel;
 use crate::{Call, CallCrash, Outcome, SequentialSpec};
 use std::fmt;
 use std::ops::{Bound, RangeBounds};
+use tribunal_base::sort::Sort;
 
 /// A call and its version: its position in the order, as the system reports it.
 pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>, Option<i64>);
@@ -70,7 +71,7 @@ impl<S: SequentialSpec> Calls<S> {
     /// Calls that were recorded by other means, with the versions that the system reported. See [`ok_at`](crate::Pending::ok_at).
     #[must_use]
     pub fn versioned(mut calls: Vec<Versioned<S>>) -> Self {
-        calls.sort_by_key(|(call, _)| call.start);
+        calls.sort_by_rank_of(|(call, _)| call.start);
         let (calls, mut versions): (Vec<_>, Vec<_>) = calls.into_iter().unzip();
         if versions.iter().all(Option::is_none) {
             versions = Vec::new();
@@ -102,7 +103,7 @@ impl<S: SequentialSpec> Calls<S> {
     /// Sets the crashes of the system, for the models of systems that crash.
     #[must_use]
     pub fn with_crashes(self, mut crashes: Vec<CallCrash>) -> Self {
-        crashes.sort_by_key(|crash| crash.time);
+        crashes.sort_by_rank_of(|crash| crash.time);
         Self { crashes, ..self }
     }
 

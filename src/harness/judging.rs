@@ -11,7 +11,7 @@ use crate::checker::engine::{
 };
 use crate::{CallError, Limits, Model, OpId, Refutation, SequentialSpec, Verdict, Witness, check_calls};
 use tribunal_base::threads::on_large_stack;
-use tribunal_explain::make::{ExplainedCalls, explain_calls, explain_clash};
+use tribunal_explain::make::{ExplainedCalls, explain_calls, explain_clash, printed};
 
 fn plan<S: SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> CallPlan {
     let features = CallFeatures { crashes: &calls.crashes, levels: &calls.levels, versions: &calls.versions };
@@ -128,7 +128,7 @@ impl Trial {
             false => None,
         };
         let settled = settled.transpose().map_err(|clash| {
-            violated(calls, Model::Linearizable, explain_clash(calls, &calls.versions, &clash))
+            violated(calls, Model::Linearizable, explain_clash(&printed(calls), &calls.versions, &clash))
         })?;
         let judged = settled.as_deref().unwrap_or(calls);
         let registers = match plan {

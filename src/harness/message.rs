@@ -1,11 +1,12 @@
 //! The text of a violation: one sentence, a small picture, the calls, and how to see them again.
 
-use super::calls::Calls;
+use super::calls::{Annotation, Calls};
 use super::finding::{Finding, Violation};
 use super::statistics::Census;
 use super::trial::Failure;
 use crate::{History, Model, Outcome, SequentialSpec, Unknown};
 use std::fmt::Write as _;
+use tribunal_explain::make::{PrintedCall, printed};
 use tribunal_explain::{Explanation, call_text};
 use tribunal_report::{Look, draw, draw_proof, wrap};
 
@@ -22,13 +23,14 @@ pub(super) fn violation<S: SequentialSpec>(
     history: Option<History>,
     explanation: Explanation,
 ) -> Finding {
-    let message = text(calls, model, history.as_ref(), &explanation);
+    let message = text(&printed(calls), calls.annotations(), model, history.as_ref(), &explanation);
     let violation = history.map(|history| Box::new(Violation { model, history, explanation }));
     Finding { failure: Failure::Violated { message }, violation }
 }
 
-fn text<S: SequentialSpec>(
-    calls: &Calls<S>,
+fn text(
+    calls: &[PrintedCall<'_>],
+    annotations: &[Annotation],
     model: Model,
     history: Option<&History>,
     explanation: &Explanation,
@@ -54,7 +56,7 @@ fn text<S: SequentialSpec>(
     }
 
     let shown: Vec<usize> = explanation.operations.iter().map(|op| op.index()).collect();
-    around(&mut message, calls, &shown);
+    around(&mut message, calls, annotations, &shown);
     message
 }
 
@@ -99,7 +101,7 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
 }
 
 /// Lists the shown calls with their times, and what the wrong ones should have returned. Ends with an empty line.
-fn list<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, explanation: &Explanation) {
+fn list(message: &mut String, calls: &[PrintedCall<'_>], explanation: &Explanation) {
     for op in &explanation.operations {
         let call = &calls[op.index()];
         let end = if call.outcome == Outcome::Info { String::new() } else { call.end.to_string() };
@@ -114,10 +116,10 @@ fn list<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, explanation: 
 }
 
 /// Lists the events around the calls that are shown.
-fn around<S: SequentialSpec>(message: &mut String, calls: &Calls<S>, shown: &[usize]) {
+fn around(message: &mut String, calls: &[PrintedCall<'_>], annotations: &[Annotation], shown: &[usize]) {
     let start = shown.iter().map(|&at| calls[at].start).min().unwrap_or(0);
     let end = shown.iter().map(|&at| calls[at].end).max().unwrap_or(i64::MAX);
-    for remark in calls.annotations() {
+    for remark in annotations {
         if remark.start <= end && remark.end.is_none_or(|until| until >= start) {
             let until = remark.end.map_or(String::new(), |end| end.to_string());
             _ = writeln!(message, "  meanwhile {}..{until}: {}", remark.start, remark.text);

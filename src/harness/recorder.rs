@@ -18,6 +18,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
+use tribunal_base::sort::Sort;
 
 /// Records the calls of one test run. Clones record the same run.
 ///
@@ -191,11 +192,11 @@ impl<S: SequentialSpec> Recorder<S> {
             }
         }
         // No two calls start at the same time.
-        levels.sort_unstable_by_key(|&(start, _)| start);
+        levels.sort_by_rank_of(|&(start, _)| start);
         let levels = levels.into_iter().map(|(_, level)| level).collect();
         let mut history = Calls::versioned(calls).with_levels(levels);
         history.annotations.clone_from(&locked(&self.shared.annotations));
-        history.annotations.sort_by_key(|annotation| annotation.start);
+        history.annotations.sort_by_rank_of(|annotation| annotation.start);
         let mut crashes = locked(&self.shared.crashes).clone();
         crashes.retain(|crash| crash.time < cut);
         let mut history = history.with_crashes(crashes);

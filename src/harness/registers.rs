@@ -15,7 +15,7 @@ use crate::{
 };
 use std::borrow::Cow;
 use std::collections::HashSet;
-use tribunal_explain::make::{in_own_words, settled};
+use tribunal_explain::make::{in_own_words, printed, settled};
 use tribunal_pipeline::{Task, Violation};
 
 /// The calls as a history of a built-in type, and the engine's verdict on it.
@@ -77,7 +77,8 @@ impl Judged {
         let explanation = violation.explain(&trial.limits);
 
         let history = settled(Cow::Borrowed(&self.history), model).into_owned();
-        let explanation = in_own_words(spec, calls, &history, explanation);
+        let observes = |call: usize| spec.observes(&calls[call].op, None);
+        let explanation = in_own_words(&printed(calls), &observes, &history, explanation);
         message::violation(calls, model, Some(history), explanation)
     }
 

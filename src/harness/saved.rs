@@ -12,6 +12,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::Path;
 use thiserror::Error;
+use tribunal_base::sort::Sort;
 
 /// Why a file of calls cannot be read.
 #[derive(Debug, Error)]
@@ -157,7 +158,7 @@ impl<S: SavedSpec> Calls<S> {
         }
         let levels = reader.levels.unwrap_or_default();
         let mut order: Vec<usize> = (0..reader.calls.len()).collect();
-        order.sort_by_key(|&call| reader.calls[call].0.start);
+        order.sort_by_rank_of(|&call| reader.calls[call].0.start);
         let levels = order.iter().map(|call| levels.get(call).copied().unwrap_or_default()).collect();
         let mut calls = Self::versioned(reader.calls).with_levels(levels);
         calls.annotations = reader.annotations;

@@ -41,7 +41,8 @@ impl<T> Sort<T> for [T] {
     }
 
     fn sort_by_rank_of<K: Key>(&mut self, mut key: impl FnMut(&T) -> K) {
-        if K::BITS > u128::BITS {
+        // In a `const` block, the branch that is not taken is not compiled.
+        if const { K::BITS > u128::BITS } {
             return by_wide_key(self, key);
         }
         if self.len() < 2 {
@@ -68,7 +69,7 @@ fn as_ranks<T: Key>(items: &mut [T]) {
     }
 
     // Indices keep this function small, and it is compiled for each type.
-    if T::BITS <= u64::BITS {
+    if const { T::BITS <= u64::BITS } {
         let mut buffer = Buffer::new(items.len());
         let ranks = buffer.as_mut();
         for at in 0..ranks.len() {

@@ -23,6 +23,25 @@ use tribunal_claims::calls::{CallOrder, Recorded};
 const SHORT: usize = 32;
 const LONG: usize = 200;
 
+/// A call that can only be printed. What needs no more is compiled once, and not again for each spec.
+pub type PrintedCall<'a> = Call<&'a dyn Debug, &'a dyn Debug>;
+
+/// The calls without their types.
+pub fn printed<Op: Debug, Ret: Debug>(calls: &[Call<Op, Ret>]) -> Vec<PrintedCall<'_>> {
+    let mut printed = Vec::with_capacity(calls.len());
+    for &Call { process, ref op, ref ret, outcome, start, end } in calls {
+        let (op, ret) = (op as &dyn Debug, ret.as_ref().map(|ret| ret as &dyn Debug));
+        printed.push(Call { process, op, ret, outcome, start, end });
+    }
+    printed
+}
+
+/// A verified order of calls after which the wrong one does not fit, and the spec's reason.
+struct Misfit<'a> {
+    order: CallOrder<&'a dyn Debug>,
+    why: Option<String>,
+}
+
 /// An explanation of typed calls, with what a diagram needs.
 #[derive(Debug)]
 pub struct ExplainedCalls {
@@ -53,7 +72,30 @@ pub fn explain_calls<S: SequentialSpec>(
     let Scene { order, neighbours } = scene::scene(spec, checked, wrong, longest);
     let has_order = order.is_some();
     let order = order.and_then(|order| verified(spec, model, checked, order));
-    let changes = order.as_ref().map_or(&[][..], |order| &order.changes);
+
+    let misfit = order.as_ref().map(|order| Misfit {
+        why: spec.explain(&order.last, &recorded[wrong].op, recorded[wrong].ret.as_ref()),
+        order: CallOrder {
+            steps: Vec::new(),
+            changes: order.changes.iter().map(|(call, state)| (*call, state as &dyn Debug)).collect(),
+            last: &order.last,
+            misfit: wrong,
+            has_earlier_changes: order.has_earlier_changes,
+            is_whole: order.is_whole,
+        },
+    });
+    let mut explained = explain_misfit(&printed(recorded), wrong, neighbours, misfit.as_ref());
+    explained.explanation.dropped = usize::from(has_order && order.is_none());
+    explained
+}
+
+fn explain_misfit(
+    recorded: &[PrintedCall<'_>],
+    wrong: usize,
+    neighbours: Vec<usize>,
+    misfit: Option<&Misfit<'_>>,
+) -> ExplainedCalls {
+    let changes = misfit.map_or(&[][..], |misfit| &misfit.order.changes);
 
     let mut shown: Vec<usize> =
         changes.iter().map(|change| change.0).chain(neighbours).chain([wrong]).collect();
@@ -64,24 +106,19 @@ pub fn explain_calls<S: SequentialSpec>(
         recorded[wrong].process,
         call_text(&recorded[wrong], SHORT)
     );
-    let mut explanation = Explanation {
-        summary,
-        dropped: usize::from(has_order && order.is_none()),
-        ..with_calls(recorded, &shown, Some(wrong))
-    };
+    let mut explanation = Explanation { summary, ..with_calls(recorded, &shown, Some(wrong)) };
 
     // A call takes effect after its start, and after the call before it in the order.
     let mut instant = i64::MIN;
-    let left_by = |(call, state): &(usize, S::State)| {
+    let left_by = |(call, state): &(usize, &dyn Debug)| {
         instant = instant.max(recorded[*call].start);
         (instant, State::Words(text(state, SHORT)))
     };
     explanation.lane = lane("state", recorded, &shown, changes.iter().map(left_by).collect());
 
-    if let Some(CallOrder { last: state, has_earlier_changes, is_whole, .. }) = &order {
-        let why = spec
-            .explain(state, &recorded[wrong].op, recorded[wrong].ret.as_ref())
-            .map(|why| clean(&why).into_owned());
+    if let Some(Misfit { order: CallOrder { last: state, has_earlier_changes, is_whole, .. }, why }) = misfit
+    {
+        let why = why.as_ref().map(|why| clean(why).into_owned());
         explanation.instead = why.clone().filter(|why| width(why) <= 2 * SHORT).map(Correction::Rule);
 
         let order: Vec<String> = changes.iter().map(|change| format!("#{}", change.0)).collect();
@@ -127,16 +164,14 @@ fn verified<S: SequentialSpec>(
 }
 
 /// Calls that were checked as operations on registers keep their own names, if one of them is more than the read that it stands for.
-pub fn in_own_words<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
+/// `observes` says whether the spec knows that a call changes nothing.
+pub fn in_own_words(
+    calls: &[PrintedCall<'_>],
+    observes: &dyn Fn(usize) -> bool,
     history: &History,
     told: Explanation,
 ) -> Explanation {
-    let is_misnamed = |op: &OpId| {
-        let call = &calls[op.index()];
-        history.function(*op) == Function::Read && !spec.observes(&call.op, None)
-    };
+    let is_misnamed = |op: &OpId| history.function(*op) == Function::Read && !observes(op.index());
     let Some(&wrong) = told.guilty.first().filter(|_| told.operations.iter().any(is_misnamed)) else {
         return told;
     };
@@ -152,8 +187,8 @@ pub fn in_own_words<S: SequentialSpec>(
 }
 
 /// Explains two calls whose versions contradict each other. The lane has their versions, because no state is to blame.
-pub fn explain_clash<Op: Debug, Ret: Debug>(
-    calls: &[Call<Op, Ret>],
+pub fn explain_clash(
+    calls: &[PrintedCall<'_>],
     versions: &[Option<i64>],
     clash: &VersionClash,
 ) -> ExplainedCalls {
@@ -181,11 +216,7 @@ pub fn explain_clash<Op: Debug, Ret: Debug>(
 }
 
 /// An explanation that shows these calls, and says nothing about them yet.
-fn with_calls<Op: Debug, Ret: Debug>(
-    calls: &[Call<Op, Ret>],
-    shown: &[usize],
-    wrong: Option<usize>,
-) -> Explanation {
+fn with_calls(calls: &[PrintedCall<'_>], shown: &[usize], wrong: Option<usize>) -> Explanation {
     let operations = tribunal_base::sort::sorted(shown.iter().map(|&call| OpId::from_index(call)), |op| op);
     let name = |&op: &OpId| Name {
         op,
@@ -208,12 +239,7 @@ fn with_calls<Op: Debug, Ret: Debug>(
 }
 
 /// A lane that says nothing before its first state.
-fn lane<Op, Ret>(
-    name: &str,
-    calls: &[Call<Op, Ret>],
-    shown: &[usize],
-    mut held: Vec<(i64, State)>,
-) -> Option<Lane> {
+fn lane(name: &str, calls: &[PrintedCall<'_>], shown: &[usize], mut held: Vec<(i64, State)>) -> Option<Lane> {
     let begin = shown.iter().map(|&call| calls[call].start).min()?;
     if held.first()?.0 > begin {
         held.insert(0, (begin, State::Unknown));
@@ -222,7 +248,7 @@ fn lane<Op, Ret>(
 }
 
 /// A history whose operations show the calls.
-fn outline<Op: Debug, Ret: Debug>(calls: &[Call<Op, Ret>]) -> Option<History> {
+fn outline(calls: &[PrintedCall<'_>]) -> Option<History> {
     let mut outline = Outline::default();
     for Call { process, op, ret, outcome, start, end } in calls {
         let result = ret.as_ref().map(|ret| text(ret, LONG)).filter(|result| result != "()");

@@ -42,7 +42,9 @@ pub use tribunal_checker::engine::{Labelling, Lattice, Missing};
 
 /// Makes explanations.
 pub mod make {
-    pub use crate::calls::{ExplainedCalls, explain_calls, explain_clash, in_own_words};
+    pub use crate::calls::{
+        ExplainedCalls, PrintedCall, explain_calls, explain_clash, in_own_words, printed,
+    };
     pub use crate::census::Census;
     pub use crate::explain::explain;
     pub use crate::justify::{JUSTIFIED, justify};

@@ -6,11 +6,11 @@ use super::check::check;
 use super::judgement::Options;
 use super::total_order::{TypedProblem, decide_typed};
 use crate::evidence::Witness;
-use crate::limits::{Limits, Meter};
+use crate::limits::Limits;
 use crate::model::Model;
 use crate::problem::calls::{
     Attempts, Call, CallCrash, CallError, CallFeatures, CallPlan, built_in_history, calls_after,
-    program_order, register_history_after, register_kind,
+    program_order, register_history_after, register_kind, timings,
 };
 use crate::spec::SequentialSpec;
 use crate::verdict::Verdict;
@@ -155,7 +155,7 @@ pub fn check_calls_after<S: SequentialSpec>(
         CallPlan::BuiltIn => check_as_built_in(spec, calls, model, limits),
         CallPlan::CutOff => {
             // Report errors in terms of the original calls.
-            program_order(calls)?;
+            program_order(&timings(calls))?;
 
             let after = calls_after(spec, calls, crashes, model);
             let attempts = Attempts(spec);
@@ -210,12 +210,12 @@ pub fn check_calls_within<S: SequentialSpec>(
         return Err(CallError::TooLong { calls: calls.len() });
     }
     let model = if model.is_recovery() { Model::Linearizable } else { model };
-    let order = program_order(calls)?;
+    let timings = timings(calls);
+    let problem = TypedProblem { calls: &timings, model, order: &program_order(&timings)?, limits, budget };
 
-    if let Some(view) = hinted::view(spec, calls, model, &order, &Meter::start(limits)) {
+    if let Some(view) = hinted::view(spec, calls, &problem) {
         return Ok(Verdict::Consistent(Witness::View(view)));
     }
-    let problem = TypedProblem { spec, calls, model, order: &order, limits, budget };
-    let verdict = in_pool(limits.threads, || decide_typed(&problem));
+    let verdict = in_pool(limits.threads, || decide_typed(spec, calls, &problem));
     spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
 }

@@ -34,6 +34,22 @@ pub struct Call<Op, Ret> {
     pub end: i64,
 }
 
+/// A call without its operation and its result. What needs no more is compiled once, and not again for each spec.
+pub(crate) type Timing = Call<(), ()>;
+
+pub(crate) fn timings<Op, Ret>(calls: &[Call<Op, Ret>]) -> Vec<Timing> {
+    let mut timings = Vec::with_capacity(calls.len());
+    for &Call { process, outcome, start, end, .. } in calls {
+        timings.push(Timing { process, op: (), ret: None, outcome, start, end });
+    }
+    timings
+}
+
+/// The operation of each call, with its result if that is known.
+fn with_results<Op, Ret>(calls: &[Call<Op, Ret>]) -> Vec<(&Op, Option<&Ret>)> {
+    calls.iter().map(|call| (&call.op, call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok))).collect()
+}
+
 /// Why calls cannot be checked. Numbers are indices of the calls.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[non_exhaustive]
@@ -185,7 +201,7 @@ impl CallPlan {
 }
 
 /// The calls that may have taken effect, sorted by process and then in program order.
-pub(crate) fn program_order<Op, Ret>(calls: &[Call<Op, Ret>]) -> Result<Vec<u32>, CallError> {
+pub(crate) fn program_order(calls: &[Timing]) -> Result<Vec<u32>, CallError> {
     let mut order: Vec<u32> =
         (0..calls.len() as u32).filter(|&call| calls[call as usize].outcome != Outcome::Fail).collect();
     for &call in &order {
@@ -194,8 +210,7 @@ pub(crate) fn program_order<Op, Ret>(calls: &[Call<Op, Ret>]) -> Result<Vec<u32>
             return Err(CallError::EndBeforeStart { call: call as usize, start, end });
         }
     }
-    let end =
-        |call: &Call<Op, Ret>| if call.outcome == Outcome::Ok { call.end } else { crate::history::NEVER };
+    let end = |call: &Timing| if call.outcome == Outcome::Ok { call.end } else { crate::history::NEVER };
     sort::by_key(&mut order, |call| end(&calls[call as usize]));
     sort::by_key(&mut order, |call| calls[call as usize].start);
     sort::by_key(&mut order, |call| calls[call as usize].process);

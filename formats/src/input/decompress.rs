@@ -22,11 +22,11 @@ fn is_skippable(head: &[u8]) -> bool {
 /// # Errors
 /// If the reader fails.
 pub fn open<'r>(reader: impl Read + 'r) -> io::Result<Box<dyn Read + 'r>> {
-    open_either(reader).map(|(reader, _)| reader)
+    open_either(Box::new(reader)).map(|(reader, _)| reader)
 }
 
-/// Like `open`, and also returns whether the input was compressed.
-pub(super) fn open_either<'r>(mut reader: impl Read + 'r) -> io::Result<(Box<dyn Read + 'r>, bool)> {
+/// Like `open`, and also returns whether the input was compressed. It takes a box, so that the decompressors are compiled once.
+pub(super) fn open_either<'r>(mut reader: Box<dyn Read + 'r>) -> io::Result<(Box<dyn Read + 'r>, bool)> {
     let mut head = Vec::new();
     reader.by_ref().take(ZSTD.len() as u64).read_to_end(&mut head)?;
     // gzip has no method 0, but a binary file may begin with the number 35615.

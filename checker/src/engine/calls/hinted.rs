@@ -6,10 +6,11 @@
 //! Completeness is not a goal: all other cases go to the search. Complexity: O(n log n), and n steps of the specification for
 //! each state that a non-deterministic type may be in (at most [`STATES`] states).
 
-use super::Call;
+use super::{Call, TypedProblem};
 use crate::history::{OpId, Outcome};
 use crate::limits::Meter;
 use crate::model::Model;
+use crate::problem::calls::Timing;
 use crate::spec::SequentialSpec;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
@@ -17,26 +18,36 @@ use tribunal_base::sort::Sort;
 /// How many states are followed at a time.
 const STATES: usize = 64;
 
-/// The order of the hints, if every `ok` call has one and the order is a view. `order` lists the calls that may have taken
-/// effect, by process, in program order. A call of unknown outcome without a hint is assumed not to have happened.
+/// The order of the hints, if every `ok` call has one and the order is a view. A call of unknown outcome without a hint is assumed
+/// not to have happened.
 pub(super) fn view<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
-    model: Model,
-    order: &[u32],
-    meter: &Meter,
+    problem: &TypedProblem<'_>,
+) -> Option<Vec<OpId>> {
+    let hint = |call: u32| {
+        let Call { op, ret, outcome, .. } = &calls[call as usize];
+        let ret = ret.as_ref().filter(|_| *outcome == Outcome::Ok);
+        // An observer comes after the change that it has seen.
+        Some((spec.order_hint(op, ret)?, spec.observes(op, ret)))
+    };
+    by_hints(problem, &hint, &|view| is_legal(spec, calls, view, &Meter::start(problem.limits)))
+}
+
+fn by_hints(
+    &TypedProblem { calls, model, order, .. }: &TypedProblem<'_>,
+    hint: &dyn Fn(u32) -> Option<(i64, bool)>,
+    is_legal: &dyn Fn(&[u32]) -> bool,
 ) -> Option<Vec<OpId>> {
     if !matches!(model, Model::Linearizable | Model::Sequential) {
         return None;
     }
     let mut hinted = Vec::new();
     for &call in order {
-        let Call { op, outcome, start, .. } = &calls[call as usize];
-        let ret = calls[call as usize].ret.as_ref().filter(|_| *outcome == Outcome::Ok);
-        match spec.order_hint(op, ret) {
-            // An observer comes after the change that it has seen.
-            Some(hint) => hinted.push((hint, spec.observes(op, ret), *start, call)),
-            None if *outcome == Outcome::Ok => return None,
+        let Call { outcome, start, .. } = calls[call as usize];
+        match hint(call) {
+            Some((hint, observes)) => hinted.push((hint, observes, start, call)),
+            None if outcome == Outcome::Ok => return None,
             None => {}
         }
     }
@@ -44,11 +55,11 @@ pub(super) fn view<S: SequentialSpec>(
     let view: Vec<u32> = hinted.iter().map(|&(.., call)| call).collect();
     let kept = in_program_order(calls, order, &view)
         && (model == Model::Sequential || in_real_time(calls, &view))
-        && is_legal(spec, calls, &view, meter);
+        && is_legal(&view);
     kept.then(|| view.into_iter().map(OpId).collect())
 }
 
-fn in_program_order<Op, Ret>(calls: &[Call<Op, Ret>], order: &[u32], view: &[u32]) -> bool {
+fn in_program_order(calls: &[Timing], order: &[u32], view: &[u32]) -> bool {
     let place: FxHashMap<u32, usize> = view.iter().enumerate().map(|(at, &call)| (call, at)).collect();
     let mut last: Option<(u64, usize)> = None;
     order.iter().filter_map(|call| Some((calls[*call as usize].process, *place.get(call)?))).all(|next| {
@@ -57,7 +68,7 @@ fn in_program_order<Op, Ret>(calls: &[Call<Op, Ret>], order: &[u32], view: &[u32
     })
 }
 
-fn in_real_time<Op, Ret>(calls: &[Call<Op, Ret>], view: &[u32]) -> bool {
+fn in_real_time(calls: &[Timing], view: &[u32]) -> bool {
     let mut latest = i64::MIN;
     view.iter().all(|&call| {
         let Call { start, end, outcome, .. } = calls[call as usize];

@@ -15,6 +15,7 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
+use crate::problem::calls::Timing;
 use crate::problem::{Item, Problem, number};
 use crate::sort;
 use crate::spec::{CellMachine, Interned, Machine, SequentialSpec, SpecKind};
@@ -26,9 +27,8 @@ use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
 
 /// Well-formed calls to be checked.
-pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
-    pub spec: &'a S,
-    pub calls: &'a [Call<S::Op, S::Ret>],
+pub(crate) struct TypedProblem<'a> {
+    pub calls: &'a [Timing],
     pub model: Model,
     /// The calls that may have taken effect, by process, in program order.
     pub order: &'a [u32],
@@ -40,61 +40,93 @@ pub(crate) struct TypedProblem<'a, S: SequentialSpec> {
 /// Distinct operations with their results.
 type Actions<S> = Vec<(<S as SequentialSpec>::Op, Option<<S as SequentialSpec>::Ret>)>;
 
-/// Checks the calls.
-pub(crate) fn decide<S: SequentialSpec>(typed: &TypedProblem<'_, S>) -> Verdict {
-    let meter = Meter::start(typed.limits);
-    let (actions, action) = typed.actions();
-    let observer: Vec<bool> =
-        actions.iter().map(|(op, ret)| typed.spec.is_trusted_read(op, ret.as_ref())).collect();
-    let parts = if typed.model == Model::Sequential { vec![typed.order.to_vec()] } else { typed.parts() };
-    let answers: Vec<_> = sync::map_numbers(parts.len(), |part| {
-        let machine = match Interned::new(typed.spec, &actions, &meter) {
-            Ok(machine) => machine,
-            Err(reason) => return Answer::Open(reason, String::new()),
-        };
-        let shape = typed.shape(&parts[part]);
-
-        if typed.model == Model::Sequential {
-            return strategy::decide_typed(&shape, &mut |_, budget| {
-                let answer = typed.sequential(&machine, &action, &observer, &meter, budget);
-                Some(answer.unwrap_or_else(|reason| Answer::Open(reason, String::new())))
-            });
-        }
-
-        let (problem, tokens) = (typed.problem(&parts[part], &action), Tokens::default());
-        let cx = Context::new(&problem, &machine, &observer, &tokens, &meter);
-        search_in_time(shape, cx, typed.spec.cell_machine(&actions))
-    });
-    typed.assemble(&parts, answers)
+/// What the searches need to know of a spec. Only this is compiled again for each one.
+struct Meaning<'a> {
+    /// The number of each call's action.
+    action: Vec<u32>,
+    /// Whether each action only reads.
+    observer: Vec<bool>,
+    /// The part of the object that a call works on.
+    partition: &'a (dyn Fn(u32) -> Option<u64> + Sync),
+    machine: &'a (dyn Fn() -> Result<Box<dyn Machine + 'a>, Stop> + Sync),
+    cells: &'a (dyn Fn() -> Option<Box<dyn CellMachine + 'a>> + Sync),
 }
 
-impl<S: SequentialSpec> TypedProblem<'_, S> {
-    /// The actions, and for each call its action's number.
-    fn actions(&self) -> (Actions<S>, Vec<u32>) {
-        let mut ids: HashMap<_, u32, FxBuildHasher> = HashMap::default();
-        let mut actions = Actions::<S>::new();
-        let numbers = self.calls.iter().map(|call| {
-            let ret = call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok);
-            *ids.entry((&call.op, ret)).or_insert_with(|| {
-                actions.push((call.op.clone(), ret.cloned()));
-                number(actions.len() - 1)
-            })
+/// Checks the calls.
+pub(crate) fn decide<S: SequentialSpec>(
+    spec: &S,
+    calls: &[Call<S::Op, S::Ret>],
+    typed: &TypedProblem<'_>,
+) -> Verdict {
+    let meter = Meter::start(typed.limits);
+    let (actions, action) = actions::<S>(calls);
+
+    let meaning = Meaning {
+        action,
+        observer: actions.iter().map(|(op, ret)| spec.is_trusted_read(op, ret.as_ref())).collect(),
+        partition: &|call| spec.partition(&calls[call as usize].op),
+        machine: &|| Ok(Box::new(Interned::new(spec, &actions, &meter)?)),
+        cells: &|| spec.cell_machine(&actions),
+    };
+    typed.decide(&meaning, &meter)
+}
+
+/// The actions, and for each call its action's number.
+fn actions<S: SequentialSpec>(calls: &[Call<S::Op, S::Ret>]) -> (Actions<S>, Vec<u32>) {
+    let mut ids: HashMap<_, u32, FxBuildHasher> = HashMap::default();
+    let mut actions = Actions::<S>::new();
+    let numbers = calls.iter().map(|call| {
+        let ret = call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok);
+        *ids.entry((&call.op, ret)).or_insert_with(|| {
+            actions.push((call.op.clone(), ret.cloned()));
+            number(actions.len() - 1)
+        })
+    });
+    let numbers = numbers.collect();
+    (actions, numbers)
+}
+
+impl TypedProblem<'_> {
+    fn decide(&self, meaning: &Meaning<'_>, meter: &Meter) -> Verdict {
+        let Meaning { action, observer, .. } = meaning;
+        let parts = if self.model == Model::Sequential {
+            vec![self.order.to_vec()]
+        } else {
+            self.parts(meaning.partition)
+        };
+
+        let answers: Vec<_> = sync::map_numbers(parts.len(), |part| {
+            let machine = match (meaning.machine)() {
+                Ok(machine) => machine,
+                Err(reason) => return Answer::Open(reason, String::new()),
+            };
+            let shape = self.shape(&parts[part]);
+
+            if self.model == Model::Sequential {
+                return strategy::decide_typed(&shape, &mut |_, budget| {
+                    let answer = self.sequential(&*machine, action, observer, meter, budget);
+                    Some(answer.unwrap_or_else(|reason| Answer::Open(reason, String::new())))
+                });
+            }
+
+            let (problem, tokens) = (self.problem(&parts[part], action), Tokens::default());
+            let cx = Context::new(&problem, &*machine, observer, &tokens, meter);
+            search_in_time(shape, cx, (meaning.cells)())
         });
-        let numbers = numbers.collect();
-        (actions, numbers)
+        self.assemble(&parts, answers)
     }
 
     /// The calls by part of the object, smallest part first; one part where some call works on all of the object, or
     /// where program order joins touching calls.
-    fn parts(&self) -> Vec<Vec<u32>> {
+    fn parts(&self, partition: &dyn Fn(u32) -> Option<u64>) -> Vec<Vec<u32>> {
         let mut parts: BTreeMap<u64, Vec<u32>> = BTreeMap::new();
         for &call in self.order {
-            match self.spec.partition(&self.calls[call as usize].op) {
+            match partition(call) {
                 Some(part) => parts.entry(part).or_default().push(call),
                 None => return vec![self.order.to_vec()],
             }
         }
-        if self.touching().any(|(a, b)| self.partition(a) != self.partition(b)) {
+        if self.touching().any(|(a, b)| partition(a) != partition(b)) {
             return vec![self.order.to_vec()];
         }
         let mut parts: Vec<Vec<u32>> = parts.into_values().collect();
@@ -107,10 +139,6 @@ impl<S: SequentialSpec> TypedProblem<'_, S> {
             has_unknown_outcomes: part.iter().any(|&call| self.calls[call as usize].outcome == Outcome::Info),
             ..Shape::plain(SpecKind::Custom, self.model, Ask::Within(self.budget), part.len())
         }
-    }
-
-    fn partition(&self, call: u32) -> Option<u64> {
-        self.spec.partition(&self.calls[call as usize].op)
     }
 
     fn interval(&self, call: u32) -> (i64, Option<i64>) {

@@ -1,9 +1,9 @@
 //! Typed calls as a history of a built-in data type. An operation's id is its call's index.
 
 use super::registers::named;
-use super::{Call, CallError};
+use super::{Call, CallError, Timing, timings, with_results};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
-use crate::spec::{SequentialSpec, SpecKind};
+use crate::spec::{BuiltInCall, SequentialSpec, SpecKind};
 
 /// The history and its data type. `None` if the spec is no built-in type, or a result does not have the form of its operation.
 ///
@@ -13,11 +13,11 @@ pub fn built_in_history<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
 ) -> Result<Option<(History, SpecKind)>, CallError> {
-    let seen: Vec<_> = calls
-        .iter()
-        .map(|call| (&call.op, call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok)))
-        .collect();
-    let Some((kind, built_in)) = spec.built_in(&seen) else { return Ok(None) };
+    let Some((kind, built_in)) = spec.built_in(&with_results(calls)) else { return Ok(None) };
+    Ok(Some((history_of(&timings(calls), built_in)?, kind)))
+}
+
+fn history_of(calls: &[Timing], built_in: Vec<BuiltInCall>) -> Result<History, CallError> {
     super::program_order(calls)?;
 
     let mut builder = HistoryBuilder::new();
@@ -46,5 +46,5 @@ pub fn built_in_history<S: SequentialSpec>(
             builder.set_returned(OpId::from_index(index), sum);
         }
     }
-    Ok(Some((builder.finish()?, kind)))
+    Ok(builder.finish()?)
 }

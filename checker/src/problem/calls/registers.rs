@@ -4,7 +4,7 @@
 //! id is its call's index. Keys and values are numbered before they get names, so those that differ by `Eq` also differ in the
 //! history.
 
-use super::{Call, CallCrash, CallError};
+use super::{Call, CallCrash, CallError, Timing, timings, with_results};
 use crate::history::{
     Datum, EventKind, Function, History, HistoryBuilder, KeyId, LockId, Micro, Operation, Outcome, ProcessId,
     Value,
@@ -42,11 +42,20 @@ pub fn register_history_after<S: SequentialSpec>(
     model: Model,
 ) -> Result<History, CallError> {
     // The same errors as for every other model, in terms of calls.
-    super::program_order(calls)?;
-    let known = |call: &Call<S::Op, S::Ret>| call.outcome == Outcome::Ok;
-    let seen: Vec<(&S::Op, Option<&S::Ret>)> =
-        calls.iter().map(|call| (&call.op, call.ret.as_ref().filter(|_| known(call)))).collect();
-    let registers = spec.registers(&seen).ok_or(CallError::NotOneView { model })?;
+    let timings = timings(calls);
+    super::program_order(&timings)?;
+
+    let registers = spec.registers(&with_results(calls)).ok_or(CallError::NotOneView { model })?;
+    history_of(&timings, &registers, crashes, model)
+}
+
+fn history_of(
+    calls: &[Timing],
+    registers: &RegisterCalls,
+    crashes: &[CallCrash],
+    model: Model,
+) -> Result<History, CallError> {
+    let known = |call: &Timing| call.outcome == Outcome::Ok;
     if registers.len() != calls.len() {
         return Err(CallError::Miscounted { calls: calls.len(), found: registers.len() });
     }
@@ -57,7 +66,7 @@ pub fn register_history_after<S: SequentialSpec>(
         return Err(CallError::NotSynchronised { model });
     }
     let mut builder = HistoryBuilder::new();
-    let names = Names::new(&mut builder, &registers);
+    let names = Names::new(&mut builder, registers);
     for crash in crashes {
         let kind = match crash.process {
             Some(process) => EventKind::ProcessCrash(named(&mut builder, process)),

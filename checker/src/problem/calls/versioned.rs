@@ -1,7 +1,7 @@
 //! Versions of typed calls: the position of each call as the system reports it. As in recorded histories, they settle the order
 //! before any search.
 
-use super::Call;
+use super::{Call, Timing, timings};
 use crate::history::versions::{Claim, Interval, Unplaced, settle};
 use crate::history::{Clash, OpId, Outcome};
 use crate::spec::SequentialSpec;
@@ -62,23 +62,47 @@ type CallsOf<S> = Vec<Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret
 /// let clash = settle_calls(&Number, &calls, &[Some(2), Some(1)], false).unwrap().unwrap_err();
 /// assert_eq!(clash.calls, [0, 1]);
 /// ```
-#[deny(clippy::wildcard_enum_match_arm)]
 pub fn settle_calls<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     versions: &[Option<i64>],
     skips: bool,
 ) -> Option<Result<CallsOf<S>, VersionClash>> {
-    let version = |call: usize| versions.get(call).copied().flatten();
+    let has_parts = calls.iter().all(|call| spec.partition(&call.op).is_some());
+    let object = |call: usize| spec.partition(&calls[call].op).filter(|_| has_parts).unwrap_or(0);
+    let observes = |call: usize| {
+        let Call { op, ret, outcome, .. } = &calls[call];
+        spec.observes(op, ret.as_ref().filter(|_| *outcome == Outcome::Ok))
+    };
+
+    Some(match settle_timings(&timings(calls), versions, skips, &object, &observes)? {
+        Ok(timings) => {
+            let mut settled = calls.to_vec();
+            for (call, timing) in settled.iter_mut().zip(timings) {
+                (call.start, call.end) = (timing.start, timing.end);
+            }
+            Ok(settled)
+        }
+        Err(clash) => {
+            let name = |call: usize| format!("P{}'s {:?}", calls[call].process, calls[call].op);
+            Err(describe(clash, versions, &name))
+        }
+    })
+}
+
+/// The new times of the calls. The functions say which part of the object a call works on, and whether it only reads.
+fn settle_timings(
+    calls: &[Timing],
+    versions: &[Option<i64>],
+    skips: bool,
+    object: &dyn Fn(usize) -> u64,
+    observes: &dyn Fn(usize) -> bool,
+) -> Option<Result<Vec<Timing>, Clash>> {
     let (mut claims, mut unplaced) = (Vec::new(), Vec::new());
-    let parts = calls.iter().all(|call| spec.partition(&call.op).is_some());
-    let object = |op: &S::Op| spec.partition(op).filter(|_| parts).unwrap_or(0);
     for (index, call) in calls.iter().enumerate() {
-        let object = object(&call.op);
-        let ret = call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok);
-        let (observes, op) = (spec.observes(&call.op, ret), OpId::from_index(index));
+        let (object, observes, op) = (object(index), observes(index), OpId::from_index(index));
         if call.outcome == Outcome::Ok {
-            let version = version(index)?;
+            let version = versions.get(index).copied().flatten()?;
             claims.push(Claim { object, version, observes, start: call.start, op, end: call.end });
         } else {
             let writes = call.outcome == Outcome::Info && !observes;
@@ -88,12 +112,14 @@ pub fn settle_calls<S: SequentialSpec>(
     if claims.is_empty() {
         return None;
     }
-    let settled = settle(claims, &unplaced, skips).and_then(|intervals| {
+
+    Some(settle(claims, &unplaced, skips).and_then(|intervals| {
         let mut settled = calls.to_vec();
         for Interval { op, start, end } in intervals {
             let call = &mut settled[op.index()];
             (call.start, call.end) = (start, if call.outcome == Outcome::Ok { end } else { start });
         }
+
         // Times of one process may touch; its calls are still one after the other.
         let order = super::program_order(calls).unwrap_or_default();
         let instant = |call: u32| settled[call as usize].start;
@@ -102,43 +128,35 @@ pub fn settle_calls<S: SequentialSpec>(
         // For each process and object its last call.
         let mut last: FxHashMap<(u64, u64), u32> = FxHashMap::default();
         for call in order {
-            let Call { process, op, .. } = &calls[call as usize];
-            if let Some(before) = last.insert((*process, object(op)), call)
+            if let Some(before) = last.insert((calls[call as usize].process, object(call as usize)), call)
                 && instant(before) > instant(call)
             {
                 return Err(Clash::RealTime(OpId(before), OpId(call)));
             }
         }
         Ok(settled)
-    });
-    Some(match settled {
-        Ok(settled) => Ok(settled),
-        Err(clash) => {
-            let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash else {
-                tribunal_base::unlisted_variant()
-            };
-            let name = |op: OpId| {
-                let Call { process, op: call, .. } = &calls[op.index()];
-                format!("P{process}'s {call:?} (version {})", version(op.index()).unwrap_or(0))
-            };
-            let text = match clash {
-                Clash::SameVersion(..) => format!("{} and {} both made that version", name(a), name(b)),
-                Clash::RealTime(..) => {
-                    format!(
-                        "{} ended before {} began, but the versions put them in the other order",
-                        name(a),
-                        name(b)
-                    )
-                }
-                Clash::Skipped(_, _, skipped) => format!(
-                    "nobody can have made version {skipped}, between {} and {}: no operation of unknown outcome is left that \
-                     began in time",
-                    name(a),
-                    name(b)
-                ),
-                _ => tribunal_base::unlisted_variant(),
-            };
-            Err(VersionClash { calls: [a.index(), b.index()], text })
+    }))
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+fn describe(clash: Clash, versions: &[Option<i64>], name: &dyn Fn(usize) -> String) -> VersionClash {
+    let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash else {
+        tribunal_base::unlisted_variant()
+    };
+    let calls = [a.index(), b.index()];
+    let version = |call: usize| versions.get(call).copied().flatten().unwrap_or(0);
+    let [a, b] = calls.map(|call| format!("{} (version {})", name(call), version(call)));
+
+    let text = match clash {
+        Clash::SameVersion(..) => format!("{a} and {b} both made that version"),
+        Clash::RealTime(..) => {
+            format!("{a} ended before {b} began, but the versions put them in the other order")
         }
-    })
+        Clash::Skipped(_, _, skipped) => format!(
+            "nobody can have made version {skipped}, between {a} and {b}: no operation of unknown outcome is left that \
+             began in time"
+        ),
+        _ => tribunal_base::unlisted_variant(),
+    };
+    VersionClash { calls, text }
 }
