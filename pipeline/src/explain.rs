@@ -12,7 +12,7 @@ use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify}
 use tribunal_checker::certificate::{Certificate, Refutation};
 use tribunal_checker::engine::Options;
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Allowance, Limits};
+use tribunal_checker::limits::{Allowance, Limits, Meter, Stop, within};
 use tribunal_checker::model::Model;
 use tribunal_checker::naive::NaiveOptions;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
@@ -20,7 +20,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::steps;
 use tribunal_explain::make::{Numbered, Smallest, as_core, explain, settled, smallest};
 use tribunal_explain::{Claim, Explanation};
-use tribunal_report::{Answer, Outcome};
+use tribunal_report::{Answer, Note, Outcome};
 
 /// A refutation, with the check that found it.
 pub struct Violation<'a> {
@@ -32,39 +32,76 @@ pub struct Violation<'a> {
     pub refutation: &'a Refutation,
 }
 
+/// An explanation, with what else its search came to.
+struct Explained {
+    explanation: Explanation,
+    /// The small part that it is about, if one was found.
+    part: Option<Shrunk>,
+    /// The limit that has cut it short.
+    stop: Option<Stop>,
+}
+
 impl Violation<'_> {
     pub fn explain(&self, limits: &Limits) -> Explanation {
-        self.explain_within(limits, &Allowance::new(i64::MAX)).0
+        self.explain_within(limits, &Allowance::new(i64::MAX)).explanation
     }
 
-    /// The explanation, and the small part that it is about, if one was found within the allowance.
-    fn explain_within(&self, limits: &Limits, allowance: &Allowance) -> (Explanation, Option<Shrunk>) {
+    fn explain_within(&self, limits: &Limits, allowance: &Allowance) -> Explained {
         let Self { history, model, spec, settle, refutation } = *self;
         let history = settled(Cow::Borrowed(history), model);
 
-        let smallest = allowance.during(|| smallest(&history, model, spec, refutation, settle, limits));
-        (explain(&history, model, spec, refutation, &smallest), smallest.part)
+        let (whole, for_search) = (Meter::start(limits), most_of(limits));
+        let searching = Meter::start(&for_search);
+        let search = || allowance.during(|| smallest(&history, model, spec, refutation, settle, &for_search));
+        let found =
+            within(&for_search, search).unwrap_or_else(|_| Smallest { settle, ..Smallest::default() });
+        let stop = searching.check().err();
+
+        let smallest = Smallest { limits: Limits { timeout: whole.left(), ..found.limits }, ..found };
+        let explanation =
+            within(&whole.rest_of(limits), || explain(&history, model, spec, refutation, &smallest));
+        Explained {
+            explanation: explanation.unwrap_or_else(|_| unexplained()),
+            part: smallest.part,
+            stop: stop.or_else(|| whole.check().err()),
+        }
     }
 
     /// A minimal part that is violated by itself, and its explanation. This may take much longer than `explain`.
     pub fn shrink(&self, limits: &Limits) -> (Explanation, Shrunk) {
         let Self { history, model, spec, settle, refutation } = *self;
-        let check = Options { spec: Some(spec), settle, limits: limits.clone() };
-        let options = ShrinkOptions { check, ..ShrinkOptions::default() };
+        let whole = Meter::start(limits);
+        let check = |limits| Options { spec: Some(spec), settle, limits };
+
+        let options = ShrinkOptions { check: check(most_of(limits)), ..ShrinkOptions::default() };
         let shrunk = shrink(history, model, spec, refutation, &options);
 
-        let is_plain = !matches!(refutation, Refutation::Clocked { .. });
-        let smallest = Smallest {
-            steps: is_plain
-                .then(|| steps(history, model, spec, &shrunk.operations, &options.check))
-                .flatten(),
-            part: Some(shrunk.clone()),
-            numbered: Numbered::of(history, limits),
-            settle,
-            limits: limits.clone(),
-        };
-        (explain(history, model, spec, refutation, &smallest), shrunk)
+        let rest = || whole.rest_of(limits);
+        let explanation = within(&rest(), || {
+            let is_plain = !matches!(refutation, Refutation::Clocked { .. });
+            let smallest = Smallest {
+                steps: is_plain
+                    .then(|| steps(history, model, spec, &shrunk.operations, &check(rest())))
+                    .flatten(),
+                part: Some(shrunk.clone()),
+                numbered: Numbered::of(history, &rest()),
+                settle,
+                limits: rest(),
+            };
+            explain(history, model, spec, refutation, &smallest)
+        });
+        (explanation.unwrap_or_else(|_| unexplained()), shrunk)
     }
+}
+
+/// The limits of the search for a small part. They leave the time to verify the claims about what it has found.
+fn most_of(limits: &Limits) -> Limits {
+    Limits { timeout: limits.timeout.map(|timeout| timeout / 4 * 3), ..limits.clone() }
+}
+
+/// What stands for an explanation that a limit has ended.
+fn unexplained() -> Explanation {
+    Explanation::of_operations("A limit ended the search for the operations that show it", Vec::new())
 }
 
 impl Pipeline {
@@ -82,16 +119,18 @@ impl Pipeline {
         let explained = caught(|| {
             let violation =
                 Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
-            let (explanation, part) = violation.explain_within(&limits, &allowance(refutation, looks));
+            let Explained { explanation, part, stop } =
+                violation.explain_within(&limits, &allowance(refutation, looks));
             let simpler = by_paths(refutation, &explanation).or_else(|| smaller_core(refutation, &part?));
-            (explanation, simpler)
+            (explanation, simpler, stop)
         });
-        let (explanation, simpler) = match explained {
+        let (explanation, simpler, stop) = match explained {
             Ok(explained) => explained,
             Err(fault) => return note_fault(outcome, &fault),
         };
 
         outcome.explanation = Some(explanation);
+        outcome.notes.extend(stop.map(|stop| Note::cut_short(case.supervisor.cause(stop))));
         if let Some(simpler) = simpler
             .filter(|simpler| self.proves(case, model, spec, &Certificate::Refutation(simpler.clone())))
         {

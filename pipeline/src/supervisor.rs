@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::engine::{self, CheckError, Judgement, Options};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::Limits;
+use tribunal_checker::limits::{Limits, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -24,6 +24,11 @@ pub trait Supervisor {
     fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
         let (limits, _guard) = self.begin();
         task.run(limits)
+    }
+
+    /// The limit behind a stop. The work sees only a flag, which a supervisor may raise for any limit.
+    fn cause(&self, stop: Stop) -> Stop {
+        stop
     }
 
     /// An explanation begins, which may take this long.

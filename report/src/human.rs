@@ -7,6 +7,7 @@ use super::record::Named;
 use super::record::{Kind, Record};
 use super::timeline::{draw, figure};
 use super::{Answer, Explanation, NOTHING, Note, Outcome, Problem, Totals, VACUOUS};
+use crate::note::limit_in_words;
 use crate::text::{clean, clean_lines};
 use tribunal_explain::Labelling;
 use tribunal_explain::State;
@@ -245,13 +246,7 @@ fn verdict(record: &Record, look: &Look) -> String {
 
 /// A limit, in words.
 pub(crate) fn told(reason: &str) -> &str {
-    match reason {
-        "timeout" => "the time was up",
-        "memory" => "the memory limit was reached",
-        "budget" => "the search used up its steps",
-        NOTHING => "nothing to check",
-        other => other,
-    }
+    if reason == NOTHING { "nothing to check" } else { limit_in_words(reason) }
 }
 
 pub(crate) fn facts(record: &Record) -> String {

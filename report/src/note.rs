@@ -4,6 +4,7 @@ use crate::notation::count;
 use crate::text::shell_word;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
+use tribunal_base::limits::Stop;
 use tribunal_history::remark::Remark;
 
 /// The marks by which stored results, and the notes of a recording, say how a note is shown.
@@ -98,9 +99,28 @@ impl Note {
         }
     }
 
+    /// Says that the explanation of a violation has reached a limit.
+    #[doc(hidden)]
+    pub fn cut_short(stop: Stop) -> Self {
+        Self::Info(format!(
+            "the explanation was cut short ({}); the verdict stands",
+            limit_in_words(stop.reason())
+        ))
+    }
+
     #[doc(hidden)]
     pub fn extent(found: usize, text: String, more: Option<&'static str>) -> Self {
         Self::Extent { found, text, more }
+    }
+}
+
+/// The reason of an unknown verdict, as a sentence says it.
+pub(crate) fn limit_in_words(reason: &str) -> &str {
+    match reason {
+        "timeout" => "the time was up",
+        "memory" => "the memory limit was reached",
+        "budget" => "the search used up its steps",
+        other => other,
     }
 }
 

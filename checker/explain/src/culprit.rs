@@ -1,6 +1,7 @@
 //! Which step an anomaly of transactions is blamed on.
 
 use crate::missed::blamed_step;
+use std::collections::HashSet;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{History, OpId};
 use tribunal_claims::{Access, Anomaly, At, Dependency, Edge, Evidence, Transactions, VersionOrder};
@@ -41,10 +42,11 @@ impl LostAppend {
     /// The lost append that a cycle rests on.
     pub(crate) fn of(history: &History, numbered: &Transactions, evidence: &Evidence) -> Option<Self> {
         let Evidence::Cycle(edges) = evidence else { return None };
+        let pairs: HashSet<(OpId, OpId)> = edges.iter().map(|edge| (edge.from, edge.to)).collect();
         let precedes = |a: OpId, b: OpId| match history.is_timed() {
             true => history.end(a) < history.start(b),
             // The rest of the cycle is all that is known about the order.
-            false => edges.iter().any(|edge| (edge.from, edge.to) == (a, b)),
+            false => pairs.contains(&(a, b)),
         };
 
         let of_edge = |edge: &Edge| {

@@ -76,7 +76,7 @@ pub struct Dependency {
     pub from: String,
     /// The name of the later one.
     pub to: String,
-    /// `wr`, `ww`, `rw`, `session` or `real-time`.
+    /// `wr`, `ww`, `rw`, `session` or `real-time`; or `path`, for the edges that a long cycle leaves out.
     pub kind: &'static str,
     /// The key, if it is about one.
     pub key: Option<String>,

@@ -31,15 +31,14 @@ use tribunal_claims::{At, Claim, Hint, Step, Verifier};
 pub(crate) struct Claims<'a> {
     subject: Subject<'a>,
     verifier: Verifier<'a>,
-    options: VerifyOptions,
     kept: Vec<Claim>,
     dropped: usize,
 }
 
 impl<'a> Claims<'a> {
     pub(crate) fn new(subject: Subject<'a>, options: VerifyOptions) -> Self {
-        let verifier = Verifier::new(subject.history, subject.model, subject.spec, options.clone());
-        Self { subject, verifier, options, kept: Vec::new(), dropped: 0 }
+        let verifier = Verifier::new(subject.history, subject.model, subject.spec, options);
+        Self { subject, verifier, kept: Vec::new(), dropped: 0 }
     }
 
     pub(crate) fn verifier(&self) -> &Verifier<'a> {

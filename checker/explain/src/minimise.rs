@@ -89,9 +89,7 @@ pub fn smallest(
     if replicated::applies(model, spec) {
         return nothing;
     }
-    let tables = TABLES + TABLES_EACH * history.len() as u64;
-    let memory = Some(limits.memory.map_or(tables, |most| most.min(tables)));
-    let limits = Limits { memory, ..limits.clone() };
+    let limits = with_bounded_tables(history, limits);
     let check = Options { spec: Some(spec), settle, limits };
     // For these types a sound part keeps every earlier change, so a long history has no small part to look for.
     if let Refutation::Core { stuck: Some(stuck), exhausted: true, .. } = refutation
@@ -124,12 +122,18 @@ pub fn smallest(
 pub(crate) fn violated_part(
     Subject { history, model, spec }: Subject<'_>,
     refutation: &Refutation,
+    limits: &Limits,
 ) -> Vec<OpId> {
     let length = history.len() as u64;
-    let limits = Limits { memory: Some(TABLES + TABLES_EACH * length), ..Limits::default() };
+    let limits = with_bounded_tables(history, limits);
     let check = Options { spec: Some(spec), limits, ..Options::default() };
     shrink(history, model, spec, refutation, &ShrinkOptions { check, effort: EFFORT + EFFORT_EACH * length })
         .operations
+}
+
+fn with_bounded_tables(history: &History, limits: &Limits) -> Limits {
+    let tables = TABLES + TABLES_EACH * history.len() as u64;
+    Limits { memory: Some(limits.memory.map_or(tables, |most| most.min(tables))), ..limits.clone() }
 }
 
 /// Whether a part's refutation says that nobody wrote a value which the whole history does write. That is true only of the part.

@@ -36,3 +36,6 @@ impl Subject<'_> {
         self.history.is_timed() && self.model != Model::Sequential
     }
 }
+
+/// A cycle of transactions, or a path, with more edges than this is shown only in part.
+pub(crate) const LISTED_EDGES: usize = 48;

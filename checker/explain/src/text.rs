@@ -52,6 +52,17 @@ pub fn clip(text: &str, longest: usize) -> String {
     [&letters[..head], &[".."], &letters[tail..]].concat().concat()
 }
 
+/// Shortens a text to about `bytes` by leaving out its middle. Unlike [`clip`], it bounds the size whatever the letters are.
+pub fn abridge(text: &str, bytes: usize) -> Cow<'_, str> {
+    if text.len() <= bytes {
+        return text.into();
+    }
+    let head = (0..=bytes / 2).rfind(|&at| text.is_char_boundary(at)).unwrap_or(0);
+    let tail =
+        (text.len() - bytes / 2..text.len()).find(|&at| text.is_char_boundary(at)).unwrap_or(text.len());
+    format!("{} [{} bytes left out] {}", &text[..head], tail - head, &text[tail..]).into()
+}
+
 /// Like [`clip`], for a name or a value of a history inside other text. The text around it keeps its order, whatever the script.
 pub fn embed(text: &str, longest: usize) -> String {
     let isolates = |c| matches!(c, '\u{2066}'..=POP);

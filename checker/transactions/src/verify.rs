@@ -18,6 +18,7 @@ use crate::naive;
 use rustc_hash::FxHashSet;
 use search::Allowance;
 use std::fmt;
+use tribunal_base::limits::ask;
 
 /// The steps of each turn of a search. The last one takes some seconds.
 const TURNS: [u64; 4] = [1 << 20, 1 << 23, 1 << 26, 1 << 29];
@@ -150,7 +151,7 @@ pub fn has_order(history: &History, level: Level, named: &[u32], steps: u64) -> 
     let found = (level.isolation() == Isolation::RepeatableRead).then(|| history.without_misses()).flatten();
     let history = found.as_ref().map_or(history, |found| &found.history);
 
-    search::has_order(history, level, &|t| named.contains(&t), &[], Allowance { steps, poll: &|| () })
+    search::has_order(history, level, &|t| named.contains(&t), &[], Allowance { steps, poll: &ask })
 }
 
 /// Checks that no order explains the reads of the `named` transactions, or else those of all transactions.

@@ -13,7 +13,7 @@ use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{History, KeyId, OpId};
 use tribunal_checker::isolation::has_looks;
-use tribunal_checker::limits::{Limits, Meter, briefly};
+use tribunal_checker::limits::{Limits, Meter, briefly, within};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
 use tribunal_checker::verdict::Verdict;
@@ -80,7 +80,8 @@ impl Pipeline {
             is_partial: false,
             examples: Vec::new(),
         };
-        let note = match refutation {
+        let limits = survey.options.limits.clone();
+        let count = || match refutation {
             Refutation::Transactions(_) => {
                 let history = clocked(case.history, outcome.model, self.settle);
                 outcome.explanation.as_mut().and_then(|first| survey.anomalies(&history, first))
@@ -90,7 +91,8 @@ impl Pipeline {
             }
             _ => None,
         };
-        outcome.notes.extend(note);
+        // Without a count, the report claims nothing about further violations.
+        outcome.notes.extend(within(&limits, count).ok().flatten());
         outcome.examples = survey.examples;
     }
 }

@@ -44,7 +44,7 @@ fn within(part: &Shrunk, candidates: impl Iterator<Item = OpId>, claims: &Claims
         is_closed: false,
     };
 
-    let mut scratch = Claims::new(claims.subject, claims.options.clone());
+    let mut scratch = Claims::new(claims.subject, claims.verifier.options().clone());
     scratch.attempt(Claim::Counterexample(open)).then(|| first_guilty(candidates, &mut scratch))?
 }
 

@@ -104,10 +104,10 @@ pub(super) fn source(
 
 /// The engine's witness, if a part satisfies the model.
 pub(super) fn witness(subject: Subject<'_>, part: &History, claims: &Claims<'_>) -> Option<Witness> {
-    let limits = &claims.options.limits;
+    let limits = &claims.verifier.options().limits;
     let limits =
         Limits { memory: Some(limits.memory.map_or(TABLES, |most| most.min(TABLES))), ..limits.clone() };
-    let options = Options { spec: Some(subject.spec), settle: claims.options.settle, limits };
+    let options = Options { spec: Some(subject.spec), settle: claims.verifier.options().settle, limits };
 
     match briefly(|| for_verdict_only(|| check(&afresh(part), subject.model, &options))).ok()?.verdict {
         Verdict::Consistent(witness) => Some(witness),

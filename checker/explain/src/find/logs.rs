@@ -149,7 +149,7 @@ fn first_read(history: &History, logs: &Logs<'_>, operation: OpId, write: OpId) 
 
 fn is_verified(subject: Subject<'_>, breach: &Breach, claims: &Claims<'_>) -> bool {
     let model = breach.missing.map_or(subject.model, |missing| Model::Session(missing.guarantee));
-    let verifier = Verifier::new(subject.history, model, subject.spec, claims.options.clone());
+    let verifier = Verifier::new(subject.history, model, subject.spec, claims.verifier.options().clone());
     verifier.check(&Claim::Rule(breach.rule())).is_ok()
 }
 

@@ -5,13 +5,15 @@
 
 mod cycles;
 mod edges;
+mod long_cycle;
 mod reads;
 
 use super::{Claims, blame, row, transfers};
 use crate::explanation::nearest;
 use crate::minimise::violated_part;
-use crate::subject::Subject;
-use edges::Graph;
+use crate::subject::{LISTED_EDGES, Subject};
+use edges::{Graph, NODES};
+use std::cell::LazyCell;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::{History, OpId, Value};
 use tribunal_checker::isolation::{self, Isolation, Level, Proof, Refuted, has_looks, meant_by};
@@ -26,6 +28,9 @@ const SEARCHED_AGAIN: usize = 10;
 
 /// Of a transaction that no step is cited of, this many steps are repeated in the claims.
 const STEPS: usize = 4;
+
+/// Of a long cycle, this many transactions are shown on each side of the wrong one.
+const AROUND: usize = 3;
 
 /// The steps of a search for an anomaly that is only counted.
 const SHORT_SEARCH: u64 = 1 << 18;
@@ -86,7 +91,7 @@ pub(crate) fn add(subject: Subject<'_>, anomaly: &Anomaly, claims: &mut Claims<'
     if let Some((read, total)) = wrong.zip(total) {
         named.extend(transfers::add(history, read, total, claims));
     }
-    let shown = nearest(&named, wrong);
+    let shown = around_in_long_cycle(&anomaly.evidence, wrong).unwrap_or_else(|| nearest(&named, wrong));
     for &op in &shown {
         let own: Vec<At> = cited.iter().copied().filter(|at| at.operation == op).collect();
         claims.show(if own.is_empty() { first_steps(history, op).collect() } else { own });
@@ -107,6 +112,19 @@ pub(crate) fn add(subject: Subject<'_>, anomaly: &Anomaly, claims: &mut Claims<'
         _ => {}
     }
     wrong
+}
+
+/// The transactions before and after the `wrong` one, in a cycle that is too long to be listed.
+fn around_in_long_cycle(evidence: &Evidence, wrong: Option<OpId>) -> Option<Vec<OpId>> {
+    let Evidence::Cycle(edges) = evidence else { return None };
+    if edges.len() <= LISTED_EDGES {
+        return None;
+    }
+
+    let centre = edges.iter().position(|edge| Some(edge.from) == wrong).unwrap_or(0);
+    let from_before = edges.iter().cycle().skip(centre + edges.len() - AROUND);
+    let near: Vec<OpId> = from_before.take(2 * AROUND + 1).map(|edge| edge.from).collect();
+    Some(nearest(&near, wrong))
 }
 
 fn first_steps(history: &History, op: OpId) -> impl Iterator<Item = At> {
@@ -172,16 +190,25 @@ pub(crate) fn anomaly(
     };
 
     let witnesses: Vec<OpId> = violation.witnesses().into_iter().map(OpId).collect();
+    // The engine's cycle may rest on orders that it derived from other transactions, which it does not name.
+    let part = LazyCell::new(|| {
+        let refutation = (effort != Effort::Nothing).then(|| Refutation::Transactions(refuted.clone()))?;
+        Some(violated_part(subject, &refutation, &verifier.options().limits))
+    });
+    let of_long_cycle = || match &violation.proof {
+        Proof::Cycle(steps) if witnesses.len() > NODES => {
+            let shorter = part.clone().filter(|part| part.len() <= NODES).and_then(among);
+            shorter.or_else(|| checked(level, long_cycle::proof(numbered, steps)?))
+        }
+        _ => None,
+    };
+
     of_reads(reads::wrong_totals(history, numbered, violation))
         .or_else(|| of_reads(reads::of_engine(numbered, violation)))
         .or_else(|| of_reads(reads::of_one_version(numbered, &numbers(&witnesses))))
-        .or_else(|| among(witnesses))
-        // The engine's cycle may rest on orders that it derived from other transactions, which it does not name.
-        .or_else(|| {
-            let refutation =
-                (effort != Effort::Nothing).then(|| Refutation::Transactions(refuted.clone()))?;
-            among(violated_part(subject, &refutation))
-        })
+        .or_else(of_long_cycle)
+        .or_else(|| among(witnesses.clone()))
+        .or_else(|| among(part.clone().filter(|part| *part != witnesses)?))
 }
 
 /// The anomaly with its name and with the weakest level that it refutes, at most `level`. The strongest claim comes first.

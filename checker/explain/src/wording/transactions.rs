@@ -40,7 +40,7 @@ pub(super) fn render(
         Claim::Misfit { operation } => culprit::step(history, numbered, anomaly, operation),
         _ => None,
     });
-    let scene = Scene { history, numbered, anomaly, order, keys, blamed };
+    let scene = Scene { history, numbered, anomaly, order, shown: base.operations.clone(), keys, blamed };
 
     let told = match evidence {
         Evidence::Read { read, fault } => scene.of_read(*read, *fault),
@@ -86,6 +86,8 @@ struct Scene<'a> {
     anomaly: &'a Anomaly,
     /// The transactions, by their starts.
     order: Vec<OpId>,
+    /// Those that the report lists.
+    shown: Vec<OpId>,
     /// The names of the cited keys.
     keys: BTreeMap<u32, String>,
     blamed: Option<At>,

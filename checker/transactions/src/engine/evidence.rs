@@ -34,7 +34,12 @@ const READABLE: usize = 64;
 /// A cycle of a level that orders versions. `base` has the derived orders, in the order of their derivation.
 pub(super) fn of_strong(strong: &Strong<'_>, base: &[Edge], cycle: &[Edge]) -> Box<Violation> {
     let scene = strong.attempt.scene;
-    Box::new(match derived(strong, base, cycle, &mut { READABLE }) {
+    // A list of so many transactions could only be verified by a search, and their cycle is verified edge by edge.
+    let transactions =
+        cycle.iter().filter(|edge| edge.why() != Why::Inner).filter_map(|edge| scene.transaction(edge.from));
+    let mut left = READABLE + if transactions.count() > READABLE { cycle.len() } else { 0 };
+
+    Box::new(match derived(strong, base, cycle, &mut left) {
         Some(steps) => named(scene, steps),
         // In this case a list of the transactions is better evidence.
         None => of_nodes(scene, cycle.iter().flat_map(|edge| [edge.from, edge.to])),

@@ -48,6 +48,7 @@ struct State {
 struct Search<'a> {
     script: &'a Script,
     level: Level,
+    poll: &'a dyn Fn(),
 }
 
 /// Whether some order explains the reads of the `named` transactions. `None` if the search is too large.
@@ -70,38 +71,38 @@ pub(super) fn has_order(
 }
 
 fn by_states(script: &Script, level: Level, allowance: Allowance<'_>) -> Option<bool> {
-    let search = Search { script, level };
+    let search = Search { script, level, poll: allowance.poll };
     let first = State { stages: vec![Stage::Waits; script.parts.len()], values: script.initial.clone() };
     let size = first.stages.len() / 8 + 2 * first.values.len() + 12;
     let cost = 16 + first.values.len() + script.parts.iter().map(script::Part::size).sum::<usize>();
 
     let mut layers: BTreeMap<usize, FxHashSet<State>> = BTreeMap::new();
     let (mut steps, mut held) = (0_u64, 0);
-    let mut found = vec![(0, first)];
-    let mut layer = Vec::new();
+    let (mut progress, mut current, mut layer) = (0, None, Vec::new());
     loop {
-        for (mut progress, mut state) in found.drain(..) {
+        // One at a time, because a state may have as many successors as transactions.
+        let successors = current.iter().flat_map(|state| search.successors(state));
+        for mut state in current.is_none().then(|| first.clone()).into_iter().chain(successors) {
             steps += cost as u64;
-            progress += search.settle(&mut state);
+            let progress = progress + search.settle(&mut state);
             if search.is_finished(&state) {
                 return Some(true);
             }
             if search.tidy(&mut state) {
                 held += usize::from(layers.entry(progress).or_default().insert(state));
             }
+            if steps > allowance.steps || held * size > WORDS {
+                return None;
+            }
         }
-        if steps > allowance.steps || held * size > WORDS {
-            return None;
-        }
-        (allowance.poll)();
 
         if layer.is_empty() {
-            let Some((progress, states)) = layers.pop_first() else { return Some(false) };
-            layer.extend(states.into_iter().map(|state| (progress, state)));
+            let Some((least, states)) = layers.pop_first() else { return Some(false) };
+            progress = least + 1;
+            layer.extend(states);
         }
-        let (progress, state) = layer.pop()?;
+        current = Some(layer.pop()?);
         held -= 1;
-        found.extend(search.successors(&state).map(|next| (progress + 1, next)));
     }
 }
 
@@ -219,6 +220,7 @@ impl Search<'_> {
     fn settle(&self, state: &mut State) -> usize {
         let mut commits = 0;
         loop {
+            (self.poll)();
             let (before, first_end) = (commits, self.first_end(state));
             for (at, part) in self.script.parts.iter().enumerate() {
                 if state.stages[at] == Stage::Committed {

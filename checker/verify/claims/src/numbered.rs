@@ -2,9 +2,10 @@
 
 use crate::claim::At;
 use crate::claim::transactions::{Access, Anomaly, Evidence, ReadFault};
+use std::sync::OnceLock;
 use tribunal_history::history::{Function, History, OpId, Value};
 use tribunal_history::isolation::Bridge;
-use tribunal_transactions::history::{Action, History as Numbered, Op};
+use tribunal_transactions::history::{Action, History as Numbered, Op, Outcome};
 
 /// The transactions of a history. They have numbers of their own.
 #[derive(Debug)]
@@ -18,6 +19,8 @@ pub struct Transactions {
     first: Vec<usize>,
     /// For each key, the transactions that touch it.
     by_key: Vec<Vec<u32>>,
+    /// For each key, the last value that each transaction which did not abort gave it, with that transaction. They are ascending.
+    versions: Vec<OnceLock<Vec<(u64, u32)>>>,
 }
 
 impl Transactions {
@@ -41,7 +44,8 @@ impl Transactions {
                 }
             }
         }
-        Some(Self { history, ops, numbers, positions, first, by_key })
+        let versions = by_key.iter().map(|_| OnceLock::new()).collect();
+        Some(Self { history, ops, numbers, positions, first, by_key, versions })
     }
 
     /// The operation that a transaction is.
@@ -57,6 +61,24 @@ impl Transactions {
     /// The transactions that read or write a key, ascending.
     pub fn touching(&self, key: u32) -> &[u32] {
         &self.by_key[key as usize]
+    }
+
+    /// The only transaction but one that may have committed this value as its version. `Some(None)` if there is none.
+    pub fn only_writer(&self, key: u32, value: u64, but: u32) -> Option<Option<u32>> {
+        let versions = self.versions[key as usize].get_or_init(|| {
+            let last_value =
+                |t: u32| self.history.ops(t).iter().rfind(|op| op.key == key && op.writes())?.value();
+            let writers = self.touching(key).iter().filter(|&&t| self.history.outcome(t) != Outcome::Aborted);
+            let mut versions: Vec<_> = writers.filter_map(|&t| Some((last_value(t)?, t))).collect();
+            versions.sort_unstable();
+            versions
+        });
+
+        let same = versions[versions.partition_point(|version| version.0 < value)..].iter();
+        let mut writers =
+            same.take_while(|version| version.0 == value).map(|version| version.1).filter(|&t| t != but);
+        let first = writers.next();
+        writers.next().is_none().then_some(first)
     }
 
     fn positions(&self, t: u32) -> &[u32] {

@@ -88,6 +88,11 @@ impl<'a> Verifier<'a> {
         self.transactions.get_or_init(|| Transactions::of(&self.history)).as_ref()
     }
 
+    /// The options of its searches.
+    pub fn options(&self) -> &VerifyOptions {
+        &self.options
+    }
+
     /// Checks a claim. If it is true, later claims may rest on it.
     ///
     /// # Errors

@@ -1,6 +1,6 @@
 //! The dependencies among a few transactions that their reads show, and those that depend on an order of versions that nothing shows.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::OpId;
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_claims::{Access, Dependency, Edge, Transactions, VersionOrder};
@@ -46,38 +46,27 @@ pub(super) struct Graph {
 
 /// A read of a committed transaction, and the writer of its version. `None`: the initial version.
 #[derive(Clone, Copy)]
-struct Read {
-    transaction: u32,
-    position: usize,
-    op: Op,
-    source: Option<u32>,
+pub(super) struct Read {
+    pub(super) transaction: u32,
+    pub(super) position: usize,
+    pub(super) op: Op,
+    pub(super) source: Option<u32>,
 }
 
 /// Who wrote and who read one key, in the whole history.
-struct Key {
-    /// The reads whose versions are certain.
-    reads: Vec<Read>,
+pub(super) struct Key {
+    /// The reads whose versions are certain, in the order of their transactions.
+    pub(super) reads: Vec<Read>,
 }
 
 impl Key {
-    fn of(numbered: &Transactions, key: u32) -> Self {
+    pub(super) fn of(numbered: &Transactions, key: u32) -> Self {
         let history = &numbered.history;
-        let mut writers: HashMap<u64, Vec<u32>> = HashMap::new();
-        for &t in numbered.touching(key).iter().filter(|&&t| history.outcome(t) != Outcome::Aborted) {
-            if let Some(value) = last_write(history, t, key).and_then(|at| history.ops(t)[at].value()) {
-                writers.entry(value).or_default().push(t);
-            }
-        }
-
         let mut reads = Vec::new();
         for &transaction in
             numbered.touching(key).iter().filter(|&&t| history.outcome(t) == Outcome::Committed)
         {
-            let only_writer = |value: u64| {
-                let mut others = writers.get(&value).into_iter().flatten().filter(|&&t| t != transaction);
-                let first = others.next().copied();
-                others.next().is_none().then_some(first)
-            };
+            let only_writer = |value: u64| numbered.only_writer(key, value, transaction);
 
             let mut own = 0;
             for (position, &op) in history.ops(transaction).iter().enumerate().filter(|(_, op)| op.key == key)
@@ -101,12 +90,12 @@ impl Key {
     }
 }
 
-fn last_write(history: &History, t: u32, key: u32) -> Option<usize> {
+pub(super) fn last_write(history: &History, t: u32, key: u32) -> Option<usize> {
     history.ops(t).iter().rposition(|op| op.key == key && op.writes())
 }
 
 /// Where a list first has an element of a transaction.
-fn place(history: &History, read: Op, writer: u32) -> Option<usize> {
+pub(super) fn place(history: &History, read: Op, writer: u32) -> Option<usize> {
     let own: Vec<u64> = history
         .ops(writer)
         .iter()

@@ -2,14 +2,18 @@
 
 use crate::explanation::{Explanation, Name};
 use crate::notation::{label, who};
-use crate::text::clean;
+use crate::text::{abridge, clean};
 use tribunal_checker::history::{Function, History, OpId};
 
 /// The most characters of an operation's label.
 const LABEL: usize = 60;
 
+/// The most bytes of a reason, which may quote a whole response.
+const REASON: usize = 800;
+
 pub(super) fn render(history: &History, op: OpId, reason: &str, base: Explanation) -> Explanation {
     let reason = clean(reason.trim_end_matches('.'));
+    let reason = abridge(&reason, REASON);
 
     let who = who(history, op);
     let (sentence, label) = if history.function(op) == Function::Txn && history.micros(op).len() == 0 {

@@ -4,6 +4,7 @@ use super::Scene;
 use crate::culprit::LostAppend;
 use crate::explanation;
 use crate::notation::{count, found};
+use crate::subject::LISTED_EDGES;
 use crate::wording::Told;
 use tribunal_checker::certificate::{self, Why, rules};
 use tribunal_checker::history::{Function, OpId};
@@ -223,6 +224,10 @@ impl Scene<'_> {
             reason: self.clause(edge),
         };
 
+        if edges.len() > LISTED_EDGES {
+            return self.stretches(edges, dependency);
+        }
+
         let mut cycle: Vec<_> = edges.iter().map(dependency).collect();
         cycle.rotate_left(
             (0..edges.len())
@@ -230,6 +235,27 @@ impl Scene<'_> {
                 .unwrap_or(0),
         );
         cycle
+    }
+
+    /// The edges of a long cycle between its shown transactions, and one line for each stretch of the others.
+    fn stretches(
+        &self,
+        edges: &[Edge],
+        dependency: impl Fn(&Edge) -> explanation::Dependency,
+    ) -> Vec<explanation::Dependency> {
+        let is_shown = |edge: &Edge| self.shown.contains(&edge.from) && self.shown.contains(&edge.to);
+        let after_gap =
+            |&at: &usize| is_shown(&edges[at]) && !is_shown(&edges[(at + edges.len() - 1) % edges.len()]);
+        let first = (0..edges.len()).find(after_gap).unwrap_or(0);
+        let edges = [&edges[first..], &edges[..first]].concat();
+
+        let line = |stretch: &[Edge]| {
+            let [first, .., last] = stretch else { return dependency(&stretch[0]) };
+            let (from, to) = (self.name(first.from), self.name(last.to));
+            let reason = format!("{} lead from {from} to {to}", count(stretch.len(), "further edge"));
+            explanation::Dependency { from, to, kind: "path", key: None, reason }
+        };
+        edges.chunk_by(|one, next| !is_shown(one) && !is_shown(next)).map(line).collect()
     }
 
     /// Why one transaction comes before another one.
@@ -285,6 +311,9 @@ impl Scene<'_> {
                 _ => return None,
             };
             let why = match order {
+                VersionOrder::Path(path) if path.len() > LISTED_EDGES => {
+                    format!("a path of {} leads from one to the other", count(path.len(), "edge"))
+                }
                 VersionOrder::Path(path) => {
                     path.iter().map(|edge| self.clause(edge)).collect::<Vec<_>>().join(", and ")
                 }
@@ -310,10 +339,14 @@ impl Scene<'_> {
             ))
         };
 
-        let edges = self.anomaly.evidence.cycles().into_iter().flatten();
+        let cycles = self.anomaly.evidence.cycles();
+        let is_whole = cycles.iter().all(|cycle| cycle.len() <= LISTED_EDGES);
+        let is_told = |op: OpId| is_whole || self.shown.contains(&op);
+        let edges = cycles.iter().copied().flatten().filter(|edge| is_told(edge.from) && is_told(edge.to));
+        let commits = self.anomaly.commits.iter().filter(|read| is_told(read.operation)).take(LISTED_EDGES);
+
         let mut sentences = Vec::new();
-        for sentence in edges.filter_map(of_versions).chain(self.anomaly.commits.iter().filter_map(of_commit))
-        {
+        for sentence in edges.filter_map(of_versions).chain(commits.filter_map(of_commit)) {
             if !sentences.contains(&sentence) {
                 sentences.push(sentence);
             }

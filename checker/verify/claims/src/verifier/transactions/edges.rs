@@ -3,6 +3,7 @@
 use crate::claim::transactions::{Access, Dependency, Edge, Evidence, VersionOrder};
 use crate::numbered::Transactions;
 use crate::verifier::facts::{Checked, Fault, refuted, require};
+use std::collections::BTreeSet;
 use tribunal_transactions::history::{Action, History, Op, Outcome};
 
 /// The condition of a case: a key, and two transactions in the order of their versions.
@@ -13,12 +14,12 @@ pub(super) struct Observed<'a> {
     numbered: &'a Transactions,
     history: &'a History,
     /// Transactions of unknown outcome that a committed one read from.
-    seen: Vec<u32>,
+    seen: BTreeSet<u32>,
 }
 
 impl<'a> Observed<'a> {
     pub(super) fn new(numbered: &'a Transactions, commits: &[Access]) -> Result<Self, Fault> {
-        let mut observed = Self { numbered, history: &numbered.history, seen: Vec::new() };
+        let mut observed = Self { numbered, history: &numbered.history, seen: BTreeSet::new() };
         for &read in commits {
             let shown = observed.writers_shown(read).ok_or_else(|| refuted("a read shows no commit"))?;
             observed.seen.extend(shown);
@@ -144,20 +145,8 @@ impl<'a> Observed<'a> {
     }
 
     /// The values that a transaction wrote or appended to a key.
-    fn written(&self, t: u32, key: u32) -> impl DoubleEndedIterator<Item = u64> {
+    fn written(&self, t: u32, key: u32) -> impl Iterator<Item = u64> {
         self.history.ops(t).iter().filter(move |op| op.key == key && op.writes()).filter_map(|op| op.value())
-    }
-
-    /// The only transaction that may have committed this value as its version. `Some(None)` if there is none.
-    fn only_writer(&self, key: u32, value: u64, but: u32) -> Option<Option<u32>> {
-        let installs = |&&t: &&u32| {
-            t != but
-                && self.history.outcome(t) != Outcome::Aborted
-                && self.written(t, key).next_back() == Some(value)
-        };
-        let mut writers = self.numbered.touching(key).iter().filter(installs);
-        let first = writers.next().copied();
-        writers.next().is_none().then_some(first)
     }
 
     /// The reader, the key, and the writer of the version that a read returned, if that is certain. `None`: the initial version.
@@ -172,13 +161,13 @@ impl<'a> Observed<'a> {
             None => {
                 let list = self.history.list(op);
                 match list[..list.len().checked_sub(own)?].last() {
-                    Some(&element) => Some(self.only_writer(op.key, element, t)??),
+                    Some(&element) => Some(self.numbered.only_writer(op.key, element, t)??),
                     None => None,
                 }
             }
             Some(_) if own > 0 => return None,
             Some(value) => {
-                let writer = self.only_writer(op.key, value, t)?;
+                let writer = self.numbered.only_writer(op.key, value, t)?;
                 (writer.is_none() == (value == self.history.initial(op.key))).then_some(writer)?
             }
         };
