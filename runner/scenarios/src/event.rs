@@ -27,6 +27,11 @@ pub(crate) struct Event {
 }
 
 impl Event {
+    /// Whether the statement may or may not have taken effect, as after a timeout.
+    pub(crate) fn is_unknown(&self) -> bool {
+        matches!(self.result, Err(Error::Unknown(_)))
+    }
+
     /// Whether the store said that a key exists. An adapter has only words for that, and all stores use one of these.
     pub(crate) fn is_duplicate(&self) -> bool {
         let Err(Error::Refused(message)) = &self.result else { return false };

@@ -178,10 +178,17 @@ fn counts(transactions: &[Transaction<'_>]) -> Counts {
 }
 
 /// The first statement whose result is not the expected one. One that was left out after an error counts as an error.
+///
+/// A statement of unknown outcome has no result, and any later one may depend on it. So only those that ended before it count.
 fn unmet_expectation(script: &Script, events: &[Event]) -> Option<Operation> {
+    let unknown_from = events.iter().filter(|event| event.is_unknown()).map(|event| event.start).min();
+
     script.lines.iter().enumerate().find_map(|(index, line)| {
         let expected = line.expected.as_ref()?;
         let event = events.iter().find(|event| event.line == Some(index));
+        if unknown_from.is_some_and(|start| event.is_none_or(|event| event.end > start)) {
+            return None;
+        }
         if event.map_or_else(
             || expectation::is_error(expected),
             |event| expectation::is_met(expected, &event.result),

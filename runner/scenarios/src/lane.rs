@@ -66,7 +66,7 @@ impl Attempt {
 
     /// Whether the outcome of a statement is unknown.
     pub(crate) fn is_incomplete(&self) -> bool {
-        self.errors().any(|(_, error)| matches!(error, Error::Unknown(_)))
+        self.events.iter().any(Event::is_unknown)
     }
 
     /// A text that is the same on whichever table it ran.

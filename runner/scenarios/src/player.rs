@@ -122,7 +122,7 @@ impl Player {
 
         let has_ended = play.run();
         let events = play.events;
-        if !has_ended || events.iter().any(|event| matches!(event.result, Err(Error::Unknown(_)))) {
+        if !has_ended || events.iter().any(Event::is_unknown) {
             self.abandon();
         }
         Ok(events)

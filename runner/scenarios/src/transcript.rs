@@ -74,7 +74,9 @@ fn printable(line: &Line, database: &Database) -> String {
 fn comment(event: &Event, line: Option<&Line>) -> String {
     let waits = if event.has_waited { "waits, then " } else { "" };
     match line.and_then(|line| line.expected.as_ref()) {
-        Some(expected) if is_met(expected, &event.result) => format!("  -- expect: {expected}"),
+        Some(expected) if is_met(expected, &event.result) && !event.is_unknown() => {
+            format!("  -- expect: {expected}")
+        }
         Some(expected) => {
             format!("  -- expect: {expected}\n-- but it gave: {waits}{}", written(&event.result))
         }
