@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -87,7 +88,7 @@ func run(check *exec.Cmd, t TB) error {
 	}
 	if t, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
 		if deadline, ok := t.Deadline(); ok {
-			defer time.AfterFunc(time.Until(deadline)*9/10, func() { check.Process.Signal(os.Interrupt) }).Stop()
+			defer time.AfterFunc(time.Until(deadline)*9/10, func() { check.Process.Signal(syscall.SIGTERM) }).Stop()
 		}
 	}
 	return check.Wait()

@@ -61,8 +61,9 @@ pub(crate) fn with_config(
         None => return Ok((args, Vec::new())),
     };
     let file = path.display().to_string();
-    let text = std::fs::read_to_string(&path)
-        .map_err(|error| Failure::Usage(format!("cannot read {file}: {error}")))?;
+    let unreadable =
+        |error| crate::misplaced_url(&file).unwrap_or_else(|| format!("cannot read {file}: {error}"));
+    let text = std::fs::read_to_string(&path).map_err(unreadable).map_err(Failure::Usage)?;
     let reader = Reader { file, text: &text, program };
     let (added, mut rules) = reader.arguments(command, given_to).map_err(Failure::Usage)?;
     let mut all = args;

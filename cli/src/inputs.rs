@@ -10,6 +10,7 @@ mod timer;
 
 use super::Failure;
 use super::args::{OutputArgs, ReadArgs};
+use super::paths::{is_an_input, is_same, resolve};
 use clap::Args;
 pub(crate) use folder::Folder;
 #[cfg(feature = "check")]
@@ -123,24 +124,24 @@ pub(crate) fn spare_below(
 ) -> Result<(), Failure> {
     let Some(output) = output.output.as_deref() else { return Ok(()) };
     if is_named(output, paths) || is_listed(output, paths, folders) && holds_a_history(output) {
-        let output = output.display();
-        let what = format!("{output} is an input, and the results would take its place: name another file");
-        return Err(Failure::Usage(what));
+        return Err(Failure::Usage(is_an_input(output)));
     }
     Ok(())
 }
 
-/// Whether a file that exists is named as an input.
+/// Whether a file that exists is named as an input, by any of its names.
 pub(crate) fn is_named(file: &Path, paths: &[PathBuf]) -> bool {
-    let Ok(file) = file.canonicalize() else { return false };
-    file.is_file() && paths.iter().any(|path| path.canonicalize().is_ok_and(|path| path == file))
+    file.is_file() && paths.iter().any(|path| !is_stdin(path) && is_same(path, file))
 }
 
-/// Whether a file that exists stands in a folder that is named as an input.
+/// Whether a file that exists stands in a folder that is named as an input, by any of its names.
 fn is_listed(file: &Path, paths: &[PathBuf], folders: FolderArgs) -> bool {
-    let Ok(file) = file.canonicalize() else { return false };
-    let mut above = file.ancestors().skip(1).take(if folders.recursive { usize::MAX } else { 1 });
-    above.any(|folder| paths.iter().any(|path| path.canonicalize().is_ok_and(|path| path == folder)))
+    let has_file = |input: Input| match input {
+        Input::Listed(path, ..) => is_same(&path, file),
+        Input::Report(folder) => resolve(file).starts_with(resolve(&folder)),
+        _ => false,
+    };
+    file.is_file() && each(paths, folders, &OutputArgs::default()).any(has_file)
 }
 
 fn holds_a_history(file: &Path) -> bool {
@@ -166,7 +167,7 @@ pub(crate) fn expand(
 
 fn each(paths: &[PathBuf], folders: FolderArgs, output: &OutputArgs) -> impl Iterator<Item = Input> {
     let written: Vec<PathBuf> =
-        output.output.iter().chain(&output.beside).filter_map(|path| whole(path)).collect();
+        output.output.iter().chain(&output.beside).map(|path| resolve(path)).collect();
     paths.iter().flat_map(move |path| {
         if is_stdin(path) {
             return vec![Input::Stdin];
@@ -184,12 +185,6 @@ fn each(paths: &[PathBuf], folders: FolderArgs, output: &OutputArgs) -> impl Ite
         let listed = files.into_iter().map(|(path, length)| Input::Listed(path, length, Arc::clone(&folder)));
         listed.chain(reports).chain([Input::End(Arc::clone(&folder))]).collect()
     })
-}
-
-/// A path from the root, also of a file that is not there yet.
-fn whole(path: &Path) -> Option<PathBuf> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    path.canonicalize().ok().or_else(|| Some(folder.canonicalize().ok()?.join(path.file_name()?)))
 }
 
 fn is_stdin(path: &Path) -> bool {

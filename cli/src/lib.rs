@@ -15,9 +15,11 @@ mod desk;
 mod host;
 mod inputs;
 mod memory;
+mod paths;
 mod process;
 mod progress;
 mod shard;
+mod signals;
 mod units;
 mod watchdog;
 
@@ -35,7 +37,7 @@ use commands::Command;
 use console::Console;
 use report::Exit;
 use std::ffi::OsString;
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use tribunal_explain::text;
 use tribunal_pipeline::caught;
@@ -112,7 +114,7 @@ pub fn run<A: Into<OsString> + Clone>(
     stdout: &mut dyn Terminal,
     stderr: &mut dyn Terminal,
 ) -> i32 {
-    let mut console = console(None, stdin, stdout, stderr);
+    let mut console = Console::new(None, stdin, stdout, stderr);
     let args = args.into_iter().map(Into::into).collect();
     let result = config::with_config(args, Cli::command).and_then(|(args, rules)| {
         console.rules = rules;
@@ -144,25 +146,9 @@ impl Host {
         stdout: &mut dyn Terminal,
         stderr: &mut dyn Terminal,
     ) -> i32 {
-        let mut console = console(Some(self), stdin, stdout, stderr);
+        let mut console = Console::new(Some(self), stdin, stdout, stderr);
         let result = execute(Cli::try_parse_from(args), &mut console);
         conclude(result, &mut console)
-    }
-}
-
-fn console<'a>(
-    host: Option<Host>,
-    stdin: impl Read + Send + 'static,
-    stdout: &'a mut dyn Terminal,
-    stderr: &'a mut dyn Terminal,
-) -> Console<'a> {
-    Console {
-        stdin: Some(Box::new(stdin)),
-        host,
-        meter: Default::default(),
-        rules: Vec::new(),
-        stdout,
-        stderr,
     }
 }
 
@@ -181,9 +167,12 @@ fn execute(cli: Result<Cli, clap::Error>, console: &mut Console<'_>) -> Result<E
 /// Prints the error of a command that ended without a result, if any. Returns the exit code.
 fn conclude(result: Result<Exit, Failure>, console: &mut Console<'_>) -> i32 {
     let exit = match result {
+        // The signal may have cut any step short, or the program that wrote the input.
+        Ok(Exit::Good) if console.was_interrupted() => {
+            console.warn(report::INTERRUPTED);
+            Exit::Unknown
+        }
         Ok(exit) => exit,
-        // The reader of the output wants no more of it.
-        Err(Failure::Io(error)) if error.kind() == ErrorKind::BrokenPipe => Exit::Good,
         Err(Failure::Io(error)) => console.complain(&error.to_string()),
         Err(Failure::Usage(message)) => console.complain(&message),
     };
@@ -195,16 +184,26 @@ fn usage(error: &clap::Error, console: &mut Console<'_>) -> Result<Exit, Failure
     if let Some(advice) = advice(error) {
         return Err(Failure::Usage(advice));
     }
-    let (out, exit) = match error.use_stderr() {
-        true => (&mut *console.stderr, Exit::BadInput),
-        false => (&mut *console.stdout, Exit::Good),
+
+    let rendered = |is_terminal: bool| match is_terminal && report::colors_wanted() {
+        true => error.render().ansi().to_string(),
+        false => error.render().to_string(),
     };
-    let text = error.render();
-    let colored = out.is_terminal() && crate::report::colors_wanted();
-    let text = if colored { text.ansi().to_string() } else { text.to_string() };
-    out.write_all(text.as_bytes())?;
-    out.flush()?;
-    Ok(exit)
+    if error.use_stderr() {
+        console.stderr.print(&rendered(console.stderr.is_terminal()));
+        return Ok(Exit::BadInput);
+    }
+
+    console.stdout.write_all(rendered(console.stdout.is_terminal()).as_bytes())?;
+    console.stdout.flush()?;
+    Ok(Exit::Good)
+}
+
+/// The error for a URL that is not parsed. Only its scheme is known to be no password.
+fn misplaced_url(word: &str) -> Option<String> {
+    let (before, _) = word.split_once("://")?;
+    let scheme = before.rsplit(|c: char| !c.is_ascii_alphanumeric()).next()?;
+    Some(format!("`{scheme}://...` is in a place that takes no URL; write tribunal run URL [OPTIONS]"))
 }
 
 /// Suggests what to write instead, if the mistake shows what the user meant.
@@ -214,13 +213,9 @@ fn advice(error: &clap::Error) -> Option<String> {
         _ => None,
     };
 
-    // A URL in the wrong place is never parsed, so only its scheme is known to be no password.
-    let mut typed =
-        [ContextKind::InvalidSubcommand, ContextKind::InvalidArg, ContextKind::InvalidValue].into_iter();
-    if let Some((scheme, _)) = typed.find_map(|kind| word(kind)?.split_once("://")) {
-        return Some(format!(
-            "`{scheme}://...` is in a place that takes no URL; write tribunal run URL [OPTIONS]"
-        ));
+    let typed = [ContextKind::InvalidSubcommand, ContextKind::InvalidArg, ContextKind::InvalidValue];
+    if let Some(advice) = typed.into_iter().find_map(|kind| misplaced_url(word(kind)?)) {
+        return Some(advice);
     }
 
     match error.kind() {

@@ -8,7 +8,7 @@
 use super::progress::Meter;
 use super::{memory, process};
 use crate::report::{Exit, Look, Role};
-use std::io::{IsTerminal, stderr};
+use std::io::{IsTerminal, Write, stderr};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use std::time::{Duration, Instant};
@@ -86,12 +86,8 @@ pub(crate) fn is_past(moment: Instant) -> bool {
 impl Watchdog {
     /// Starts to watch, until the last reference is dropped. When all work has to stop, the process ends after `patience`, even
     /// if it has not reported its results. `memory` is the process's limit, by default [`memory::default_limit`].
-    pub(crate) fn start(memory: Option<u64>, patience: Duration) -> Arc<Self> {
-        Self::start_under(memory, signal(), patience)
-    }
-
-    /// Like `start`, but another flag than that of the signals stops the work.
-    pub(crate) fn start_under(memory: Option<u64>, signal: Arc<AtomicBool>, patience: Duration) -> Arc<Self> {
+    /// The flag `signal` stops the work.
+    pub(crate) fn start(memory: Option<u64>, signal: Arc<AtomicBool>, patience: Duration) -> Arc<Self> {
         let watchdog = Arc::new(Self {
             meter: OnceLock::new(),
             signal,
@@ -212,8 +208,9 @@ impl Watchdog {
             && since.elapsed() > self.patience
             && process::is_own()
         {
-            let look = Look::detect(stderr().is_terminal());
-            eprintln!("{}: ended ({stop}) before all results were printed", look.paint(Role::Bad, "error"));
+            let error = Look::detect(stderr().is_terminal()).paint(Role::Bad, "error");
+            // `eprintln!` would panic on a closed pipe, and the process would go on.
+            _ = writeln!(stderr(), "{error}: ended ({stop}) before all results were printed");
             std::process::exit(Exit::Unknown as i32);
         }
         let stop = self.over().or_else(|| (held > memory).then_some(Stop::Memory));
@@ -233,22 +230,6 @@ fn most_of(bytes: u64) -> u64 {
     bytes - bytes / 8
 }
 
-/// The flag that SIGINT and SIGTERM raise; while it is up they end the process.
-fn signal() -> Arc<AtomicBool> {
-    static FLAG: OnceLock<Arc<AtomicBool>> = OnceLock::new();
-    let flag = FLAG.get_or_init(|| {
-        let flag = Arc::new(AtomicBool::new(false));
-        #[cfg(unix)]
-        for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
-            // Where a handler cannot be set, the signal ends the process: no verdict, but no false one.
-            let _ = signal_hook::flag::register_conditional_default(signal, Arc::clone(&flag));
-            let _ = signal_hook::flag::register(signal, Arc::clone(&flag));
-        }
-        flag
-    });
-    Arc::clone(flag)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -265,7 +246,7 @@ mod tests {
     #[cfg(target_os = "linux")]
     #[ignore = "slow: waits for memory to be freed"]
     fn too_much_memory_ends_the_work() {
-        let watchdog = Watchdog::start(Some(1), Duration::MAX);
+        let watchdog = Watchdog::start(Some(1), Arc::default(), Duration::MAX);
         let handle = watchdog.stop_handle();
         assert_eq!(ended(&handle), Some(Stop::Memory));
         assert_eq!(watchdog.limits(None, &handle).memory, Some(0));
@@ -274,7 +255,7 @@ mod tests {
     #[test]
     #[ignore = "slow: waits for several polls"]
     fn work_within_its_limits_goes_on() {
-        let watchdog = Watchdog::start(Some(u64::MAX), Duration::MAX);
+        let watchdog = Watchdog::start(Some(u64::MAX), Arc::default(), Duration::MAX);
         let handle = watchdog.stop_handle();
         std::thread::sleep(3 * POLL);
         assert_eq!(handle.stopped(), None);

@@ -3,6 +3,9 @@
 use crate::{Kind, ProblemKind, Record, Totals};
 use serde::{Deserialize, Serialize};
 
+/// Why a check that a signal has stopped is no pass.
+pub const INTERRUPTED: &str = "the check was interrupted";
+
 /// How the program ends, by number. Of two failures, the lesser number decides.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Exit {
@@ -47,6 +50,9 @@ pub struct Tally {
     too_few: bool,
     /// The run has histories, but none belongs to this shard.
     pub elsewhere: bool,
+    /// The work was stopped from outside. Whatever was left may be violated, so no option lets that pass.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub interrupted: bool,
     /// The gravest problem of a result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     problem: Option<ProblemKind>,
@@ -60,6 +66,7 @@ impl Tally {
         for record in records {
             let is_required = required.is_none_or(|required| required.contains(&record.model));
             tally.any_operation |= (is_required || required == Some(&[])) && record.is_telling();
+            tally.interrupted |= record.is_interrupted();
 
             if record.verdict == Kind::Violated && record.known.is_some() {
                 tally.totals.violated -= 1;
@@ -84,6 +91,7 @@ impl Tally {
         self.any_operation |= other.any_operation;
         self.too_few |= other.too_few;
         self.elsewhere |= other.elsewhere;
+        self.interrupted |= other.interrupted;
         self.problem = gravest([self.problem, other.problem]);
     }
 
@@ -110,6 +118,7 @@ impl Tally {
             self.fails.then_some((Exit::Violated, None)),
             (self.totals.errors > 0).then_some((Exit::BadInput, None)),
             (self.totals.unknown > 0 && !unknown_passes).then_some((Exit::Unknown, None)),
+            self.interrupted.then_some((Exit::Unknown, Some(INTERRUPTED))),
             problem.map(|problem| (Exit::of(problem), Some(problem.summary()))),
             is_empty.then_some((Exit::Empty, Some("nothing was checked: no result could have been wrong"))),
         ];
@@ -118,7 +127,7 @@ impl Tally {
 
     /// Returns the exit code, and warns about problems that the code hides or shows only as a number.
     pub fn conclude(&self, unknown_passes: bool, warn: &mut dyn FnMut(&str)) -> Exit {
-        if self.totals.unknown > 0 && unknown_passes {
+        if self.totals.unknown > 0 && unknown_passes && !self.interrupted {
             let verdicts = match self.totals.unknown {
                 1 => "1 verdict is".to_owned(),
                 many => format!("{many} verdicts are"),

@@ -126,7 +126,7 @@ pub fn plain(text: &str) -> String {
         }
     };
     if text.contains("::") || text.contains("##[") {
-        text.split_inclusive('\n').map(line).collect()
+        text.split_inclusive(['\n', '\r']).map(line).collect()
     } else {
         text.to_owned()
     }

@@ -28,8 +28,10 @@ pub use svg::svg;
 
 use super::case::{Case, NO_PASS, Status};
 use super::human;
+use super::markdown::fitting;
 use super::notation::{count, grouped};
 use super::{Outcome, Totals};
+use crate::text::clean_lines;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use serde::{Deserialize, Serialize};
 use tribunal_base::sort::Sort;
@@ -42,11 +44,12 @@ const SCRIPT: &str = concat!(include_str!("html/clients.js"), include_str!("html
 /// Bytes of a page. Timelines get the room that the pictures leave.
 const PAGE: usize = 1_950_000;
 
-/// Bytes of sections that a page holds; the first is kept even if it alone has more.
+/// Bytes of sections that a page holds.
 const BYTES: usize = 800_000;
 
-/// Histories that the index lists.
+/// Histories that the index lists, and the bytes of its rows.
 const LISTED: usize = 500;
+const INDEX: usize = 600_000;
 
 /// Characters of a history's name that are shown.
 const NAME: usize = 160;
@@ -132,6 +135,11 @@ pub(crate) struct Page {
 impl Page {
     /// Adds the next history.
     pub(crate) fn add(&mut self, mut section: Section) {
+        if section.details.len() > BYTES * 3 / 4 {
+            section.details = section::CLIENTS.into();
+        }
+        section.clients = clean_lines(&section.clients).into_owned();
+
         section.order = self.seen;
         self.seen += 1;
         self.sections.push(section);
@@ -163,13 +171,13 @@ impl Page {
     fn articles(&self) -> Vec<Option<String>> {
         let several = self.seen > 1;
         let mut used = 0;
-        let article = |(i, section): (usize, &Section)| {
+        let article = |section: &Section| {
             let worth = !several || !section.details.is_empty() || section.rank() < 3;
-            let text = worth.then(|| article(section, several).into_string())?;
+            let text = worth.then(|| cleaned(article(section, several)))?;
             used += text.len();
-            (i == 0 || used <= BYTES).then_some(text)
+            (used <= BYTES).then_some(text)
         };
-        self.sections.iter().enumerate().map(article).collect()
+        self.sections.iter().map(article).collect()
     }
 
     /// The document. `conclusion` explains an exit code that no verdict does.
@@ -177,7 +185,7 @@ impl Page {
         self.settle();
         let several = self.seen > 1;
         let mut articles = self.articles();
-        let index = (several || articles.is_empty()).then(|| self.index(totals, &articles));
+        let index = (several || articles.iter().all(Option::is_none)).then(|| self.index(totals, &articles));
         let used = articles
             .iter()
             .flatten()
@@ -202,6 +210,7 @@ impl Page {
             Some(section) if !several => format!("{}: {}", clip(&section.name), gist(section)),
             _ => format!("{}: {}", count(self.seen, "history"), told(totals)),
         };
+        let title = shortened(&title, 400);
         document(
             &title,
             &html! {
@@ -214,7 +223,10 @@ impl Page {
 
     fn index(&self, totals: &Totals, articles: &[Option<String>]) -> Markup {
         let detailed = articles.iter().flatten().count();
-        let left = self.seen - self.sections.len();
+        let rows =
+            self.sections.iter().zip(articles).map(|(section, article)| row(section, article.is_some()));
+        let rows = fitting(rows.map(cleaned), INDEX);
+        let left = self.seen - rows.len();
         html! {
             section .index aria-label="All histories" {
                 h1 { (count(self.seen, "history")) ": " (told(totals)) }
@@ -228,23 +240,31 @@ impl Page {
                 div .scroll {
                     table aria-label="Histories, worst first" {
                         thead { tr { th scope="col" { "History" } th scope="col" { "Verdicts" } th scope="col" { "Why" } } }
-                        tbody {
-                            @for (section, article) in self.sections.iter().zip(articles) {
-                                tr {
-                                    th scope="row" {
-                                        @if article.is_none() { (clip(&section.name)) }
-                                        @else { a href={ "#h" (section.order) } { (clip(&section.name)) } }
-                                    }
-                                    td { span class={ "word small " (colour(section)) } { (gist(section)) } }
-                                    td { (shortened(gravest(section).map_or("", |case| &case.message), 240)) }
-                                }
-                            }
-                        }
+                        tbody { (PreEscaped(rows.concat())) }
                     }
                 }
             }
         }
     }
+}
+
+/// A history in the index.
+fn row(section: &Section, has_article: bool) -> Markup {
+    html! {
+        tr {
+            th scope="row" {
+                @if has_article { a href={ "#h" (section.order) } { (clip(&section.name)) } }
+                @else { (clip(&section.name)) }
+            }
+            td { span class={ "word small " (colour(section)) } { (gist(section)) } }
+            td { (shortened(gravest(section).map_or("", |case| &case.message), 240)) }
+        }
+    }
+}
+
+/// Markup with its control characters escaped. Only then is its size known.
+fn cleaned(markup: Markup) -> String {
+    clean_lines(&markup.into_string()).into_owned()
 }
 
 /// The whole document around its main part.
@@ -297,7 +317,7 @@ fn article(section: &Section, several: bool) -> Markup {
                 (PreEscaped(&section.details))
                 (verdicts(section))
             }
-            @if section.details.is_empty() && section.rank() == 0 {
+            @if ["", section::CLIENTS].contains(&&*section.details) && section.rank() == 0 {
                 p .faint { "The operations are not shown here: only the results were at hand, or the page was full." }
             }
         }

@@ -10,8 +10,6 @@ use super::record::{Carried, Kind, Named, Record};
 #[cfg(feature = "verdict")]
 use super::{Look, junit};
 use super::{Outcome, Problem, ReportFormat, Tally, Totals, github, human, json, markdown, profile};
-#[cfg(feature = "check")]
-use crate::text::clean_lines;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
 
@@ -214,9 +212,7 @@ impl Joiner {
                 markdown::document(&self.cases).replacen("\n\n", &format!("\n\n{conclusion}"), 1)
             }
             #[cfg(feature = "check")]
-            ReportFormat::Html => {
-                clean_lines(&std::mem::take(&mut self.page).finish(totals, conclusion)).into_owned()
-            }
+            ReportFormat::Html => std::mem::take(&mut self.page).finish(totals, conclusion),
             ReportFormat::Github => std::mem::take(&mut self.annotations).finish(conclusion),
         }
     }

@@ -37,12 +37,13 @@ mod record;
 mod script;
 
 pub use {
-    exit::{Exit, Tally},
+    exit::{Exit, INTERRUPTED, Tally},
     github::plain,
     human::picture,
     joiner::Joiner,
     lattice::{Lines, draw as draw_lattice},
     look::{Color, color, colors_wanted},
+    markdown::within_summary,
     notation::{count, short, who},
     note::{Mistake, Note},
     outcome::{Answer, Machines, NOTHING, Outcome, Reads, ReportFormat, Size, Standing, Totals, VACUOUS},

@@ -12,16 +12,25 @@ use bug::{Results, urgency};
 use code::span;
 use std::fmt::Write as _;
 
-/// This many histories that did not pass get a report, and this many of all are listed. GitHub takes 1 MiB.
+/// This many histories that did not pass get a report, and this many of all are listed.
 const SHOWN: usize = 20;
 const LISTED: usize = 200;
+
+/// GitHub drops the summary of a step that has more bytes.
+const SUMMARY: usize = 1 << 20;
+
+/// The bytes of the table and of the reports. They leave room for the lines between them.
+const TABLE: usize = SUMMARY / 4;
+const REPORTS: usize = SUMMARY / 2;
 
 /// The whole document. Cases of one history stand together.
 pub(crate) fn document(cases: &[Case]) -> String {
     let mut histories: Vec<Results<'_>> =
         cases.chunk_by(|a, b| a.history == b.history).map(Results).collect();
-    if let [only] = &histories[..] {
-        return only.report("##");
+    if let [only] = &histories[..]
+        && let Some(report) = fitting([only.report("##")], REPORTS).pop()
+    {
+        return report;
     }
 
     histories.sort_by_key(|results| (results.worst().status == Status::Passed, urgency(results.worst())));
@@ -32,19 +41,39 @@ pub(crate) fn document(cases: &[Case]) -> String {
     let mut text = format!("## tribunal: {passed} of {all} passed\n\n");
 
     text.push_str("| history | verdict | models |\n| --- | --- | --- |\n");
-    text.extend(histories.iter().take(LISTED).map(row));
-    if histories.len() > LISTED {
-        let _ = writeln!(text, "\n{} not listed.", count(histories.len() - LISTED, "further history"));
+    let rows = fitting(histories.iter().take(LISTED).map(row), TABLE);
+    text.push_str(&rows.concat());
+    if histories.len() > rows.len() {
+        let _ = writeln!(text, "\n{} not listed.", count(histories.len() - rows.len(), "further history"));
     }
 
-    for results in histories[..failing].iter().take(SHOWN) {
-        let _ = write!(text, "\n{}", results.report("###"));
-    }
-    if failing > SHOWN {
+    let reports = histories[..failing].iter().take(SHOWN).map(|results| results.report("###"));
+    let reports = fitting(reports, REPORTS);
+    text.extend(reports.iter().map(|report| format!("\n{report}")));
+    if failing > reports.len() {
         let or_known = if known > 0 { ", or had a known violation" } else { "" };
-        let _ = writeln!(text, "\n{} did not pass{or_known}.", count(failing - SHOWN, "further history"));
+        let further = count(failing - reports.len(), "further history");
+        let _ = writeln!(text, "\n{further} did not pass{or_known}.");
     }
     text
+}
+
+/// What may be appended to the summary of a step that holds `used` bytes: the document, or else its heading.
+pub fn within_summary(document: &str, used: u64) -> String {
+    let heading = document.lines().next().unwrap_or_default();
+    let forms =
+        [format!("{document}\n"), format!("{heading}\n\nThe summary has no room for this report.\n\n")];
+    forms.into_iter().find(|text| used + text.len() as u64 <= SUMMARY as u64).unwrap_or_default()
+}
+
+/// The first parts, as long as they have at most so many bytes together.
+pub(crate) fn fitting(parts: impl IntoIterator<Item = String>, bytes: usize) -> Vec<String> {
+    let mut used = 0;
+    let fits = |part: &String| {
+        used += part.len();
+        used <= bytes
+    };
+    parts.into_iter().take_while(fits).collect()
 }
 
 fn row(results: &Results<'_>) -> String {

@@ -5,6 +5,7 @@ pub use super::outcome::Kind;
 use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, Reads, VACUOUS};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use tribunal_base::limits::Stop;
 use tribunal_explain::{Justification, Labelling, Missing};
 use tribunal_history::evidence::Staleness;
 use tribunal_history::model::Model;
@@ -174,6 +175,11 @@ impl Record {
     /// Whether the check covered something that could have been wrong, even if it reached no verdict.
     pub fn is_telling(&self) -> bool {
         matches!(self.verdict, Kind::Consistent | Kind::Violated | Kind::Unknown) && !self.vacuous
+    }
+
+    /// Whether a signal, or the caller of the library, has left it without a verdict.
+    pub fn is_interrupted(&self) -> bool {
+        self.verdict == Kind::Unknown && self.reason.as_deref() == Some(Stop::Interrupted.reason())
     }
 
     /// What an outcome says.

@@ -1,5 +1,8 @@
 //! Exit codes: each, and which comes first.
 
+#[cfg(unix)]
+mod interference;
+
 use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, run_in, slow, tribunal};
 use assert_cmd::Command;
 

@@ -1,5 +1,6 @@
 //! Threads, memory, signals.
 
+mod explanations;
 #[cfg(unix)]
 mod signals;
 
@@ -169,7 +170,7 @@ fn every_command_keeps_a_limit_of_time() {
     let retried = ["check", "--total-timeout", "300ms", "--retry-unknown", "2", "slow.jsonl", "stack.jsonl"];
     ends(path, &retried, "the time was up");
     let events = |file: &str| {
-        let edn = run_in(path, &["convert", "--to", "edn", file]);
+        let edn = run_in(path, &["convert", "--format", "edn", file]);
         std::fs::write(path.join("events.edn"), edn.out).unwrap();
         ends(path, &["monitor", "--timeout", "100ms", "events.edn"], "the time was up");
     };

@@ -177,7 +177,7 @@ fn several_histories_go_on_if_asked() {
 
 /// A monitor that runs, and its output line by line.
 fn running(args: &[&str]) -> (Child, BufReader<std::process::ChildStdout>) {
-    let mut child = Command::new(env!("CARGO_BIN_EXE_tribunal"))
+    let mut child = tribunal_tiers::heed_signals(&mut Command::new(env!("CARGO_BIN_EXE_tribunal")))
         .args(["monitor", "--format", "jsonl"])
         .args(args)
         .stdin(Stdio::piped())

@@ -1,6 +1,10 @@
 //! `-o`: a file is replaced only when the new one is complete. So no input is lost, and a failed run leaves the old file.
 
+#[cfg(unix)]
+mod inputs;
 mod ownership;
+#[cfg(unix)]
+mod text;
 
 use crate::support::{CONSISTENT, VIOLATED, folder, run_in};
 use std::fs::{read_dir, read_to_string, write};

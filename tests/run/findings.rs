@@ -38,6 +38,23 @@ fn a_statement_that_hangs_alone_is_a_finding() {
 
 #[test]
 #[ignore = "needs python3"]
+fn a_statement_without_a_result_neither_meets_nor_misses_an_expectation() {
+    let lab = sqlite_with("hangs");
+    let slow = "/* A */ SELECT SUM(v) FROM (SELECT 1 AS v);";
+    for (script, code) in [
+        (format!("{slow} -- expect: (1)"), 4),
+        (format!("{slow} -- expect: error"), 4),
+        (format!("/* A */ BEGIN;\n{slow}\n/* A */ SELECT 2; -- expect: (2)"), 4),
+        (format!("/* A */ SELECT 2; -- expect: (3)\n{slow}"), 1),
+    ] {
+        std::fs::write(lab.path().join("s.sql"), &script).unwrap();
+        let ran = replay(&lab, Path::new("s.sql"));
+        assert_eq!(ran.code, code, "{script}: {}", ran.text);
+    }
+}
+
+#[test]
+#[ignore = "needs python3"]
 fn only_a_lack_of_syntax_skips_a_form() {
     hunt(&sqlite_with("cannot-delete"), 5, "--forms read,update,delete")
         .assert(4, "fail although they run alone: delete (the page is pinned)");

@@ -364,7 +364,11 @@ fn a_node_hears_from_its_peers_once_it_has_started() {
 fn a_signal_ends_the_nodes_and_what_they_started() {
     let cluster = Cluster::new();
     let mut command = cluster.command(0, "--time-limit 600 -w unique-ids --node-count 1 start child");
-    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let child = tribunal_tiers::heed_signals(&mut command)
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
     wait_for("the node's child", || cluster.processes("n0").len() == 2);
 
     Command::new("sh").args(["-c", &format!("kill -INT {}", child.id())]).status().unwrap();

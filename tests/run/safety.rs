@@ -20,15 +20,15 @@ fn assert_healed_and_ended(lab: &Lab) {
 #[test]
 #[ignore = "needs setsid"]
 fn a_signal_heals_cleans_up_and_keeps_the_history() {
-    // Under `nohup`, a run rightly outlives that signal.
-    let ends_a_shell = |signal: &&str| {
-        Command::new("sh").args(["-c", &format!("kill -{signal} $$")]).status().unwrap().code().is_none()
-    };
-    for signal in ["TERM", "HUP"].into_iter().filter(ends_a_shell).chain(["INT"]) {
+    for signal in ["TERM", "HUP", "INT"] {
         let lab = Lab::new();
         let words = "sqlite:test.db -m serializable --duration 1h --fault-interval 1s";
         let mut command = lab.command(words, &[&FAULT[..], &SERVER].concat());
-        let run = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let run = tribunal_tiers::heed_signals(&mut command)
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
 
         wait_for("the fault", || lab.path().join("broken").exists());
         shell(&format!("kill -{signal} {}", run.id()));
@@ -85,12 +85,11 @@ fn kills_reach_every_process_of_a_server_and_faults_are_on_the_page() {
 }
 
 #[test]
-#[cfg(target_os = "linux")]
 #[ignore = "slow: waits for faults"]
 fn an_ignored_signal_does_not_end_a_run() {
     let lab = Lab::new();
-    let script = r#"trap '' HUP; exec "$0" run sqlite:test.db -m sequential --workload register --clients 1 --rate 50 \
-        --duration 1s --fault-command "kill -HUP $$" --heal-command true"#;
+    let script = r#"trap '' HUP INT QUIT TERM; exec "$0" run sqlite:test.db -m sequential --workload register --clients 1 --rate 50 \
+        --duration 1s --fault-command "kill -HUP $$; kill -INT $$; kill -QUIT $$; kill $$" --heal-command true"#;
     let output = Command::new("sh")
         .args(["-c", script, env!("CARGO_BIN_EXE_tribunal")])
         .current_dir(lab.path())
@@ -186,6 +185,29 @@ fn a_password_in_the_wrong_place_is_in_no_message_or_file() {
             "{words}: {}",
             ran.text
         );
+    }
+}
+
+#[test]
+fn no_option_that_takes_a_path_or_a_program_prints_a_password() {
+    let lab = Lab::new();
+    let help = lab.tribunal("run --help").text;
+    let words = Vec::from_iter(help.split(' '));
+    let takes_path = |pair: &&[&str]| ["<FILE>", "<FOLDER>", "<WHERE>"].contains(&pair[1]);
+    let options = Vec::from_iter(words.windows(2).filter(takes_path).map(|pair| pair[0]).chain(["--"]));
+    assert!(options.len() > 5, "{options:?}");
+
+    let url = "postgres://app:swordfish@127.0.0.1/test";
+    let programs = ["PGPASSWORD=swordfish ./adapter", "host=db password=swordfish", "app:swordfish@db"];
+    for (option, value) in
+        options.iter().map(|&option| (option, url)).chain(programs.map(|word| ("--", word)))
+    {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
+        command.current_dir(lab.path()).args(["run", "--format", "jsonl"]);
+        command.args((option != "--").then_some("sqlite:test.db")).args([option, value]);
+
+        let ran = lab.ran(&command.output().unwrap());
+        assert!(ran.code == 2 && !ran.text.contains("swordfish"), "{option} {value}: {}", ran.text);
     }
 }
 

@@ -81,7 +81,7 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
         .map_err(|message| Failure::Usage(format!("{}: {message}", args.certificate)))?;
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
     let progress = console.progress_below(&[split(&args.history).0.into()], args.folders, &args.output);
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let mut session = Session { args, claims, watchdog, found: false };
     let renderer =

@@ -33,7 +33,7 @@ use retry::Waiting;
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
 pub(super) use series::{Example, report_series, report_without_history};
 use std::io::{self, ErrorKind};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 use tribunal_checker::model::Model;
@@ -177,9 +177,13 @@ impl ResultArgs {
         }
     }
 
-    /// Makes the folder for certificates, if they go to one.
+    /// The folder for certificates, if they go to one.
+    pub(super) fn certificate_folder(&self) -> Option<&Path> {
+        if let Some(Certificates::Folder(folder)) = &self.certificates { Some(folder) } else { None }
+    }
+
     fn make_folder(&self) -> Result<(), Failure> {
-        let Some(Certificates::Folder(folder)) = &self.certificates else { return Ok(()) };
+        let Some(folder) = self.certificate_folder() else { return Ok(()) };
         std::fs::create_dir_all(folder)
             .map_err(|error| Failure::Usage(format!("cannot make {}: {error}", folder.display())))
     }
@@ -193,7 +197,7 @@ impl ResultArgs {
     }
 
     /// The files that the results go to.
-    pub(super) fn files(&self) -> impl Iterator<Item = &std::path::Path> {
+    pub(super) fn files(&self) -> impl Iterator<Item = &Path> {
         self.output.output.iter().chain(self.report.iter().map(|report| &report.0)).map(PathBuf::as_path)
     }
 }
@@ -263,7 +267,7 @@ pub(super) fn try_all(
     let stdin = console.take_input();
     let progress = console.progress_below(histories, args.folders, &args.results.output);
     let sources = judge::Sources::new(&stdin.lines, histories);
-    let mut output = Output::open(&args.results.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.results.output, console)?;
     let reader = args.read.reader();
     let threads = args.limits.threads();
     let folders = Folders::default();
@@ -348,13 +352,13 @@ pub(super) fn try_all(
     };
     let written = report.write(reading, &work, &mut output).and_then(|()| {
         report.judge_again(&judge, rounds, threads, &mut output)?;
+        report.tally.interrupted |= judge.watchdog.interrupted();
         report.finish(&mut output)
     });
     match written {
         Ok(()) => {}
         Err(error) if error.kind() == ErrorKind::BrokenPipe => {
-            // Input that was not checked counts as unknown.
-            report.tally.totals.unknown += 1;
+            report.tally.interrupted = true;
             report.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)?;
             return Ok(report.tally.exit(false));
         }
@@ -441,6 +445,7 @@ impl Report {
             files.extend(judged.files);
         }
         self.progress.aside(|| output.print(&texts))?;
+        self.go_on(output)?;
         files.iter().try_for_each(judged::CertificateFile::write)?;
         self.checkpoint.iter_mut().for_each(Checkpoint::tick);
         Ok(())
@@ -456,6 +461,15 @@ impl Report {
             }
         }
         self.reports.finish(&self.tally, &mut |end| self.progress.aside(|| output.print(end)))?;
+        self.go_on(output)?;
         self.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)
+    }
+
+    /// Ends the work if the reader of the output has left, and no other report needs the results.
+    fn go_on(&self, output: &Output<'_>) -> io::Result<()> {
+        if output.is_closed() && !self.reports.has_further() {
+            return Err(ErrorKind::BrokenPipe.into());
+        }
+        Ok(())
     }
 }

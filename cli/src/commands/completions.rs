@@ -5,6 +5,7 @@ use crate::console::Console;
 use crate::report::Exit;
 use clap::Args;
 use clap_complete::Shell;
+use std::io::Write;
 
 // The arguments of `completions`.
 #[derive(Args, Debug)]

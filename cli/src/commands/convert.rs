@@ -1,5 +1,7 @@
 //! `tribunal convert`: histories in another format.
 
+mod loss;
+
 use super::{Failure, caught};
 use crate::args::{OutputArgs, ReadArgs, format_parser};
 use crate::console::ownership::Purpose;
@@ -48,14 +50,15 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         inputs::expand(&args.histories, args.folders.with(&args.read), &args.output).collect();
     let stdin = console.take_input();
     let progress = console.progress_below(&args.histories, args.folders, &args.output);
-    let purpose = if in_place { Purpose::Update } else { Purpose::History };
-    let mut output = Output::open_for(purpose, &args.output, &mut *console.stdout)?;
+    let purpose = if in_place { Purpose::Conversion } else { Purpose::History };
+    let mut output = Output::open_for(purpose, &args.output, console)?;
     // The progress line would appear between the lines of the history.
     let progress = (!output.terminal).then_some(progress);
     let several = inputs.iter().filter(|input| !matches!(input, Input::End(_))).count() > 1;
     let (mut complaints, mut any, mut failed) = (Vec::new(), false, None);
     let mut warnings = Vec::new();
-    let remarks = inputs::read(&inputs, stdin, &args.read.reader().options(), &mut |recording| {
+    let options = args.read.reader().options();
+    let remarks = inputs::read(&inputs, stdin, &options, &mut |recording| {
         let recording = match recording {
             Ok(recording) => recording,
             Err(error) => {
@@ -85,8 +88,11 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     drop(progress);
     failed.map_or(Ok(()), Err)?;
     let exit = if complaints.is_empty() { Exit::Good } else { Exit::BadInput };
-    // Replacing the input would lose the histories that were left out.
-    if exit == Exit::Good || any && !in_place {
+
+    let in_place = in_place || output.replaces_stdin();
+    if in_place && exit == Exit::Good {
+        output.finish_in_place(|old, new| loss::confirm_none(old, new, &options))?;
+    } else if !in_place && (any || exit == Exit::Good) {
         output.finish()?;
     } else {
         drop(output);

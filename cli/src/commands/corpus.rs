@@ -66,7 +66,7 @@ impl Row<'_> {
 
 /// Runs `corpus`.
 pub(super) fn run(args: &CorpusArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let (mut histories, mut verdicts, mut wrong, mut family) = (0, 0, 0, "");
     for litmus in litmus() {

@@ -3,6 +3,7 @@
 use super::Failure;
 use crate::console::Console;
 use crate::report::Exit;
+use std::io::Write;
 use tribunal_formats::Format;
 
 /// Runs `formats`.

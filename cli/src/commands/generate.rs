@@ -114,7 +114,7 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
         return Err(Failure::Usage("a crash needs a time: leave out --untimed".into()));
     }
     let progress = console.progress_of_steps(&args.output);
-    let mut output = Output::open_for(Purpose::History, &args.output, &mut *console.stdout)?;
+    let mut output = Output::open_for(Purpose::History, &args.output, console)?;
     let making = progress.step(format_args!("making {}", count(args.operations, "operation")), None, None);
     let loses = args.model == Model::BufferedDurableLinearizable;
     let own = args.spec.as_ref().and_then(|spec| Some((spec.declared(), spec.instance()?)));
@@ -155,7 +155,7 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
     drop(progress);
     if let Some(violation) = args.violation {
         let planted: Vec<String> = generated.planted.iter().map(ToString::to_string).collect();
-        writeln!(console.stderr, "planted {}: operations {}", violation.name(), planted.join(", "))?;
+        console.stderr.print(&format!("planted {}: operations {}\n", violation.name(), planted.join(", ")));
     }
     Ok(Exit::Good)
 }

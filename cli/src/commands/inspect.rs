@@ -6,7 +6,7 @@ use crate::console::ownership::Purpose;
 use crate::console::{Console, Output};
 use crate::inputs;
 use crate::inputs::Input;
-use crate::report::{Exit, Note, count};
+use crate::report::{Exit, Note, count, plain};
 use crate::text::clean;
 use clap::{Args, ValueEnum};
 use std::fmt::Write as _;
@@ -76,10 +76,11 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
         text = mapping;
     } else {
         inspections.iter().for_each(|inspection| describe(inspection, &args.read, &mut text));
+        text = plain(&text);
     }
 
     let purpose = if args.format == Form::Toml { Purpose::Mapping } else { Purpose::Report };
-    let mut output = Output::open_for(purpose, &args.output, &mut *console.stdout)?;
+    let mut output = Output::open_for(purpose, &args.output, console)?;
     output.print(&text)?;
     output.finish()?;
     let errors = inspections.iter().filter_map(|inspection| inspection.recording.history.as_ref().err());

@@ -5,6 +5,7 @@ use crate::console::{Console, file};
 use crate::report::Exit;
 use clap::{Args, Command};
 use clap_mangen::Man;
+use std::io::Write;
 use std::path::PathBuf;
 
 // The arguments of `man`.

@@ -5,6 +5,7 @@ mod parts;
 use super::Failure;
 use crate::args::{OutputArgs, UnknownArg};
 use crate::console::{Console, Output};
+use crate::inputs;
 use crate::report::{Carried, Exit, Joiner, Look, ProblemKind, Record, Renderer, ReportFormat, Tally};
 use clap::Args;
 use parts::{Merged, Part};
@@ -46,6 +47,7 @@ pub(crate) struct MergeArgs {
 /// Runs `merge`. Its exit code is that of the whole run. Missing or duplicate results are reported and make the exit code 2,
 /// unless something is violated.
 pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
+    inputs::spare(&args.results, &args.output)?;
     let mut stdin = console.take_stdin();
     let mut parts = Vec::new();
     let progress = console.progress_of_steps(&args.output);
@@ -62,7 +64,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     let unknown_passes = args.unknown.or(unknown) == Some(UnknownArg::Warn);
     let operations = args.require_ops.or(require_ops).unwrap_or(0);
     let requirements = Requirements { models: required, operations, is_strict: false };
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: args.quiet, walks: false };
     let (mut joiner, mut tally) = (Joiner::new(renderer), Tally::default());

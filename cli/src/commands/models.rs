@@ -10,6 +10,7 @@ use crate::console::Console;
 use crate::report::{Exit, Lines, Look, Role, draw_lattice, wrap};
 use about::{about, example};
 use clap::Args;
+use std::io::Write;
 use tribunal_checker::model::{Condition, Guarantees, Model, implied};
 
 // The arguments of `models`.

@@ -14,10 +14,10 @@ mod trial;
 use super::Failure;
 use super::check::Judge;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
-use crate::console::{Console, Output, Terminal};
+use crate::console::{Console, Log, Output};
 use crate::inputs;
 use crate::progress::Progress;
-use crate::report::{Answer, Exit, Joiner, Kind, Look, Note, Outcome, Renderer, ReportFormat, Role, Tally};
+use crate::report::{Answer, Exit, Joiner, Kind, Look, Note, Outcome, Renderer, ReportFormat, Tally};
 use crate::units;
 use crate::watchdog::{self, Watchdog};
 use bound::Bound;
@@ -114,7 +114,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     .map_err(Failure::Usage)?;
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
     let progress = console.progress(&[], &args.output);
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let unknown_passes = args.unknown == UnknownArg::Warn;
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: false, walks: false };
@@ -134,7 +134,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         scratch: &scratch,
         is_complete: !args.follow && args.file.as_ref().is_some_and(|file| file.is_file()),
         notes: Vec::new(),
-        stderr: &mut *console.stderr,
+        stderr: console.stderr.clone(),
         args,
         watchdog: &watchdog,
         joiner: Joiner::new(renderer),
@@ -148,7 +148,8 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         passing: false,
     };
     monitor.follow(&lines)?;
-    let Monitor { tally, progress, mut joiner, .. } = monitor;
+    let Monitor { mut tally, progress, mut joiner, .. } = monitor;
+    tally.interrupted |= watchdog.interrupted();
     output.print(&joiner.conclude(&tally))?;
     output.finish()?;
     drop(progress);
@@ -172,7 +173,7 @@ struct Monitor<'a, 'o> {
     tally: Tally,
     progress: Progress,
     output: &'a mut Output<'o>,
-    stderr: &'a mut dyn Terminal,
+    stderr: Log<'o>,
     follower: Follower<'a>,
     /// Notes for the next result.
     notes: Vec<String>,
@@ -234,6 +235,11 @@ impl<'a> Monitor<'a, '_> {
                 }
             }
 
+            // A stream may never end, and nobody reads its results any more.
+            if self.output.is_closed() && !self.is_complete {
+                self.tally.interrupted = true;
+                return Ok(());
+            }
             if self.args.idle.is_some_and(|idle| last.elapsed() >= idle) {
                 self.end()?;
                 return Ok(());
@@ -406,9 +412,7 @@ impl<'a> Monitor<'a, '_> {
     }
 
     fn warn(&mut self, text: &str) {
-        let warning = Look::detect(self.stderr.is_terminal()).paint(Role::Doubt, "warning");
-        // If standard error fails too, there is no way to report it.
-        let _ = self.progress.aside(|| writeln!(self.stderr, "{warning}: {text}"));
+        self.progress.aside(|| self.stderr.warn(text));
     }
 
     /// Acts on the result of the online check, if it has one. Returns false to stop.

@@ -14,7 +14,6 @@ use crate::args::{Offered, OutputArgs};
 use crate::console::{Console, Output, file};
 use crate::inputs;
 use crate::report::{Exit, Look, quorum as report};
-use crate::text::clean;
 use crate::units;
 
 mod evaluate;
@@ -149,7 +148,7 @@ pub(crate) struct QuorumArgs {
 pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     inputs::spare(args.config.as_slice(), &args.output)?;
     args.output.output.as_deref().map_or(Ok(()), file::check_report)?;
-    let mut outcome = flags::read(args, &mut console.take_stdin())
+    let outcome = flags::read(args, &mut console.take_stdin())
         .and_then(|value| quorum_config::decode(&value))
         .and_then(|config| {
             evaluate::evaluate(&config, args.timeout, args.quorums, &console.progress_of_steps(&args.output))
@@ -159,13 +158,9 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
         console.warn(&warning);
     }
 
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.output, console)?;
     output.print(&match args.format {
-        QuorumFormat::Human => {
-            // A name must not control the terminal or break the table.
-            outcome.system = outcome.system.renamed(|name| clean(name).into_owned());
-            report::human::render(&outcome, &Look::detect(output.terminal))
-        }
+        QuorumFormat::Human => report::human::render(&outcome, &Look::detect(output.terminal)),
         QuorumFormat::Json | QuorumFormat::Jsonl => report::json::render(&outcome),
     })?;
     output.finish()?;

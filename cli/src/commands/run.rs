@@ -20,6 +20,7 @@ use super::check::{TrialArgs, try_all};
 use crate::console::Console;
 use crate::console::file::check_report;
 use crate::report::{Exit, Problem};
+use crate::signals::stop_flag_of_run;
 use args::Task;
 use conclusion::Fallback;
 use display::Display;
@@ -52,7 +53,7 @@ pub(super) fn run(mut args: RunArgs, console: &mut Console<'_>) -> Result<Exit, 
     file::spare(&outputs, &plan.files(&args)).map_err(Failure::Usage)?;
     args.results.files().try_for_each(check_report)?;
 
-    let interrupt = console.host.as_ref().map_or_else(signals, |host| Arc::clone(&host.interrupt));
+    let interrupt = console.host.as_ref().map_or_else(stop_flag_of_run, |host| Arc::clone(&host.interrupt));
     let fallback = Fallback::new(&args, &path);
     let run = if args.runs_scenarios() { scenarios::run } else { run_workload };
     match run(args, &plan, (&path, file), &interrupt, console) {
@@ -177,31 +178,4 @@ fn check_command(args: &RunArgs, history: &Path) -> String {
     } else {
         format!("tribunal check -m {} {path}", models.join(","))
     }
-}
-
-/// A flag that signals raise. Unlike in other commands, a second signal does not end the process: faults must be healed first.
-fn signals() -> Arc<AtomicBool> {
-    let flag = Arc::new(AtomicBool::new(false));
-
-    #[cfg(unix)]
-    {
-        use signal_hook::consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGXFSZ};
-        // A shell ignores the first two in every background job, and people still stop those with them.
-        let heeded = [SIGTERM, SIGHUP].into_iter().filter(|&signal| !is_ignored(signal));
-        for signal in [SIGINT, SIGQUIT].into_iter().chain(heeded) {
-            _ = signal_hook::flag::register(signal, Arc::clone(&flag));
-        }
-        // A limit on the size of files then gives an error, as a full disk does.
-        _ = signal_hook::flag::register(SIGXFSZ, Arc::default());
-    }
-    flag
-}
-
-/// Whether the caller has told this process to ignore a signal, as `nohup` does. Only Linux says so.
-#[cfg(unix)]
-fn is_ignored(signal: i32) -> bool {
-    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let mask =
-        status.lines().find_map(|line| u128::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
-    mask.is_some_and(|mask| mask & (1 << (signal - 1)) != 0)
 }

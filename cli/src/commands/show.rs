@@ -6,7 +6,7 @@ use super::Failure;
 use crate::args::{OutputArgs, ReadArgs};
 use crate::console::{Console, Output};
 use crate::inputs;
-use crate::report::{Exit, Explanation, Look, count, page, picture};
+use crate::report::{Exit, Explanation, Look, count, page, picture, plain};
 use crate::text::clean;
 use clap::Args;
 use std::ops::ControlFlow;
@@ -50,11 +50,11 @@ pub(super) fn run(args: &ShowArgs, console: &mut Console<'_>) -> Result<Exit, Fa
     let violation = violation.as_ref().map(|(model, explanation)| (model.as_str(), explanation));
     let extension = args.output.output.as_deref().and_then(|path| path.extension());
 
-    let mut output = Output::open(&args.output, &mut *console.stdout)?;
+    let mut output = Output::open(&args.output, console)?;
     if extension.is_some_and(|extension| extension.eq_ignore_ascii_case("html")) {
         output.print(&page(&name, &history, violation))?;
     } else {
-        output.print(&text(&name, &history, violation, &Look::detect(output.terminal)))?;
+        output.print(&plain(&text(&name, &history, violation, &Look::detect(output.terminal))))?;
     }
     output.finish()?;
     Ok(Exit::Good)

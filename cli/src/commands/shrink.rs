@@ -8,7 +8,7 @@ use crate::args::{LimitArgs, OutputArgs, ReadArgs, format_parser, model_parser};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output, file};
 use crate::inputs::{self, Input};
-use crate::report::{Answer, Exit, Explanation, Look, Outcome, Tally, VACUOUS, count, picture, plain};
+use crate::report::{Answer, Exit, Explanation, Look, Outcome, Tally, VACUOUS, count, picture};
 use crate::text::{clean, clean_lines};
 use crate::watchdog::{self, Watchdog};
 use clap::Args;
@@ -82,7 +82,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     } else {
         Arc::clone(&stdin.lines)
     };
-    let mut output = Output::open_for(Purpose::History, &args.output, &mut *console.stdout)?;
+    let mut output = Output::open_for(Purpose::History, &args.output, console)?;
     let look = Look::detect(console.stderr.is_terminal());
     // The explanation is about the shrunk part, so it comes later.
     let pipeline = Pipeline {
@@ -129,7 +129,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     }
     let Session { tally, remarks, exports, .. } = session;
     output.finish()?;
-    console.stderr.write_all(plain(&remarks).as_bytes())?;
+    console.stderr.print(&remarks);
     for remark in folders.iter().chain(&exports.warning()) {
         console.warn(remark);
     }

@@ -9,6 +9,7 @@ use crate::report::Exit;
 use crate::text::clip;
 use clap::Args;
 use std::collections::BTreeMap;
+use std::io::Write;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use tribunal_checker::history::Datum;

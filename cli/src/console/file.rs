@@ -5,11 +5,11 @@
 //! is a mount point, or it has another owner or other names. Then the content is replaced at the end. A target that is not a
 //! file, such as a pipe, is written to directly.
 
-use super::ownership::{Purpose, may_replace};
+use super::draft::{self, Name};
+use super::ownership::{HEAD, Purpose, may_replace};
 use std::fs::{self, File, Metadata};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind, Seek, Write};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU32, Ordering};
 
 /// A longer chain of links counts as a loop.
 const LINKS: usize = 40;
@@ -20,23 +20,17 @@ pub(crate) struct NewFile {
     file: File,
     /// `None` once it is in its place.
     draft: Option<Draft>,
+    /// Its first bytes, unless it is a stream.
+    head: Option<Vec<u8>>,
 }
 
-/// A temporary file that holds the content until it is complete. It is removed if that never happens.
+/// Where a file that has no name yet is to go.
 #[derive(Debug)]
 struct Draft {
-    path: PathBuf,
+    /// The folder that it was created in: that of the target, if possible.
+    folder: PathBuf,
     target: PathBuf,
-    /// It takes the place of the old file, not only of its content.
-    moves: bool,
     purpose: Purpose,
-}
-
-impl Drop for Draft {
-    fn drop(&mut self) {
-        // If the draft was moved, nothing is left to remove.
-        let _ = fs::remove_file(&self.path);
-    }
 }
 
 impl NewFile {
@@ -51,7 +45,7 @@ impl NewFile {
             // A pipe, a device, or a stream that is open already and may hold something.
             Ok(old) if !old.is_file() || is_stream(&target) => {
                 let file = File::options().write(true).append(old.is_file()).open(&target)?;
-                return Ok(Self { file, draft: None });
+                return Ok(Self { file, draft: None, head: None });
             }
             Ok(old) => Some(old),
             Err(error) if error.kind() == ErrorKind::NotFound => None,
@@ -61,18 +55,32 @@ impl NewFile {
             may_replace(&target, purpose)?;
             File::options().write(true).open(&target)?;
         }
-        let folder =
-            target.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let (file, path, beside) = match (draft_in(folder), &old) {
-            (Ok((file, path)), _) => (file, path, true),
-            (Err(error), None) => return Err(error),
-            (Err(_), Some(_)) => draft_in(&std::env::temp_dir()).map(|(file, path)| (file, path, false))?,
-        };
-        let mut draft = Draft { path, target, moves: beside, purpose };
-        if let Some(old) = old.filter(|_| beside) {
-            draft.moves = takes_after(&file, &draft.path, &old);
+
+        let mut folder = folder_of(&target).to_owned();
+        let mut file = draft::unnamed(&folder);
+        if file.is_err() && old.is_some() {
+            folder = std::env::temp_dir();
+            file = draft::unnamed(&folder);
         }
-        Ok(Self { file, draft: Some(draft) })
+        Ok(Self { file: file?, draft: Some(Draft { folder, target, purpose }), head: Some(Vec::new()) })
+    }
+
+    /// Whether it has yet to be put in its place.
+    pub(super) fn is_draft(&self) -> bool {
+        self.draft.is_some()
+    }
+
+    /// The first bytes that were written. A stream has none.
+    pub(super) fn head(&self) -> &[u8] {
+        self.head.as_deref().unwrap_or_default()
+    }
+
+    /// All that was written to a draft.
+    #[cfg(feature = "check")]
+    pub(super) fn content(&mut self) -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        copy(&mut self.file, &mut bytes)?;
+        Ok(bytes)
     }
 
     /// Moves the file into place. Later writes go there.
@@ -80,24 +88,61 @@ impl NewFile {
     /// # Errors
     /// If the place cannot be written to after all.
     pub(crate) fn put_in_place(&mut self) -> io::Result<()> {
-        let Some(draft) = self.draft.take() else { return Ok(()) };
+        let Some(Draft { folder, target, purpose }) = self.draft.take() else { return Ok(()) };
         // Somebody else may have written it by now.
-        may_replace(&draft.target, draft.purpose)?;
+        may_replace(&target, purpose)?;
 
-        if draft.moves && fs::rename(&draft.path, &draft.target).is_ok() {
+        // Even if it cannot move, it gets a name: while the target is overwritten, it is the only whole copy.
+        let (name, is_alike) = self.name(&folder, fs::metadata(&target).ok().as_ref(), purpose)?;
+        if is_alike && folder == folder_of(&target) && fs::rename(&name.0, &target).is_ok() {
             return Ok(());
         }
-        let mut target = File::options().write(true).create(true).truncate(false).open(&draft.target)?;
-        let length = io::copy(&mut File::open(&draft.path)?, &mut target)?;
+
+        let mut target = File::options().write(true).create(true).truncate(false).open(&target)?;
+        let length = copy(&mut self.file, &mut target)?;
         target.set_len(length)?;
         self.file = target;
         Ok(())
     }
+
+    /// Gives a draft a temporary name. Also returns whether it can take the place of the `old` file, and not only of its content.
+    fn name(&mut self, folder: &Path, old: Option<&Metadata>, purpose: Purpose) -> io::Result<(Name, bool)> {
+        let prepare = |file: &File| old.is_none_or(|old| takes_after(file, old));
+        // The old file cannot be made again, so after a power loss one of the two must be there.
+        let sync = |file: &File| if purpose.is_update() { file.sync_data() } else { Ok(()) };
+
+        let is_alike = prepare(&self.file);
+        sync(&self.file)?;
+        if let Ok(name) = draft::link(&self.file, folder) {
+            return Ok((name, is_alike));
+        }
+
+        let (mut named, name) = draft::named(folder)?;
+        let is_alike = prepare(&named);
+        copy(&mut self.file, &mut named)?;
+        sync(&named)?;
+        self.file = named;
+        Ok((name, is_alike))
+    }
+}
+
+/// Copies a file from its beginning, and returns its length.
+fn copy(from: &mut File, to: &mut impl Write) -> io::Result<u64> {
+    from.rewind()?;
+    io::copy(from, to)
+}
+
+fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 impl Write for NewFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.file.write(bytes)
+        let count = self.file.write(bytes)?;
+        if let Some(head) = &mut self.head {
+            head.extend_from_slice(&bytes[..count.min(HEAD - head.len())]);
+        }
+        Ok(count)
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -116,34 +161,26 @@ pub(crate) fn check_report(path: &Path) -> io::Result<()> {
 
 /// Writes a whole file; the error names it.
 pub(crate) fn write(path: &Path, content: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-    write_and(path, Purpose::Companion, content, |_| Ok(()))
+    write_for(Purpose::Report, path, content)
 }
 
-/// Replaces a file that the caller has read. The new one is synced to disk first, so after a power loss one of the two is there.
+/// Replaces a file that the caller has read.
 pub(crate) fn write_safely(
     path: &Path,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
 ) -> io::Result<()> {
-    // A pipe has no disk.
-    write_and(
-        path,
-        Purpose::Update,
-        content,
-        |new| if new.draft.is_some() { new.file.sync_data() } else { Ok(()) },
-    )
+    write_for(Purpose::Update, path, content)
 }
 
-fn write_and(
-    path: &Path,
+fn write_for(
     purpose: Purpose,
+    path: &Path,
     content: impl FnOnce(&mut dyn Write) -> io::Result<()>,
-    before: impl FnOnce(&NewFile) -> io::Result<()>,
 ) -> io::Result<()> {
     let written = NewFile::create(path, purpose).and_then(|file| {
         let mut out = io::BufWriter::new(file);
         content(&mut out)?;
         out.flush()?;
-        before(out.get_ref())?;
         out.get_mut().put_in_place()
     });
     written.map_err(|error| unwritable(path, &error))
@@ -171,34 +208,19 @@ fn followed(path: &Path) -> PathBuf {
     path
 }
 
-/// Creates a file with an unused name. Listings of input folders skip it.
-fn draft_in(folder: &Path) -> io::Result<(File, PathBuf)> {
-    static NUMBER: AtomicU32 = AtomicU32::new(0);
-    loop {
-        let number = NUMBER.fetch_add(1, Ordering::Relaxed);
-        // In WebAssembly processes have no numbers.
-        let process = if cfg!(target_os = "wasi") { 0 } else { std::process::id() };
-        let path = folder.join(format!(".tribunal-{process}-{number}.tmp"));
-        match File::create_new(&path) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            created => return created.map(|file| (file, path)),
-        }
-    }
-}
-
 /// Gives a draft the permissions and the owner of the old file. Returns false if it cannot replace the file and keep all that.
 #[cfg(unix)]
-fn takes_after(file: &File, path: &Path, old: &Metadata) -> bool {
-    use std::os::unix::fs::{MetadataExt, chown};
+fn takes_after(file: &File, old: &Metadata) -> bool {
+    use std::os::unix::fs::{MetadataExt, fchown};
     let owners = |about: &Metadata| (about.uid(), about.gid());
     let own = file.metadata().is_ok_and(|new| owners(&new) == owners(old))
-        || chown(path, Some(old.uid()), Some(old.gid())).is_ok();
+        || fchown(file, Some(old.uid()), Some(old.gid())).is_ok();
     // Changing the owner may take permissions away, so they come second.
-    own && old.nlink() == 1 && file.set_permissions(old.permissions()).is_ok()
+    file.set_permissions(old.permissions()).is_ok() && own && old.nlink() == 1
 }
 
 #[cfg(not(unix))]
-fn takes_after(file: &File, _path: &Path, old: &Metadata) -> bool {
+fn takes_after(file: &File, old: &Metadata) -> bool {
     file.set_permissions(old.permissions()).is_ok()
 }
 

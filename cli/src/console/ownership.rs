@@ -1,13 +1,14 @@
-//! No output replaces a file that tribunal did not write.
+//! No output replaces a file that tribunal did not write, or a recording.
 //!
 //! Files of earlier releases have no common mark, and a mark in their metadata would not survive a copy. So a file is recognised
-//! by how it begins, and never by its name. A new output format needs a pattern here; the old patterns must stay.
+//! by its content, and never by its name. Where users may write the same first line, all lines of the [`sample`] must be ours. A new
+//! output format needs a pattern here; the old patterns must stay.
 
 use regex_lite::Regex;
 use std::fs::File;
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
 use std::path::Path;
-use std::sync::OnceLock;
+use std::sync::LazyLock;
 
 /// What a file is written for. Reports can be made again, so any output may replace one. Users write histories and mappings in
 /// the same formats as we do, so only their like may replace those.
@@ -23,122 +24,181 @@ pub(crate) enum Purpose {
     /// The history of a run.
     Recording,
     Mapping,
-    /// One of several files, whose names the command has chosen or has checked before.
-    Companion,
+    /// An input in another format. The command makes sure that nothing is lost.
+    Conversion,
     /// The new version of a file that the command has read.
     Update,
 }
 
-/// How much of a file is read.
-const HEAD: u64 = 64 << 10;
+impl Purpose {
+    /// Whether the new file takes the place of one that the command has read.
+    pub(super) fn is_update(self) -> bool {
+        matches!(self, Self::Conversion | Self::Update)
+    }
+}
 
-static REPORTS: Beginnings = Beginnings::of(&[
-    // JSON: results, certificates, no results, the results for Python, a quorum system.
-    r#"\[?\{"history":".*?"(verdict|verification)":".*?"tribunal":1[,}]"#,
-    r"\[\]\n$",
-    r#"\{"text":".*?"results":\[\{"result":\{"history":"#,
-    r#"\{("tribunal":1,"verdict":"|"checks":\[\{.*?"holds":)"#,
-    // HTML, JUnit, Markdown and GitHub.
-    r"<!DOCTYPE html><html [^\x00]*? · tribunal</title>",
-    r#"<\?xml [^>]*>\s*<testsuites name="tribunal""#,
-    r"## tribunal: \d+ of ",
-    r"## .*\n\n(.*\n)*?- History: `",
-    r"tribunal: \d+ of \d+ verdicts are good\n",
-    r"(::(error|warning) .*?title=.*?%3A|(error|warning): .*?:) (violated|unknown|error|inapplicable|vacuous|consistent|refuted|unverified|no pass|known violation)",
-    // Text: a verdict, a profile, a verification.
-    r".+?: [a-z][\w+-]*: (consistent(, .*)?|VIOLATED)( |\n +)\(",
-    r".+?: [a-z][\w+-]*: (UNKNOWN|does not apply|nothing to (check|judge)): ",
-    r".+?: profile( |\n +)\(",
-    r".+?: [a-z][\w+-]*: (verified\n|REFUTED: |UNVERIFIED: )",
-    // An error. Compilers and servers log theirs in a similar form, but with a column or a time of day.
-    r"(\w:)?[^:\n]+(:\d+)?(: [a-z][\w+-]*)*: error: ",
-    r".+?: error: found .*expected ",
-    r".+?\.(jsonl?|edn|csv|hist|log|txt)\b.*?: error: ",
-    // The texts of `show`, `inspect`, `corpus` and `quorum`.
-    r".+?: [\d,]+ operations?(, not checked\n|; its test found |\n$)",
-    r".+\n  format {6}[\w-]+\n",
-    r"([\w-]+\n(  .*\n)+)*\d+ histories, \d+ verdicts: ",
-    r"(safe|unsafe|undecided): .*\n(to make it safe: .*\n)?\n",
-    // Exports and manual pages.
-    r"digraph violation \{\n",
-    r#"<svg class="(timeline|protocol)" xmlns="#,
-    r#"\{"displayTimeUnit":"ns","traceEvents":\[\n.*"process_name""#,
-    r"(\..*\n)*\.TH TRIBUNAL",
-]);
+/// How much of the beginning and of the end of a file is read.
+pub(super) const HEAD: usize = 64 << 10;
+const TAIL: u64 = 256;
 
-static RECORDINGS: Beginnings = Beginnings::of(&[r#"(\{"history":".*"\}\n)?\{"tribunal":1,.*?"run":\{"#]);
+/// The last line of a report that would otherwise look like the log of any program.
+const SIGNATURE: &str = "-- written by tribunal\n";
 
-static HISTORIES: Beginnings = Beginnings::of(&[
-    r#"(\{"history":".*"\}\n)?\{"tribunal":1[,}]"#,
-    r"(\[\]\n)*\[(\{.*:nemesis.*\}\n )*\{:type :invoke, :f :.*, :process .*, :index \d+\}\n \{",
-    // The notation: a counterexample, a history with operations, and one without.
-    r"# .*\n# operations .* of it\nexpect: ",
-    concat!(
-        r"(history: .*\n)?(spec: .*\n)?(initial: .*\n)?(guards: .*\n)?(untimed\n)?(# .*\n|crash@.*\n)*",
-        r#"([^:\n]+|".*?"):( +(crash@|\{\}|\{?[A-Z]\w*\(.*?\))(".*?"|\S)*)+(\n|.*$)"#,
-    ),
-    r"(history: .*\n)?(spec: [\w-]+\n)?(initial: .*\n)?$",
-]);
+/// The name of a history at the start of a line. The records of a history may quote a report, but begin otherwise.
+const NAME: &str = r#"[^\s{\[#"].*?"#;
 
-static MAPPINGS: Beginnings = Beginnings::of(&[r"# How tribunal reads "]);
+/// A JSON string.
+const STRING: &str = r#""(\\.|[^"\\\n])*""#;
 
-static SCRIPTS: Beginnings = Beginnings::of(&[r"(-- .*\n){2,}-- model: "]);
+static REPORTS: LazyLock<Patterns> = LazyLock::new(|| {
+    let fields = format!(r#"("\w+":({STRING}|[\d.e+-]+|null),)*?"#);
+    let result = format!(
+        r#"\{{("history":{STRING},{fields}"(verdict|verification)":{STRING},{fields}"tribunal":1[,}}]|"shard":"\d).*\n"#
+    );
+
+    let model = r"[a-z][\w+-]*";
+    let verdict = format!(
+        r"{NAME}: (profile|{model}: (consistent(, .*)?|VIOLATED))(( |\n +)\(.*)\n|{NAME}: {model}: (consistent: |violated: |unknown: |inapplicable: )?(verified|(UNKNOWN|does not apply|nothing to (check|judge)|REFUTED|UNVERIFIED): .*)\n"
+    );
+    let totals = r"[\d,]+ histor(y|ies)(, [\d,]+ verdicts)?: \d.*\n((violated|unknown|error): .*\n)?";
+    let (error, indented) = (format!(r"{NAME}: error: .*\n"), r"( .*)?\n");
+
+    Patterns::of(&[
+        // JSON: results, certificates, no results, the results for Python, a quorum system.
+        &format!(r"\[?{result}( ?{result})*$"),
+        r"\[\]\n$",
+        r#"\{"text":".*?"results":\[\{"result":\{"history":"#,
+        r#"\{("tribunal":1,"verdict":"|"checks":\[\{.*?"holds":)"#,
+        // HTML, JUnit, Markdown and GitHub.
+        r"<!DOCTYPE html><html [^\x00]*? · tribunal</title>",
+        r#"<\?xml [^>]*>\s*<testsuites name="tribunal""#,
+        r"## tribunal: [\d,]+ of [\d,]+ histor(y|ies) passed\n",
+        r"## .*`.*\n\n(\*\*Exit code .*\n\n)?(- (Store|Settings|Recorded with): .*\n)*- History: `",
+        r"((::(error|warning|notice) |error: |warning: ).*\n|  .*\n)*tribunal: \d+ of \d+ verdicts are good\n$",
+        // Text: verdicts, profiles and verifications. Errors alone need the signature.
+        &format!("({error}|{indented})*({verdict}|{totals})({verdict}|{totals}|{error}|{indented})*$"),
+        &format!(r"(.*\n)+{SIGNATURE}$"),
+        // The texts of `show`, `inspect`, `corpus` and `quorum`.
+        &format!(r"{NAME}: [\d,]+ operations?(, not checked\n|; its test found |\n$)"),
+        r".+\n  format {6}[\w-]+\n",
+        r"([\w-]+\n(  .*\n)+)*\d+ histories, \d+ verdicts: ",
+        r"(safe|unsafe|undecided): .*\n(to make it safe: .*\n)?\n[✓✗+x?] [\w-]+: ",
+        // Exports and manual pages.
+        r"digraph violation \{\n",
+        r#"<svg class="(timeline|protocol)" xmlns="#,
+        r#"\{"displayTimeUnit":"ns","traceEvents":\[\n.*"process_name""#,
+        r"(\..*\n)*\.TH TRIBUNAL",
+    ])
+});
+
+/// The history of a run, or a copy of it.
+static RUNS: LazyLock<Patterns> =
+    LazyLock::new(|| Patterns::of(&[r#"(\{"history":".*"\}\n)?\{"tribunal":1,.*?"run":\{"#]));
+
+/// What cannot be made again: the originals of `run` and of Rust tests, and the events that the other recorders write.
+static RECORDINGS: LazyLock<Patterns> = LazyLock::new(|| {
+    Patterns::of(&[
+        r#"(\{"history":".*"\}\n)?\{"tribunal":1,("spec":.*"run":\{|"rust":)"#,
+        r#"\{"tribunal": ?1[,}].*\n(.*\n)*?\{.*"type": ?"invoke""#,
+    ])
+});
+
+static HISTORIES: LazyLock<Patterns> = LazyLock::new(|| {
+    Patterns::of(&[
+        r#"(\{"history":".*"\}\n)?\{"tribunal":1[,}]"#,
+        r"(\[\]\n)*\[(\{.*:nemesis.*\}\n )*\{:type :invoke, :f :.*, :process .*, :index \d+\}\n \{",
+        // The notation: a counterexample, a history with operations, and one without.
+        r"# .*\n# operations .* of it\nexpect: ",
+        concat!(
+            r"(history: .*\n)?(spec: .*\n)?(initial: .*\n)?(guards: .*\n)?(untimed\n)?(# .*\n|crash@.*\n)*",
+            r#"([^:\n]+|".*?"):( +(crash@|\{\}|\{?[A-Z]\w*\(.*?\))(".*?"|\S)*)+(\n|.*$)"#,
+        ),
+        r"(history: .*\n)?(spec: [\w-]+\n)?(initial: .*\n)?$",
+    ])
+});
+
+/// A mapping to which nobody has added a comment or another table.
+static MAPPINGS: LazyLock<Patterns> = LazyLock::new(|| {
+    let entry = format!(r##"({STRING}|[^#"\[\n])({STRING}|[^#"\n])*"##);
+    Patterns::of(&[&format!(r"# How tribunal reads .*\n(#.*\n)*((\[\[?read[.\]][^#\n]*|{entry})?\n)*$")])
+});
 
 /// Makes sure that nothing of the user's is lost if `path` is replaced. Empty files, pipes and devices hold nothing.
 ///
 /// # Errors
-/// If it is another's file, or cannot be read.
+/// If it is another's file or a recording, or cannot be read.
 pub(crate) fn may_replace(path: &Path, purpose: Purpose) -> io::Result<()> {
-    let replaceable: &[&Beginnings] = match purpose {
-        Purpose::Report => &[&REPORTS],
-        Purpose::History => &[&HISTORIES, &REPORTS],
-        Purpose::Recording => &[&RECORDINGS, &REPORTS],
-        Purpose::Mapping => &[&MAPPINGS, &REPORTS],
-        Purpose::Companion => &[&REPORTS, &RECORDINGS, &SCRIPTS],
-        Purpose::Update => return Ok(()),
+    if purpose == Purpose::Update || !path.metadata().is_ok_and(|found| found.is_file() && found.len() > 0) {
+        return Ok(());
+    }
+    let refuse = |what: &str| {
+        let message = format!("it is {what}, and would be overwritten: name another file, or remove it");
+        Err(io::Error::new(ErrorKind::AlreadyExists, message))
     };
-    if !path.metadata().is_ok_and(|found| found.is_file() && found.len() > 0) {
-        return Ok(());
-    }
 
-    let head = head(path)?;
-    if replaceable.iter().any(|beginnings| beginnings.include(&head)) {
+    let sample = sample(path)?;
+    let is_its_like = match purpose {
+        Purpose::History | Purpose::Conversion if RECORDINGS.include(&sample) => {
+            return refuse("the recording of a run");
+        }
+        Purpose::Conversion | Purpose::Update => true,
+        Purpose::History => HISTORIES.include(&sample),
+        Purpose::Recording => RUNS.include(&sample),
+        Purpose::Mapping => MAPPINGS.include(&sample),
+        Purpose::Report => false,
+    };
+    if is_its_like || REPORTS.include(&sample) {
         return Ok(());
     }
-    Err(io::Error::new(
-        ErrorKind::AlreadyExists,
-        "it is not an earlier output of this command, and would be overwritten: name another file, or remove it",
-    ))
+    refuse("not an earlier output of this command")
 }
 
-/// The beginning of a file, without colours and with Unix line ends.
-fn head(path: &Path) -> io::Result<String> {
-    let mut bytes = Vec::new();
-    File::open(path)?.take(HEAD).read_to_end(&mut bytes)?;
-    let text = String::from_utf8_lossy(&bytes).replace("\r\n", "\n");
+/// What must be appended to a report so that a later run recognises it. That is nothing, unless it is text with errors.
+pub(crate) fn signature(report: &[u8]) -> &'static str {
+    let head = &report[..report.len().min(HEAD)];
+    let is_document =
+        [&b"{\""[..], b"[{\"", b"<!", b"<?", b"## "].iter().any(|start| head.starts_with(start));
+
+    if head.is_empty() || is_document || REPORTS.include(&lines(head)) { "" } else { SIGNATURE }
+}
+
+/// The first lines of a file, and its last line if that is short.
+fn sample(path: &Path) -> io::Result<String> {
+    let (mut file, mut head, mut tail) = (File::open(path)?, Vec::new(), Vec::new());
+    (&file).take(HEAD as u64).read_to_end(&mut head)?;
+
+    if head.len() == HEAD {
+        file.seek(SeekFrom::End(-TAIL.cast_signed()))?;
+        file.take(TAIL).read_to_end(&mut tail)?;
+    }
+    let tail = lines(&tail);
+    let last = tail.split_inclusive('\n').skip(1).last();
+    Ok(lines(&head) + last.unwrap_or_default())
+}
+
+/// Text without colours, and with Unix line ends. A line that [`HEAD`] cuts off is left out, unless it is the only one.
+fn lines(bytes: &[u8]) -> String {
+    let mut text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");
+    if bytes.len() == HEAD {
+        text.truncate(text.rfind('\n').unwrap_or(text.len()));
+        text.push('\n');
+    }
 
     let mut parts = text.split("\u{1b}[");
     let first = parts.next();
-    Ok(first
-        .into_iter()
-        .chain(parts.map(|part| part.split_once('m').map_or(part, |(_, rest)| rest)))
-        .collect())
+    first.into_iter().chain(parts.map(|part| part.split_once('m').map_or(part, |(_, rest)| rest))).collect()
 }
 
-/// The ways in which files of one kind begin.
-struct Beginnings {
-    patterns: &'static [&'static str],
-    compiled: OnceLock<Vec<Regex>>,
-}
+/// The forms of the files of one kind. Each is matched from the beginning.
+struct Patterns(Vec<Regex>);
 
-impl Beginnings {
-    const fn of(patterns: &'static [&'static str]) -> Self {
-        Self { patterns, compiled: OnceLock::new() }
+impl Patterns {
+    fn of(patterns: &[&str]) -> Self {
+        let compile = |pattern| Regex::new(&format!("^{pattern}")).expect("the patterns are valid");
+        Self(patterns.iter().map(compile).collect())
     }
 
-    fn include(&self, head: &str) -> bool {
-        let compile = |pattern| Regex::new(&format!("^{pattern}")).expect("the patterns are valid");
-        let compiled = self.compiled.get_or_init(|| self.patterns.iter().map(compile).collect());
-        compiled.iter().any(|pattern| pattern.is_match(head))
+    fn include(&self, sample: &str) -> bool {
+        self.0.iter().any(|pattern| pattern.is_match(sample))
     }
 }

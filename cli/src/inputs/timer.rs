@@ -181,7 +181,7 @@ mod tests {
 
     /// Runs a reader that never looks at the limits, and lets it go on once it was left behind.
     fn left_behind(memory: u64, timeout: Option<Duration>) -> Stop {
-        let timer = Timer::start(&Watchdog::start(Some(memory), Duration::MAX), timeout);
+        let timer = Timer::start(&Watchdog::start(Some(memory), Arc::default(), Duration::MAX), timeout);
         let ((resume, resumed), (tell, told), own) = (channel::<()>(), channel(), Arc::clone(&timer));
         let read = move |_: &dyn Fn(())| {
             _ = resumed.recv();
@@ -213,8 +213,10 @@ mod tests {
             }
         }
 
-        let timer =
-            Timer::start(&Watchdog::start(Some(u64::MAX), Duration::MAX), Some(Duration::from_secs(3600)));
+        let timer = Timer::start(
+            &Watchdog::start(Some(u64::MAX), Arc::default(), Duration::MAX),
+            Some(Duration::from_secs(3600)),
+        );
         let is_running = || timer.turn().as_ref().is_some_and(|turn| turn.end.is_some());
         assert_eq!(timer.pipe(Empty(&timer)).read(&mut [0]).unwrap(), 0);
         assert!(is_running());

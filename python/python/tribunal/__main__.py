@@ -9,7 +9,8 @@ from tribunal import _native
 def main() -> int:
     """Run the program with the arguments of this process."""
     # The interpreter would hold an interrupt back until the program has ended.
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    if signal.getsignal(signal.SIGINT) != signal.SIG_IGN:
+        signal.signal(signal.SIGINT, signal.SIG_DFL)
     return _native.main(["tribunal", *sys.argv[1:]])
 
 

@@ -4,7 +4,6 @@ use super::{Page, Section, figure, section};
 use crate::case::{Case, Status};
 use crate::notation::{clip, count};
 use crate::record::Record;
-use crate::text::clean_lines;
 use crate::{Answer, Outcome, Totals};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
@@ -85,7 +84,7 @@ pub fn page(checked: Option<Section>, test: &Test) -> String {
 
     let mut page = Page::default();
     page.add(section);
-    clean_lines(&page.finish(&Totals::default(), None)).into_owned()
+    page.finish(&Totals::default(), None)
 }
 
 fn case(finding: &Finding, history: &str) -> Case {

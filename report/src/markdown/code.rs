@@ -1,6 +1,10 @@
 //! Code spans and code blocks. Text inside them cannot become a link, a mention or HTML.
 
-use crate::text::{clean, clean_lines};
+use crate::text::{abridge, clean, clean_lines};
+
+/// The most bytes of text in a span, and in a block.
+const SPAN: usize = 1 << 10;
+const BLOCK: usize = 256 << 10;
 
 /// More backticks than any run of them in the text.
 fn fence(text: &str, least: usize) -> String {
@@ -9,9 +13,12 @@ fn fence(text: &str, least: usize) -> String {
 }
 
 pub(super) fn span(text: &str) -> String {
-    let fence = fence(text, 1);
+    let text = clean(text);
+    let text = abridge(&text, SPAN);
+
+    let fence = fence(&text, 1);
     let space = if fence.len() > 1 || text.is_empty() { " " } else { "" };
-    format!("{fence}{space}{}{space}{fence}", clean(text))
+    format!("{fence}{space}{text}{space}{fence}")
 }
 
 /// A span for each text, separated by commas.
@@ -20,8 +27,11 @@ pub(super) fn spans<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
 }
 
 pub(super) fn block(language: &str, text: &str) -> String {
-    let fence = fence(text, 3);
-    format!("{fence}{language}\n{}\n{fence}\n", clean_lines(text.trim_start_matches('\n').trim_end()))
+    let text = clean_lines(text.trim_start_matches('\n').trim_end());
+    let text = abridge(&text, BLOCK);
+
+    let fence = fence(&text, 3);
+    format!("{fence}{language}\n{text}\n{fence}\n")
 }
 
 /// Markdown that the reader has to unfold.

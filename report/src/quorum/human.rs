@@ -7,6 +7,7 @@ use tribunal_quorum::{Check, Choice, Formula, QuorumSystem, Resilience, Stopped,
 use super::drawing::padded;
 use super::{Listing, Outcome, drawing};
 use crate::look::{Look, Role, plain_width, wrap};
+use crate::text::clean;
 
 mod extra;
 
@@ -37,7 +38,7 @@ pub fn render(outcome: &Outcome, look: &Look) -> String {
     listings(&mut text, outcome, look);
     requirements(&mut text, outcome, look);
     what_ifs(&mut text, outcome, look);
-    text
+    crate::plain(&text)
 }
 
 /// The smallest read and write quorums, at least the current sizes, with which reads intersect writes and writes intersect each
@@ -68,6 +69,7 @@ fn mark(holds: Option<bool>, look: &Look) -> String {
 
 /// A paragraph whose lines after the first are indented by `hang`.
 fn paragraph(text: &mut String, line: &str, hang: usize, look: &Look) {
+    let line = clean(line);
     let indent = line.len() - line.trim_start().len();
     let hang = hang.min(look.width / 3);
     let lines = wrap(line.trim_start(), look.width.saturating_sub(hang.max(indent)).max(20));
@@ -116,7 +118,12 @@ fn check_lines(text: &mut String, system: &QuorumSystem, check: &Check, look: &L
     }
     if let Some(witness) = &check.witness {
         text.push('\n');
-        for line in drawing::witness(system, witness, look.width.saturating_sub(4), look) {
+        for line in drawing::witness(
+            &system.renamed(|name| clean(name).into_owned()),
+            witness,
+            look.width.saturating_sub(4),
+            look,
+        ) {
             let _ = writeln!(text, "{}", format!("    {line}").trim_end());
         }
         text.push('\n');
@@ -174,7 +181,7 @@ fn measures(text: &mut String, outcome: &Outcome, look: &Look) {
     match &measures.strategy {
         Some(Ok(strategy)) => strategy_lines(text, outcome, strategy, look),
         Some(Err(why)) => {
-            let _ = writeln!(text, "  load not known: {why}");
+            let _ = writeln!(text, "  load not known: {}", clean(&why.to_string()));
         }
         None => {}
     }
@@ -285,7 +292,7 @@ fn requirements(text: &mut String, outcome: &Outcome, look: &Look) {
         let found = match (requirement.found, &requirement.reason) {
             (Some(found), _) if found < 0.0 => "blocked already".to_owned(),
             (Some(found), _) => format!("found {found}"),
-            (None, Some(reason)) => reason.clone(),
+            (None, Some(reason)) => clean(reason).into_owned(),
             (None, None) => "not known".to_owned(),
         };
         let _ = writeln!(text, "  {mark} {} {}: {found}", requirement.name, requirement.wanted);
@@ -296,7 +303,7 @@ fn what_ifs(text: &mut String, outcome: &Outcome, look: &Look) {
     if outcome.what_ifs.is_empty() {
         return;
     }
-    let width = outcome.what_ifs.iter().map(|row| plain_width(&row.change)).max().unwrap_or(0);
+    let width = outcome.what_ifs.iter().map(|row| plain_width(&clean(&row.change))).max().unwrap_or(0);
     let _ = writeln!(text, "\none misconfiguration away:\n  {:width$}  verdict    reads  writes survive", "");
     for row in &outcome.what_ifs {
         let shown =
@@ -309,7 +316,7 @@ fn what_ifs(text: &mut String, outcome: &Outcome, look: &Look) {
         let _ = writeln!(
             text,
             "  {}  {:9}  {:5}  {}{changed}",
-            padded(&row.change, width),
+            padded(&clean(&row.change), width),
             row.verdict.to_string(),
             shown(row.read_resilience),
             shown(row.write_resilience),

@@ -21,6 +21,7 @@ impl Running {
     fn start(folder: &Path, args: &[&str]) -> Self {
         let out = NamedTempFile::new().unwrap();
         let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
+        tribunal_tiers::heed_signals(&mut command);
         command.args(["check", "--format", "jsonl"]).args(args).current_dir(folder);
         Self { child: command.stdout(out.reopen().unwrap()).spawn().unwrap(), out }
     }

@@ -26,6 +26,8 @@ fn writers() -> Vec<(String, &'static str)> {
     let mut commands = [
         "check --color always bad",
         "check missing",
+        "check missing good",
+        "check --format jsonl --shard 1/9 good",
         "check -m sequential writes",
         "shrink bad",
         "show good",
@@ -98,7 +100,56 @@ fn every_output_replaces_its_own_file_and_no_other() {
 
         let own = String::from_utf8_lossy(&read(folder.join(file)).unwrap()).into_owned();
         assert!(!own.is_empty() && !refuses(folder, &command, file), "{command} refused {own}");
+        assert!(!own.contains("-- written by") || own.contains(": error: "), "{command} signed {own}");
         remove_file(folder.join(file)).unwrap();
+    }
+}
+
+/// Files of a user that quote the line `LINE` of a report.
+const QUOTATIONS: &[&str] = &[
+    "{\"process\":0,\"f\":\"write\",\"key\":\"a.txt\",\"outcome\":\"info\",\"error\":JSON}\n",
+    "{\"history\":\"a\",\"note\":JSON}\n{\"process\":0,\"f\":\"read\"}\n",
+    "{:type :info, :f :write, :process 0, :error JSON}\n",
+    "# LINE\nP1: W(x)1\n",
+    "12:00 LINE\n12:01 deployed\n",
+    "LINE\nAsk Ann about this.\n",
+];
+
+#[test]
+fn a_file_that_quotes_a_report_is_not_replaced() {
+    let folder = folder(&[("good", CONSISTENT), ("bad", VIOLATED), ("junk.log", "{]\n")]);
+    let folder = folder.path();
+    let commands = [
+        "check good",
+        "check bad",
+        "check junk.log",
+        "profile good",
+        "check good --format jsonl",
+        "check bad --format github",
+    ];
+    let first_line = |command: &str| {
+        let out = run_in(folder, &command.split(' ').collect::<Vec<_>>()).out;
+        out.lines().next().unwrap().to_owned()
+    };
+
+    let quoted = commands.map(first_line).into_iter().flat_map(|line| {
+        let json = serde_json::to_string(&line).unwrap();
+        QUOTATIONS.iter().map(move |text| text.replace("JSON", &json).replace("LINE", &line))
+    });
+    for text in quoted.step_by(by_tier(5, 1)).chain(["app: error: cannot connect\n".into()]) {
+        write(folder.join("mine"), &text).unwrap();
+        assert!(refuses(folder, "check good -o mine", "mine"), "{text}");
+    }
+}
+
+#[test]
+fn a_mapping_that_a_user_has_extended_is_not_replaced() {
+    let folder = folder(&[("good", CONSISTENT)]);
+    let printed = run_in(folder.path(), &["inspect", "--format", "toml", "good"]).out;
+
+    for addition in ["[check]\nmodel = \"causal\"\n", "# Ann knows why.\n"] {
+        write(folder.path().join("tribunal.toml"), printed.clone() + addition).unwrap();
+        assert!(refuses(folder.path(), "inspect --format toml good -o tribunal.toml", "tribunal.toml"));
     }
 }
 

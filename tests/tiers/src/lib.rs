@@ -1,6 +1,8 @@
-//! How much a generating test tries: a sample under `cargo test`, and its full count under `tests/all`.
+//! How much a generating test tries: a sample under `cargo test`, and its full count under `tests/all`. And how a test starts
+//! a program that it sends signals to.
 
 use std::env;
+use std::process::Command;
 use std::str::FromStr;
 
 /// Whether `tests/all` runs this test.
@@ -24,4 +26,21 @@ pub fn cases<T: FromStr>(sample: T, full: T) -> T {
         Ok(text) => text.parse().unwrap_or_else(|_| panic!("TRIBUNAL_CASES is {text:?}: write a number")),
         Err(_) => by_tier(sample, full),
     }
+}
+
+/// Lets a child get the signals that a test sends. It would ignore SIGINT if the tests run as a background job of a script.
+pub fn heed_signals(command: &mut Command) -> &mut Command {
+    #[cfg(unix)]
+    {
+        let reset = || {
+            for signal in [libc::SIGINT, libc::SIGTERM, libc::SIGHUP] {
+                // SAFETY: the default action needs no handler.
+                unsafe { libc::signal(signal, libc::SIG_DFL) };
+            }
+            Ok(())
+        };
+        // SAFETY: `signal` may be called between `fork` and `exec`.
+        unsafe { std::os::unix::process::CommandExt::pre_exec(command, reset) };
+    }
+    command
 }

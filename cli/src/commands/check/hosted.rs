@@ -3,7 +3,7 @@
 use super::given::Given;
 use super::{TrialArgs, try_all};
 use crate::report::{Color, ReportFormat, color};
-use crate::{Failure, Host, Settings, Terminal, caught, conclude, console};
+use crate::{Console, Failure, Host, Settings, Terminal, caught, conclude};
 use clap::Parser;
 use std::io;
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ impl Host {
         stdout: &mut dyn Terminal,
         stderr: &mut dyn Terminal,
     ) -> i32 {
-        let mut console = console(Some(self), io::empty(), stdout, stderr);
+        let mut console = Console::new(Some(self), io::empty(), stdout, stderr);
         let result = caught(|| {
             let args = HostArgs::new(settings)?;
             color(args.color);

@@ -14,7 +14,7 @@ use super::procedures::ProcedureArgs;
 use super::{Certificates, reports};
 use crate::batch::{Fault, ReadHistory};
 use crate::desk::Desk;
-use crate::report::{Answer, Outcome, Piece, Renderer};
+use crate::report::{Answer, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemKind, Record, Renderer};
 use crate::shard::Shard;
 use crate::watchdog::Watchdog;
 use std::sync::Arc;
@@ -138,10 +138,17 @@ impl Judge {
     /// The results of a history in their output form, and what they mean.
     pub(super) fn tell(
         &self,
-        outcomes: Vec<Outcome>,
+        mut outcomes: Vec<Outcome>,
         history: Option<History>,
         known: Option<Known>,
     ) -> Judged {
+        // A signal also cuts short what follows a verdict: the check of other readings, or a retry. `merge` must see that too.
+        if self.watchdog.interrupted() && !outcomes.iter().any(|outcome| Record::of(outcome).is_interrupted())
+        {
+            let problem = Problem::new(ProblemKind::RunIncomplete, INTERRUPTED);
+            outcomes.iter_mut().for_each(|outcome| outcome.problems.push(problem.clone()));
+        }
+
         let report = self.pipeline.conclude(outcomes, history);
         let mut tally = report.tally;
 
@@ -175,6 +182,9 @@ impl Judge {
             outcome.size = desk.size();
             if let Some(known) = judgements.iter().find(|judgement| judgement.model == outcome.model) {
                 fill(outcome, known.clone());
+            }
+            if let (Answer::Violated(_), Fault::LeftBehind(stop)) = (&outcome.answer, fault) {
+                outcome.notes.push(Note::cut_short(*stop));
             }
         }
         outcomes

@@ -2,9 +2,9 @@
 
 use super::ResultArgs;
 use crate::args::UnknownArg;
-use crate::console::file;
-use crate::report::{Joiner, Look, Piece, Renderer, ReportFormat, Tally};
-use std::fs::OpenOptions;
+use crate::console::{file, ownership};
+use crate::report::{Joiner, Look, Piece, Renderer, ReportFormat, Tally, within_summary};
+use std::fs::File;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
@@ -38,6 +38,10 @@ impl Reports {
     /// That of the output, and then the others.
     pub(super) fn renderers(&self) -> Vec<Renderer> {
         std::iter::once(self.renderer).chain(self.further.iter().map(|report| report.renderer)).collect()
+    }
+
+    pub(super) fn has_further(&self) -> bool {
+        !self.further.is_empty()
     }
 
     /// Gives each piece to its report, and returns the text for the output.
@@ -119,11 +123,15 @@ impl Further {
 
     fn write(&self) -> io::Result<()> {
         if !self.is_shared {
-            return file::write(&self.path, |out| out.write_all(self.text.as_bytes()));
+            let signature = ownership::signature(self.text.as_bytes());
+            return file::write(&self.path, |out| write!(out, "{}{signature}", self.text));
         }
 
-        let file = OpenOptions::new().append(true).create(true).open(&self.path);
-        file.and_then(|mut file| writeln!(file, "{}", self.text))
-            .map_err(|error| file::unwritable(&self.path, &error))
+        let append = |mut file: File| {
+            let text = within_summary(&self.text, file.metadata()?.len());
+            file.write_all(text.as_bytes())
+        };
+        let file = File::options().append(true).create(true).open(&self.path);
+        file.and_then(append).map_err(|error| file::unwritable(&self.path, &error))
     }
 }

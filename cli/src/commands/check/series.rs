@@ -35,7 +35,7 @@ pub(crate) fn report_series(
 ) -> Result<(), Failure> {
     let TrialArgs { results, limits, unknown, .. } = args;
     let watchdog = console.watch_over(limits.memory, watchdog::LATE);
-    let mut output = Output::open(&results.output, &mut *console.stdout)?;
+    let mut output = Output::open(&results.output, console)?;
     results.make_folder()?;
 
     let mut reports = Reports::new(&results, unknown, output.terminal);
@@ -93,7 +93,7 @@ pub(crate) fn report_without_history(
     results: &ResultArgs,
     console: &mut Console<'_>,
 ) -> Result<(), Failure> {
-    let mut output = Output::open(&results.output, &mut *console.stdout)?;
+    let mut output = Output::open(&results.output, console)?;
     let mut reports = Reports::new(results, UnknownArg::Fail, output.terminal);
 
     let pieces = reports::for_each(&reports.renderers(), |renderer| report.render(renderer, Carried::None));

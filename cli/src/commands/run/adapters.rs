@@ -2,7 +2,7 @@
 
 use super::RunArgs;
 use std::net::Ipv6Addr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tribunal_runner::adapter::{self, Adapter, Mode};
 use tribunal_runner::run::Settings;
@@ -27,12 +27,22 @@ pub(super) fn of(args: &RunArgs, settings: &Settings, environment: &Environment)
 
     if args.node.is_empty() {
         // The arguments may hold a password.
-        return vec![adapter(format!("the adapter `{}`", program.display()), None)];
+        return vec![adapter(
+            program_name(args).map_or("the adapter".into(), |name| format!("the adapter `{name}`")),
+            None,
+        )];
     }
     let named = |(node, number): (&String, usize)| {
         adapter(shown(node).map_or_else(|| format!("node {number}"), String::from), Some(node.clone()))
     };
     args.node.iter().zip(1..).map(named).collect()
+}
+
+/// The adapter's program, if it is only a name or a file. A connection string or a whole command in its place may hold a password.
+pub(super) fn program_name(args: &RunArgs) -> Option<String> {
+    let program = args.adapter.first()?;
+    let name = program.to_string_lossy();
+    (Path::new(program).is_file() || shown(&name).is_some()).then(|| name.into_owned())
 }
 
 /// A node that is only a name, an address or a path. Any other, such as a connection string, may hold a password.

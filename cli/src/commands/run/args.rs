@@ -7,7 +7,7 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use std::ffi::OsString;
 use std::num::NonZeroU32;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tribunal_checker::model::Model;
 use tribunal_drivers::Isolation;
@@ -225,6 +225,13 @@ pub(crate) struct RunArgs {
 impl RunArgs {
     pub(super) fn runs_scenarios(&self) -> bool {
         self.workload == Some(Task::Scenarios) || self.replay.is_some()
+    }
+
+    /// The files, the folders and the program that the options name. Messages show them.
+    pub(super) fn paths(&self) -> impl Iterator<Item = &Path> {
+        let own = [&self.history, &self.replay, &self.known].into_iter().flatten().map(PathBuf::as_path);
+        let program = self.adapter.first().map(Path::new);
+        own.chain(program).chain(self.results.files()).chain(self.results.certificate_folder())
     }
 
     /// The name of the workload. `load` is the one that runs unless scenarios do.

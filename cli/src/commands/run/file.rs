@@ -2,6 +2,7 @@
 
 use crate::console::file::unwritable;
 use crate::console::ownership::{Purpose, may_replace};
+use crate::paths::{is_same, resolve};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -80,22 +81,4 @@ fn probe(path: &Path) -> Result<(), String> {
         _ = std::fs::remove_file(resolve(path));
     }
     Ok(())
-}
-
-fn is_same(one: &Path, other: &Path) -> bool {
-    #[cfg(unix)]
-    if let (Ok(one), Ok(other)) = (one.metadata(), other.metadata()) {
-        use std::os::unix::fs::MetadataExt;
-        return (one.dev(), one.ino()) == (other.dev(), other.ino());
-    }
-    resolve(one) == resolve(other)
-}
-
-/// A path without links, whether or not its file exists.
-fn resolve(path: &Path) -> PathBuf {
-    let absolute = std::path::absolute(path).unwrap_or_else(|_| path.into());
-    let target =
-        absolute.read_link().map_or_else(|_| absolute.clone(), |target| absolute.with_file_name(target));
-    let in_folder = || Some(target.parent()?.canonicalize().ok()?.join(target.file_name()?));
-    target.canonicalize().ok().or_else(in_folder).unwrap_or(absolute)
 }

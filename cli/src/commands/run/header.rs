@@ -16,7 +16,7 @@ const HIDDEN: &str = "'...'";
 pub(super) fn of(args: &RunArgs, settings: &Settings, addresses: &[Address]) -> Value {
     let (nodes, replicas) = addresses.split_at(args.urls.len());
     let names = |addresses: &[Address]| addresses.iter().map(Address::to_string).collect::<Vec<_>>();
-    let adapter = args.adapter.first().map(|program| program.to_string_lossy());
+    let adapter = super::adapters::program_name(args);
 
     let mut header = json!({
         "version": env!("CARGO_PKG_VERSION"),
@@ -111,8 +111,9 @@ fn command(args: &RunArgs, settings: &Settings, addresses: &[Address]) -> String
         commands.iter().flat_map(|(option, lines)| lines.iter().map(move |_| format!("{option} {HIDDEN}"))),
     );
 
-    if let [program, arguments @ ..] = &args.adapter[..] {
-        words.push(format!("-- {}", shell_word(&program.to_string_lossy())));
+    if let [_, arguments @ ..] = &args.adapter[..] {
+        let program = super::adapters::program_name(args);
+        words.push(format!("-- {}", program.as_deref().map_or(HIDDEN.into(), shell_word)));
         words.extend(arguments.first().map(|_| "...".to_owned()));
     }
     words.join(" ")

@@ -11,6 +11,7 @@ use super::display::Display;
 use crate::Failure;
 use crate::console::Console;
 use crate::report::Exit;
+use crate::signals::stop_flag_of_run;
 use crate::watchdog::{LATE, Watchdog};
 use args::{Action, TestArgs};
 use std::sync::Arc;
@@ -28,7 +29,7 @@ pub(in crate::commands) fn run(args: &MaelstromArgs, console: &mut Console<'_>) 
     let mut settings = args.settings().map_err(Failure::Usage)?;
     args.warnings(&settings).iter().for_each(|warning| console.warn(warning));
 
-    let interrupt = console.host.as_ref().map_or_else(super::signals, |host| Arc::clone(&host.interrupt));
+    let interrupt = console.host.as_ref().map_or_else(stop_flag_of_run, |host| Arc::clone(&host.interrupt));
     for _ in 0..args.test_count.get() {
         let exit = test(args, &settings, &interrupt, console)?;
         if exit != Exit::Good {
@@ -68,18 +69,15 @@ fn test(
     if summary.was_interrupted && console.host.is_none() {
         interrupt.store(false, Ordering::Relaxed);
     }
-    let watchdog = Watchdog::start_under(args.limits.memory, Arc::clone(interrupt), LATE);
+    let watchdog = Watchdog::start(args.limits.memory, Arc::clone(interrupt), LATE);
     let verdict = Verdict::of(args, settings, &store, summary, watchdog);
     if verdict.has_history() {
         super::conclusion::record(&verdict.problems(), &store.history(), console);
     }
 
-    // The files do not depend on whether anybody reads the output.
+    // The verdict is printed even if its files cannot be written.
     let written = files::write(&verdict);
-    let printed = text::print(&verdict, console);
+    text::print(&verdict, console)?;
     written?;
-    match printed {
-        Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => Err(error.into()),
-        _ => Ok(verdict.exit()),
-    }
+    Ok(verdict.exit())
 }

@@ -228,6 +228,9 @@ fn summarize(report: &Report, store: &str, settings: &Settings, is_replay: bool,
 /// Why a pass would prove too little.
 fn doubts(report: &Report, settings: &Settings, script: Option<&Script>) -> Vec<String> {
     let Tally { scenarios, incomplete, counts, .. } = report.tally;
+    // A model allows for an unknown outcome, but an expectation then goes unchecked.
+    let may_be_incomplete = if script.is_some_and(Script::has_expectations) { 0 } else { scenarios / 2 };
+
     let doubts = [
         (
             !report.failing.is_empty(),
@@ -236,7 +239,7 @@ fn doubts(report: &Report, settings: &Settings, script: Option<&Script>) -> Vec<
                 report.failing.join(", ")
             ),
         ),
-        (incomplete * 2 > scenarios, format!("{incomplete} of {scenarios} scenarios did not complete")),
+        (incomplete > may_be_incomplete, format!("{incomplete} of {scenarios} scenarios did not complete")),
         (
             counts.ok * 20 <= counts.total() && script.is_none(),
             format!("only {} of {} transactions committed", counts.ok, counts.total()),
@@ -313,11 +316,7 @@ fn conclude(
 
     let unknown_passes = args.unknown == UnknownArg::Warn;
     let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results, Vec::new());
-    match report_series(&whole, any.as_ref(), &examples, trial, console) {
-        // The verdict stands, although its reader has gone.
-        Err(Failure::Io(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
-        written => written?,
-    }
+    report_series(&whole, any.as_ref(), &examples, trial, console)?;
     let exit = whole.tally.conclude(unknown_passes, &mut |warning| console.warn(warning));
     if summary.was_interrupted {
         console.warn("the run was interrupted");

@@ -46,6 +46,7 @@ pub(super) struct Plan {
 impl Plan {
     /// Checks the options. It changes nothing.
     pub(super) fn of(args: &RunArgs) -> Result<Self, String> {
+        args.paths().find_map(|path| crate::misplaced_url(&path.to_string_lossy())).map_or(Ok(()), Err)?;
         let addresses = args.urls.iter().chain(&args.read_url).map(|url| Address::parse(url));
         let addresses = addresses.collect::<Result<Vec<_>, _>>()?;
         let driver = driver(args, &addresses)?;

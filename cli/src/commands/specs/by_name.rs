@@ -5,6 +5,7 @@ use crate::console::Console;
 use crate::data_type::DataType;
 use crate::report::Exit;
 use crate::text::clip;
+use std::io::Write;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;

@@ -60,6 +60,10 @@ fn has_halves(history: &History) -> bool {
 
 fn header(history: &History, text: &mut String) {
     text.push_str("{\"tribunal\":1");
+    // A run's own recording has `spec` here. That tells the original, which no output may replace, from a copy.
+    if let Some(run) = history.run_header().filter(|_| history.is_of_run()) {
+        _ = write!(text, ",\"run\":{run}");
+    }
     if let Some(spec) = history.declared_spec() {
         _ = write!(text, ",\"spec\":{}", Datum::text(spec));
     }
@@ -87,9 +91,6 @@ fn header(history: &History, text: &mut String) {
         } else {
             ",\"versions\":true"
         });
-    }
-    if let Some(run) = history.run_header().filter(|_| history.is_of_run()) {
-        _ = write!(text, ",\"run\":{run}");
     }
     text.push_str("}\n");
 }

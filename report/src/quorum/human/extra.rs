@@ -7,6 +7,7 @@ use tribunal_quorum::dialect::Pair;
 use super::super::{Outcome, Product, Stale};
 use super::{mark, paragraph};
 use crate::look::Look;
+use crate::text::clean;
 
 /// The product's statements, and Cassandra's table of levels.
 pub(super) fn product(text: &mut String, product: &Product, look: &Look) {
@@ -21,18 +22,21 @@ pub(super) fn product(text: &mut String, product: &Product, look: &Look) {
 
 /// Rows are levels of writes, columns levels of reads.
 fn pairs(text: &mut String, pairs: &[Pair], look: &Look) {
+    // A level may name a data centre.
+    let name = |level: &dyn ToString| clean(&level.to_string()).into_owned();
+
     let reads: Vec<String> = {
         let first = &pairs[0].write;
-        pairs.iter().take_while(|pair| pair.write == *first).map(|pair| pair.read.to_string()).collect()
+        pairs.iter().take_while(|pair| pair.write == *first).map(|pair| name(&pair.read)).collect()
     };
-    let label = pairs.iter().map(|pair| pair.write.to_string().chars().count()).max().unwrap_or(0);
+    let label = pairs.iter().map(|pair| name(&pair.write).chars().count()).max().unwrap_or(0);
     let _ = writeln!(text, "\n  do reads see acknowledged writes? (writes down, reads across)");
     for (i, read) in reads.iter().enumerate() {
         let _ = writeln!(text, "  {:label$}  {}{read}", "", "| ".repeat(i));
     }
     for row in pairs.chunks(reads.len()) {
         let cells: Vec<String> = row.iter().map(|pair| mark(pair.safe.ok(), look)).collect();
-        let _ = writeln!(text, "  {:label$}  {}", row[0].write.to_string(), cells.join(" "));
+        let _ = writeln!(text, "  {:label$}  {}", name(&row[0].write), cells.join(" "));
     }
 }
 

@@ -92,6 +92,10 @@ impl Supervisor for Supervised<'_> {
         Ok(judgement)
     }
 
+    fn cause(&self, stop: Stop) -> Stop {
+        if stop == Stop::Interrupted { self.judge.watchdog.over().unwrap_or(Stop::Memory) } else { stop }
+    }
+
     fn explaining(&self, timeout: Option<Duration>) -> Guard {
         Some(self.judge.watchdog.meter().step(format_args!("explaining {}", self.name), None, timeout)?)
     }

@@ -6,7 +6,7 @@ use crate::report::{Exit, Joiner, Look, ReportFormat, Role, count, plain};
 use crate::text::clean;
 use indicatif::HumanCount;
 use std::collections::BTreeMap;
-use std::io;
+use std::io::{self, Write};
 use tribunal_maelstrom::{Ending, QUANTILES, Standing, Traffic, Workload};
 
 /// The page of a test, in its folder.
@@ -39,9 +39,9 @@ pub(super) fn print(verdict: &Verdict<'_>, console: &mut Console<'_>) -> io::Res
     }
     let printed = console.stdout.write_all(plain(&text).as_bytes()).and_then(|()| console.stdout.flush());
 
-    warnings(verdict).iter().for_each(|warning| console.warn(&plain(warning)));
+    warnings(verdict).iter().for_each(|warning| console.warn(warning));
     if let Some(error) = &summary.error {
-        console.complain(&plain(error));
+        console.complain(error);
     }
     printed?;
 
