@@ -1,6 +1,7 @@
 //! The library as its users call it, and the structure of the workspace.
 
 mod architecture;
+mod claims;
 #[cfg(all(feature = "proptest", feature = "shuttle"))]
 mod driver;
 mod face;

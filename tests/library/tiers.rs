@@ -7,6 +7,8 @@ use tempfile::TempDir;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
+const PACKAGE: &str = "[package]\nname = 'small'\nedition = '2024'\n[lib]\npath = 'lib.rs'\n";
+
 /// One test of each kind. Those that must not run would fail, and one name is a part of another.
 const TESTS: &str = r#"
     #[test] fn quick() { assert!(std::env::var_os("TRIBUNAL_FULL").is_some()) }
@@ -24,14 +26,23 @@ struct Project(TempDir);
 impl Project {
     fn new(tests: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let manifest = "[workspace]\n[package]\nname = 'small'\nedition = '2024'\n[lib]\npath = 'lib.rs'\n";
-        fs::write(folder.path().join("Cargo.toml"), manifest).unwrap();
+        fs::write(folder.path().join("Cargo.toml"), format!("{PACKAGE}[workspace]\n")).unwrap();
         fs::write(folder.path().join("lib.rs"), tests).unwrap();
 
         for program in ["unshare", "ip"] {
             std::os::unix::fs::symlink("/usr/bin/false", folder.path().join(program)).unwrap();
         }
         Self(folder)
+    }
+
+    /// Adds a crate that plain `cargo test` leaves out.
+    fn add_member(&self, manifest: &str, tests: &str) {
+        let (root, member) = (self.0.path(), self.0.path().join("other"));
+        fs::write(root.join("Cargo.toml"), format!("{PACKAGE}[workspace]\nmembers = ['other']\n")).unwrap();
+
+        fs::create_dir_all(&member).unwrap();
+        fs::write(member.join("Cargo.toml"), manifest).unwrap();
+        fs::write(member.join("lib.rs"), tests).unwrap();
     }
 
     /// Returns whether `tests/all` succeeded, and what it printed.
@@ -92,6 +103,30 @@ fn a_failed_test_or_an_unknown_reason_fails_the_run() {
         let (succeeded, text) = Project::new(test).run(&[], &[]);
         assert!(!succeeded && text.contains(message), "{test}: {text}");
     }
+}
+
+#[test]
+#[ignore = "needs python3"]
+fn the_second_tier_is_what_cargo_test_leaves_out() {
+    let project = Project::new(
+        r#"//! ```
+           //! panic!()
+           //! ```
+           #[test] fn first() { panic!() }
+           #[test] #[ignore = "slow: waits"] fn second() {}"#,
+    );
+
+    let manifest = "[package]\nname = 'other'\nedition = '2024'\n[lib]\npath = 'lib.rs'\n";
+    project.add_member(manifest, "#[test] fn elsewhere() {}");
+    let (succeeded, text) = project.run(&["--second-tier"], &[]);
+    assert!(!succeeded && text.contains("other: its doctests would not run"), "{text}");
+
+    project.add_member(&format!("{manifest}doctest = false\n"), "#[test] fn elsewhere() {}");
+    let (succeeded, text) = project.run(&["--second-tier"], &[]);
+    assert!(
+        succeeded && text.contains("test second ... ok") && text.contains("test elsewhere ... ok"),
+        "{text}"
+    );
 }
 
 /// The crates that Cargo builds for the tests of a selection, each with its features.

@@ -1,9 +1,11 @@
 """Runs one Rust test executable, with the ignored tests that this machine can run.
 
-Cargo starts it as a runner: `executable.py LOG EXECUTABLE [ARGUMENTS]`. Rust's test harness cannot ignore a
-test at run time, so this reads the reason in each `#[ignore]` and selects the tests by name.
+Cargo starts it as a runner: `executable.py LOG TESTED EXECUTABLE [ARGUMENTS]`. Rust's test harness cannot
+ignore a test at run time, so this reads the reason in each `#[ignore]` and selects the tests by name.
+TESTED lists the packages whose first tier has run already, with commas between them.
 """
 
+import os
 import re
 import subprocess
 import sys
@@ -44,11 +46,13 @@ def obstacle_for(reason: str) -> Obstacle | None:
     return None
 
 
-def run(log: Path, executable: str, arguments: list[str]) -> int:
+def run(log: Path, is_tested: bool, executable: str, arguments: list[str]) -> int:
     """Runs the selected tests, notes those that cannot run, and returns the exit code."""
     reasons = ignore_reasons(executable)
+    selected = [name for name in listed(executable, arguments) if name in reasons or not is_tested]
+
     runnable, ignored = [], []
-    for name in listed(executable, arguments):
+    for name in selected:
         reason = reasons.get(name, "")
         obstacle = obstacle_for(reason)
         if obstacle:
@@ -72,8 +76,11 @@ def run(log: Path, executable: str, arguments: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    log, executable, *arguments = sys.argv[1:]
+    log, tested, executable, *arguments = sys.argv[1:]
 
     # Rustdoc uses the runner too, for programs in a temporary folder that have no harness.
-    is_doctest = Path(executable).stem == "rust_out"
-    sys.exit(subprocess.call(sys.argv[2:]) if is_doctest else run(Path(log), executable, arguments))
+    if Path(executable).stem == "rust_out":
+        sys.exit(subprocess.call([executable, *arguments]))
+
+    is_tested = os.environ["CARGO_PKG_NAME"] in tested.split(",")
+    sys.exit(run(Path(log), is_tested, executable, arguments))

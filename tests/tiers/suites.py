@@ -21,8 +21,24 @@ NEEDS = {
 }
 
 
-def commands(suite: str, arguments: list[str], log: Path) -> list[list[str]]:
+def packages_of_first_tier(arguments: list[str]) -> list[str]:
+    """The packages that plain `cargo test` tests. Only they may have doctests, which the second tier leaves out."""
+    manifest = [word for word in arguments if word.startswith("--manifest-path=")]
+    command = ["cargo", "metadata", "--no-deps", "--format-version=1", *manifest]
+    metadata = json.loads(subprocess.check_output(command))
+
+    names = []
+    for package in metadata["packages"]:
+        if package["id"] in metadata["workspace_default_members"]:
+            names.append(package["name"])
+        elif any(target["doctest"] for target in package["targets"]):
+            sys.exit(f"{package['name']}: its doctests would not run; set `doctest = false`")
+    return names
+
+
+def commands(suite: str, options: argparse.Namespace, log: Path) -> list[list[str]]:
     """The commands that run a suite."""
+    arguments = options.arguments
     if suite == "python":
         return [["python/test", "-rs", "-m", "heavy or not heavy", *arguments]]
 
@@ -35,17 +51,20 @@ def commands(suite: str, arguments: list[str], log: Path) -> list[list[str]]:
             ["env", f"TRIBUNAL={program}", "npm", "test", "--prefix", "web", *arguments],
         ]
 
-    runner = json.dumps([sys.executable, "-B", str(HERE / "executable.py"), str(log)], ensure_ascii=False)
-    config = f'target."cfg(all())".runner={runner}'
-    return [
-        ["cargo", "test", "--workspace", "--all-features", "--no-fail-fast", "--config", config, *arguments]
-    ]
+    tested = packages_of_first_tier(arguments) if options.second_tier else []
+    targets = ["--tests"] if options.second_tier else []
+
+    runner = [sys.executable, "-B", str(HERE / "executable.py"), str(log), ",".join(tested)]
+    config = f'target."cfg(all())".runner={json.dumps(runner, ensure_ascii=False)}'
+    everything = ["--workspace", "--all-features", "--no-fail-fast"]
+    return [["cargo", "test", *everything, *targets, "--config", config, *arguments]]
 
 
 def parse_arguments() -> argparse.Namespace:
     """Reads the command line."""
     parser = argparse.ArgumentParser(prog="tests/all", description=__doc__)
     parser.add_argument("--strict", action="store_true", help="fail if a prerequisite is not installed")
+    parser.add_argument("--second-tier", action="store_true", help="leave out what `cargo test` runs")
     parser.add_argument("suite", nargs="?", choices=NEEDS, help="run only this suite")
     parser.add_argument(
         "arguments", nargs=argparse.REMAINDER, help="passed to cargo test, pytest or npm test"
@@ -71,7 +90,7 @@ def main() -> int:
         for suite in [options.suite] if options.suite else NEEDS:
             if obstacle := first_obstacle(NEEDS[suite]):
                 not_run.add(log, f"the {suite} suite", obstacle)
-            elif any(subprocess.call(command) != 0 for command in commands(suite, options.arguments, log)):
+            elif any(subprocess.call(command) != 0 for command in commands(suite, options, log)):
                 failures.append(f"the {suite} suite")
         ignored = not_run.read(log)
 

@@ -6,3 +6,4 @@ include!("../../../tests/released/api/src/prelude.rs");
 
 include!("releases/605c2d87.rs");
 include!("releases/b1e34d2d.rs");
+include!("releases/68887dfc.rs");

@@ -27,6 +27,38 @@ fn no_test_returns_before_its_end() {
     }
 }
 
+#[test]
+fn no_manifest_turns_off_tests_that_exist() {
+    for (name, one) in crates() {
+        let manifest = fs::read_to_string(one.folder.join("Cargo.toml")).expect("a manifest");
+        let library = manifest.split("\n[").find(|table| table.starts_with("lib]")).unwrap_or_default();
+        let is_off = |kind: &str| library.contains(&format!("\n{kind} = false"));
+
+        for file in sources(&one.folder.join("src")) {
+            let text = fs::read_to_string(&file).expect("a source");
+            assert!(!(is_off("test") && text.contains("#[test]")), "{name} skips {}", file.display());
+            assert!(
+                !(is_off("doctest") && has_example(&text)),
+                "{name} skips the examples of {}",
+                file.display()
+            );
+        }
+    }
+    assert!(
+        has_example("/// ```\n/// assert!(true);\n/// ```") && !has_example("//! ```text\n//! a\n//! ```")
+    );
+}
+
+/// Whether a doc comment has a block that rustdoc takes for Rust.
+fn has_example(source: &str) -> bool {
+    let comments = source
+        .lines()
+        .map(str::trim)
+        .filter_map(|line| line.strip_prefix("///").or(line.strip_prefix("//!")));
+    let mut openings = comments.filter_map(|line| line.trim().strip_prefix("```")).step_by(2);
+    openings.any(|language| ["", "rust", "no_run", "should_panic", "compile_fail"].contains(&language))
+}
+
 /// Finds a `return` that leaves the function at the start of a text. It relies on rustfmt's indentation.
 fn early_return(function: &str) -> Option<&str> {
     let indent = |line: &str| line.len() - line.trim_start().len();
