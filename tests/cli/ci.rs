@@ -1,5 +1,6 @@
 //! The forms that CI systems read: JUnit, annotations of GitHub, JSON by its schema.
 
+use crate::schema::{fault, valid};
 use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, objects, run_in, slow};
 use quick_xml::events::{BytesStart, Event};
 use serde_json::Value;
@@ -109,7 +110,7 @@ fn junit_has_a_case_for_each_history_and_model() {
 #[test]
 #[ignore = "slow: waits for a timeout"]
 fn unknown_verdicts_are_counted_among_the_others() {
-    let (validator, folder) = (validator(), files());
+    let folder = files();
     let run = |format, more: &[&str]| run(folder.path(), format, &[WITH_SLOW, more].concat());
 
     let xml = run("junit", &[]);
@@ -124,7 +125,7 @@ fn unknown_verdicts_are_counted_among_the_others() {
     for more in [&[][..], &["--certificates", "none"]] {
         let array: Value = serde_json::from_str(&run("json", more)).unwrap();
         assert_eq!(array.as_array().unwrap().len(), 12);
-        valid(&validator, &array);
+        valid(&array);
     }
 }
 
@@ -172,41 +173,27 @@ fn github_has_an_annotation_for_each_fault() {
     assert_eq!(lenient.matches("::warning file=slow.jsonl,").count(), 2, "{lenient}");
 }
 
-pub(crate) fn validator() -> jsonschema::Validator {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/schema/result.schema.json");
-    let schema: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
-    jsonschema::meta::validate(&schema).expect("a schema by its own schema");
-    jsonschema::validator_for(&schema).expect("a schema")
-}
-
-#[track_caller]
-pub(crate) fn valid(validator: &jsonschema::Validator, value: &Value) {
-    let faults: Vec<String> =
-        validator.iter_errors(value).map(|error| format!("{error} at {}", error.instance_path())).collect();
-    assert!(faults.is_empty(), "{value:#}\n{faults:#?}");
-}
-
 #[test]
 fn results_are_valid_by_the_published_schema() {
-    let (validator, folder) = (validator(), files());
+    let folder = files();
     for more in [&[][..], &["--certificates", "none"]] {
         let lines = run(folder.path(), "jsonl", more) + &unknowns(folder.path(), "jsonl", "fail");
         for result in objects(&lines) {
-            valid(&validator, &result);
+            valid(&result);
         }
         let array: Value = serde_json::from_str(&run(folder.path(), "json", more)).unwrap();
         assert_eq!(array.as_array().unwrap().len(), 10);
-        valid(&validator, &array);
+        valid(&array);
     }
     std::fs::write(folder.path().join("results"), run(folder.path(), "jsonl", &[])).unwrap();
     let ran = run_in(folder.path(), &["certify", "--format", "json", "bad.jsonl", "results"]);
-    valid(&validator, &serde_json::from_str(&ran.out).unwrap());
+    valid(&serde_json::from_str(&ran.out).unwrap());
 }
 
 /// Every model, on the histories of the literature: certificates of every kind that checks give.
 #[test]
 fn certificates_of_all_models_are_valid() {
-    let (validator, folder) = (validator(), folder(&[]));
+    let folder = folder(&[]);
     for litmus in tribunal_corpus::litmus::litmus().step_by(tribunal_tiers::by_tier(24, 1)) {
         let litmus = litmus.expect("a litmus history");
         let name = litmus.path.replace('/', "-");
@@ -219,14 +206,13 @@ fn certificates_of_all_models_are_valid() {
     let certified = results.iter().filter(|result| result["certificate"].is_object()).count();
     assert!(certified > 30, "{certified} certificates");
     for result in &results {
-        valid(&validator, result);
+        valid(result);
     }
 }
 
 /// One certificate of each kind, and what each must not be.
 #[test]
 fn the_schema_knows_every_kind_of_certificate_and_refuses_others() {
-    let validator = validator();
     let result = |verdict: &str, certificate: &str| -> Value {
         let text = format!(
             r#"{{"history":"a","model":"causal","spec":"register","verdict":"{verdict}","operations":9,"processes":2,
@@ -256,9 +242,9 @@ fn the_schema_knows_every_kind_of_certificate_and_refuses_others() {
         [("consistent", "violated", &consistent[..]), ("violated", "consistent", &violated[..])]
     {
         for certificate in certificates {
-            valid(&validator, &result(own, certificate));
-            assert!(!validator.is_valid(&result(other, certificate)), "{certificate} proves {own}");
-            assert!(!validator.is_valid(&result("unknown", certificate)));
+            valid(&result(own, certificate));
+            assert!(fault(&result(other, certificate)).is_some(), "{certificate} proves {own}");
+            assert!(fault(&result("unknown", certificate)).is_some());
         }
     }
     for wrong in [
@@ -273,8 +259,8 @@ fn the_schema_knows_every_kind_of_certificate_and_refuses_others() {
         r#"{"kind":"cycle","edges":[{"from":0,"to":1,"why":"derived","because":["magic"]}]}"#,
         r#"{"kind":"thin-air"}"#,
     ] {
-        assert!(!validator.is_valid(&result("consistent", wrong)), "{wrong}");
-        assert!(!validator.is_valid(&result("violated", wrong)), "{wrong}");
+        assert!(fault(&result("consistent", wrong)).is_some(), "{wrong}");
+        assert!(fault(&result("violated", wrong)).is_some(), "{wrong}");
     }
 }
 

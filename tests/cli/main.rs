@@ -27,6 +27,7 @@ mod quorum;
 mod readme;
 mod recovery;
 mod reports;
+mod schema;
 mod scripts;
 mod sentences;
 mod shards;

@@ -3,7 +3,7 @@
 
 mod replay;
 
-use crate::ci::{valid, validator};
+use crate::schema::valid;
 use crate::support::{CONSISTENT, folder, holds, objects, run_in};
 use std::path::Path;
 use tribunal::{Check, Model, Witness};
@@ -44,7 +44,7 @@ fn the_page_and_stored_results_say_it_too() {
     assert!(run("merge --format human a.jsonl").contains(step));
 
     assert!(file("a.html").contains("P1 read 2 from &lt;i&gt;</li>"));
-    valid(&validator(), &objects(&file("a.jsonl"))[0]);
+    valid(&objects(&file("a.jsonl"))[0]);
 
     for unasked in ["check h.jsonl", "check h.jsonl --format json", "check h.jsonl --explain --no-explain"] {
         assert!(!run(unasked).contains("Why it passes"), "{unasked}");

@@ -18,6 +18,8 @@ mod partitions;
 mod protocol;
 mod safety;
 mod scenarios;
+#[path = "../cli/schema.rs"]
+mod schema;
 mod scripts;
 mod serial;
 mod servers;

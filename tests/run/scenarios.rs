@@ -157,10 +157,8 @@ fn every_report_has_the_script() {
             );
         }
 
-        let schema = serde_json::from_str(include_str!("../../docs/schema/result.schema.json")).unwrap();
-        let schema = jsonschema::validator_for(&schema).unwrap();
         for result in serde_json::from_str::<Vec<Value>>(&lab.read("r.json")).unwrap() {
-            assert!(schema.is_valid(&result), "{result}");
+            crate::schema::valid(&result);
         }
     }
     assert!(lab.read("r.md").contains("```sql\n-- G1a"), "{}", lab.read("r.md"));

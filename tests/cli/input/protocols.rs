@@ -1,6 +1,6 @@
 //! The logs of protocols, and vector clocks, in every command.
 
-use crate::ci::{valid, validator};
+use crate::schema::valid;
 use crate::support::{folder, holds, objects, run_in};
 use tribunal::checker::protocols::Promise;
 use tribunal_tiers::by_tier;
@@ -13,7 +13,7 @@ const WRITE_AND_READ: &str = r#"{"process":"a","f":"write","key":"x","value":1,"
 fn each_promise_is_checked_drawn_and_certified() {
     let promises =
         Promise::ALL.iter().map(|promise| (promise.name(), promise.about().example, promise.about().change));
-    let (validator, mut told) = (validator(), String::new());
+    let mut told = String::new();
     for (at, (name, right, change)) in promises
         .chain([("causal", WRITE_AND_READ, (r#"1,"clock":{"a":2"#, r#"null,"clock":{"a":2"#))])
         .enumerate()
@@ -30,7 +30,7 @@ fn each_promise_is_checked_drawn_and_certified() {
             let checked = run(&["check", "-m", name, "--format", "jsonl", file]);
             let result = &objects(&checked.out)[0];
             assert_eq!((checked.code, result["model"].as_str()), (code, Some(name)), "{result}");
-            valid(&validator, result);
+            valid(result);
             std::fs::write(folder.path().join("evidence"), result["certificate"].to_string()).unwrap();
             let certified = [file, other].map(|file| run(&["certify", "-m", name, file, "evidence"]).code);
             assert_eq!(certified, [0, 1], "{result}");

@@ -3,14 +3,8 @@
 use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, run_in, slow};
 use serde_json::Value;
 use std::path::Path;
-use std::sync::LazyLock;
 
 pub(super) const ONLY_WRITES: &str = "{\"process\":0,\"f\":\"write\",\"value\":1,\"start\":0,\"end\":9}\n";
-
-static SCHEMA: LazyLock<jsonschema::Validator> = LazyLock::new(|| {
-    let schema = serde_json::from_str(include_str!("../../../docs/schema/result.schema.json")).unwrap();
-    jsonschema::validator_for(&schema).unwrap()
-});
 
 /// Runs a command in each format. All must end with `code`, look like it to their readers, and contain `reason`.
 #[track_caller]
@@ -38,7 +32,7 @@ fn looks_failed(format: &str, report: &str) -> bool {
 
 /// What a program would conclude that knows only the manual.
 fn results_fail(results: &Value) -> bool {
-    SCHEMA.validate(results).unwrap();
+    crate::schema::valid(results);
 
     let mut is_tested = false;
     for result in results.as_array().unwrap() {
