@@ -33,7 +33,9 @@ pub fn clean_lines(text: &str) -> Cow<'_, str> {
 
 /// Shortens a text to at most `longest` letters by leaving out its middle, and applies [`clean`].
 pub fn clip(text: &str, longest: usize) -> String {
-    let clean = clean(text);
+    // Only the ends can be kept, however many bytes their letters have.
+    let ends = abridge(text, longest.saturating_add(4).saturating_mul(4 * MARKS));
+    let clean = clean(&ends);
     if clean.len() <= longest {
         return clean.into_owned();
     }

@@ -36,6 +36,8 @@ use tribunal_base::sort::Sort;
 
 /// How many operations and steps of searches all attempts together may take.
 const EFFORT: u64 = 1_000_000;
+/// So many counters of vector clocks take as long as one step.
+const COUNTERS: u64 = 32;
 /// With fewer operations than this, checking all is as quick as checking only the last ones.
 const LONG: usize = 1_000;
 /// The effort allowed for showing that the last few operations are violated by themselves.
@@ -228,6 +230,12 @@ impl Shrinking<'_, '_> {
         let part = self.violation.history.subset(operations, pending);
         let (violated, steps) = (self.violation.violates)(&part, self.violation.meter);
         *self.effort = self.effort.saturating_sub(operations.len() as u64 + steps);
+
+        // In a long cycle every operation is needed, and every attempt has a counter for each of them and each process.
+        if self.violation.model == Model::Sequential && violated != Some(true) {
+            let counters = part.len() as u64 * part.process_count() as u64;
+            *self.effort = self.effort.saturating_sub(counters / COUNTERS);
+        }
         violated
     }
 

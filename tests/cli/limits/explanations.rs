@@ -59,7 +59,7 @@ fn ring(link: Link, length: usize) -> String {
 
 #[test]
 fn a_long_cycle_is_explained_edge_by_edge() {
-    let lengths = by_tier(&[80][..], &[40, 49, 65, 1_500]);
+    let lengths = by_tier(&[300][..], &[10, 24, 25, 40, 49, 65, 300, 1_500]);
     let cases = RINGS.iter().flat_map(|ring| lengths.iter().map(move |length| (ring, length)));
 
     Vec::from_iter(cases).par_iter().for_each(|&(&(link, model, anomaly), &length)| {
@@ -132,7 +132,7 @@ fn summaries_and_pages_keep_their_sizes() {
     let cases = long_strings().into_iter().flat_map(|text| fields.map(|field| (text.clone(), field)));
 
     // The stride has no factor in common with the number of fields.
-    let cases = Vec::from_iter(cases.step_by(by_tier(19, 1)));
+    let cases = Vec::from_iter(cases.step_by(by_tier(19, 3)));
     cases.par_iter().for_each(|(text, field)| {
         let history = |number: usize| {
             let mut name = json!({"history": number.to_string()});

@@ -32,7 +32,13 @@ const STEPS: usize = 4;
 /// Of a long cycle, this many transactions are shown on each side of the wrong one.
 const AROUND: usize = 3;
 
-/// The steps of a search for an anomaly that is only counted.
+/// So many transactions fit into a [`Graph`], even if each has read from another one.
+const FEW: usize = NODES / 2;
+
+/// The search of all orders of more transactions than this must be short.
+const SEARCHED: usize = 256;
+
+/// The steps of a short search, as for an anomaly that is only counted.
 const SHORT_SEARCH: u64 = 1 << 18;
 
 /// What may be spent on an anomaly that no read or cycle among the named transactions shows.
@@ -179,8 +185,8 @@ pub(crate) fn anomaly(
         let search = |level: Level| {
             let is_affordable = match effort {
                 Effort::Nothing => false,
-                Effort::ShortSearch => has_order(&numbered.history, level, &named, SHORT_SEARCH).is_some(),
-                Effort::Full => true,
+                Effort::Full if named.len() <= SEARCHED => true,
+                _ => has_order(&numbered.history, level, &named, SHORT_SEARCH).is_some(),
             };
             is_affordable.then(|| checked(level, (Evidence::Search(ops.clone()), Vec::new())))?
         };
@@ -196,8 +202,8 @@ pub(crate) fn anomaly(
         Some(violated_part(subject, &refutation, &verifier.options().limits))
     });
     let of_long_cycle = || match &violation.proof {
-        Proof::Cycle(steps) if witnesses.len() > NODES => {
-            let shorter = part.clone().filter(|part| part.len() <= NODES).and_then(among);
+        Proof::Cycle(steps) if witnesses.len() > FEW => {
+            let shorter = part.clone().filter(|part| part.len() <= FEW).and_then(among);
             shorter.or_else(|| checked(level, long_cycle::proof(numbered, steps)?))
         }
         _ => None,

@@ -28,16 +28,14 @@ pub(super) fn of_fault(history: &History, fault: &Fault) -> Violation {
     }
 }
 
-/// An explanation with more steps is too long to read.
+/// If the reasons for the edges of a cycle have more steps, they are too long to read.
 const READABLE: usize = 64;
 
 /// A cycle of a level that orders versions. `base` has the derived orders, in the order of their derivation.
 pub(super) fn of_strong(strong: &Strong<'_>, base: &[Edge], cycle: &[Edge]) -> Box<Violation> {
     let scene = strong.attempt.scene;
-    // A list of so many transactions could only be verified by a search, and their cycle is verified edge by edge.
-    let transactions =
-        cycle.iter().filter(|edge| edge.why() != Why::Inner).filter_map(|edge| scene.transaction(edge.from));
-    let mut left = READABLE + if transactions.count() > READABLE { cycle.len() } else { 0 };
+    // A report shows a long cycle in part, and only a search could verify its transactions without it.
+    let mut left = READABLE + cycle.len();
 
     Box::new(match derived(strong, base, cycle, &mut left) {
         Some(steps) => named(scene, steps),

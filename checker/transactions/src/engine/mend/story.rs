@@ -65,9 +65,12 @@ impl Mending<'_> {
     }
 
     fn links(&mut self, from: u32, to: u32, count: u32, left: &mut usize) -> Option<Vec<Link>> {
+        let way = self.order.way(from, to, count);
+        // A report shows a long path in part, and only a search could verify its transactions without it.
+        *left = left.checked_sub(way.len().min(LONGEST / 4))?;
+
         let mut links = Vec::new();
-        for part in self.order.way(from, to, count) {
-            *left = left.checked_sub(1)?;
+        for part in way {
             links.push(match part {
                 Part::Known(edge) => Link { edge, because: None },
                 Part::Added(number) => {
