@@ -46,11 +46,12 @@ pub fn clip(text: &str, longest: usize) -> String {
     let keep = longest.saturating_sub(2).max(1);
     let (head, tail) = (keep - keep / 2, letters.len() - keep / 2);
     // A piece of a number in a list would look like another number.
+    let is_list = text.contains(',') || text.contains(' ');
     let is_digit =
         |at: usize| letters.get(at).is_some_and(|letter| letter.starts_with(|c: char| c.is_ascii_digit()));
     let is_between = |&at: &usize| !(is_digit(at - 1) && is_digit(at));
-    let head = (1..=head).rfind(is_between).filter(|_| text.contains([',', ' '])).unwrap_or(head);
-    let tail = (tail..letters.len()).find(is_between).filter(|_| text.contains([',', ' '])).unwrap_or(tail);
+    let head = (1..=head).rfind(is_between).filter(|_| is_list).unwrap_or(head);
+    let tail = (tail..letters.len()).find(is_between).filter(|_| is_list).unwrap_or(tail);
     [&letters[..head], &[".."], &letters[tail..]].concat().concat()
 }
 

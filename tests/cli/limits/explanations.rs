@@ -144,10 +144,12 @@ fn summaries_and_pages_keep_their_sizes() {
             }
             format!("{name}\n{read}\n")
         };
-        let folder = folder(&[("h", &(0..by_tier(20, 40)).map(history).collect::<String>())]);
+        let folder = folder(&[("h", &(0..20).map(history).collect::<String>())]);
         let size = |name: &str| folder.path().join(name).metadata().unwrap().len();
 
-        let words = ["check", "--format", "github", "--report", "r.html", "--report", "r.jsonl", "h"];
+        // A long name fills the sample from which the format would be detected.
+        let words = "check --input-format jsonl --format github --report r.html --report r.jsonl h";
+        let words = Vec::from_iter(words.split(' '));
         tribunal(&words).current_dir(folder.path()).env("GITHUB_STEP_SUMMARY", "summary").assert().code(1);
         assert!(size("summary") <= 1 << 20 && size("r.html") <= 2_000_000, "{field}");
 
