@@ -11,6 +11,7 @@ pub use stream::Terminal;
 pub(crate) use stream::{Log, Stream};
 
 use super::args::OutputArgs;
+use super::heads::Heads;
 use super::host::{Host, Stdin};
 use super::inputs::{self, Input};
 use super::progress::{Meter, Progress, Screen};
@@ -22,13 +23,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use stream::StdinHead;
 
 /// The streams of a run.
 pub(crate) struct Console<'a> {
     /// Taken by the command that reads it.
     stdin: Option<Box<dyn Read + Send>>,
-    stdin_head: StdinHead,
+    heads: Heads,
     /// The program that embeds this one, if any.
     pub(crate) host: Option<Host>,
     pub(crate) meter: Arc<Meter>,
@@ -47,10 +47,10 @@ impl<'a> Console<'a> {
         stdout: &'a mut dyn Terminal,
         stderr: &'a mut dyn Terminal,
     ) -> Self {
-        let stdin_head = StdinHead::default();
+        let heads = Heads::default();
         Self {
-            stdin: Some(stdin_head.record(stdin)),
-            stdin_head,
+            stdin: Some(Box::new(heads.record(stdin))),
+            heads,
             host,
             meter: Arc::default(),
             rules: Vec::new(),
@@ -74,7 +74,20 @@ impl<'a> Console<'a> {
             bytes: self.take_stdin(),
             lines,
             meter: Arc::clone(&self.meter),
+            #[cfg(feature = "check")]
+            heads: self.heads.clone(),
         }
+    }
+
+    /// The text of a file, a pipe or `-`.
+    #[cfg(feature = "check")]
+    pub(crate) fn read_text(&mut self, path: &std::path::Path) -> Result<String, crate::Failure> {
+        let text = match path.as_os_str() == "-" {
+            true => io::read_to_string(self.take_stdin()),
+            false if path.is_file() => std::fs::read_to_string(path),
+            false => std::fs::File::open(path).and_then(|pipe| io::read_to_string(self.heads.record(pipe))),
+        };
+        text.map_err(|error| crate::Failure::Usage(format!("cannot read {}: {error}", path.display())))
     }
 
     /// Shows how far the work on these inputs is, if somebody watches.

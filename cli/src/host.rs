@@ -39,6 +39,9 @@ pub(crate) struct Stdin {
     pub(crate) lines: Arc<Lines>,
     /// The meter of the run.
     pub(crate) meter: Arc<Meter>,
+    /// Takes the first bytes of the pipes that are read beside it.
+    #[cfg(feature = "check")]
+    pub(crate) heads: super::heads::Heads,
 }
 
 impl Read for Stdin {

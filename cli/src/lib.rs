@@ -12,6 +12,7 @@ mod config;
 mod console;
 mod data_type;
 mod desk;
+mod heads;
 mod host;
 mod inputs;
 mod memory;

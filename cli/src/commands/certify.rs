@@ -13,7 +13,6 @@ use crate::units;
 use crate::watchdog::{self, Watchdog};
 use claim::{Claim, claims};
 use clap::Args;
-use std::io::Read;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -68,8 +67,8 @@ pub(crate) struct CertifyArgs {
 
 /// Runs `certify`. The worst finding decides the exit code: refuted, bad input, unverified, verified.
 pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    let mut stdin = console.take_input();
-    if args.history == "-" && args.certificate == "-" && stdin.histories.is_empty() {
+    let has_histories = console.host.as_ref().is_some_and(|host| !host.histories.is_empty());
+    if args.history == "-" && args.certificate == "-" && !has_histories {
         return Err(Failure::Usage("`-` (standard input) can be read only once".into()));
     }
     inputs::spare_below(
@@ -77,8 +76,9 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
         args.folders,
         &args.output,
     )?;
-    let claims = claims(&certificate_text(&args.certificate, &mut stdin.bytes)?)
+    let claims = claims(&console.read_text(args.certificate.as_ref())?)
         .map_err(|message| Failure::Usage(format!("{}: {message}", args.certificate)))?;
+    let stdin = console.take_input();
     let watchdog = console.watch_over(args.limits.memory, watchdog::SOON);
     let progress = console.progress_below(&[split(&args.history).0.into()], args.folders, &args.output);
     let mut output = Output::open(&args.output, console)?;
@@ -103,15 +103,6 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     output.finish()?;
     remarks.iter().for_each(|remark| console.warn(remark));
     Ok(exit(&worths))
-}
-
-fn certificate_text(name: &str, stdin: &mut dyn Read) -> Result<String, Failure> {
-    let mut text = String::new();
-    let read = match name {
-        "-" => stdin.read_to_string(&mut text).map(|_| text),
-        path => std::fs::read_to_string(path),
-    };
-    read.map_err(|error| Failure::Usage(format!("cannot read {name}: {error}")))
 }
 
 fn exit(worths: &[Worth]) -> Exit {

@@ -89,7 +89,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     failed.map_or(Ok(()), Err)?;
     let exit = if complaints.is_empty() { Exit::Good } else { Exit::BadInput };
 
-    let in_place = in_place || output.replaces_stdin();
+    let in_place = in_place || output.replaces_piped();
     if in_place && exit == Exit::Good {
         output.finish_in_place(|old, new| loss::confirm_none(old, new, &options))?;
     } else if !in_place && (any || exit == Exit::Good) {

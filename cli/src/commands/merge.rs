@@ -12,8 +12,7 @@ use parts::{Merged, Part};
 use serde_json::json;
 use serde_json::value::RawValue;
 use std::collections::HashMap;
-use std::io::Read;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use tribunal_checker::model::Model;
 use tribunal_pipeline::{Pipeline, Question, Requirements, error};
 
@@ -48,15 +47,13 @@ pub(crate) struct MergeArgs {
 /// unless something is violated.
 pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     inputs::spare(&args.results, &args.output)?;
-    let mut stdin = console.take_stdin();
     let mut parts = Vec::new();
     let progress = console.progress_of_steps(&args.output);
     let step = progress.step(format_args!("reading results"), None, None);
     for (done, path) in (0..).zip(&args.results) {
         step.iter().for_each(|step| step.reach(done, args.results.len() as u64));
         let name = path.to_string_lossy().into_owned();
-        let text =
-            read(path, &mut stdin).map_err(|error| Failure::Usage(format!("cannot read {name}: {error}")))?;
+        let text = console.read_text(path)?;
         parts.extend(Part::read(&name, &text).map_err(Failure::Usage)?);
     }
     let Merged { mut histories, complaints, unknown, require_ops, required } = parts::merge(parts);
@@ -95,14 +92,6 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
         return Ok(Exit::BadInput);
     }
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
-}
-
-fn read(path: &Path, stdin: &mut dyn Read) -> std::io::Result<String> {
-    let mut text = String::new();
-    match path.as_os_str() == "-" {
-        true => stdin.read_to_string(&mut text).map(|_| text),
-        false => std::fs::read_to_string(path),
-    }
 }
 
 /// Holds the stored results of a history to the requirements. With `has_own_minimum`, the jobs' `--require-ops` no longer counts.

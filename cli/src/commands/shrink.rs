@@ -99,6 +99,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
         tally: Tally::default(),
         remarks: String::new(),
         exports: Exports::new(&args.exports),
+        has_written: false,
     };
     let mut failed = None;
     let options = args.read.reader().options().threads(args.limits.threads());
@@ -127,8 +128,13 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
         session.tally.totals.unknown += 1;
         session.say(&name, &format!("{}: UNKNOWN: {stop}; it was not read to its end", args.model));
     }
-    let Session { tally, remarks, exports, .. } = session;
-    output.finish()?;
+    let Session { tally, remarks, exports, has_written, .. } = session;
+
+    // An error or a limit must not leave an empty file in place of the old one.
+    if has_written || tally.totals.errors + tally.totals.unknown == 0 {
+        output.finish()?;
+    }
+
     console.stderr.print(&remarks);
     for remark in folders.iter().chain(&exports.warning()) {
         console.warn(remark);
@@ -147,6 +153,8 @@ struct Session<'a> {
     /// What goes to standard error.
     remarks: String,
     exports: Exports<'a>,
+    /// Whether the output has a part.
+    has_written: bool,
 }
 
 impl Session<'_> {
@@ -312,6 +320,7 @@ impl Session<'_> {
                 None => rendered(&part, Format::Native).map(|text| numbered(&text, shrunk)),
             },
         };
+        self.has_written |= bytes.is_ok();
         match bytes {
             Ok(bytes) => Ok(output.write_all(&bytes)?),
             Err(error) => {

@@ -3,9 +3,10 @@
 use super::Console;
 use super::file::{self, NewFile};
 use super::ownership::{self, Purpose};
-use super::stream::{Pipe, StdinHead, Stream};
+use super::stream::{Pipe, Stream};
 use crate::Failure;
 use crate::args::OutputArgs;
+use crate::heads::Heads;
 use crate::paths::is_an_input;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -16,7 +17,7 @@ pub(crate) struct Output<'a> {
     /// A person looks at it.
     pub(crate) terminal: bool,
     purpose: Purpose,
-    stdin_head: StdinHead,
+    heads: Heads,
 }
 
 enum Sink<'a> {
@@ -44,7 +45,7 @@ impl<'a> Output<'a> {
                 (Sink::File(Pipe::new(file), path.to_owned()), false)
             }
         };
-        Ok(Self { writer: BufWriter::new(sink), terminal, purpose, stdin_head: console.stdin_head.clone() })
+        Ok(Self { writer: BufWriter::new(sink), terminal, purpose, heads: console.heads.clone() })
     }
 
     /// Writes text through to the sink.
@@ -61,22 +62,22 @@ impl<'a> Output<'a> {
         }
     }
 
-    /// Whether it is about to replace the file that came by standard input.
-    pub(crate) fn replaces_stdin(&self) -> bool {
+    /// Whether it is about to replace a file that came by standard input or another pipe.
+    pub(crate) fn replaces_piped(&self) -> bool {
         match self.writer.get_ref() {
             Sink::Stream(_) => false,
-            Sink::File(pipe, path) => pipe.writer.is_draft() && self.stdin_head.begins(path),
+            Sink::File(pipe, path) => pipe.writer.is_draft() && self.heads.include(path),
         }
     }
 
     /// Moves the file into place now, so that users who follow it see the output so far.
     pub(crate) fn publish(&mut self) -> io::Result<()> {
         self.writer.flush()?;
-        let replaces_stdin = self.replaces_stdin();
+        let replaces_piped = self.replaces_piped();
 
         match self.writer.get_mut() {
             Sink::Stream(_) => Ok(()),
-            Sink::File(_, path) if replaces_stdin => Err(io::Error::other(is_an_input(path))),
+            Sink::File(_, path) if replaces_piped => Err(io::Error::other(is_an_input(path))),
             Sink::File(pipe, path) => {
                 pipe.writer.put_in_place().map_err(|error| file::unwritable(path, &error))
             }
@@ -107,7 +108,7 @@ impl<'a> Output<'a> {
             confirm(&old, &new).map_err(|loss| file::unwritable(path, &io::Error::other(loss)))?;
         }
 
-        self.stdin_head = StdinHead::default();
+        self.heads = Heads::default();
         self.publish()
     }
 }

@@ -5,13 +5,8 @@
 use crate::report::{Look, Role, plain};
 use crate::text::clean_lines;
 use std::cell::RefCell;
-use std::io::{self, ErrorKind, IsTerminal, Read, Stderr, Stdout, Write};
-use std::path::Path;
+use std::io::{self, ErrorKind, IsTerminal, Stderr, Stdout, Write};
 use std::rc::Rc;
-use std::sync::{Arc, Mutex, PoisonError};
-
-/// This many bytes of standard input are remembered.
-const REMEMBERED: usize = 64 << 10;
 
 /// An output stream that knows whether a person looks at it.
 pub trait Terminal: Write {
@@ -126,43 +121,5 @@ impl<'a> Log<'a> {
     fn labelled(&mut self, label: &str, role: Role, message: &str) {
         let label = Look::detect(self.is_terminal()).paint(role, label);
         self.print(&format!("{label}: {}\n", clean_lines(message)));
-    }
-}
-
-/// The first bytes that were read from standard input. Behind a pipe, nothing else shows which file it is.
-#[derive(Clone, Default)]
-pub(crate) struct StdinHead(Arc<Mutex<Vec<u8>>>);
-
-impl StdinHead {
-    /// Returns the same stream, and remembers what is read from it.
-    pub(crate) fn record(&self, stdin: impl Read + Send + 'static) -> Box<dyn Read + Send> {
-        Box::new(Recorded { stdin, head: self.clone() })
-    }
-
-    /// Whether something was read, and a file begins with it.
-    pub(super) fn begins(&self, path: &Path) -> bool {
-        let head = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut bytes = vec![0; head.len()];
-
-        !head.is_empty()
-            && path.is_file()
-            && std::fs::File::open(path).and_then(|mut file| file.read_exact(&mut bytes)).is_ok()
-            && bytes == *head
-    }
-}
-
-struct Recorded<R> {
-    stdin: R,
-    head: StdinHead,
-}
-
-impl<R: Read> Read for Recorded<R> {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let count = self.stdin.read(buffer)?;
-
-        let mut head = self.head.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let room = REMEMBERED - head.len();
-        head.extend_from_slice(&buffer[..count.min(room)]);
-        Ok(count)
     }
 }

@@ -22,10 +22,11 @@ pub(crate) fn read(
     options: &ReadOptions,
     sink: Sink<'_, Item>,
 ) -> Vec<String> {
+    let timer = Timer::default();
+    timer.heads.get_or_init(|| stdin.heads.clone());
+
     let (meter, mut stdin) = (Arc::clone(&stdin.meter), Some(stdin));
-    _ = inputs
-        .iter()
-        .try_for_each(|input| items(input, &mut stdin, options, (&Timer::default(), &meter), sink));
+    _ = inputs.iter().try_for_each(|input| items(input, &mut stdin, options, (&timer, &meter), sink));
     remarks(inputs)
 }
 
@@ -37,9 +38,11 @@ pub(crate) fn read_within(
     (watchdog, timeout): (&Arc<Watchdog>, Option<Duration>),
     sink: Sink<'_, Item>,
 ) -> (Vec<String>, Vec<(String, Stop)>) {
+    let heads = stdin.heads.clone();
     let (meter, mut stdin, mut unread) = (Arc::clone(&stdin.meter), Some(stdin), Vec::new());
     for input in inputs {
         let timer = Timer::start(watchdog, timeout);
+        timer.heads.get_or_init(|| heads.clone());
         let mut stdin = stdin.take_if(|_| input.has_stdin());
         let (own, options, own_timer, meter) =
             (input.clone(), options.clone(), Arc::clone(&timer), Arc::clone(&meter));

@@ -3,6 +3,7 @@
 //! A reader is asked to stop whenever it takes more bytes. No format has to do more than that, because reading runs on a thread
 //! that can be left behind. Time does not count while a history is being checked, or while a pipe is empty.
 
+use crate::heads::{Heads, Recorded};
 use crate::watchdog::{self, StopHandle, Watchdog};
 use std::io::{self, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -28,6 +29,8 @@ pub(crate) struct Timer {
     /// The limit that the reader was told about.
     stopped: OnceLock<Stop>,
     abandoned: OnceLock<Stop>,
+    /// Where the first bytes of pipes go. A command that writes histories needs them.
+    pub(super) heads: OnceLock<Heads>,
 }
 
 /// The reading of one history.
@@ -91,7 +94,7 @@ impl Timer {
 
     /// A reader of a pipe that obeys the limits.
     pub(crate) fn pipe<R: Read>(&self, reader: R) -> Pipe<'_, R> {
-        Pipe { reader, timer: self }
+        Pipe { reader: self.heads.get_or_init(Heads::default).record(reader), timer: self }
     }
 
     /// Runs `read` on a thread of its own, and passes what it sends to `receive` on this thread.
@@ -157,7 +160,7 @@ impl Turn {
 
 /// See [`Timer::pipe`].
 pub(crate) struct Pipe<'a, R> {
-    reader: R,
+    reader: Recorded<R>,
     timer: &'a Timer,
 }
 

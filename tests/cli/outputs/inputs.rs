@@ -16,6 +16,8 @@ const ROUTES: &[&str] = &[
     "I=- O=in; cat in | COMMAND",
     "I=- O=second; ln in second; cat in | COMMAND",
     "I=/dev/stdin O=in; COMMAND <in",
+    "I=/dev/stdin O=in; cat in | COMMAND",
+    "I=/dev/fd/3 O=in; cat in | COMMAND 3<&0 </dev/null",
     "I=folder O=in; mkdir folder; ln in folder/h.jsonl; COMMAND",
     "I=folder O=in; mkdir folder; ln -s ../in folder/h.jsonl; COMMAND",
 ];
@@ -35,6 +37,7 @@ fn an_input_is_not_replaced_by_any_route() {
     let commands = [
         ("shrink $I", &history),
         ("convert $I", &history),
+        ("shrink --join $I", &history),
         ("merge $I", &results),
         ("certify bad $I", &results),
     ];
@@ -47,6 +50,19 @@ fn an_input_is_not_replaced_by_any_route() {
         assert_eq!(shell(folder.path(), &script), Some(2), "{script}");
         assert_eq!(read_to_string(folder.path().join("in")).unwrap(), **content, "{script}");
     });
+}
+
+#[test]
+fn a_command_that_has_no_history_to_write_keeps_the_old_one() {
+    let old = format!("{{\"tribunal\":1}}\n{VIOLATED}");
+    let folder = folder(&[("old", &old), ("broken", "{\"process\":0,\"f\":]\n")]);
+
+    for command in ["shrink", "convert"] {
+        for input in ["missing", "broken"] {
+            assert_eq!(run_in(folder.path(), &[command, input, "-o", "old"]).code, 2, "{command} {input}");
+            assert_eq!(read_to_string(folder.path().join("old")).unwrap(), old, "{command} {input}");
+        }
+    }
 }
 
 /// Histories with a gap, and what may stand there. `MARK` is the user's own.
@@ -94,6 +110,27 @@ fn a_conversion_in_place_loses_nothing() {
         let (ran, _) = converted(&text.replace("GAP", ""));
         assert!(ran.code == 0 || **format != "jsonl", "{text}{}", ran.err);
     });
+}
+
+#[test]
+fn a_conversion_without_a_loss_is_made_in_place() {
+    // EDN is read by the positions of its events, so only these times survive it.
+    let folder = folder(&[("good", "0: W(x)7@[0,1]\n1: R(x)7@[2,3]\n"), ("timed", CONSISTENT)]);
+    let formats = ["jsonl", "edn", "hist"];
+
+    for (from, to) in formats.into_iter().flat_map(|from| formats.map(|to| (from, to))) {
+        let converted = |input, format| run_in(folder.path(), &["convert", input, "--format", format]).out;
+        write(folder.path().join("h"), converted("good", from)).unwrap();
+        let expected = converted("h", to);
+
+        let ran = run_in(folder.path(), &["convert", "h", "--format", to, "-o", "h"]);
+        assert_eq!(ran.code, 0, "{from} to {to}: {}", ran.err);
+        assert_eq!(read_to_string(folder.path().join("h")).unwrap(), expected, "{from} to {to}");
+    }
+
+    assert_eq!(run_in(folder.path(), &["convert", "timed", "--format", "edn", "-o", "edn"]).code, 0);
+    let ran = run_in(folder.path(), &["convert", "edn", "-o", "edn"]);
+    assert!(ran.code == 2 && ran.err.contains("would lose `9`"), "{}", ran.err);
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! Finds what a conversion loses, so that it cannot replace the only copy.
 //!
 //! A reader keeps what verdicts need, and drops comments, ids and the fields that it does not know. So the two files are compared as
-//! text: each word of the old one must be in the new one, except for the words that only belong to its format.
+//! text: each word of the old one must be in the new one, or come back if that is converted to the old format again.
 
 use rustc_hash::FxHashSet;
-use tribunal_formats::{ReadOptions, Term, inspect};
+use tribunal_formats::{Format, ReadOptions, Term, inspect, read_bytes, write};
 
 /// What every format says in its own way: the parts of an operation, its outcomes, and the mark of the standard header.
 const STRUCTURE: &[&str] = &[
@@ -23,7 +23,10 @@ pub(super) fn confirm_none(old: &[u8], new: &[u8], options: &ReadOptions) -> Res
     let inspections = inspect(old, "-", options).map_err(|error| refusal(&error.to_string()))?;
 
     let new_text = String::from_utf8_lossy(new);
-    let mut kept: FxHashSet<&str> = words(&new_text).chain(STRUCTURE.iter().copied()).collect();
+    let old_format = inspections.first().map(|history| history.recording.format);
+    let restored = old_format.and_then(|format| converted(new, format)).unwrap_or_default();
+    let mut kept: FxHashSet<&str> =
+        words(&new_text).chain(words(&restored)).chain(STRUCTURE.iter().copied()).collect();
 
     // A field or a function that the conversion has only renamed is not lost.
     let terms = inspections.iter().flat_map(|history| history.fields.iter().chain(&history.functions));
@@ -37,6 +40,17 @@ pub(super) fn confirm_none(old: &[u8], new: &[u8], options: &ReadOptions) -> Res
         }
     }
     Ok(())
+}
+
+/// The histories of a file in another format. One that we cannot write is taken to use the words of our own.
+fn converted(content: &[u8], format: Format) -> Option<String> {
+    let format = if format.can_write() { format } else { Format::Native };
+
+    let mut bytes = Vec::new();
+    for recording in read_bytes(content, "-", &ReadOptions::new()).ok()? {
+        write(&recording.history.ok()?, format, &mut bytes).ok()?;
+    }
+    String::from_utf8(bytes).ok()
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
