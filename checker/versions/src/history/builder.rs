@@ -21,6 +21,8 @@ pub enum Malformed {
     Entries,
     /// There are more than 2³² of something.
     TooMany,
+    /// A watch starts at a revision below 0.
+    NegativeRevision,
 }
 
 impl fmt::Display for Malformed {
@@ -30,6 +32,7 @@ impl fmt::Display for Malformed {
             Self::WrongAnswer => "its answer is one to another kind of request",
             Self::Entries => "its parts do not have the entries that it has",
             Self::TooMany => "the history has more than 2^32 entries",
+            Self::NegativeRevision => "it starts at a negative revision",
         })
     }
 }
@@ -171,8 +174,11 @@ impl Builder {
     /// Adds a watch and returns its number.
     ///
     /// # Errors
-    /// If its responses have more events, or fewer, than it has.
+    /// If it starts at a negative revision, or its responses have more events, or fewer, than it has.
     pub fn watch(&mut self, watch: &Watch<'_>) -> Result<usize, Malformed> {
+        if watch.from < 0 {
+            return Err(Malformed::NegativeRevision);
+        }
         if watch.responses.iter().map(|response| response.events as usize).sum::<usize>()
             != watch.events.len()
         {

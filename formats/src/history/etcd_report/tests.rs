@@ -76,3 +76,10 @@ fn what_is_no_operation_is_told_with_its_place() {
         assert!(error.to_string().contains(told), "{error} tells {told}");
     }
 }
+
+#[test]
+fn a_watch_from_a_negative_revision_is_refused() {
+    let watch = WATCH.replace("\"WithPrefix\"", "\"Revision\":-3,\"WithPrefix\"");
+    let error = read(&format!("{PUT}\n{watch}\n")).history.unwrap_err();
+    assert!(error.to_string().contains("negative revision"), "{error}");
+}
