@@ -5,12 +5,15 @@
 //! const data = {"Partitions":[{"History":[{"ClientId":0,"Start":1,"End":5,"Description":"put('x', 'a') -> OK"},…],…}],…}
 //! ```
 
-use crate::error::{ErrorKind, FormatError};
+mod description;
+
+use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Input;
 use crate::native;
 use crate::recording::{Heed, Sink, Source};
+use description::{Call, Conventions};
 use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde_json::json;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
@@ -59,89 +62,39 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         _ = sink(source.recording("", Err(error.kind(ErrorKind::Content))));
         return Ok(());
     };
+
+    let elements: Vec<Element> =
+        data.partitions.into_iter().flat_map(|partition| partition.history).collect();
+    let calls: Vec<Call> = elements.iter().map(|element| Call::parse(&element.description)).collect();
+    let conventions = Conventions::of(&calls);
+
     let mut lines = Vec::new();
-    for element in data.partitions.into_iter().flat_map(|partition| partition.history) {
-        let mut line = described(&element.description);
-        line.insert("process".into(), json!(element.client_id));
-        line.insert("start".into(), json!(element.start));
-        line.insert("end".into(), json!(element.end));
-        lines.push(Value::Object(line).to_string());
+    for ((element, call), number) in elements.iter().zip(&calls).zip(1..) {
+        let Some(mut line) = call.record(&conventions) else {
+            let expected = "a description such as put('x', 'a') or get('x') -> 'a'";
+            let error =
+                FormatError::new(source.name, number, 0, &found(element.description.as_bytes()), expected);
+            _ = sink(source.recording("", Err(error.kind(ErrorKind::Content))));
+            return Ok(());
+        };
+        line["process"] = json!(element.client_id);
+        line["start"] = json!(element.start);
+        line["end"] = json!(element.end);
+        lines.push(line.to_string());
     }
+
     let text = lines.join("\n");
     let source = Source { words: Heed::Together, ..*source };
-    native::read(&mut Input::new(text.as_bytes(), source.name)?, &source, sink)
-}
-
-/// Parses a description such as `get('x') -> ('a', 1), OK`.
-fn described(text: &str) -> Map<String, Value> {
-    let (call, answer) = text.split_once("->").map_or((text, ""), |(call, answer)| (call, answer.trim()));
-    let (name, arguments) = call.trim().trim_end_matches(')').split_once('(').unwrap_or((call, ""));
-    let arguments = values(arguments);
-    let mut line = Map::from_iter([("f".to_owned(), json!(name.trim().to_lowercase()))]);
-    let reads = matches!(&*name.trim().to_lowercase(), "get" | "read" | "dequeue" | "pop");
-    let mut arguments = arguments.into_iter();
-    // A store's functions name the key first.
-    if reads || arguments.len() > 1 && !name.eq_ignore_ascii_case("cas") {
-        line.extend(arguments.next().map(|key| ("key".to_owned(), key)));
-    }
-    let answers = values(answer);
-    let status = answers.iter().filter_map(Value::as_str).find(|word| word.starts_with("Err"));
-    if reads {
-        // Go uses an empty text for no value.
-        let found = answers.first().cloned().filter(|found| *found != json!("")).unwrap_or_default();
-        line.insert("value".into(), found);
-        return line;
-    }
-    let mut rest: Vec<Value> = arguments.collect();
-    let value = if name.eq_ignore_ascii_case("cas") {
-        Value::Array(rest)
-    } else {
-        rest.drain(..).next().unwrap_or_default()
-    };
-    line.insert("value".into(), value);
-    match status {
-        Some("ErrMaybe") => drop(line.insert("outcome".into(), json!("info"))),
-        Some(_) => drop(line.insert("outcome".into(), json!("fail"))),
-        None => {}
-    }
-    line
-}
-
-/// The values of a list: texts in quotes, numbers and words.
-fn values(text: &str) -> Vec<Value> {
-    let (mut found, mut rest) = (Vec::new(), text.trim());
-    while let Some(first) = rest.chars().next() {
-        match first {
-            '\'' | '"' => {
-                let end = rest[1..].find(first).map_or(rest.len(), |end| end + 1);
-                found.push(json!(rest[1..end]));
-                rest = rest.get(end + 1..).unwrap_or_default();
-            }
-            ',' | '(' | ')' | ' ' => rest = &rest[1..],
-            _ => {
-                let end = rest.find([',', ')', ' ']).unwrap_or(rest.len());
-                let word = &rest[..end];
-                found.push(word.parse::<i64>().map_or_else(|_| json!(word), |number| json!(number)));
-                rest = &rest[end..];
-            }
+    native::read(&mut Input::new(text.as_bytes(), source.name)?, &source, &mut |mut recording| {
+        if let Some(initial) = &conventions.initial {
+            recording
+                .notes
+                .push(format!("{initial}, Go's zero value, was taken for the initial value (--initial)"));
+            recording.history = recording.history.map(|history| history.with_initial(initial));
         }
-    }
-    found
+        sink(recording)
+    })
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn descriptions_say_what_was_done() {
-        for (text, expected) in [
-            ("put('x', 'a', 0) -> OK", json!({"f":"put","key":"x","value":"a"})),
-            ("get('x') -> ('', 0), ErrNoKey", json!({"f":"get","key":"x","value":null})),
-            ("get('x') -> 'a'", json!({"f":"get","key":"x","value":"a"})),
-            ("put('x', 'a', 3) -> ErrVersion", json!({"f":"put","key":"x","value":"a","outcome":"fail"})),
-        ] {
-            assert_eq!(Value::Object(described(text)), expected, "{text}");
-        }
-    }
-}
+mod tests;
