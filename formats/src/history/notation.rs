@@ -78,7 +78,7 @@ fn name(text: &str) -> Datum {
 pub fn read_expectations(text: &str) -> Vec<Expectation> {
     let mut expectations = Vec::new();
     for line in text.lines() {
-        if let Ok(Line::Expect(list)) = line::parse(line) {
+        if let Ok(Line::Expect(list)) = line::parse(&tokens::narrowed(line)) {
             expectations.extend(list);
         }
     }
@@ -88,8 +88,8 @@ pub fn read_expectations(text: &str) -> Vec<Expectation> {
 /// Whether lines are of this notation: one has an operation, or all are headers and comments.
 pub(crate) fn are_lines<'a>(lines: impl Iterator<Item = &'a str>) -> bool {
     let (mut headers, mut others) = (false, false);
-    for text in lines {
-        match line::parse(text) {
+    for text in lines.map(tokens::narrowed) {
+        match line::parse(&text) {
             Ok(Line::Blank) => {}
             Ok(Line::Operations(_, items)) => {
                 if items.iter().any(|item| !matches!(item.what, What::Crash)) {
@@ -125,6 +125,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
                 continue;
             }
         };
+        let text = &*tokens::narrowed(text);
         match line::parse(text) {
             Ok(Line::History(name)) => {
                 let mut next = Figure::new(&name);

@@ -259,3 +259,11 @@ fn what_notation_cannot_say() {
         assert!(error.contains(why), "{error}");
     }
 }
+
+#[test]
+fn full_width_punctuation_is_punctuation_outside_of_strings() {
+    let wide = history("initial：x＝0\nA：W（x）\"是：\"；W（y）2？\nB：R(x，0)\n");
+    let narrow = history("initial:x=0\nA:W(x)\"是：\";W(y)2?\nB:R(x,0)\n");
+    assert_eq!(shown(&wide), shown(&narrow));
+    assert!(shown(&wide)[0].contains("是："));
+}

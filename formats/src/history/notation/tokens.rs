@@ -10,11 +10,30 @@
 
 use super::names::named;
 use crate::json::Scanner;
+use std::borrow::Cow;
 
 /// What may stand before a value. Of two with the same beginning, the longer comes first.
 const LINKS: [&str; 13] = ["-->", "->", "=>", "==", ":=", "<-", "=", ":", "→", "⟶", "⇒", "↦", "←"];
 const JOINERS: [char; 6] = ['_', '-', '.', '/', ':', '+'];
 const STROKES: [char; 7] = ['-', '_', '.', '–', '—', '─', '…'];
+
+/// A line with ASCII for the full-width punctuation that East Asian keyboards type. Strings and the names of histories keep theirs.
+pub(super) fn narrowed(line: &str) -> Cow<'_, str> {
+    const FROM_ASCII: u32 = '！' as u32 - '!' as u32;
+
+    if line.is_ascii() || line.trim_start().starts_with("history:") {
+        return Cow::Borrowed(line);
+    }
+
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    let narrow = |c: char| {
+        is_quoted ^= c == '"' && !is_escaped;
+        is_escaped = c == '\\' && !is_escaped;
+        let ascii = u32::from(c).checked_sub(FROM_ASCII).and_then(char::from_u32);
+        ascii.filter(|ascii| !is_quoted && ascii.is_ascii_punctuation()).unwrap_or(c)
+    };
+    line.chars().map(narrow).collect()
+}
 
 /// The length of the link before a value, or 0.
 pub(super) fn link(text: &str) -> usize {

@@ -209,7 +209,7 @@ fn label(history: &History, process: ProcessId) -> Result<String, WriteError> {
 /// True if the text is read back unchanged without quotes.
 fn bare(text: &str) -> bool {
     !text.is_empty()
-        && text.trim() == text
+        && tokens::narrowed(text.trim()) == text
         && !text.contains(char::is_control)
         && matches!(name(text), Datum::Text(_))
 }
