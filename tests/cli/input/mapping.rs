@@ -1,6 +1,7 @@
 //! Mappings, fields that are not used, and `inspect`.
 
 mod accounting;
+mod aliases;
 mod forms;
 mod frames;
 mod guesses;

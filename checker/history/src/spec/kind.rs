@@ -1,5 +1,6 @@
 //! The list of built-in data types, and their names. It depends on none of them, so each can name itself.
 
+use crate::history::Function;
 use std::fmt;
 
 /// One line per data type: its variant, its name, its description, the file that has its table, and the type that implements it.
@@ -127,6 +128,19 @@ impl SpecKind {
             .copied()
             .chain([Self::VersionedStore, Self::Log, Self::Custom, Self::Protocol])
             .find(|kind| kind.name() == name)
+    }
+
+    /// What a function stands for in the data type of this name. `put` and `add` are functions of some types, and aliases in others.
+    #[doc(hidden)]
+    #[inline]
+    pub fn meaning(name: Option<&str>, function: Function) -> Function {
+        let other = match function {
+            Function::Put => Function::Write,
+            Function::Add => Function::Inc,
+            _ => return function,
+        };
+        let functions = name.and_then(Self::from_name).map_or(&[][..], Self::functions);
+        if functions.contains(&other) && !functions.contains(&function) { other } else { function }
     }
 }
 

@@ -32,6 +32,7 @@ use crate::usage::Usage;
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
+use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Definition;
 
 /// Buffers that lines share, and the layouts of the last lines.
@@ -363,7 +364,7 @@ impl<'s> Draft<'s> {
 
     /// A put is known to write a register.
     pub(super) fn puts_write(&self) -> bool {
-        matches!(spec(&self.source, self.header.as_ref()), Some("register" | "cas-register"))
+        SpecKind::meaning(spec(&self.source, self.header.as_ref()), Function::Put) == Function::Write
     }
 
     /// Whether its calls are identified by name.

@@ -47,12 +47,8 @@ pub(super) fn parts(
     }
     let process = process(row, builder)?;
     let verb = match verb(row)? {
-        // When following a stream, we cannot wait to see what else is put.
-        Verb::Is(Function::Put) if matches!(spec, Some("register" | "cas-register")) => {
-            Verb::Is(Function::Write)
-        }
-        // We also cannot wait for reads that return numbers.
-        Verb::Is(Function::Add) if spec == Some("counter") => Verb::Is(Function::Inc),
+        // When following a stream, we cannot wait to see what else is put, or whether reads return numbers.
+        Verb::Is(function) => Verb::Is(SpecKind::meaning(spec, function)),
         verb => verb,
     };
     let spelled = match plain(row, phase, verb, builder, micros)? {

@@ -108,6 +108,7 @@ pub(super) fn infer(
         meant = meanings(&all.iter().map(|name| plain(name)).collect(), spec, &answered);
     }
 
+    let spec = spec.or_else(|| is_counter(rows, ops, &all).then(|| SpecKind::Counter.name()));
     let mut mapping = Mapping::default();
     let mut taken = BTreeSet::new();
     let open: BTreeSet<&str> =
@@ -115,7 +116,11 @@ pub(super) fn infer(
     for name in open {
         let by_company = meant.get(&plain(name)).copied();
         taken.extend(by_company.map(|meant| format!("{} = {meant}", plain(name))));
-        if let Some(standard) = by_company.or(Verb::called(name).map(Verb::name)).filter(|&to| to != name) {
+        let in_type = Verb::called(name).map(|verb| match verb {
+            Verb::Is(function) => SpecKind::meaning(spec, function).name(),
+            verb => verb.name(),
+        });
+        if let Some(standard) = by_company.or(in_type).filter(|&to| to != name) {
             mapping.functions.insert(name.into(), standard.into());
         }
     }
@@ -124,6 +129,20 @@ pub(super) fn infer(
         notes.push(format!("assumed that {}", taken.join(", ")));
     }
     mapping
+}
+
+/// Whether amounts are added, and a read returns a number. The builder finds that out too, but only after the results are read.
+fn is_counter(rows: &[Told], ops: &[Op], names: &BTreeSet<&str>) -> bool {
+    let functions = || names.iter().map(|name| Verb::called(name).map(Verb::function));
+    let reads_number = |op: &Op| {
+        let result = op.answer.and_then(|at| rows[at].some(Member::Result).or(rows[at].some(Member::Value)));
+        matches!(result, Some(Datum::Int(_))) && rows[op.call].verb() == Some(Verb::Is(Function::Read))
+    };
+
+    functions().any(|function| function == Some(Function::Add))
+        && functions()
+            .all(|function| matches!(function, Some(Function::Add | Function::Inc | Function::Read)))
+        && ops.iter().any(reads_number)
 }
 
 /// Whether a response says yes or no. To the removal of a given element, any result but that element does.

@@ -63,7 +63,11 @@ pub(super) fn settle(
         Some(_) => named.as_slice(),
     };
     let ops: Vec<Op> = ops.iter().copied().filter(|op| types::is_client(&rows[op.call])).collect();
-    let words = types::words(ops.iter().map(|op| &rows[op.call]));
+    let mut words = types::words(ops.iter().map(|op| &rows[op.call]));
+    if let Some(kind) = named.and_then(Type::built_in).filter(|kind| !kind.has_all(&words)) {
+        kind.replace_aliases(rows, &words);
+        words = types::words(ops.iter().map(|op| &rows[op.call]));
+    }
     let built_in = built_in
         .iter()
         .filter_map(|&kind| Type::built_in(kind))

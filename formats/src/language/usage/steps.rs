@@ -401,8 +401,11 @@ impl Retold {
             self.notes.push("reads return all that was written: written values are elements of a set".into());
         }
 
-        let unmapped =
-            self.rows.iter().find_map(|row| Some((row, inferred.functions.get_key_value(row.function()?)?)));
+        let unmapped = self
+            .rows
+            .iter()
+            .filter(|row| !is_ours(row))
+            .find_map(|row| Some((row, inferred.functions.get_key_value(row.function()?)?)));
         if let Some((row, (name, meant))) = unmapped.filter(|_| self.mapping.is_complete) {
             let expected = "a standard function, because the mapping has infer = false";
             let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);

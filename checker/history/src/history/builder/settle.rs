@@ -53,7 +53,9 @@ impl HistoryBuilder {
             return;
         }
         match self.spec.as_deref() {
-            Some("register" | "cas-register" | "multi-register") => return self.write_puts(),
+            Some("register" | "cas-register" | "multi-register" | "lww-register" | "mv-register") => {
+                return self.write_puts();
+            }
             None if functions.iter().all(|function| known(&function)) => {}
             _ => return,
         }

@@ -39,7 +39,22 @@ impl Type<'_> {
     /// Whether a history with these words may be of it.
     pub(super) fn knows(&self, words: &BTreeSet<String>) -> bool {
         self.definition.shown_by.is_none_or(|some| some.iter().any(|word| words.contains(*word)))
-            && words.iter().all(|word| !self.calls(word, words).is_empty())
+            && self.has_all(words)
+    }
+
+    pub(super) fn has_all(&self, words: &BTreeSet<String>) -> bool {
+        words.iter().all(|word| !self.calls(word, words).is_empty())
+    }
+
+    /// Replaces the general aliases that it does not list, such as `fetch`, by the standard names that it does.
+    pub(super) fn replace_aliases(&self, rows: &mut [Told], words: &BTreeSet<String>) {
+        let has = |name: &str| !self.calls(&functions::plain(name), words).is_empty();
+        for row in rows {
+            let standard = row.function().filter(|name| !has(name)).and_then(Verb::called).map(Verb::name);
+            if let Some(standard) = standard.filter(|standard| has(standard)) {
+                row.set(Member::F, Datum::text(standard));
+            }
+        }
     }
 
     /// The calls that a word may stand for. The call with exactly that name comes first.
