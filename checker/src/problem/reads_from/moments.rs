@@ -116,7 +116,9 @@ impl Moments {
 fn recorded(history: &History, registers: &Registers, node: u32) -> i64 {
     let op = registers.op(node);
     let (start, end) = if history.is_timed() {
-        (history.start(op), history.end(op))
+        // An end that includes the clock error may lie after the next operations of its process.
+        let error = if history.is_widened() { history.clock_error() } else { 0 };
+        (history.start(op), history.end(op).saturating_sub(error).max(history.start(op)))
     } else {
         let is_last = registers.chains.range(registers.chains.of(node)).end == node + 1;
         (i64::from(op.0), i64::from(if is_last { op.0 } else { registers.op(node + 1).0 }))
