@@ -1,10 +1,11 @@
 //! The form in which a model sees a history.
 
 use super::bank;
-use crate::simplest::as_registers;
+use crate::overlap;
 use std::borrow::Cow;
 use tribunal_checker::history::{History, Value};
-use tribunal_checker::model::{Model, clocks};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::{SpecKind, as_registers};
 
 /// The history with the times that a model uses. Models that measure time use the recorded clock, if there is one besides the
 /// order of events. The transfers of a bank are transactions to an isolation level, and where neither the data type nor the first balances are given.
@@ -18,20 +19,17 @@ pub fn clocked(history: &History, model: Model, settle: i64) -> Cow<'_, History>
         history = Cow::Owned(registers);
     }
 
-    if !uses_times(model) {
-        return with_order_of_clients(&history, model).map_or(history, Cow::Owned);
+    let history = overlap::across_lanes(&history, model).map_or(history, Cow::Owned);
+    if uses_times(model) && history.clock_error() > 0 {
+        Cow::Owned(history.into_owned().widened())
+    } else {
+        history
     }
-    if history.clock_error() > 0 { Cow::Owned(history.into_owned().widened()) } else { history }
 }
 
 /// Whether times can change a verdict of this model.
 pub(crate) fn uses_times(model: Model) -> bool {
     model.needs_times() || model.is_synchronised()
-}
-
-/// The history with vector clocks across the lanes of its clients, if the model takes them.
-pub(crate) fn with_order_of_clients(history: &History, model: Model) -> Option<History> {
-    history.with_order_of_clients().filter(|ordered| clocks::may_count(ordered, model) == Some(true))
 }
 
 fn with_times(history: &History, model: Model, settle: i64) -> Cow<'_, History> {
@@ -51,4 +49,10 @@ fn with_times(history: &History, model: Model, settle: i64) -> Cow<'_, History> 
         true => Cow::Owned(history.by_clock()),
         false => Cow::Borrowed(history),
     }
+}
+
+/// The history that a result with this data type is about.
+pub fn as_checked(history: &History, spec: Option<SpecKind>) -> History {
+    let registers = (spec == Some(SpecKind::Register)).then(|| as_registers(history));
+    registers.flatten().unwrap_or_else(|| history.clone())
 }

@@ -3,9 +3,10 @@
 use crate::clocked::clocked;
 use crate::pipeline::{Case, Pipeline};
 use crate::supervisor::Task;
-use crate::{caught, clock_error};
+use crate::{caught, clock_error, overlap};
 use std::time::Instant;
 use tribunal_checker::engine::{CheckError, Judgement};
+use tribunal_checker::history::History;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecError;
@@ -20,7 +21,7 @@ impl Pipeline {
 
     /// Like `decide`, with the caller's answer for a model that does not apply.
     pub fn decide_or(&self, case: Case<'_>, model: Model, unfit: fn(&CheckError) -> Answer) -> Outcome {
-        if let Some(refusal) = clock_error::refusal(case.history, model) {
+        if let Some((_, refusal)) = refusal(case.history, model) {
             return Outcome { answer: error(refusal), ..self.outcome(case, model) };
         }
 
@@ -68,6 +69,12 @@ impl Pipeline {
         let outcomes = models.map(|model| Outcome::new(name, model, self.reader.spec(), answer.clone()));
         outcomes.map(|outcome| Outcome { settle: self.settle, ..outcome }).collect()
     }
+}
+
+/// The feature of a recording that a model cannot take, and the sentence that says so.
+pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, String)> {
+    let of_clocks = clock_error::refusal(history, model).map(|why| ("clock error", why));
+    of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?)))
 }
 
 /// Puts a verdict and the engine's other information into a result.

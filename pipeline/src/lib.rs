@@ -21,18 +21,18 @@ mod conclude;
 mod decide;
 mod explain;
 mod justify;
+mod overlap;
 mod pipeline;
 mod profile;
 mod qualify;
 pub mod read;
 mod remarks;
 mod report;
-mod simplest;
 mod stages;
 mod supervisor;
 
 pub use clock_error::ClockError;
-pub use clocked::clocked;
+pub use clocked::{as_checked, clocked};
 pub use conclude::{Requirements, conclusion};
 #[cfg(feature = "formats")]
 pub use decide::unreadable;
@@ -43,7 +43,6 @@ pub use explain::{Violation, signs};
 pub use pipeline::{Case, Detail, Pipeline, Question, Rule};
 pub use qualify::{coverage, reads, substance};
 pub use report::{HistoryReport, INLINE, carried_by_default};
-pub use simplest::as_checked;
 pub use supervisor::{Guard, Supervisor, Task};
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

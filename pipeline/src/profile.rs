@@ -1,10 +1,10 @@
 //! A history checked against all models together.
 
 use crate::caught;
-use crate::decide::{error, fill, inapplicable};
+use crate::decide::{error, fill, inapplicable, refusal};
 use crate::pipeline::{Case, Pipeline};
 use crate::qualify::substance::without_pretence;
-use crate::{clock_error, remarks};
+use crate::remarks;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
 use tribunal_checker::limits::Allowance;
@@ -20,7 +20,7 @@ impl Pipeline {
             Options { spec: self.reader.spec(), settle: self.settle, limits: case.supervisor.begin().0 };
         let mut judged = |model| match model {
             Model::Strict if !has_instants => Err(CheckError::NoInstants),
-            _ if clock_error::refusal(case.history, model).is_some() => Err(CheckError::NoInstants),
+            _ if refusal(case.history, model).is_some() => Err(CheckError::NoInstants),
             _ => self.judgement(case, model),
         };
         let result = caught(|| engine::profile_by(case.history, required, &options, &mut judged));
@@ -121,6 +121,12 @@ impl Pipeline {
         let history = case.history;
         let model = entry.model;
         let mut outcome = Outcome { elapsed: entry.elapsed, ..outcome };
+        // The lattice may have settled a model that a check refuses.
+        if let Some((reason, message)) = refusal(history, model) {
+            let answer = Answer::Inapplicable { reason, message };
+            return Outcome { answer, standing: Some(Standing::default()), ..outcome };
+        }
+
         let mut standing = Standing {
             because: entry.because,
             strongest: profile.strongest.contains(&model),
@@ -130,11 +136,7 @@ impl Pipeline {
         let source = entry.because.and_then(|because| profile.entry(because)).unwrap_or(entry);
         match (&source.judgement, &entry.answer) {
             (_, ProfileAnswer::Inapplicable(error)) => {
-                let (reason, message) = match clock_error::refusal(history, model) {
-                    Some(refusal) => ("clock error", refusal),
-                    None => (error.reason(), error.to_string()),
-                };
-                outcome.answer = Answer::Inapplicable { reason, message };
+                outcome.answer = Answer::Inapplicable { reason: error.reason(), message: error.to_string() };
             }
             (Some(judgement), _) if entry.because.is_none() => {
                 fill(

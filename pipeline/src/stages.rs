@@ -7,11 +7,11 @@ mod input;
 
 use crate::explain::note_fault;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
-use crate::simplest::as_registers;
 use crate::{caught, remarks};
 use tribunal_checker::history::Files;
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::as_registers;
 use tribunal_report::{Answer, Kind, Note, Outcome};
 
 impl Pipeline {

@@ -11,8 +11,9 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use tribunal_history::evidence::json as certificate;
-use tribunal_history::evidence::{Edge, Why};
+use tribunal_history::evidence::{Edge, Why, Witness};
 use tribunal_history::history::{History, OpId};
+use tribunal_history::spec::as_registers;
 
 #[derive(Serialize)]
 struct Object<'a> {
@@ -133,6 +134,10 @@ fn evidence(outcome: &Outcome, history: &History, certificates: Carried) -> Opti
             Some(certificate::write_refutation(refutation)).filter(|json| json.len() <= SMALL)?
         }
         (Answer::Violated(refutation), Carried::All) => certificate::write_refutation(refutation),
+        // It names the processes of an encoding, which only plain registers have.
+        (Answer::Consistent(witness @ Witness::Clocked { .. }), Carried::All) => {
+            certificate::write_witness(as_registers(history).as_ref().unwrap_or(history), witness)
+        }
         (Answer::Consistent(witness), Carried::All) => certificate::write_witness(history, witness),
         _ => return None,
     };

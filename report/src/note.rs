@@ -65,6 +65,8 @@ pub enum Note {
     IncompleteRun(String),
     /// How the history was read or checked, or advice.
     Info(String),
+    /// The model orders reads by time alone, so the clock error also counted between the operations of one process.
+    ClockErrorWithinProcess,
 }
 
 impl Note {
@@ -81,6 +83,7 @@ impl Note {
                 | Self::LongClockError
                 | Self::AssumedTimeUnit
                 | Self::Lanes
+                | Self::ClockErrorWithinProcess
                 | Self::CoarseClock
                 | Self::NoOverlap
                 | Self::UnreadWrites(_)
@@ -164,6 +167,9 @@ impl fmt::Display for Note {
             Self::AssumedTimeUnit => f.write_str(
                 "--clock-error assumed that integer times are nanoseconds, and fractional ones seconds; \
                  if they are not, give it as a number in their unit",
+            ),
+            Self::ClockErrorWithinProcess => f.write_str(
+                "only time orders reads here, so the clock error was also allowed within each process",
             ),
             Self::Lanes => f.write_str(
                 "a client with several calls in flight counts as several processes here, so its order was \

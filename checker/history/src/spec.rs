@@ -31,6 +31,7 @@ mod registers;
 pub mod replicated;
 mod semaphore;
 mod set;
+mod simplest;
 mod stack;
 mod table;
 
@@ -97,6 +98,8 @@ pub use registers::{RegisterCall, RegisterCalls, TransactionStep};
 pub use semaphore::{Semaphore, SemaphoreOp};
 #[doc(hidden)]
 pub use set::{Set, SetOp, SetRet};
+#[doc(hidden)]
+pub use simplest::as_registers;
 #[doc(hidden)]
 pub use stack::{Stack, StackOp, StackRet};
 use table::functions;

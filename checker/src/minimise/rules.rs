@@ -313,6 +313,6 @@ fn takes_only_from(case: Case<'_>, part: &Part, taker: OpId, giver: OpId) -> boo
 fn ends_hold_of(history: &History, acquire: OpId, release: OpId) -> bool {
     history.function(acquire) == Function::Acquire
         && history.function(release) == Function::Release
-        && history.process(acquire) == history.process(release)
+        && history.client(acquire) == history.client(release)
         && history.micro(acquire).lock() == history.micro(release).lock()
 }

@@ -8,6 +8,7 @@
 use crate::history::{Function, History, OpId, Outcome};
 use crate::isolation::has_looks;
 use crate::model::{Condition, Model, clocks, implied};
+use crate::spec::as_registers;
 
 /// Features of a recording, a bit each.
 const LOGS: u8 = 1;
@@ -41,6 +42,8 @@ pub struct Lattice {
     looks: bool,
     /// Vector clocks count for these models. Any set of session guarantees is like all of them.
     clocked: Vec<Model>,
+    /// The clocks only order the lanes of clients, and exact times do that too.
+    times_order_lanes: bool,
 }
 
 impl Lattice {
@@ -62,16 +65,23 @@ impl Lattice {
             (LEVELS, history.has_levels()),
             (ODD_CAS, history.has(Function::Cas) && history.ops().any(|op| is_odd(&op))),
         ];
+
+        // The models of registers see no tags, so they may order lanes where sequential cannot.
+        let registers = history.allows_overlap().then(|| as_registers(history)).flatten();
+        let orders_lanes = |model: Model| {
+            clocks::order_lanes(registers.as_ref().filter(|_| !model.is_one_view()).unwrap_or(history), model)
+        };
+        let times_order_lanes = history.clock_error() == 0 && orders_lanes(Model::Causal);
+        let is_clocked =
+            |&model: &Model| clocks::may_count(history, model) == Some(true) || orders_lanes(model);
+
         Self {
+            times_order_lanes,
             conditions,
             features: features.into_iter().filter(|feature| feature.1).fold(0, |all, (bit, _)| all | bit),
             loses: Model::BufferedDurableLinearizable.may_lose(history),
             looks: has_looks(history),
-            clocked: Model::NAMED
-                .iter()
-                .copied()
-                .filter(|&model| clocks::may_count(history, model) == Some(true))
-                .collect(),
+            clocked: Model::NAMED.iter().copied().filter(is_clocked).collect(),
         }
     }
 
@@ -111,8 +121,9 @@ impl Lattice {
             model => model,
         };
         let (of_stronger, of_weaker) = (self.fingerprint(stronger), self.fingerprint(weaker));
+        let by_time = if self.times_order_lanes && stronger.needs_times() { CLOCKS } else { 0 };
         of_stronger.instead == of_weaker.instead
-            && of_weaker.forbids & !of_stronger.forbids == 0
+            && of_weaker.forbids & !(of_stronger.forbids | by_time) == 0
             && of_stronger.allows & !of_weaker.allows == 0
             && implied(stronger, |condition| self.conditions.contains(&condition)).contains(&weaker)
     }

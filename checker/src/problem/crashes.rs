@@ -103,7 +103,7 @@ fn ended(history: &History) -> Vec<(OpId, i64)> {
             times.that_ended(owner.into(), history.start(op), history.end(op))
         };
         let by_replica = history.replica(op).and_then(|replica| by(&of_replicas, replica.0));
-        Some((op, by(&of_processes, history.process(op).0).into_iter().chain(by_replica).min()?))
+        Some((op, by(&of_processes, history.client(op).0).into_iter().chain(by_replica).min()?))
     };
     history.ops().filter(|&op| history.outcome(op) != Outcome::Fail).filter_map(crash_of).collect()
 }

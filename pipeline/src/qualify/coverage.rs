@@ -1,7 +1,6 @@
 //! What a pass did not test. A history can be consistent because the model's main constraint never applied to it.
 
-use crate::clock_error;
-use crate::clocked::with_order_of_clients;
+use crate::{clock_error, overlap};
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::model::Model;
@@ -40,16 +39,14 @@ pub(crate) fn of_machines(history: &History, model: Model) -> impl Iterator<Item
     let is_too_long =
         error > 0 && model.needs_times() && history.len() >= FEWEST && error >= clock_error::span(history);
 
-    let orders_lanes =
-        || if model.needs_times() { error == 0 } else { with_order_of_clients(history, model).is_some() };
-    let has_loose_lanes = !history.lanes().is_empty() && !orders_lanes();
-
     let is_assumed = error > 0 && model.needs_times() && history.is_unit_assumed();
 
     [
         is_assumed.then_some(Note::AssumedTimeUnit),
         is_too_long.then_some(Note::LongClockError),
-        has_loose_lanes.then_some(Note::Lanes),
+        (error > 0 && matches!(model, Model::DeltaAtomic(delta) if delta != Some(0)))
+            .then_some(Note::ClockErrorWithinProcess),
+        overlap::is_lenient(history, model).then_some(Note::Lanes),
     ]
     .into_iter()
     .flatten()

@@ -57,20 +57,21 @@ impl History {
         !self.was_refused(op) && !shares_fence
     }
 
-    /// The locks whose acquires and releases do not pair up, because a lease may end by itself or several permits are taken at
-    /// once.
+    /// The locks whose acquires and releases do not pair up, because a lease may end by itself, several permits are taken at
+    /// once, or a client uses the lock in several lanes.
     #[doc(hidden)]
     pub fn uneven_locks(&self) -> FxHashSet<LockId> {
         let columns = &self.columns;
+        let split = self.split_locks(self.ops()).map(|uses| uses.0);
         if columns.first.is_empty() && !Function::Expire.is_in(&columns.function) {
-            return FxHashSet::default();
+            return split.collect();
         }
         let is_uneven = |op: &OpId| {
             let ends = self.function(*op) == Function::Expire;
             self.outcome(*op) != Outcome::Fail
                 && (ends || self.permits(*op).is_some_and(|permits| permits != 1))
         };
-        self.ops().filter(is_uneven).filter_map(|op| self.micros(op).next()?.lock()).collect()
+        self.ops().filter(is_uneven).filter_map(|op| self.micros(op).next()?.lock()).chain(split).collect()
     }
 
     /// The recorded end of the lease that an operation was given, or `None` without a lease.

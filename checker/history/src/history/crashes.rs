@@ -47,7 +47,7 @@ impl History {
     pub fn is_hit(&self, crash: Crash, op: OpId) -> bool {
         match crash {
             Crash::Everything => true,
-            Crash::Process(process) => self.process(op) == process,
+            Crash::Process(process) => self.client(op) == process,
             Crash::Replica(replica) => self.replica(op) == Some(replica),
         }
     }

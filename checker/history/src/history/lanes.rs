@@ -1,11 +1,15 @@
 //! Clients with several calls in flight. Every model needs processes that do one thing at a time, so such a client becomes several.
 //!
-//! Each call takes the first *lane* of its client that is free. The lanes of client `7` are the processes `7`, `7+1`, `7+2` and so on.
-//! Real time still orders the calls of different lanes. For models without it, [vector clocks](History::with_order_of_clients) do.
+//! The *lanes* of client `7` are the processes `7`, `7+1`, `7+2` and so on. Real time still orders the calls of different lanes. For
+//! models without it, [vector clocks](History::with_order_of_clients) do. It is the [client](History::client) that holds a lock, or crashes.
 
-use super::{Datum, History, HistoryBuilder, LockId, OpId, Outcome, ProcessId};
+mod split;
+
+use super::{Datum, Function, History, LockId, OpId, Outcome, ProcessId, ProgramOrder, Value};
 use rustc_hash::FxHashMap;
-use std::collections::{BTreeMap, BTreeSet};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use tribunal_base::sort::Sort;
 
 /// A client with more lanes gets no vector clocks, because each has an entry for every lane.
@@ -16,72 +20,39 @@ pub fn lane_name(client: &str, lane: usize) -> String {
     format!("{client}+{lane}")
 }
 
-/// Some lanes of a client.
-#[derive(Default)]
-struct Lanes {
-    free: BTreeSet<usize>,
-    /// With the end of their calls.
-    busy: BTreeSet<(i64, usize)>,
+fn client_name(lane: &str) -> &str {
+    lane.rsplit_once('+').filter(|(_, number)| number.parse::<usize>().is_ok()).map_or(lane, |parts| parts.0)
 }
 
-impl Lanes {
-    /// The first lane that is free at this time.
-    fn take(&mut self, now: i64) -> Option<usize> {
-        while let Some(&(_, lane)) = self.busy.first().filter(|busy| busy.0 <= now) {
-            self.busy.pop_first();
-            self.free.insert(lane);
-        }
-        self.free.pop_first()
-    }
+/// For the processes with these names, the first lane of each one's client.
+fn clients<'a>(names: impl Iterator<Item = Cow<'a, str>>) -> Arc<[ProcessId]> {
+    let names: Vec<Cow<'a, str>> = names.collect();
+    let mut first: FxHashMap<&str, usize> = names.iter().map(|name| &**name).zip(0..).collect();
+    let client = |at: usize| match client_name(&names[at]) {
+        name if name == names[at] => at,
+        name => *first.entry(name).or_insert(at),
+    };
+    (0..names.len()).map(client).map(ProcessId::from_index).collect()
 }
 
-impl HistoryBuilder {
-    /// Lets a client have several calls in flight.
-    #[doc(hidden)]
-    pub fn allow_overlap(&mut self) {
-        self.machines.has_lanes = true;
-        self.splits_clients = true;
-    }
-
-    /// Moves the overlapping calls of each client to lanes.
-    pub(super) fn split_into_lanes(&mut self) {
-        let columns = &self.columns;
-        let mut ops: Vec<OpId> = (0..columns.start.len()).map(OpId::from_index).collect();
-        ops.sort_by_rank_of(|op| {
-            (columns.process[op.index()], columns.start[op.index()], columns.end[op.index()])
-        });
-
-        let clients = columns.process.clone();
-        for own in ops.chunk_by(|a, b| clients[a.index()] == clients[b.index()]) {
-            if own.windows(2).any(|two| self.busy_until(two[0]) > self.columns.start[two[1].index()]) {
-                self.split_client(clients[own[0].index()], own);
-            }
+/// The acquire and the release of each hold, from a client's calls on one lock with their starts and ends. `None` unless each release
+/// began after one more acquire had returned. Then a lock that is not reentrant allows no other pairs.
+fn holds(calls: impl Iterator<Item = (OpId, Function, i64, i64)>) -> Option<Vec<[OpId; 2]>> {
+    let (mut acquires, mut releases) = (Vec::new(), Vec::new());
+    for (op, function, start, end) in calls {
+        match function {
+            Function::Acquire => acquires.push((end, start, op)),
+            Function::Release => releases.push((start, end, op)),
+            _ => {}
         }
     }
+    acquires.sort_by_rank();
+    releases.sort_by_rank();
 
-    /// Nothing is ordered after a call that did not succeed, so it keeps no lane busy.
-    fn busy_until(&self, op: OpId) -> i64 {
-        let times = if self.outcome(op) == Outcome::Ok { &self.columns.end } else { &self.columns.start };
-        times[op.index()]
-    }
-
-    fn split_client(&mut self, client: ProcessId, ops: &[OpId]) {
-        let name = self.values.plain(self.processes.get(client.index())).into_owned();
-        let mut processes = Vec::new();
-        // Each lock has lanes of its own, so that it is released by the process that has acquired it.
-        let mut by_lock: FxHashMap<Option<LockId>, Lanes> = FxHashMap::default();
-
-        for &op in ops {
-            let lanes = by_lock.entry(self.micros(op).next().and_then(super::Micro::lock)).or_default();
-            let lane = lanes.take(self.columns.start[op.index()]).unwrap_or(processes.len());
-            if lane == processes.len() {
-                processes.push(if lane == 0 { client } else { self.process_text(&lane_name(&name, lane)) });
-            }
-
-            lanes.busy.insert((self.busy_until(op), lane));
-            self.columns.process[op.index()] = processes[lane];
-        }
-    }
+    let hold = |(at, &(start, _, release)): (usize, &(i64, i64, OpId))| {
+        acquires.get(at).filter(|acquire| acquire.0 <= start).map(|acquire| [acquire.2, release])
+    };
+    releases.iter().enumerate().map(hold).collect()
 }
 
 #[doc(hidden)]
@@ -91,17 +62,97 @@ impl History {
         self.machines.has_lanes
     }
 
+    /// Groups the processes into clients.
+    pub(super) fn with_clients(mut self) -> Self {
+        if self.allows_overlap() {
+            let names = (0..self.process_count()).map(|at| self.values.plain(self.processes.get(at)));
+            self.machines.clients = clients(names);
+        }
+        self
+    }
+
+    /// The first lane of the client that made a call. Without lanes, that is its process.
+    #[inline]
+    pub fn client(&self, op: OpId) -> ProcessId {
+        let lane = self.process(op);
+        self.machines.clients.get(lane.index()).copied().unwrap_or(lane)
+    }
+
+    /// Whom a data type sees as the caller of a call by name: the client. Only at a barrier is each of its calls a party of its own.
+    pub(crate) fn party(&self, op: OpId) -> ProcessId {
+        let is_named = |name| self.micros(op).next().map(|micro| micro.value) == Value::short_text(name);
+        let is_client = self.allows_overlap() && !is_named("arrive") && !is_named("leave");
+        if is_client { self.client(op) } else { self.process(op) }
+    }
+
     /// The lanes of each client that has several.
     pub fn lanes(&self) -> Vec<Vec<ProcessId>> {
-        let mut clients: BTreeMap<String, Vec<ProcessId>> = BTreeMap::new();
-        for process in
-            (0..self.process_count()).map(ProcessId::from_index).take_while(|_| self.allows_overlap())
-        {
-            let name = self.values.plain(self.process_name(process));
-            let lane = name.rsplit_once('+').filter(|(_, lane)| lane.parse::<usize>().is_ok());
-            clients.entry(lane.map_or(&*name, |lane| lane.0).into()).or_default().push(process);
+        let mut clients: BTreeMap<ProcessId, Vec<ProcessId>> = BTreeMap::new();
+        for (lane, &client) in self.machines.clients.iter().enumerate() {
+            clients.entry(client).or_default().push(ProcessId::from_index(lane));
         }
         clients.into_values().filter(|lanes| lanes.len() > 1).collect()
+    }
+
+    /// Among these operations, the calls of each client on a lock that it uses in several lanes.
+    pub fn split_locks(&self, ops: impl Iterator<Item = OpId>) -> impl Iterator<Item = (LockId, Vec<OpId>)> {
+        let mut uses: BTreeMap<(LockId, ProcessId), Vec<OpId>> = BTreeMap::new();
+        for op in ops.take_while(|_| self.allows_overlap()).filter(|&op| self.outcome(op) != Outcome::Fail) {
+            if let Some(lock) = self.micros(op).next().and_then(super::MicroOp::lock) {
+                uses.entry((lock, self.client(op))).or_default().push(op);
+            }
+        }
+
+        let uses = uses.into_iter().map(|((lock, _), ops)| (lock, ops));
+        uses.filter(|(_, ops)| ops.iter().any(|&op| self.process(op) != self.process(ops[0])))
+    }
+
+    /// Whether some hold may begin in one lane and end in another.
+    pub fn has_holds_across_lanes(&self) -> bool {
+        let call = |op: OpId| (op, self.function(op), self.start(op), self.end(op));
+        let crosses = |hold: &[OpId; 2]| self.process(hold[0]) != self.process(hold[1]);
+        self.split_locks(self.ops())
+            .any(|(_, ops)| holds(ops.into_iter().map(call)).is_none_or(|holds| holds.iter().any(crosses)))
+    }
+
+    /// The history in which the last read of a lane is also a last read of its client: a read that the client has repeated moves to
+    /// the lane of the repetition, where it may overlap other calls. `None` if no client has lanes.
+    pub fn with_last_reads_of_clients(&self) -> Option<Self> {
+        self.lanes().first()?;
+        let is_read = |&op: &OpId| {
+            matches!(self.function(op), Function::Read | Function::Contains)
+                && self.outcome(op) == Outcome::Ok
+        };
+        let place = |op: OpId| (self.start(op), self.end(op), op);
+        let mut reads: Vec<OpId> = self.ops().filter(is_read).collect();
+        reads.sort_by_rank_of(|&op| place(op));
+
+        let (mut copy, mut last) = (self.clone(), FxHashMap::default());
+        let history = &mut *copy;
+        for &op in reads.iter().rev() {
+            let Some(asked) = self.micros(op).next() else { continue };
+            let about = |element| (self.client(op), asked.key(), element);
+            let element = (asked.function == Function::Contains).then_some(asked.value);
+
+            let mut later =
+                [None, element].into_iter().filter_map(|element| last.get(&about(element)).copied());
+            match later.find(|&later| self.end(op) <= self.start(later)) {
+                Some(later) => history.columns.process[op.index()] = self.process(later),
+                None => _ = last.entry(about(element)).or_insert(op),
+            }
+        }
+
+        let mut order = ProgramOrder::as_they_stand(&history.columns.process, self.process_count());
+        for lane in (0..self.process_count()).map(ProcessId::from_index) {
+            order.of_mut(lane).sort_by_rank_of(|&op| place(op));
+        }
+        (history.order, history.apart) = (order.into(), false);
+        Some(copy)
+    }
+
+    /// Whether [`with_order_of_clients`](Self::with_order_of_clients) gives it clocks.
+    pub(crate) fn can_order_clients(&self) -> bool {
+        self.lanes().iter().map(Vec::len).max().is_some_and(|most| most <= MOST) && !self.has_vector_clocks()
     }
 
     /// The history with vector clocks that put each call after those of its client that had returned. `None` if no client has
@@ -110,14 +161,13 @@ impl History {
     /// # Complexity
     /// O(n l log n) for l lanes of a client.
     pub fn with_order_of_clients(&self) -> Option<Self> {
-        let clients = self.lanes();
-        if clients.is_empty() || clients.iter().any(|lanes| lanes.len() > MOST) || self.has_vector_clocks() {
+        if !self.can_order_clients() {
             return None;
         }
 
         let mut copy = self.clone();
         let history = &mut *copy;
-        for lanes in &clients {
+        for lanes in &self.lanes() {
             let returned: Vec<Vec<(i64, OpId)>> = lanes.iter().map(|&lane| self.returned_in(lane)).collect();
             for (count, &op) in lanes.iter().flat_map(|&lane| (1..).zip(self.program_order(lane))) {
                 let entry = |(&lane, returned): (&ProcessId, &Vec<(i64, OpId)>)| {

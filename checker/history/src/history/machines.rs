@@ -1,6 +1,6 @@
 //! Recordings of several machines: the files that a history was joined from, and how far their clocks may differ.
 
-use super::{History, NEVER, OpId};
+use super::{History, NEVER, OpId, ProcessId};
 use std::sync::Arc;
 
 /// What a history knows about the machines and clients that recorded it.
@@ -16,6 +16,8 @@ pub(super) struct Machines {
     pub(super) is_widened: bool,
     /// A client may have several calls in flight. They are in [lanes](super::lanes).
     pub(super) has_lanes: bool,
+    /// For each process, the first lane of its client. Empty unless it `has_lanes`.
+    pub(super) clients: Arc<[ProcessId]>,
 }
 
 /// The files of a joined history. Its lines are numbered through all of them.
@@ -102,7 +104,7 @@ impl History {
     #[must_use]
     pub fn with_machines_of(mut self, other: &Self) -> Self {
         self.machines = other.machines.clone();
-        self
+        self.with_clients()
     }
 
     /// Whether its instants are only places in a list of events that has no times.

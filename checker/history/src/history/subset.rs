@@ -199,6 +199,11 @@ impl Part<'_> {
         let whole = self.whole;
         let name = self.value(whole.process_name(whole.process(op)));
         let process = self.builder.process(name);
+        // A user's data type may compare the name of the client with a value.
+        if whole.allows_overlap() && whole.caller(op) != Value::NULL {
+            let client = self.value(whole.caller(op));
+            self.builder.process(client);
+        }
         let micros = std::mem::take(&mut self.micros);
         // The assumed interval of an operation that a crash ended may overlap the next one of its process, so it is set later.
         let is_cut = pending || whole.latest(op).is_some();

@@ -38,9 +38,17 @@ pub fn counted(history: &History, model: Model) -> Option<Result<HappenedBefore,
 /// Whether valid clocks would count for these operations. `None` as in [`counted`].
 #[doc(hidden)]
 pub fn may_count(history: &History, model: Model) -> Option<bool> {
-    if !takes(model, history.is_timed()) || !history.has_vector_clocks() {
-        return None;
-    }
+    (takes(model, history.is_timed()) && history.has_vector_clocks()).then(|| fits(history, model))
+}
+
+/// Whether a model orders the lanes of each client by vector clocks.
+#[doc(hidden)]
+pub fn order_lanes(history: &History, model: Model) -> bool {
+    takes(model, history.is_timed()) && history.can_order_clients() && fits(history, model)
+}
+
+/// Whether the operations can be encoded for a model.
+fn fits(history: &History, model: Model) -> bool {
     let is_plain = |op: OpId| match history.function(op) {
         Function::Read | Function::Write => history.until(op).is_none(),
         function => function == Function::Cas && !matches!(model, Model::Session(_)),
@@ -50,7 +58,7 @@ pub fn may_count(history: &History, model: Model) -> Option<bool> {
         Model::Linearizable => history.has_levels() || history.has_versions(),
         model => matches!(model, Model::Session(_)) && !history.logs().is_empty(),
     };
-    Some(is_register && !has_more && history.ops().all(is_plain))
+    is_register && !has_more && history.ops().all(is_plain)
 }
 
 /// A history without clocks, and a model under which it has the same verdict as this history has with its clocks. Its first
@@ -60,6 +68,10 @@ pub fn may_count(history: &History, model: Model) -> Option<bool> {
 /// O(n·p²) at worst for p processes; O(n·p) where an operation learns from one message.
 #[must_use]
 pub fn encode(history: &History, model: Model) -> Option<(History, Model)> {
+    // A certificate is written and read with the recorded history, which lacks the clocks of its lanes.
+    let ordered = history.with_order_of_clients();
+    let history = ordered.as_ref().unwrap_or(history);
+
     let before = counted(history, model)?.ok()?;
     let guarantees =
         if let Model::Session(set) = model { Some(set).filter(|&set| set != Guarantees::ALL) } else { None };

@@ -95,7 +95,7 @@ impl RecordedSpec for Mutex {
 
     fn decode(decoder: &mut Decoder<'_>, op: OpId) -> Result<(MutexOp, Option<()>), SpecError> {
         let history = decoder.history();
-        let process = history.process(op);
+        let process = history.client(op);
         let function = match history.function(op) {
             Function::Acquire if history.shared(op) => MutexOp::AcquireShared(process),
             Function::Acquire => MutexOp::Acquire(process),

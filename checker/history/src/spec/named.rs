@@ -211,7 +211,7 @@ impl Definition {
         let invocation = Invocation {
             row,
             process: if self.asks_process {
-                datum(history.process_name(history.process(op)))
+                datum(history.process_name(history.party(op)))
             } else {
                 Datum::Null
             },

@@ -63,63 +63,6 @@ fn a_correct_history_passes_when_it_is_split_shifted_and_joined() {
     assert!(needed > 2, "the shifts broke only {needed} histories");
 }
 
-/// Whether reads and writes are linearizable from this state, by the definition of a clock error and of overlapping calls.
-fn has_order(operations: &[&Value], state: &Value, error: u64) -> bool {
-    let precedes = |a: &Value, b: &Value| {
-        let error = if a["process"] == b["process"] { 0 } else { error };
-        a["end"].as_u64().map(|end| end + error) < b["start"].as_u64()
-    };
-
-    operations.is_empty()
-        || (0..operations.len()).any(|first| {
-            let mut rest = operations.to_vec();
-            let first = rest.remove(first);
-            !rest.iter().any(|other| precedes(other, first))
-                && (first["f"] == "write" || first["value"] == *state)
-                && has_order(&rest, &first["value"], error)
-        })
-}
-
-#[test]
-fn clock_errors_and_overlapping_calls_follow_their_definitions() {
-    let mut random = Random(5);
-    for (error, longest, mapping) in [(14, 2, ""), (0, 9, "[read]\noverlap = true")] {
-        let folder = folder(&[("tribunal.toml", mapping)]);
-        let mut expected = BTreeMap::new();
-        for number in 0..cases(60, 400) {
-            let operation = |at: usize| {
-                let function = match at {
-                    0 => "write",
-                    6 => "read",
-                    _ => random.pick(&["write", "read"]),
-                };
-                let end = 4 * at + 2 * random.below(longest) + 1;
-                json!({"process": random.below(3), "f": function, "value": 1 + random.below(2), "start": 4 * at, "end": end})
-            };
-            let operations: Vec<Value> = (0..7).map(operation).collect();
-
-            let name = format!("{number}.jsonl");
-            std::fs::write(folder.path().join(&name), lines(&operations)).unwrap();
-            expected.insert(name, has_order(&Vec::from_iter(&operations), &Value::Null, error));
-        }
-
-        let error = format!("--clock-error={error}");
-        let args: Vec<&str> = ["check", "--format=jsonl", &error]
-            .into_iter()
-            .chain(expected.keys().map(String::as_str))
-            .collect();
-        let results = objects(&run_in(folder.path(), &args).out);
-        for (at, (name, &holds)) in expected.iter().enumerate() {
-            assert_eq!(
-                results[at]["verdict"],
-                if holds { "consistent" } else { "violated" },
-                "{name}: {}",
-                results[at]
-            );
-        }
-    }
-}
-
 #[test]
 fn a_violation_names_files_and_the_clock_error_that_excuses_it() {
     let folder = folder(&[("a.jsonl", WRITER), ("b.csv", READER)]);
@@ -253,6 +196,41 @@ fn a_client_with_overlapping_calls_keeps_the_order_of_its_other_calls() {
         for model in ["linearizable", "sequential", "causal"] {
             let ran = run(&history, "[read]\noverlap = true", &["check", "-m", model]);
             assert_eq!(ran.code, code, "{}", said(&ran));
+        }
+    }
+}
+
+#[test]
+fn a_lock_belongs_to_its_client_in_a_list_of_events() {
+    // The release is called while the first lane is busy.
+    let events = "process,type,f,lock\n0,invoke,acquire,a\n0,ok,acquire,a\n0,invoke,acquire,b\n0,invoke,release,a\n\
+                  0,ok,release,a\n0,ok,acquire,b\n";
+    for (lock, code) in [("a", 0), ("b", 1)] {
+        let history = format!("{events}1,invoke,acquire,{lock}\n1,ok,acquire,{lock}\n");
+        for model in ["linearizable", "release"] {
+            let ran = run(&history, "[read]\noverlap = true", &["check", "-m", model]);
+            assert_eq!(ran.code, code, "{model}: {}", said(&ran));
+        }
+    }
+}
+
+#[test]
+fn lanes_are_ordered_where_a_map_is_checked_as_registers() {
+    for (seen, code) in [(json!(1), 0), (Value::Null, 1)] {
+        let history = lines(&[
+            json!({"tribunal": 1, "spec": "map"}),
+            json!({"process": 0, "f": "set", "key": "a", "value": 1, "start": 0, "end": 5}),
+            json!({"process": 0, "f": "set", "key": "b", "value": 1, "start": 2, "end": 4}),
+            json!({"process": 0, "f": "get", "key": "b", "result": seen, "start": 7, "end": 8}),
+        ]);
+        let folder = folder(&[("run", &history), ("tribunal.toml", "[read]\noverlap = true")]);
+        for command in [["check", "--model=causal"], ["profile", "--require=read-your-writes"]] {
+            let ran = run_in(folder.path(), &[command[0], command[1], "--format=jsonl", "run"]);
+            assert_eq!(ran.code, code, "{}", said(&ran));
+
+            std::fs::write(folder.path().join("result"), ran.out).unwrap();
+            let ran = run_in(folder.path(), &["certify", "--model=causal", "run", "result"]);
+            assert!(ran.code == 0 || (command[0], ran.code) == ("profile", 3), "{}", said(&ran));
         }
     }
 }

@@ -90,7 +90,7 @@ pub(super) fn lock(ops: &Object<'_>, spec: SpecKind) -> Option<Because> {
         let over = |acquire: OpId| {
             ops.before(stuck, acquire)
                 || ops.with(Function::Release).any(|release| {
-                    history.process(release) == history.process(acquire)
+                    history.client(release) == history.client(acquire)
                         && happened(history, release)
                         && history.answer(release) != Some(false)
                         && ops.before(acquire, release)

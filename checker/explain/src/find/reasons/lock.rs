@@ -14,7 +14,7 @@ pub(super) fn of_mutex(ops: &Object<'_>) -> Option<Because> {
         // Holds may be nested, and attempts may have been refused.
         let mine = |ops: Vec<OpId>| {
             let counts = |op: &&OpId| {
-                history.process(**op) == history.process(stuck) && history.answer(**op) != Some(false)
+                history.client(**op) == history.client(stuck) && history.answer(**op) != Some(false)
             };
             ops.iter().filter(counts).count()
         };
@@ -34,7 +34,7 @@ pub(super) fn of_mutex(ops: &Object<'_>) -> Option<Because> {
             && history.answer(other) != Some(false)
             && !may_be_over(other, stuck)
             && (ops.before(other, stuck) || !may_be_over(stuck, other))
-            && history.process(other) != history.process(stuck)
+            && history.client(other) != history.client(stuck)
             && !(history.shared(other) && history.shared(stuck))
             && release_of(ops, other).is_none_or(|release| ops.before(stuck, release))
             && end.is_none_or(|release| ops.before(other, release))

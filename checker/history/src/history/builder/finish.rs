@@ -82,7 +82,7 @@ impl HistoryBuilder {
             history.columns.start.clear();
             history.columns.end.clear();
         }
-        Ok(history.into())
+        Ok(History::from(history).with_clients())
     }
 
     /// Each process's operations, sorted. `None` if they are known to be in order already, and no two of them touch.
@@ -113,7 +113,7 @@ impl HistoryBuilder {
             sort::by_key(ops, |op| end[op.index()]);
             sort::by_key(ops, |op| start[op.index()]);
         }
-        if self.machines.is_widened {
+        if self.machines.is_widened || self.machines.has_lanes && !self.splits_clients {
             return Ok(());
         }
 

@@ -106,7 +106,7 @@ pub(super) fn decode(decoder: &Decoder<'_>, op: OpId) -> Decoded {
         return Err(decoder.bad_value(op, fence, "a fence that is an integer"));
     }
     let ret = certain.then(|| CellsRet { yes: history.answer(op), ..CellsRet::of(fence) });
-    let process = if history.function(op) == Function::Expire { ProcessId(0) } else { history.process(op) };
+    let process = if history.function(op) == Function::Expire { ProcessId(0) } else { history.client(op) };
     // The mode in which a release was recorded does not matter.
     let shared = history.shared(op) && history.function(op) == Function::Acquire;
     let function = history.function(op);

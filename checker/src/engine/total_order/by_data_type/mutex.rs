@@ -21,7 +21,7 @@
 //! order that is allowed here is a view, because each operation happens between its call and its return.
 //!
 //! Premise: a pending operation is the last of its process. Otherwise a process may release a lock that it acquired without an
-//! answer.
+//! answer. If the calls of a client overlap, an order that is allowed is still a view, but a refusal proves nothing.
 //!
 //! # Complexity
 //! O(n log n), times the number of processes that hold a lock together.
@@ -61,6 +61,7 @@ pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answe
                 last = Some(item);
             }
             None if line.is_pending(item) => {}
+            None if history.split_locks(line.op.iter().copied()).next().is_some() => return None,
             None => {
                 let conflict: Vec<u32> = last.into_iter().chain([item]).collect();
                 return Some(stuck(line, item, &conflict));
@@ -75,9 +76,9 @@ fn goes_on(history: &History, line: &Timeline) -> bool {
     let pending = |&item: &u32| line.is_pending(item);
     let mut crashed = FxHashMap::default();
     for item in (0..line.len()).filter(pending) {
-        crashed.entry(history.process(line.op[item as usize])).or_insert(item);
+        crashed.entry(history.client(line.op[item as usize])).or_insert(item);
     }
     let after =
-        |item: u32| crashed.get(&history.process(line.op[item as usize])).is_some_and(|&first| first < item);
+        |item: u32| crashed.get(&history.client(line.op[item as usize])).is_some_and(|&first| first < item);
     !crashed.is_empty() && (0..line.len()).any(after)
 }

@@ -131,16 +131,16 @@ impl Verifier<'_> {
         // The last release of each process that came before it.
         let mut releases = vec![None; history.process_count()];
         for op in history.ops().filter(|&op| is_granted(op, Function::Release) && before(op, acquire)) {
-            let last = &mut releases[history.process(op).index()];
+            let last = &mut releases[history.client(op).index()];
             *last = last.filter(|&last| before(op, last)).or(Some(op));
         }
 
         let mut holds = history.ops().filter(|&op| op != acquire && is_granted(op, Function::Acquire));
         holds.any(|hold| {
-            let process = history.process(hold);
+            let process = history.client(hold);
             let is_over = releases[process.index()].is_some_and(|release| before(hold, release));
             let is_shared =
-                history.shared(hold) && history.shared(acquire) && process != history.process(acquire);
+                history.shared(hold) && history.shared(acquire) && process != history.client(acquire);
             !is_over && !is_shared && !before(acquire, hold)
         })
     }

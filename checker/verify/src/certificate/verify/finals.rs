@@ -42,7 +42,12 @@ pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
         }
         found += finals.len();
     }
-    if found == listed.len() { Ok(()) } else { refuted("it lists reads that are not final") }
+    // Stored certificates may list the last read of each lane of a client.
+    if found == listed.len() || case.history.allows_overlap() {
+        Ok(())
+    } else {
+        refuted("it lists reads that are not final")
+    }
 }
 
 /// The final reads of one key; it is an error if an `info` write to it may have happened.

@@ -69,7 +69,7 @@ impl World for Defined<'_> {
     fn part(&self, item: u32) -> Option<u64> {
         let part = self.calls.with(self.spec, item, |call| match self.crowded {
             Some(_) if call.is_quiet || locks::releases(call.name) => None,
-            Some(_) => Some(self.history.process(self.line.op[item as usize]).index() as u64),
+            Some(_) => Some(self.history.client(self.line.op[item as usize]).index() as u64),
             None => call.part,
         });
         part?.filter(|_| self.is_early(item))

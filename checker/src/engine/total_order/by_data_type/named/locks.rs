@@ -30,7 +30,7 @@ impl Crowded {
             let called = refusals.partition_point(|refusal| refusal.0 < line.ret[item]);
             crowded.set(item, refusals[..called].last().is_some_and(|refusal| refusal.1 > line.call[item]));
             // Times that touch do not always come with their order.
-            let own: &mut usize = last.entry(history.process(op)).or_insert(item);
+            let own: &mut usize = last.entry(history.client(op)).or_insert(item);
             if *own != item && line.ret[*own] > line.call[item] {
                 crowded.set(*own, true);
                 crowded.set(item, true);

@@ -19,7 +19,7 @@ impl Scene<'_> {
     }
 
     fn have_one_process(&self, a: OpId, b: OpId) -> bool {
-        self.history.process(a) == self.history.process(b)
+        self.history.client(a) == self.history.client(b)
     }
 
     pub(super) fn is_not_held(&self) -> Option<bool> {

@@ -1,19 +1,14 @@
 //! The simplest data type that has the functions of a history. Tags that no operation tests leave a register a register.
 
-use tribunal_checker::history::{Datum, Function, History, OpId, Outcome};
-use tribunal_checker::spec::SpecKind;
-
-/// The history that a result with this data type is about.
-pub fn as_checked(history: &History, spec: Option<SpecKind>) -> History {
-    let registers = (spec == Some(SpecKind::Register)).then(|| as_registers(history));
-    registers.flatten().unwrap_or_else(|| history.clone())
-}
+use super::SpecKind;
+use crate::history::{Datum, Function, History, OpId, Outcome};
 
 /// The same operations on plain registers, with the same ids. `None` unless they are unconditional reads, writes and deletes of a
 /// richer type.
 ///
 /// Every order that explains the history explains these too, so their violation is one of the history.
-pub(crate) fn as_registers(history: &History) -> Option<History> {
+#[doc(hidden)]
+pub fn as_registers(history: &History) -> Option<History> {
     let spec = SpecKind::from_name(history.declared_spec()?)?;
     let has_tags = matches!(spec, SpecKind::TaggedRegister | SpecKind::VersionedRegister);
     let mut initial = history.initial_values().map(|own| own.1).chain([history.default_initial()]);
