@@ -2,6 +2,7 @@
 //!
 //! The operations happen in a hidden order, so many histories are correct. Some results are falsified, so many are not.
 
+mod machines;
 mod medium;
 mod named;
 mod random;
@@ -9,6 +10,7 @@ mod replicas;
 mod times;
 mod transactions;
 
+pub use machines::{critical_sections, pipelined, session, skewed};
 pub use medium::{Shape, simulate, simulate_from};
 pub use named::longer;
 pub use random::Random;

@@ -195,7 +195,7 @@ impl World<'_> {
         let timed = asked.time || asked.level == "generalized-snapshot-isolation";
         // Times of one session may touch, but its calls are still one after the other.
         (asked.session || timed) && self.is_earlier(a, b)
-            || timed && first.times.1 < second.times.0
+            || timed && self.history.machines.latest(first.times.1) < second.times.0
             || self.history.versions != crate::record::Versions::None && numbered && share()
     }
 
@@ -205,6 +205,7 @@ impl World<'_> {
         first.session == second.session
             && first.outcome == Outcome::Ok
             && (first.times, a) < (second.times, b)
+            && self.history.machines.has_waited(first.times.1, second.times.0)
     }
 
     /// The versions of a key after `done` have committed: one for each writer, and the initial one.
@@ -296,7 +297,7 @@ impl World<'_> {
         let before = |at: usize| {
             let (earlier, other) = (done[at], &self.all[done[at]]);
             asked.session && self.is_earlier(earlier, reader)
-                || asked.time && other.times.1 < self.all[reader].times.0
+                || asked.time && self.history.machines.latest(other.times.1) < self.all[reader].times.0
         };
         let overwrites = |at: usize| {
             let steps = &self.all[reader].steps;

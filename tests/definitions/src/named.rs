@@ -44,7 +44,7 @@ pub fn outcomes(history: &History, held: &Value, op: &Op) -> Outcomes {
     match history.spec.as_str() {
         "versioned-register" => stores::versioned(held, f, argument),
         "tagged-register" => stores::tagged(held, f, argument, &op.start.to_string()),
-        "map" => stores::map(held, f, line, op.end),
+        "map" => stores::map(held, f, line, history.machines.latest(op.end)),
         "ordered-map" => stores::ordered_map(held, f, &line["key"], argument),
         "hash" => stores::hash(held, f, argument),
         "ordered-set" => containers::ordered_set(held, f, argument),
@@ -52,7 +52,12 @@ pub fn outcomes(history: &History, held: &Value, op: &Op) -> Outcomes {
         "work-queue" => containers::work_queue(held, f, argument),
         "message-group" => containers::message_group(held, f, argument),
         "rw-lock" => waiting::rw_lock(held, f, argument, &op.process),
-        "barrier" => waiting::barrier(held, f, &op.process, given.as_u64().expect("parties")),
+        "barrier" => {
+            // Each call in flight is a party.
+            let party =
+                history.machines.least_gap.map_or_else(|| op.process.clone(), |_| op.line.to_string());
+            waiting::barrier(held, f, &party, given.as_u64().expect("parties"))
+        }
         _ => waiting::latch(held, f, argument),
     }
 }

@@ -92,7 +92,7 @@ pub(crate) fn item(history: &History, model: &str, number: usize) -> Item {
     let mut item = Item {
         op: number,
         earliest: op.start,
-        latest: op.end,
+        latest: history.machines.latest(op.end),
         certain: op.outcome == Outcome::Ok,
         after: Vec::new(),
     };
@@ -124,6 +124,7 @@ pub(crate) fn item(history: &History, model: &str, number: usize) -> Item {
         let is_earlier = before.process == op.process
             && !is_moved(before)
             && place(before, other) < place(op, number)
+            && history.machines.orders(before, op)
             && before.outcome == Outcome::Ok
             && crash_in(history, model, before).is_none();
         let counts = match level {

@@ -67,6 +67,8 @@ pub struct Op {
     pub permits: i64,
     /// Which operation it is a part of.
     pub part_of: Option<usize>,
+    /// The position of its line.
+    pub line: i64,
 }
 
 /// A crash, which cuts off all running operations.
@@ -110,6 +112,34 @@ pub struct History {
     pub crashes: Vec<Crash>,
     /// Whether it has times.
     pub is_timed: bool,
+    /// What is known of the clocks and clients that recorded it.
+    pub machines: Machines,
+}
+
+/// The meaning of `--clock-error` and `overlap`.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Machines {
+    /// How far the clocks of two processes may differ.
+    pub clock_error: i64,
+    /// If a client may have several calls in flight: the least time from the end of a call to the start of one that follows it.
+    pub least_gap: Option<i64>,
+}
+
+impl Machines {
+    /// The latest time that another clock may show at this one.
+    pub(crate) fn latest(self, time: i64) -> i64 {
+        time.saturating_add(self.clock_error)
+    }
+
+    /// Whether a client had the answer that came at `end` when it made a later call at `start`.
+    pub(crate) fn has_waited(self, end: i64, start: i64) -> bool {
+        self.least_gap.is_none_or(|gap| end <= start - gap)
+    }
+
+    /// Whether program order joins two operations of one client, of which `first` began first.
+    pub(crate) fn orders(self, first: &Op, second: &Op) -> bool {
+        first.line == second.line || self.has_waited(first.end, second.start)
+    }
 }
 
 impl History {
@@ -149,6 +179,7 @@ impl History {
             ops,
             failed,
             crashes: crashes.collect(),
+            machines: Machines::default(),
             is_timed: lines.iter().any(|line| line.get("start").is_some()),
         }
     }
@@ -197,6 +228,7 @@ impl Op {
             shared: line["mode"] == "shared",
             permits: number("permits").unwrap_or(1),
             part_of: None,
+            line: place,
         }
     }
 

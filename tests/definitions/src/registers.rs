@@ -112,7 +112,10 @@ impl Run {
             .collect();
         let is_before = |a: usize, b: usize| {
             let (x, y) = (&history.ops[a], &history.ops[b]);
-            x.process == y.process && x.outcome == Outcome::Ok && (x.start, x.end, a) < (y.start, y.end, b)
+            x.process == y.process
+                && x.outcome == Outcome::Ok
+                && (x.start, x.end, a) < (y.start, y.end, b)
+                && history.machines.orders(x, y)
         };
         let accesses = ops.iter().map(|&op| {
             let (read, write) = access(&history.ops[op]);

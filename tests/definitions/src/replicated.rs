@@ -97,9 +97,13 @@ impl World<'_> {
     fn holds(&self) -> bool {
         let (updates, reads) = (self.those(|step| step.is_update), self.those(|step| !step.is_update));
         let own = |at: usize| self.those(|step| step.op.process == self.steps[at].op.process);
-        let answered = self.those(|step| step.op.is_answered());
+        let answered = |at: usize| {
+            self.those(|step| {
+                step.op.is_answered() && self.history.machines.orders(step.op, self.steps[at].op)
+            })
+        };
         let earlier: Vec<Steps> =
-            (0..self.steps.len()).map(|at| own(at) & answered & ((1 << at) - 1)).collect();
+            (0..self.steps.len()).map(|at| own(at) & answered(at) & ((1 << at) - 1)).collect();
         if self.model == "fifo" {
             return members(reads).all(|read| self.has_view(updates | own(read), &earlier));
         }

@@ -56,23 +56,21 @@ impl Run {
 
     fn is_settled(&self, history: &History, key: &str) -> bool {
         let writes: Vec<usize> = self.all().filter(|&op| self.writes_to(key) >> op & 1 == 1).collect();
-        let last = self.processes().into_iter().filter_map(|process| {
-            let of = |of: &str, by: &str| of == key && by == process;
-            let own = self.all().filter(|&op| of(&self.accesses[op].key, &self.accesses[op].process));
-            let last = own
-                .filter(|&op| self.accesses[op].read.is_some())
-                .max_by_key(|&op| self.accesses[op].place)?;
+        let last = self.all().filter(|&read| {
+            let own = &self.accesses[read];
             // A read whose result was not recorded may have returned anything.
-            let hides = |op: &Op| {
-                of(&op.key, &op.process) && op.f == "read" && op.is_answered() && op.value.is_none()
+            let repeats = |(number, op): (usize, &Op)| {
+                (&*op.key, &op.process, &*op.f) == (key, &own.process, "read")
+                    && op.is_answered()
+                    && own.place < (op.start, op.end, number)
+                    && history.machines.has_waited(own.place.1, op.start)
             };
-            let place = |(number, op): (usize, &Op)| (op.start, op.end, number);
-            let hidden = history.ops.iter().enumerate().filter(|(_, op)| hides(op)).map(place).max();
-            (hidden < Some(self.accesses[last].place)).then_some(last)
+            own.key == key && own.read.is_some() && !history.ops.iter().enumerate().any(repeats)
         });
         let began = |read: usize| self.accesses[read].place.0;
-        let last =
-            last.filter(|&read| writes.iter().all(|&write| self.accesses[write].place.1 < began(read)));
+        let last = last.filter(|&read| {
+            writes.iter().all(|&write| history.machines.latest(self.accesses[write].place.1) < began(read))
+        });
         let shown: Vec<_> = last.map(|read| self.accesses[read].read.clone()).collect();
         let is_written = |value: &Option<serde_json::Value>| {
             writes.is_empty() || writes.iter().any(|&write| self.accesses[write].write == *value)

@@ -1,7 +1,7 @@
 //! The models in which locks and barriers determine what is visible: weak, release and entry.
 
 use super::{Run, Set, closed, permutations};
-use crate::record::{History, Outcome};
+use crate::record::{History, Machines, Outcome};
 
 /// An operation that happened: an access, or a synchronisation.
 struct Thing<'a> {
@@ -17,6 +17,7 @@ struct Thing<'a> {
 struct Order<'a> {
     things: &'a [Thing<'a>],
     syncs: &'a [usize],
+    machines: Machines,
 }
 
 /// Whether some order of the synchronisations explains the reads.
@@ -48,7 +49,7 @@ pub(super) fn explain(history: &History, run: &Run, model: &str) -> bool {
         let things: Vec<Thing<'_>> = accesses.chain(syncs).collect();
         let syncs: Vec<usize> = (run.accesses.len()..things.len()).collect();
         permutations(&syncs).iter().any(|syncs| {
-            let order = Order { things: &things, syncs };
+            let order = Order { things: &things, syncs, machines: history.machines };
             order.is_possible() && order.explains(run, &order.happens_before(history, model))
         })
     })
@@ -57,7 +58,7 @@ pub(super) fn explain(history: &History, run: &Run, model: &str) -> bool {
 impl Order<'_> {
     fn program(&self, a: usize, b: usize) -> bool {
         let (a, b) = (&self.things[a], &self.things[b]);
-        a.process == b.process && a.place < b.place
+        a.process == b.process && a.place < b.place && self.machines.has_waited(a.place.1, b.place.0)
     }
 
     fn is(&self, thing: usize, f: &str) -> bool {
@@ -72,7 +73,9 @@ impl Order<'_> {
 
     /// Whether it respects the order of each process and real time, and no process takes a lock that is already held.
     fn is_possible(&self) -> bool {
-        let must = |a: usize, b: usize| self.program(a, b) || self.things[a].place.1 < self.things[b].place.0;
+        let must = |a: usize, b: usize| {
+            self.program(a, b) || self.machines.latest(self.things[a].place.1) < self.things[b].place.0
+        };
         let mut holds: Vec<usize> = Vec::new();
         self.syncs.iter().enumerate().all(|(at, &sync)| {
             let this = &self.things[sync];

@@ -15,7 +15,7 @@ use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
 use tribunal_tiers::cases;
 
-const MODELS: &[&str] = &[
+pub(crate) const MODELS: &[&str] = &[
     "strict",
     "linearizable",
     "sequential",
@@ -47,7 +47,7 @@ const MODELS: &[&str] = &[
     "delta-atomic=3",
 ];
 
-const LEVELS: &[&str] = &[
+pub(crate) const LEVELS: &[&str] = &[
     "read-uncommitted",
     "cursor-stability",
     "strong-session-read-uncommitted",

@@ -5,6 +5,7 @@ mod claims_of_logs;
 mod doors;
 mod hard;
 mod implied;
+mod machines;
 mod medium;
 mod medium_logs;
 mod medium_transactions;
