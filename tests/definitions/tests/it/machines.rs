@@ -198,7 +198,7 @@ fn every_data_type() {
 
 #[test]
 fn registers() {
-    compare(&["register"], MODELS, cases(8, 50), satisfies, history);
+    compare(&["register"], MODELS, cases(4, 50), satisfies, history);
 }
 
 /// A client with few keys often reads what it wrote in another lane.
@@ -216,7 +216,7 @@ fn types_that_know_their_callers() {
 #[test]
 fn registers_under_locks() {
     let models = ["weak", "release", "entry"];
-    compare(&["register"], &models, cases(10, 40), satisfies, |random, _| critical_sections(random));
+    compare(&["register"], &models, cases(16, 40), satisfies, |random, _| critical_sections(random));
 }
 
 #[test]

@@ -55,7 +55,7 @@ impl HistoryBuilder {
             by_lock.values().flat_map(|ops| self.first_fit(self.spans(ops))).collect();
         let (mut first, mut number) = (BTreeSet::new(), 0);
         for lane in lanes {
-            let times = lane.iter().map(|&op| self.busy_during([op; 2]));
+            let times = lane.iter().map(|&op| self.reserved_during([op; 2]));
             let is_free = |(start, end): (i64, i64)| {
                 first.range(..(end, i64::MIN)).next_back().is_none_or(|before: &(i64, i64)| before.1 <= start)
             };
@@ -111,7 +111,8 @@ impl HistoryBuilder {
         let mut lanes: Vec<Vec<OpId>> = Vec::new();
         let (mut free, mut busy) = (BTreeSet::new(), BTreeSet::<(i64, usize)>::new());
         for span in spans {
-            let (start, end) = self.busy_during(span);
+            let (start, end) =
+                if span[0] == span[1] { self.busy_during(span) } else { self.reserved_during(span) };
             while let Some(&(_, lane)) = busy.first().filter(|busy| busy.0 <= start) {
                 busy.pop_first();
                 free.insert(lane);
@@ -128,16 +129,17 @@ impl HistoryBuilder {
         lanes
     }
 
-    /// Nothing is ordered after a call that did not succeed, so it keeps no lane busy. But one of unknown outcome would be ordered after
-    /// a call of its lane that starts at the same instant.
+    /// Nothing is ordered after a call that did not succeed, so it keeps no lane busy.
     fn busy_during(&self, [first, last]: Span) -> (i64, i64) {
-        let start = |op: OpId| self.columns.start[op.index()];
-        let end = match self.outcome(last) {
-            Outcome::Ok => self.columns.end[last.index()],
-            Outcome::Info => start(last).saturating_add(1),
-            Outcome::Fail => start(last),
-        };
-        (start(first), end)
+        let ends = if self.outcome(last) == Outcome::Ok { &self.columns.end } else { &self.columns.start };
+        (self.columns.start[first.index()], ends[last.index()])
+    }
+
+    /// The same for calls that are not placed in the order of their starts. One of unknown outcome keeps its first instant, because it
+    /// would be ordered after a call of its lane that starts then.
+    fn reserved_during(&self, span: Span) -> (i64, i64) {
+        let (start, end) = self.busy_during(span);
+        (start, end.saturating_add((self.outcome(span[1]) == Outcome::Info).into()))
     }
 
     fn lock_of(&self, op: OpId) -> Option<LockId> {
