@@ -7,8 +7,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use tribunal_base::threads::{in_pool, on_large_stack};
+use tribunal_checker::history::units::Length;
 use tribunal_pipeline::read::DataType;
-use tribunal_pipeline::{Case, ClockError, Detail, HistoryReport, INLINE, Pipeline, Question, caught, error};
+use tribunal_pipeline::{Case, Detail, HistoryReport, INLINE, Pipeline, Question, caught, error};
 
 /// Checks histories as `tribunal check` does, and returns a [`Report`].
 ///
@@ -99,14 +100,14 @@ impl Check {
 
     /// For `eventual`: how long after the last write a read must start to be final, in the history's clock.
     pub fn settle(mut self, time: i64) -> Self {
-        self.pipeline.settle = time;
+        self.pipeline.settle = Length::Ticks(time);
         self
     }
 
-    /// Says that the clocks of two processes differ by at most this much, in the history's clock. That counts nanoseconds unless the
-    /// times are integers.
+    /// Says that the clocks of two processes differ by at most this much, in the history's clock. That counts nanoseconds for dates
+    /// and for seconds with a fraction.
     pub fn clock_error(mut self, time: u64) -> Self {
-        self.pipeline.reader.clock_error = Some(ClockError::Ticks(time.try_into().unwrap_or(i64::MAX)));
+        self.pipeline.reader.clock_error = Some(Length::Ticks(time.try_into().unwrap_or(i64::MAX)));
         self
     }
 

@@ -18,10 +18,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::history::Datum;
+use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
 use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions};
-use tribunal_pipeline::ClockError;
 use tribunal_pipeline::read::Reader;
 
 // How histories are read.
@@ -57,8 +57,8 @@ pub(crate) struct ReadArgs {
     /// The largest difference between the clocks of two processes
     ///
     /// Give a number in the unit of the recorded times, or a duration such as 5ms.
-    #[arg(long, value_name = "TIME", value_parser = units::clock_error)]
-    clock_error: Option<ClockError>,
+    #[arg(long, value_name = "TIME", value_parser = units::length)]
+    clock_error: Option<Length>,
 
     /// Treat each history as part of a longer one, so reads may return values that were written outside it
     #[arg(long, hide_short_help = true)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tribunal_checker::history::Datum;
-use tribunal_pipeline::ClockError;
+use tribunal_checker::history::units::{Length, SECOND};
 
 /// A duration: `30s`, `250ms`, `2m`, `1h30m`; a bare number is seconds.
 pub(crate) fn duration(text: &str) -> Result<Duration, String> {
@@ -38,24 +38,34 @@ fn part(text: &str) -> Result<Duration, String> {
     Duration::try_from_secs_f64(amount * seconds).map_err(|_| "that is too long".into())
 }
 
-/// A settle time in the history's clock: a bare number as it stands; `5s` in a clock of nanoseconds.
-pub(crate) fn settle(text: &str) -> Result<i64, String> {
-    if let Ok(ticks) = text.trim().parse::<i64>() {
-        return if ticks < 0 { Err("expected a time from 0 up".into()) } else { Ok(ticks) };
-    }
-    i64::try_from(duration(text)?.as_nanos()).map_err(|_| "that is too long".into())
-}
-
-/// A clock error: a number in the unit of the recorded times, or a duration.
-pub(crate) fn clock_error(text: &str) -> Result<ClockError, String> {
+/// A length of time in a history: a number in the unit of the recorded times, or a duration.
+pub(crate) fn length(text: &str) -> Result<Length, String> {
     if part(text).is_ok_and(|time| time.is_zero()) {
-        return Ok(ClockError::Ticks(0));
+        return Ok(Length::Ticks(0));
+    }
+    match text.trim().parse::<i64>() {
+        Ok(..0) => return Err("expected a time from 0 up".into()),
+        Ok(whole) => return Ok(Length::Written(i128::from(whole) * i128::from(SECOND))),
+        Err(_) => {}
     }
 
     // A bare number is parsed as seconds, so its nanoseconds are billionths.
     let time = duration(text)?;
+    i64::try_from(time.as_nanos()).map_err(|_| "that is too long")?;
     let is_bare = text.trim().parse::<f64>().is_ok();
-    Ok(if is_bare { ClockError::Written(time.as_nanos().cast_signed()) } else { ClockError::Duration(time) })
+    Ok(if is_bare { Length::Written(time.as_nanos().cast_signed()) } else { Length::Duration(time) })
+}
+
+/// The number by which a checkpoint knows a settle time: an integer as it stands, and otherwise nanoseconds.
+pub(crate) fn as_number(length: Length) -> i128 {
+    match length {
+        Length::Ticks(ticks) => ticks.into(),
+        Length::Written(billionths) if billionths % i128::from(SECOND) == 0 => {
+            billionths / i128::from(SECOND)
+        }
+        Length::Written(billionths) => billionths,
+        Length::Duration(duration) => duration.as_nanos().cast_signed(),
+    }
 }
 
 /// A size in bytes: `2GiB`, `500MB`, `64K`; a bare number is bytes, K, M, G and T alone are powers of 1024.
@@ -136,6 +146,7 @@ mod tests {
 
     #[test]
     fn settle_times() {
+        let settle = |text| length(text).map(as_number);
         assert_eq!(settle("5s"), Ok(5_000_000_000));
         assert_eq!(settle("70"), Ok(70));
         assert_eq!(settle("0"), Ok(0));

@@ -5,8 +5,10 @@
 
 mod parse;
 mod print;
+mod units;
 
 pub(crate) use print::{PASTE, inline_field, inline_fields, inline_key, inline_rule};
+pub(crate) use units::{DayOrder, Units};
 
 use crate::error::FormatError;
 use crate::names::{self, Member, Verb};
@@ -40,8 +42,8 @@ use tribunal_history::spec::named::Definition;
 pub struct Mapping {
     /// Where each standard field, or argument of a data type, is in a record.
     pub(crate) fields: Vec<Place>,
-    /// The nanoseconds in a unit of `start` and of `duration`, where the end is computed from these.
-    pub(crate) units: [Option<i64>; 2],
+    /// How its times are written.
+    pub(crate) units: Units,
     /// The standard name of each recorded function.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
     /// Fields that mean nothing, by their paths.
@@ -207,6 +209,7 @@ impl Mapping {
         self.functions.extend(hint.functions);
         self.ignore.extend(hint.ignore);
         self.rules.extend(hint.rules);
+        self.units = hint.units.or(self.units);
         Self { spec: hint.spec.or(self.spec), overlap: self.overlap || hint.overlap, ..self }
     }
 
@@ -298,6 +301,7 @@ impl Mapping {
             |path: &str| path.contains('.') || Member::from_name(path).or(Member::called(path)).is_some();
         !(self.fields.is_empty() && self.functions.is_empty() && self.rules.is_empty())
             || self.is_complete
+            || self.converts_times()
             || self.each.is_some()
             || self.quoted_numbers.or(self.expects_version).or(self.zeros).is_some()
             || self.ignore.iter().any(|path| hides(path))

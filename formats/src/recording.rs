@@ -116,7 +116,9 @@ impl<'a> Source<'a> {
     pub(crate) fn infers_early(&self) -> bool {
         let options = self.options;
         let is_open = !options.is_mapped && options.mapping.ignore.is_empty() && options.types.is_empty();
-        matches!(self.words, Heed::First(_)) && is_open && !options.takes_any_call()
+        // A survey of names shows what the first reading has done.
+        let is_first = matches!(self.words, Heed::First(_)) || options.surveys_names();
+        is_first && is_open && !options.takes_any_call()
     }
 
     /// Whether its events are Jepsen's, which specifies more than the other formats.

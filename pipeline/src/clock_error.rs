@@ -1,9 +1,9 @@
 //! Clocks that differ: where a stated error applies, and how large an error would excuse a violation.
 
 use crate::clocked::{clocked, uses_times};
-use std::time::Duration;
 use tribunal_checker::engine::{Options, answer};
-use tribunal_checker::history::{Clock, History, NEVER};
+use tribunal_checker::history::units::{Length, SECOND};
+use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Limits, for_verdict_only};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
@@ -15,39 +15,20 @@ const MOST: usize = 1 << 10;
 /// Bytes for the tables of one such check. They bound its work.
 const TABLES: u64 = 4 << 20;
 
-/// How far the clocks of two processes may differ.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ClockError {
-    /// In billionths of the unit in which the times are written.
-    Written(i128),
-    Duration(Duration),
-    /// In the history's clock, which counts nanoseconds unless the times are integers.
-    Ticks(i64),
-}
+/// No clocks differ by this many recorded units and by more than the recording, so such a number is meant in ticks.
+const MANY_UNITS: i128 = 1_000;
 
-impl ClockError {
-    pub(crate) fn apply(self, mut history: History) -> History {
-        let ticks_in_unit = if let Clock::Fractions(ticks) = history.clock() { ticks.into() } else { 1 };
+/// The history whose clocks may differ by this much.
+pub(crate) fn apply(error: Length, history: History) -> History {
+    let ticks = match error {
+        Length::Written(billionths) if billionths < MANY_UNITS * i128::from(SECOND) => {
+            (billionths * i128::from(history.ticks_per_unit()) / i128::from(SECOND)) as i64
+        }
+        error => error.ticks(&history),
+    };
 
-        // Rounding down changes nothing, because all times are whole ticks.
-        let ticks = match self {
-            Self::Ticks(ticks) => ticks.into(),
-            Self::Written(billionths) => billionths.saturating_mul(ticks_in_unit) / 1_000_000_000,
-            Self::Duration(duration) => {
-                let nanoseconds = duration.as_nanos().cast_signed();
-                match (history.clock(), history.time_unit()) {
-                    (Clock::Dates, _) => nanoseconds,
-                    (_, Some(unit)) => nanoseconds.saturating_mul(ticks_in_unit) / i128::from(unit),
-                    (_, None) => {
-                        history = history.with_assumed_unit();
-                        nanoseconds
-                    }
-                }
-            }
-        };
-
-        if ticks > 0 { history.with_clock_error(ticks.try_into().unwrap_or(i64::MAX)) } else { history }
-    }
+    let history = if error.assumes_unit(&history) { history.with_assumed_unit() } else { history };
+    if ticks > 0 { history.with_clock_error(ticks) } else { history }
 }
 
 /// Why a model cannot take the clock error of a history.
@@ -63,7 +44,7 @@ fn obstacle(history: &History, model: Model) -> Option<&'static str> {
         None
     } else if history.counts_events() {
         Some("events without a \"time\"")
-    } else if history.is_unit_assumed() && history.is_timed() && history.clock_error() > length(history) {
+    } else if history.is_unit_assumed() && history.is_timed() && history.clock_error() > history.length() {
         Some("these times as a duration, because their unit is unknown; give a number in their unit")
     } else if model == Model::Strict {
         Some("strict, which needs exact instants; check linearizable")
@@ -73,13 +54,6 @@ fn obstacle(history: &History, model: Model) -> Option<&'static str> {
         (model.is_recovery() && history.crashes().next().is_some())
             .then_some("crashes, which need exact instants")
     }
-}
-
-/// The time from the first start to the last recorded instant.
-fn length(history: &History) -> i64 {
-    let times =
-        || history.ops().flat_map(|op| [history.start(op), history.end(op)]).filter(|&time| time != NEVER);
-    times().max().unwrap_or(0).saturating_sub(times().min().unwrap_or(0))
 }
 
 /// The time from the first end to the last start. With an error that long, no operation precedes one of another process.
@@ -126,7 +100,7 @@ pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<String> {
         *(if holds(&part, middle)? { &mut enough } else { &mut too_small }) = middle;
     }
 
-    let amount = history.clock().duration(enough).replace(' ', "");
+    let amount = history.duration(enough).replace(' ', "");
     Some(format!(
         "clocks that differ by {amount} would excuse this counterexample; if they can, use --clock-error {amount}"
     ))

@@ -44,7 +44,8 @@ fn with_times(history: &History, model: Model, settle: i64) -> Cow<'_, History> 
     {
         return Cow::Owned(transactions.with_machines_of(history));
     }
-    let measured = matches!(model, Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
+    let measured =
+        matches!(model.on(history), Model::DeltaAtomic(_)) || (model == Model::Eventual && settle > 0);
     match measured && history.has_clock() {
         true => Cow::Owned(history.by_clock()),
         false => Cow::Borrowed(history),

@@ -92,7 +92,7 @@ impl Pipeline {
 
 /// Some names stand for an isolation level where the history has transactions.
 fn meant(model: Model, history: Option<&History>) -> Model {
-    history.map_or(model, |history| model.on(history))
+    history.map_or(model, |history| crate::bounds::meant(model, history))
 }
 
 /// What the results of each history must meet, whether they are new or stored.

@@ -38,13 +38,13 @@ impl Pipeline {
     }
 
     pub(crate) fn judgement(&self, case: Case<'_>, model: Model) -> Result<Judgement, CheckError> {
-        let history = &*clocked(case.history, model, self.settle);
+        let history = &*clocked(case.history, model, self.settle(case.history));
         let wants_witness = self.wants_evidence(history);
         case.supervisor.decide(&Task {
             history,
             model,
             spec: self.reader.spec(),
-            settle: self.settle,
+            settle: self.settle(case.history),
             wants_witness,
         })
     }
@@ -56,8 +56,9 @@ impl Pipeline {
             size: Size::of(case.history),
             machines: Machines::of(case.history),
             clock: case.history.clock(),
+            ticks_per_second: case.history.ticks_per_second(),
             notes: case.notes.iter().map(|note| Note::of_text(note)).collect(),
-            settle: self.settle,
+            settle: self.settle(case.history),
             options: self.typed_options.clone(),
             ..Outcome::new(case.name, model, self.reader.spec(), answer)
         }
@@ -66,8 +67,7 @@ impl Pipeline {
     /// The results of a history that was not checked.
     pub fn unchecked(&self, name: &str, answer: &Answer) -> Vec<Outcome> {
         let models = self.models(name).into_iter();
-        let outcomes = models.map(|model| Outcome::new(name, model, self.reader.spec(), answer.clone()));
-        outcomes.map(|outcome| Outcome { settle: self.settle, ..outcome }).collect()
+        models.map(|model| Outcome::new(name, model, self.reader.spec(), answer.clone())).collect()
     }
 }
 

@@ -115,7 +115,7 @@ impl Pipeline {
         limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
         let _step = case.supervisor.explaining(limits.timeout);
 
-        let (model, settle) = (outcome.model, self.settle);
+        let (model, settle) = (outcome.model, self.settle(case.history));
         let explained = caught(|| {
             let violation =
                 Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
@@ -147,8 +147,8 @@ impl Pipeline {
         certificate: &Certificate,
     ) -> bool {
         let (limits, _guard) = case.supervisor.begin();
-        let options = VerifyOptions { settle: self.settle, limits };
-        verify(&clocked(case.history, model, self.settle), model, spec, certificate, &options)
+        let options = VerifyOptions { settle: self.settle(case.history), limits };
+        verify(&clocked(case.history, model, self.settle(case.history)), model, spec, certificate, &options)
             == Ok(Verification::Verified)
     }
 }

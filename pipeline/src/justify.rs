@@ -21,7 +21,9 @@ impl Pipeline {
         let is_verified =
             |witness: &Witness| self.proves(case, model, spec, &Certificate::Witness(witness.clone()));
 
-        match caught(|| justify(&clocked(case.history, model, self.settle), model, witness, &is_verified)) {
+        match caught(|| {
+            justify(&clocked(case.history, model, self.settle(case.history)), model, witness, &is_verified)
+        }) {
             Ok(justification) => outcome.justification = Some(justification),
             Err(fault) => note_fault(outcome, &fault),
         }

@@ -15,6 +15,7 @@
 #![doc(hidden)]
 
 mod bank;
+mod bounds;
 mod clock_error;
 mod clocked;
 mod conclude;
@@ -31,7 +32,7 @@ mod report;
 mod stages;
 mod supervisor;
 
-pub use clock_error::ClockError;
+pub use bounds::settle_ticks;
 pub use clocked::{as_checked, clocked};
 pub use conclude::{Requirements, conclusion};
 #[cfg(feature = "formats")]

@@ -5,6 +5,7 @@ use crate::supervisor::Supervisor;
 use std::fmt;
 use std::sync::Arc;
 use tribunal_checker::history::History;
+use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_explain::make::JUSTIFIED;
 use tribunal_report::{Look, Problem};
@@ -15,7 +16,7 @@ pub struct Pipeline {
     pub question: Question,
     pub reader: Reader,
     /// For `eventual`: how long after the last write a read is final.
-    pub settle: i64,
+    pub settle: Length,
     pub detail: Detail,
     /// A pass says why it is one.
     pub explains_passes: bool,
@@ -35,7 +36,7 @@ impl Pipeline {
         Self {
             question,
             reader: Reader::default(),
-            settle: 0,
+            settle: Length::Ticks(0),
             detail: Detail::FirstViolation,
             explains_passes: false,
             witnesses_up_to: None,

@@ -16,8 +16,11 @@ use tribunal_report::{Answer, Kind, Note, Outcome, Standing};
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
     pub(super) fn profile(&self, case: Case<'_>, required: &[Model], has_instants: bool) -> Vec<Outcome> {
-        let options =
-            Options { spec: self.reader.spec(), settle: self.settle, limits: case.supervisor.begin().0 };
+        let options = Options {
+            spec: self.reader.spec(),
+            settle: self.settle(case.history),
+            limits: case.supervisor.begin().0,
+        };
         let mut judged = |model| match model {
             Model::Strict if !has_instants => Err(CheckError::NoInstants),
             _ if refusal(case.history, model).is_some() => Err(CheckError::NoInstants),

@@ -4,10 +4,10 @@ mod data_type;
 
 pub use data_type::{DataType, Listed};
 
-use crate::bank;
-use crate::clock_error::ClockError;
+use crate::{bank, clock_error};
 use std::collections::BTreeMap;
 use std::time::Duration;
+use tribunal_checker::history::units::Length;
 use tribunal_checker::history::{Datum, History, Value};
 use tribunal_checker::spec::{SpecKind, infer};
 #[cfg(feature = "formats")]
@@ -30,7 +30,7 @@ pub struct Reader {
     pub initial_of: Option<Datum>,
     /// The lock that guards each key, by their names.
     pub guards: BTreeMap<String, String>,
-    pub clock_error: Option<ClockError>,
+    pub clock_error: Option<Length>,
     pub is_excerpt: bool,
     /// A queue guarantees no order.
     pub is_unordered: bool,
@@ -106,7 +106,7 @@ impl Reader {
         };
         let history = history.with_guards(&self.guards);
         let history = match self.clock_error {
-            Some(error) => error.apply(history),
+            Some(error) => clock_error::apply(error, history),
             None => history,
         };
         let history = if self.is_excerpt { history.as_excerpt() } else { history };

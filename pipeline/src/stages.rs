@@ -5,6 +5,7 @@ mod expectations;
 #[cfg(feature = "formats")]
 mod input;
 
+use crate::bounds::meant;
 use crate::explain::note_fault;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::{caught, remarks};
@@ -24,9 +25,15 @@ impl Pipeline {
     pub fn outcomes_after(&self, case: Case<'_>, earlier: &[Outcome]) -> Vec<Outcome> {
         let mut outcomes = Vec::new();
         if let Question::Profile { required, has_instants } = &self.question {
-            outcomes = self.profile(case, required, *has_instants);
+            let in_ticks = Vec::from_iter(required.iter().map(|model| model.in_ticks(case.history)));
+            outcomes = self.profile(case, &in_ticks, *has_instants);
+
+            for outcome in &mut outcomes {
+                let at = in_ticks.iter().position(|&model| model == outcome.model);
+                self.name_bound(outcome, at.map_or(outcome.model, |at| required[at]), case.history);
+            }
         } else {
-            for model in self.models(case.name).iter().map(|model| model.on(case.history)) {
+            for model in self.models(case.name).into_iter().map(|model| meant(model, case.history)) {
                 let known = earlier.iter().find(|outcome| outcome.model == model);
                 outcomes.push(known.cloned().unwrap_or_else(|| self.check(case, model)));
             }
@@ -54,7 +61,7 @@ impl Pipeline {
         }
 
         let counted = Allowance::new(i64::MAX);
-        let mut outcome = counted.during(|| self.decide(case, model));
+        let mut outcome = counted.during(|| self.decide(case, model.in_ticks(case.history)));
         self.qualify(&mut outcome, case);
 
         self.explain(&mut outcome, case, i64::MAX - counted.left());
@@ -65,6 +72,7 @@ impl Pipeline {
             note_fault(&mut outcome, &fault);
         }
         remarks::add(std::slice::from_mut(&mut outcome), case.history, &[]);
+        self.name_bound(&mut outcome, model, case.history);
         outcome
     }
 }

@@ -67,7 +67,7 @@ fn members(names: Vec<String>) -> Vec<Option<&'static str>> {
 fn is_local(model: &str) -> Option<bool> {
     Some(match Model::from_name(model)? {
         Model::Linearizable | Model::Cache | Model::Slow | Model::Regular | Model::Safe => true,
-        Model::KAtomic(_) | Model::DeltaAtomic(_) => true,
+        model if model.is_stale_view() => true,
         Model::Session(set) => (Guarantees::MONOTONIC_READS | Guarantees::READ_YOUR_WRITES).contains(set),
         _ => false,
     })

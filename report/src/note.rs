@@ -165,8 +165,8 @@ impl fmt::Display for Note {
                 f.write_str("the clock error is longer than the recording, so real time was not tested")
             }
             Self::AssumedTimeUnit => f.write_str(
-                "--clock-error assumed that integer times are nanoseconds, and fractional ones seconds; \
-                 if they are not, give it as a number in their unit",
+                "the times have no unit, so one was assumed to convert a duration; `tribunal inspect` shows \
+                 which, and `units` in a mapping sets it",
             ),
             Self::ClockErrorWithinProcess => f.write_str(
                 "only time orders reads here, so the clock error was also allowed within each process",

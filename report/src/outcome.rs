@@ -50,6 +50,10 @@ pub struct Outcome {
     pub standing: Option<Standing>,
     /// How the times of the history were written.
     pub clock: Clock,
+    /// The ticks of the history's clock in a second, if the recording states its unit.
+    pub ticks_per_second: Option<i64>,
+    /// delta-atomic: the bound in the history's clock, if that is not the number in the name of the model.
+    pub bound: Option<u64>,
     /// The text of the input, if it can be read again.
     #[cfg(feature = "verdict")]
     pub lines: Option<std::sync::Arc<tribunal_formats::Lines>>,
@@ -58,6 +62,11 @@ pub struct Outcome {
 }
 
 impl Outcome {
+    /// The model as the engine has checked it.
+    pub fn checked_model(&self) -> Model {
+        self.bound.map_or(self.model, |ticks| Model::DeltaAtomic(Some(ticks)))
+    }
+
     /// The verdict, and whether it is vacuous.
     pub fn verdict(&self) -> (Kind, bool) {
         (self.answer.kind(), self.vacuous)
@@ -102,6 +111,8 @@ impl Outcome {
             settle: 0,
             standing: None,
             clock: Clock::Integers,
+            ticks_per_second: None,
+            bound: None,
             #[cfg(feature = "verdict")]
             lines: None,
             options: Vec::new(),

@@ -48,13 +48,19 @@ pub struct Record {
     /// For `eventual`: how long after the last write a read must start to be final.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) settle: Option<i64>,
+    /// For `delta-atomic`: the bound in ticks, if that is not the number in the name of the model.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) bound: Option<u64>,
+    /// The unit of all its times, if the recording states it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) ticks_per_second: Option<i64>,
     /// For a consistent `k-atomic`: the least k.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) k: Option<u32>,
     /// For a consistent `delta-atomic`: the least delta.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) delta: Option<u64>,
-    /// The least delta as text for people, if the times were not written as integers.
+    /// The least delta as text for people, unless the times are integers of an unknown unit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) delta_text: Option<String>,
     /// For `eventual` on sets: elements that were added but missing, at most [`MISSING`].
@@ -216,6 +222,8 @@ impl Record {
             strongest: standing.strongest,
             weakest: standing.weakest,
             settle: Some(outcome.settle).filter(|&settle| settle != 0 && outcome.model == Model::Eventual),
+            bound: outcome.bound,
+            ticks_per_second: outcome.ticks_per_second,
             k: match outcome.staleness {
                 Some(Staleness::Versions(k)) => Some(k),
                 _ => None,
@@ -225,8 +233,12 @@ impl Record {
                 _ => None,
             },
             delta_text: match outcome.staleness {
-                Some(Staleness::Time(delta)) if !outcome.clock.is_integers() => {
-                    i64::try_from(delta).ok().map(|delta| outcome.clock.duration(delta))
+                Some(Staleness::Time(delta))
+                    if !outcome.clock.is_integers() || outcome.ticks_per_second.is_some() =>
+                {
+                    i64::try_from(delta)
+                        .ok()
+                        .map(|delta| outcome.clock.duration_at(outcome.ticks_per_second, delta))
                 }
                 _ => None,
             },

@@ -32,6 +32,8 @@ mod operation;
 mod provenance;
 mod recorded;
 mod subset;
+#[doc(hidden)]
+pub mod units;
 mod value;
 #[doc(hidden)]
 pub mod versions;

@@ -315,7 +315,9 @@ impl Log {
         *self.numbers.get(event as usize)?
     }
 
-    pub(crate) fn time(&self, event: u32) -> Option<(i64, i64)> {
+    /// The recorded start and end of an event.
+    #[doc(hidden)]
+    pub fn time(&self, event: u32) -> Option<(i64, i64)> {
         *self.times.get(event as usize)?
     }
 

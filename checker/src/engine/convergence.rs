@@ -99,13 +99,16 @@ const NAMED: usize = 5;
 fn told(history: &History, spec: SpecKind, missing: &[Missing], lost: bool) -> Option<String> {
     let of_kind = || missing.iter().filter(move |missing| missing.lost == lost);
     // Places in a list of events have no unit.
-    let clock = if history.has_clock() { crate::history::Clock::Integers } else { history.clock() };
-    let unit = if clock == crate::history::Clock::Dates { "" } else { " time units" };
+    let length = |ticks: i64| match history.ticks_per_second() {
+        _ if history.has_clock() => format!("{ticks} time units"),
+        None => format!("{} time units", history.duration(ticks)),
+        Some(_) => history.duration(ticks),
+    };
     let (count, mut named) = (of_kind().count(), Vec::new());
     for missing in of_kind().take(NAMED) {
         let element: String =
             history.values().plain(history.micro(missing.change).value).chars().take(24).collect();
-        named.push(format!("{element}, for {}{unit}", clock.duration(missing.time)));
+        named.push(format!("{element}, for {}", length(missing.time)));
     }
     if count > NAMED {
         named.push(format!("and {} more", count - NAMED));

@@ -25,6 +25,7 @@ use tribunal_base::threads::in_pool;
 #[must_use]
 pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Options) -> Option<bool> {
     let meter = Meter::start(&options.limits);
+    let model = if model.is_stale_view() { model.on(history) } else { model };
     let (is_violated, _) = violates_briefly(history, model, spec, options);
 
     is_violated.or_else(|| violates_at_length(history, model, spec, options, &meter))

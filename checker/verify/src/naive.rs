@@ -244,6 +244,7 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
         }
         _ if spec != SpecKind::Register => return Err(NaiveError::NotRegisters { model, spec }),
         Model::KAtomic(bound) => k_atomic::judge(history, bound, options, &meter)?,
+        Model::DeltaAtomicAsWritten { .. } => return judge(history, model.on(history), options),
         Model::DeltaAtomic(bound) => delta_atomic::judge(history, bound, options, &meter)?,
         Model::Weak => judge_synchronised(history, weak::before, options, &meter)?,
         Model::Release => judge_synchronised(history, release::before, options, &meter)?,

@@ -8,6 +8,7 @@ use clap::{Arg, Command};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::time::Duration;
+use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_formats::ReadOptions;
 
@@ -17,7 +18,7 @@ pub struct Settings {
     /// Not a `Reader` yet, because a checkpoint knows its run by these.
     pub(crate) read: ReadArgs,
     pub(crate) limits: LimitArgs,
-    pub(crate) settle: i64,
+    pub(crate) settle: Length,
     pub(crate) require_ops: usize,
     pub(crate) no_explain: bool,
     pub(crate) certificates: Option<String>,
@@ -41,7 +42,7 @@ impl Settings {
             initial: options.value("initial", units::value)?,
             initial_of: options.value("initial-of", units::object)?,
             guards: options.value("guards", units::guards)?,
-            clock_error: options.value("clock-error", units::clock_error)?,
+            clock_error: options.value("clock-error", units::length)?,
             excerpt: options.flag("excerpt")?,
             nil_read: options.value("nil-read", EnumValueParser::new())?,
             keyed: options.value("keyed", EnumValueParser::new())?,
@@ -51,7 +52,7 @@ impl Settings {
             mapping_text: options.value("mapping-text", mapping::of_text)?,
             strict: options.flag("strict")?,
         };
-        let settle = options.value("settle", units::settle)?.unwrap_or_default();
+        let settle = options.value("settle", units::length)?.unwrap_or_default();
         let shown = options.taken.iter().filter(|(name, _)| name != "mapping-text");
         let given =
             shown.map(|(name, value)| spell(name, value.as_deref()).to_string_lossy().into()).collect();

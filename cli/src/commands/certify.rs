@@ -19,6 +19,7 @@ use std::sync::Arc;
 use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification as Checked, VerifyOptions, verify};
 use tribunal_checker::history::History;
+use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_formats::{Recording, certificate, read_path};
@@ -41,8 +42,8 @@ pub(crate) struct CertifyArgs {
     model: Option<Model>,
 
     /// For eventual consistency, the settle time that the history was checked with [default: the result's]
-    #[arg(long, value_name = "TIME", value_parser = units::settle)]
-    settle: Option<i64>,
+    #[arg(long, value_name = "TIME", value_parser = units::length)]
+    settle: Option<Length>,
 
     #[command(flatten)]
     read: ReadArgs,
@@ -249,8 +250,13 @@ impl Session<'_> {
         let history =
             &recorded.map_or_else(|| history.clone(), |error| history.clone().with_clock_error(error));
 
+        // A result without a `bound` has the ticks in the name of its model.
+        let is_in_ticks =
+            claim.model.is_some() && claim.bound.is_none() && matches!(model, Model::DeltaAtomic(_));
+        let in_ticks = if is_in_ticks { model } else { model.in_ticks(history) };
+
         let (spec, checked) = match self.spec(history, claim) {
-            Ok(spec) => (Some(spec), self.check_with_explanation(history, model, spec, claim)),
+            Ok(spec) => (Some(spec), self.check_with_explanation(history, in_ticks, spec, claim)),
             Err(error) => (None, Err(error)),
         };
         let (worth, reason) = match checked {
@@ -261,6 +267,15 @@ impl Session<'_> {
         };
         let verdict = claim.verdict.clone();
         Verification { history: name.to_owned(), model: Some(model), spec, verdict, worth, reason }
+    }
+
+    fn settle(&self, history: &History, claim: &Claim) -> i64 {
+        match (self.args.settle, claim.settle) {
+            // A release may have taken the same option as ticks.
+            (Some(given), Some(ticks)) if units::as_number(given) == ticks.into() => ticks,
+            (Some(given), _) => tribunal_pipeline::settle_ticks(given, history),
+            (None, ticks) => ticks.unwrap_or(0),
+        }
     }
 
     fn spec(&self, history: &History, claim: &Claim) -> Result<SpecKind, String> {
@@ -286,7 +301,7 @@ impl Session<'_> {
 
         let handle = self.watchdog.stop_handle();
         let limits = self.watchdog.limits(self.args.limits.timeout, &handle);
-        let options = VerifyOptions { settle: self.args.settle.or(claim.settle).unwrap_or(0), limits };
+        let options = VerifyOptions { settle: self.settle(history, claim), limits };
         Ok(match (explanation::verify(history, (model, spec), stored, options)?, verdict) {
             (Checked::Verified, verdict) | (Checked::Unverified(_), verdict @ Checked::Unverified(_)) => {
                 verdict
@@ -323,7 +338,7 @@ impl Session<'_> {
         }
         let handle = self.watchdog.stop_handle();
         let limits = self.watchdog.limits(self.args.limits.timeout, &handle);
-        let settle = self.args.settle.or(claim.settle).unwrap_or(0);
+        let settle = self.settle(history, claim);
         let options = VerifyOptions { settle, limits };
         verify(&clocked(history, model, settle), model, spec, &certificate, &options)
             .map_err(|error| error.to_string())

@@ -36,6 +36,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
+use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_pipeline::{Detail, Pipeline, Question};
 
@@ -72,12 +73,12 @@ pub(crate) struct TrialArgs {
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true, hide_short_help = true)]
     require_ops: usize,
 
-    /// For eventual consistency, how long after the last write the replicas must agree. Give an integer in the unit of the
-    /// recorded times, or a duration such as 5s if they are nanoseconds
+    /// For eventual consistency, how long after the last write the replicas must agree. Give a number in the unit of the
+    /// recorded times, or a duration such as 5s
     #[arg(
-        long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::settle, hide_short_help = true
+        long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::length, hide_short_help = true
     )]
-    settle: i64,
+    settle: Length,
     /// Check only part I of N of the histories; `merge` combines the results
     #[arg(long, value_name = "I/N", hide_short_help = true)]
     shard: Option<Shard>,
@@ -291,8 +292,14 @@ pub(super) fn try_all(
     };
     let (mut checkpoint, mut earlier, mut refused) = (None, None, None);
     if let Some(path) = &args.checkpoint {
-        let options =
-            (&question, args.settle, &args.read, renderer, &args.results.certificates, args.require_ops);
+        let options = (
+            &question,
+            units::as_number(args.settle),
+            &args.read,
+            renderer,
+            &args.results.certificates,
+            args.require_ops,
+        );
         // A checkpoint knows its run by this text, so options that are not given must not change it.
         let mut later = String::new();
         if args.results.all || renderers.len() > 1 {

@@ -207,7 +207,7 @@ fn facts(history: &History) -> Vec<(&'static str, String)> {
         ),
         ("size", format!("{operations}, {processes}, {keys}")),
         ("outcomes", outcomes),
-        ("clock", clock(history).into()),
+        ("clock", clock(history)),
     ];
     if history.is_timed() {
         facts
@@ -216,15 +216,24 @@ fn facts(history: &History) -> Vec<(&'static str, String)> {
     facts
 }
 
-fn clock(history: &History) -> &'static str {
-    match history.clock() {
-        _ if !history.is_timed() => "none: only the order within each process is known",
+fn clock(history: &History) -> String {
+    let form = match history.clock() {
+        _ if !history.is_timed() => return "none: only the order within each process is known".into(),
+        _ if history.counts_events() => return "the order of events".into(),
         _ if history.has_clock() => "the order of events, which also have times",
-        Clock::Integers => "integers: the recorded times, or the positions of events",
-        Clock::Fractions(_) => "numbers with a fraction",
+        Clock::Integers | Clock::Fractions(_) => "numbers",
         Clock::Dates => "dates",
-        _ => "the columns of a figure",
-    }
+        _ => return "the columns of a figure".into(),
+    };
+
+    let unit = match (history.ticks_per_second(), history.likely_ticks_per_second()) {
+        _ if history.clock() == Clock::Dates => String::new(),
+        (Some(second), _) => format!(" in {}", history.unit_name(second)),
+        (None, Some(second)) => format!(" without a unit (taken as {})", history.unit_name(second)),
+        (None, None) => " without a unit (taken as ns where one is needed)".into(),
+    };
+    let first = history.ops().map(|op| history.start(op)).min().unwrap_or(0);
+    format!("{form}{unit}, from {} for {}", history.time(first), history.duration(history.length()))
 }
 
 /// A table of names with their meanings.

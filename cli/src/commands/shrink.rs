@@ -202,7 +202,7 @@ impl Session<'_> {
         self.describe(outcome);
 
         let history = tribunal_pipeline::as_checked(&history, outcome.spec);
-        let history = clocked(&history, outcome.model, outcome.settle);
+        let history = clocked(&history, outcome.checked_model(), outcome.settle);
         match outcome.answer {
             Answer::Violated(_) => self.shrink(&history, outcome, supervisor, output),
             Answer::Consistent(_) | Answer::Inapplicable { .. } => {
@@ -250,7 +250,7 @@ impl Session<'_> {
         let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else {
             return Ok(());
         };
-        let (name, model, settle) = (&outcome.history, outcome.model, outcome.settle);
+        let (name, model, settle) = (&outcome.history, outcome.checked_model(), outcome.settle);
 
         let (mut limits, _guard) = supervisor.begin();
         limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));

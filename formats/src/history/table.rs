@@ -350,7 +350,8 @@ fn is_rounded(cell: &Cell<'_>) -> bool {
     let Some((digits, exponent)) = number.split_once(['e', 'E']) else { return false };
     let shown = digits.split_once('.').map_or(0, |(_, fraction)| fraction.len());
     exponent.parse().is_ok_and(|exponent: usize| exponent > shown)
-        && matches!(Member::called(cell.name), Some(Member::Start | Member::End | Member::Time))
+        && (matches!(Member::called(cell.name), Some(Member::Start | Member::End | Member::Time))
+            || crate::words::clock(cell.name).is_some())
 }
 
 /// How many bytes the first cell of a text takes, including the separator after it.

@@ -4,8 +4,14 @@
 //! seconds (or as milliseconds or microseconds, if their size since 1970 fits) and become nanoseconds. Dates also become
 //! nanoseconds. No float is used, so `1766206800.123` is exact. A history has one unit, so the first fraction
 //! [scales](Unit::factor) the integers before it.
+//!
+//! [`Unit::take`] converts the times of every reader. It refuses one whose meaning could change that of earlier ones, such as the
+//! first after midnight. The history is then read again, and [`usage`](crate::usage) decides about its whole columns.
 
-use jiff_core::civil::Date;
+mod dates;
+
+pub(crate) use dates::{Custom, DAY, HOUR, Local, rfc_3339};
+
 use tribunal_history::history::{Clock, Datum};
 
 /// A time as written in the input.
@@ -17,6 +23,8 @@ pub(crate) enum Typed {
     Fraction(i64, u32),
     /// A date with a time of day, in nanoseconds since 1970.
     Date(i64),
+    /// A time whose day depends on the other times.
+    Local(Local),
 }
 
 /// The unit of the integers of a history's clock.
@@ -31,6 +39,8 @@ pub(crate) enum Unit {
     Nanos(i64),
     /// Nanoseconds since 1970.
     Dates,
+    /// The same, of times that have shown this custom so far.
+    Local(Custom),
 }
 
 /// A time in the unit of its history.
@@ -50,6 +60,30 @@ impl Typed {
             Datum::Text(text) => Self::parse(text),
             Datum::Float(_) => Self::parse(&value.to_string()),
             _ => None,
+        }
+    }
+
+    /// Its place among times that are written alike: whole units, and billionths.
+    pub(crate) fn rank(self) -> (i64, u32) {
+        match self {
+            Self::Whole(time) | Self::Date(time) | Self::Local(Local { time, .. }) => (time, 0),
+            Self::Fraction(whole, part) => (whole, part),
+        }
+    }
+
+    pub(crate) fn is_number(self) -> bool {
+        matches!(self, Self::Whole(_) | Self::Fraction(..))
+    }
+
+    /// In nanoseconds, if a number's unit has this many. `None` if that is out of range.
+    #[inline]
+    pub(crate) fn scaled(self, unit: i64) -> Option<i64> {
+        match self {
+            Self::Whole(whole) => whole.checked_mul(unit),
+            Self::Fraction(whole, part) => {
+                whole.checked_mul(unit)?.checked_add(i64::from(part) * unit / 1_000_000_000)
+            }
+            Self::Date(time) | Self::Local(Local { time, .. }) => Some(time),
         }
     }
 
@@ -73,7 +107,7 @@ impl Typed {
             // Some programs write every number as a float.
             return Some(if fraction == 0 { Self::Whole(whole) } else { Self::Fraction(whole, fraction) });
         }
-        exponent(text).or_else(|| date(text).map(Self::Date)).or_else(|| Self::parse(&ungrouped(text)?))
+        exponent(text).or_else(|| dates::date(text)).or_else(|| Self::parse(&ungrouped(text)?))
     }
 }
 
@@ -105,20 +139,15 @@ fn ungrouped(text: &str) -> Option<String> {
 impl Unit {
     /// The time in the unit of the history, which this time may decide. `None` if it has another unit, or is out of range.
     pub(crate) fn take(&mut self, typed: Typed) -> Option<Timed> {
-        let scaled = |whole: i64, billionths: u32, factor: i64| {
-            let part = i64::from(billionths) / (1_000_000_000 / factor);
-            whole.checked_mul(factor)?.checked_add(part)
-        };
         let time = match (*self, typed) {
             (Self::Unknown | Self::Written, Typed::Whole(time)) => {
                 *self = Self::Written;
                 time
             }
-            (Self::Nanos(factor), Typed::Whole(whole)) => scaled(whole, 0, factor)?,
-            (Self::Nanos(factor), Typed::Fraction(whole, part)) => scaled(whole, part, factor)?,
-            (Self::Unknown | Self::Written, Typed::Fraction(whole, part)) => {
+            (Self::Nanos(factor), Typed::Whole(_) | Typed::Fraction(..)) => typed.scaled(factor)?,
+            (Self::Unknown | Self::Written, Typed::Fraction(whole, _)) => {
                 let factor = factor(whole);
-                let time = scaled(whole, part, factor)?;
+                let time = typed.scaled(factor)?;
                 let first = std::mem::replace(self, Self::Nanos(factor)) == Self::Unknown;
                 return Some(if first { Timed::At(time) } else { Timed::Rescaled { time, by: factor } });
             }
@@ -126,7 +155,18 @@ impl Unit {
                 *self = Self::Dates;
                 time
             }
-            (Self::Dates, _) | (_, Typed::Date(_)) => return None,
+            (Self::Unknown, Typed::Local(local))
+            | (Self::Dates, Typed::Local(local @ Local { custom: Custom::Order(_), .. })) => {
+                *self = Self::Local(local.custom);
+                local.time
+            }
+            (Self::Local(Custom::Order(_)), Typed::Date(time)) => time,
+            (Self::Local(Custom::Order(order)), Typed::Local(local)) => local.in_order(order)?,
+            (Self::Local(custom), Typed::Local(local)) => {
+                *self = Self::Local(custom.and(local.custom)?);
+                local.time
+            }
+            _ => return None,
         };
         (0..i64::MAX).contains(&time).then_some(Timed::At(time))
     }
@@ -144,7 +184,7 @@ impl Unit {
         match self {
             Self::Unknown | Self::Written => Clock::Integers,
             Self::Nanos(unit) => Clock::Fractions(unit),
-            Self::Dates => Clock::Dates,
+            Self::Dates | Self::Local(_) => Clock::Dates,
         }
     }
 
@@ -154,13 +194,14 @@ impl Unit {
         match (self, other) {
             (Self::Unknown, _) => Some(1),
             (Self::Written, Self::Nanos(factor)) => Some(factor),
+            (Self::Local(own), Self::Local(other)) => (own.and(other) == Some(other)).then_some(1),
             _ => (self == other).then_some(1),
         }
     }
 }
 
 /// The nanoseconds in the unit of such a number, if it counts from 1970. Otherwise the unit is seconds.
-fn factor(whole: i64) -> i64 {
+pub(crate) fn factor(whole: i64) -> i64 {
     match whole {
         ..100_000_000_000 => 1_000_000_000,
         100_000_000_000..100_000_000_000_000 => 1_000_000,
@@ -191,104 +232,6 @@ fn exponent(text: &str) -> Option<Typed> {
     let (whole, fraction) = digits.split_at(whole.len() + power);
     let whole = whole.parse().ok()?;
     Some(if fraction.is_empty() { Typed::Whole(whole) } else { Typed::Fraction(whole, billionths(fraction)) })
-}
-
-/// Like [`date`], for the form that programs write, in which each number has its fixed place.
-#[inline]
-pub(crate) fn rfc_3339(text: &[u8]) -> Option<i64> {
-    let (head, rest) = text.split_first_chunk::<19>()?;
-    matches!([4, 7, 10, 13, 16].map(|at| head[at]), [b'-', b'-', b'T' | b' ', b':', b':']).then_some(())?;
-    let two = |at: usize| digits(&head[at..at + 2]);
-
-    let (fraction, east) = match rest {
-        [fraction @ .., b'Z'] => (fraction, 0),
-        &[ref fraction @ .., sign @ (b'+' | b'-'), a, b, b':', c, d] => {
-            let minutes = 60 * digits(&[a, b])? + digits(&[c, d])?;
-            (fraction, if sign == b'-' { -minutes } else { minutes })
-        }
-        fraction => (fraction, 0),
-    };
-    let nanoseconds = match fraction {
-        [] => 0,
-        [b'.', part @ ..] if part.len() <= 9 => digits(part)? * 10_i64.pow(9 - part.len() as u32),
-        _ => return None,
-    };
-
-    let year = digits(&head[..4]).filter(|year| (1970..2262).contains(year))?;
-    let day = Date::new(year as i16, two(5)? as i8, two(8)? as i8).ok()?.to_unix_epoch_day().day();
-    let (hours, minutes, seconds) = (two(11)?, two(14)?, two(17)?);
-    (hours < 24 && minutes < 60 && seconds <= 60).then_some(())?;
-
-    let seconds = ((i64::from(day) * 24 + hours) * 60 + minutes - east) * 60 + seconds;
-    Some(seconds * 1_000_000_000 + nanoseconds)
-}
-
-/// The number that at most nine digits spell.
-#[inline]
-fn digits(text: &[u8]) -> Option<i64> {
-    text.iter().try_fold(0, |sum, digit| digit.is_ascii_digit().then(|| 10 * sum + i64::from(digit - b'0')))
-}
-
-/// `2026-12-20T05:00:00.123Z`, in nanoseconds since 1970. A blank may replace the `T`, and a comma the point. Seconds and the
-/// zone may be missing. The default zone is UTC.
-fn date(text: &str) -> Option<i64> {
-    // A time of day without a date is on the first day.
-    let (day, time) = match text.split_once(['T', 't', ' ']) {
-        Some((day, time)) if day.contains(['-', '.', '/']) => (Some(day), time),
-        _ if text.contains(':') => (None, text),
-        _ => return None,
-    };
-    let half = time.trim().to_ascii_lowercase();
-    let half = half.strip_suffix("am").map(|_| 0).or_else(|| half.strip_suffix("pm").map(|_| 12));
-    let time = if half.is_some() { time.trim()[..time.trim().len() - 2].trim() } else { time };
-    let (year, month, day) = match day {
-        Some(day) => self::day(day, half.is_some())?,
-        None => (1970, 1, 1),
-    };
-    if !(1970..2262).contains(&year) {
-        return None;
-    }
-    let date = Date::new(year.try_into().ok()?, month.try_into().ok()?, day.try_into().ok()?).ok()?;
-    let time = time.trim();
-    let (clock, east) = match time.find(['Z', 'z', '+', '-']) {
-        None => (time, 0),
-        Some(at) if time[at..].eq_ignore_ascii_case("z") => (&time[..at], 0),
-        Some(at) => {
-            let zone: String = time[at + 1..].chars().filter(|&c| c != ':').collect();
-            let minutes = 60 * number(zone.get(..2)?, 2)?
-                + zone.get(2..).map_or(Some(0), |m| if m.is_empty() { Some(0) } else { number(m, 2) })?;
-            (&time[..at], if time.as_bytes()[at] == b'-' { -minutes } else { minutes })
-        }
-    };
-    let (clock, fraction) = clock.trim().split_once(['.', ',']).unwrap_or((clock.trim(), ""));
-    let mut numbers = clock.splitn(3, ':').map(|part| number(part, if part.len() == 1 { 1 } else { 2 }));
-    let (hours, minutes) = (numbers.next()??, numbers.next()??);
-    let hours = half.map_or(hours, |half| hours % 12 + half);
-    let seconds = numbers.next().unwrap_or(Some(0))?;
-    if hours > 23 || minutes > 59 || seconds > 60 || !fraction.bytes().all(|byte| byte.is_ascii_digit()) {
-        return None;
-    }
-    let seconds =
-        ((i64::from(date.to_unix_epoch_day().day()) * 24 + hours) * 60 + minutes - east) * 60 + seconds;
-    seconds.checked_mul(1_000_000_000)?.checked_add(i64::from(billionths(fraction)))
-}
-
-/// Year, month and day of `2026-12-20`, `20.12.2026` and `12/20/2026`, which may also begin with the day.
-fn day(text: &str, in_halves: bool) -> Option<(i64, i64, i64)> {
-    let joint = text.find(['-', '.', '/']).map(|at| text.as_bytes()[at])?;
-    let mut numbers =
-        text.splitn(3, char::from(joint)).map(|part| number(part, part.len()).filter(|_| part.len() <= 4));
-    let (first, second, third) = (numbers.next()??, numbers.next()??, numbers.next()??);
-    Some(match joint {
-        b'-' | b'/' if first > 31 => (first, second, third),
-        b'/' if second > 12 || in_halves && first <= 12 => (third, first, second),
-        _ => (third, second, first),
-    })
-}
-
-/// The number in a text of exactly that many digits.
-fn number(text: &str, digits: usize) -> Option<i64> {
-    (text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit())).then(|| text.parse().ok())?
 }
 
 #[cfg(test)]
@@ -323,11 +266,19 @@ mod tests {
             ("20/12/2026 05:00", Some(Typed::Date(1_797_742_800_000_000_000))),
             ("00:00:01.5", Some(Typed::Date(1_500_000_000))),
             ("12:00:01 pm", Some(Typed::Date(43_201_000_000_000))),
+            ("2026-12-20 05:00:00.123 +0000 UTC", Some(Typed::Date(1_797_742_800_123_000_000))),
+            ("2026-12-20 06:00:00.1 +0100 CET m=+0.25", Some(Typed::Date(1_797_742_800_100_000_000))),
+            ("2026-12-20T06:00+01:00[Europe/Berlin]", Some(Typed::Date(1_797_742_800_000_000_000))),
+            ("2026-12-20T05:00Z[UTC]", Some(Typed::Date(1_797_742_800_000_000_000))),
+            ("2026-12-20 05:00:00 CET", None),
+            ("2026-12-20 05:00:00 GMT +0100", None),
             ("-5", Some(Typed::Whole(-5))),
             ("", None),
             ("soon", None),
         ] {
-            assert_eq!(Typed::parse(text), typed, "{text}");
+            let by_itself =
+                |typed| if let Typed::Local(local) = typed { Typed::Date(local.time) } else { typed };
+            assert_eq!(Typed::parse(text).map(by_itself), typed, "{text}");
         }
     }
 

@@ -114,13 +114,19 @@ impl Clock {
         if self.off {
             return;
         }
-        let Some(time) = time.and_then(|time| self.unit.take(time)) else { return };
-        let time = match time {
-            Timed::At(time) => time,
-            Timed::Rescaled { time, by } => {
+        let Some(typed) = time else { return };
+        let time = match self.unit.take(typed) {
+            Some(Timed::At(time)) => time,
+            Some(Timed::Rescaled { time, by }) => {
                 self.rescale(by);
                 time
             }
+            // Only all times together could show whether it is in order.
+            None if matches!(typed, Typed::Local(_)) => {
+                self.worst = Some((i64::MAX, line));
+                return;
+            }
+            None => return,
         };
         let latest = self.span.map(|(_, latest)| latest);
         if let Some((process, is_call)) = client {

@@ -1,6 +1,6 @@
 //! Logical times beside an operation: `clock`, `start_ts` and `commit_ts`.
 
-use crate::clock::Typed;
+use crate::clock::{Custom, Local, Typed};
 use crate::json::Token;
 use crate::names::Member;
 use tribunal_history::history::{HistoryBuilder, OpId, Timestamp};
@@ -25,6 +25,7 @@ pub(crate) fn set(builder: &mut HistoryBuilder, op: OpId, member: Member, token:
         Token::Text(text) | Token::Raw(text) => {
             Timestamp::parse(text).or_else(|| match Typed::parse(text)? {
                 Typed::Date(nanoseconds) => whole(nanoseconds),
+                Typed::Local(local @ Local { custom: Custom::Order(_), .. }) => whole(local.time),
                 _ => None,
             })
         }

@@ -11,6 +11,7 @@
 //! | --- | --- |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`] |
 //! | infer one: these only look at records, and their word lists are frozen | [`members`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
+//! | decide the clock, and convert the times | [`times`] |
 //! | standard steps, which guess nothing | [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
@@ -41,6 +42,7 @@ mod start;
 mod statements;
 mod steps;
 mod survey;
+mod times;
 mod values;
 mod vectors;
 mod workloads;
@@ -57,6 +59,7 @@ pub(crate) use record::{Standard, Told};
 pub(crate) use start::begin;
 pub(crate) use steps::Retold;
 pub use survey::Inspection;
+pub(crate) use times::{Converted, has_several_units};
 
 use crate::error::{ErrorKind, FormatError};
 use crate::header::Header;

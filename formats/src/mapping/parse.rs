@@ -1,6 +1,6 @@
 //! Reads a mapping from TOML. Every error has the position of the entry that is wrong.
 
-use super::{DURATION, Effect, Mapping, Meaning, Place, Rule, TXN, Test, is_built_in, is_function};
+use super::{DURATION, DayOrder, Effect, Mapping, Meaning, Place, Rule, TXN, Test, is_built_in, is_function};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::json;
 use crate::names::Member;
@@ -8,13 +8,10 @@ use std::collections::BTreeSet;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 use tribunal_history::history::Datum;
+use tribunal_history::history::units::UNITS;
 use tribunal_history::spec::SpecKind;
 
 type Item<'a> = Spanned<DeValue<'a>>;
-
-/// The units of time, with their nanoseconds.
-pub(super) const UNITS: [(&str, i64); 4] =
-    [("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000)];
 
 /// The roles of fields that are not stored with an operation under their own name.
 const ROLES: [&str; 5] = [DURATION, TXN, "error", "expected_version", "new_version"];
@@ -150,18 +147,32 @@ impl Parser<'_> {
     }
 
     fn units(&mut self, item: &Item<'_>) -> Result<(), FormatError> {
-        for (key, unit) in self.table(item)? {
-            let Some(place) = ["start", DURATION].iter().position(|of| key.get_ref() == of) else {
-                return Err(self.error(
-                    key.span().start,
-                    &format!("`{}`", key.get_ref()),
-                    "start or duration",
-                ));
-            };
-            let name = self.word(unit, &UNITS.map(|unit| unit.0))?;
-            self.mapping.units[place] = UNITS.iter().find(|unit| unit.0 == name).map(|unit| unit.1);
+        for (key, item) in self.table(item)? {
+            match &**key.get_ref() {
+                "start" => self.mapping.units.start = self.unit(item)?,
+                "end" => self.mapping.units.end = self.unit(item)?,
+                DURATION => self.mapping.units.duration = self.unit(item)?,
+                "dates" => {
+                    let name = self.word(item, &DayOrder::ALL.map(DayOrder::name))?;
+                    self.mapping.units.dates = DayOrder::ALL.into_iter().find(|order| order.name() == name);
+                }
+                "midnight" => self.mapping.units.midnight = Some(self.bool(item)?),
+                other => {
+                    let found = format!("`{}`", shorten(other));
+                    return Err(self.error(
+                        key.span().start,
+                        &found,
+                        "start, end, duration, dates or midnight",
+                    ));
+                }
+            }
         }
         Ok(())
+    }
+
+    fn unit(&self, item: &Item<'_>) -> Result<Option<i64>, FormatError> {
+        let name = self.word(item, &UNITS.map(|unit| unit.0))?;
+        Ok(UNITS.iter().find(|unit| unit.0 == name).map(|unit| unit.1))
     }
 
     fn rule(&mut self, rule: &Item<'_>) -> Result<Rule, FormatError> {

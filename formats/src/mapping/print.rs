@@ -1,9 +1,8 @@
 //! Writes a mapping as TOML, which [`parse`](super::parse) reads back as the same mapping.
 
-use super::parse::UNITS;
-use super::{DURATION, Effect, Mapping, Place, Rule, Test};
+use super::{DURATION, Effect, Mapping, Place, Rule, Test, Units};
 use std::fmt::{self, Write as _};
-use tribunal_history::history::Datum;
+use tribunal_history::history::{Datum, units};
 
 /// Where the entries that a message offers go.
 pub(crate) const PASTE: &str = "add to [read] in tribunal.toml or --mapping FILE";
@@ -66,19 +65,24 @@ impl Mapping {
             (!self.fields.is_empty())
                 .then(|| format!("fields = {}", table(self.fields.iter().map(entry_of)))),
             (!self.functions.is_empty()).then(|| format!("functions = {}", table(functions))),
+            self.units_table().map(|units| format!("units = {units}")),
             (!self.rules.is_empty()).then(|| format!("rules = {}", list(rules))),
         ];
         entries.into_iter().flatten().collect::<Vec<_>>().join("\n")
     }
 
     fn units_table(&self) -> Option<String> {
-        let entry = |(key, nanoseconds): (&str, Option<i64>)| {
-            let unit = UNITS.iter().find(|unit| Some(unit.1) == nanoseconds)?;
-            Some(format!("{key} = {}", string(unit.0)))
-        };
-        let entries: Vec<String> =
-            ["start", DURATION].into_iter().zip(self.units).filter_map(entry).collect();
-        (!entries.is_empty()).then(|| format!("{{ {} }}", entries.join(", ")))
+        let Units { start, end, duration, dates, midnight } = self.units;
+        let unit = |nanoseconds: Option<i64>| nanoseconds.map(units::name).map(string);
+        let entries = [
+            ("start", unit(start)),
+            ("end", unit(end)),
+            (DURATION, unit(duration)),
+            ("dates", dates.map(|order| string(order.name()))),
+            ("midnight", midnight.map(|passes| passes.to_string())),
+        ];
+        let entries = entries.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?)));
+        (self.units != Units::default()).then(|| table(entries))
     }
 }
 

@@ -12,13 +12,18 @@ pub(crate) enum Means {
     Nothing,
 }
 
+/// A time, and the nanoseconds in its unit.
+type Inferred = (Member, Option<i64>);
+
 /// What names were found to mean, so that each is looked up once.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Called {
     rows: Vec<(Box<str>, Means)>,
     by_name: FxHashMap<Box<str>, u32>,
-    /// The meaning of a name that is no alias.
-    pub(crate) infer: Option<fn(&str) -> Option<Member>>,
+    /// The meaning of a name that is no alias, with the unit of time in it.
+    pub(crate) infer: Option<fn(&str) -> Option<Inferred>>,
+    /// The unit in the first such name that has one.
+    unit: Option<i64>,
 }
 
 impl Called {
@@ -29,13 +34,20 @@ impl Called {
             return (self.rows[row as usize].1, row);
         }
         let row = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
-        let means = match Member::called(name).or_else(|| self.infer?(name)) {
+        let means = match Member::called(name).or_else(|| self.clock(name)) {
             Some(member) => Means::Member(member),
             None => Means::Nothing,
         };
         self.rows.push((name.into(), means));
         self.by_name.insert(name.into(), row);
         (means, row)
+    }
+
+    /// The time that a name stands for. One in a second unit stays unknown, so that the history is read as a whole.
+    fn clock(&mut self, name: &str) -> Option<Member> {
+        let (member, unit) = self.infer?(name)?;
+        self.unit = self.unit.or(unit);
+        (unit.is_none() || unit == self.unit).then_some(member)
     }
 
     /// The name of a row.

@@ -24,7 +24,7 @@ pub(super) fn has_records(format: Format) -> bool {
 /// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
 pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
     match format {
-        _ if options.surveys_names() => has_records(format),
+        _ if options.surveys_names() || options.mapping.converts_times() => has_records(format),
         Format::Native | Format::Table
             if options.mapping.needs_all_records() || options.mapping.moves_fields() =>
         {

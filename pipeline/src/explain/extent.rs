@@ -74,7 +74,7 @@ impl Pipeline {
             options: Options {
                 spec: Some(spec),
                 limits: Limits { memory, timeout, ..limits },
-                settle: self.settle,
+                settle: self.settle(case.history),
             },
             budget: if look.is_some() { BUDGET_FOR_ALL } else { BUDGET },
             is_partial: false,
@@ -83,7 +83,7 @@ impl Pipeline {
         let limits = survey.options.limits.clone();
         let count = || match refutation {
             Refutation::Transactions(_) => {
-                let history = clocked(case.history, outcome.model, self.settle);
+                let history = clocked(case.history, outcome.model, self.settle(case.history));
                 outcome.explanation.as_mut().and_then(|first| survey.anomalies(&history, first))
             }
             _ if outcome.model == Model::Linearizable && !case.history.has_versions() => {

@@ -73,7 +73,7 @@ pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) 
         history: case.history,
         read: &pipeline.reader,
         model: outcome.model,
-        options: Options { spec: outcome.spec, settle: pipeline.settle, limits },
+        options: Options { spec: outcome.spec, settle: outcome.settle, limits },
     };
 
     let settled = checked.confirm(finding).inspect_err(|_| {

@@ -119,6 +119,7 @@ fn flow(history: &History, clock: &Clock, edge: &Edge, number: usize) -> [Value;
 struct Clock {
     timed: bool,
     first: i64,
+    ticks_per_microsecond: f64,
     /// When everything has ended.
     last: f64,
 }
@@ -127,7 +128,10 @@ impl Clock {
     fn of(history: &History) -> Self {
         let timed = history.is_timed();
         let first = history.ops().map(|op| history.start(op)).min().unwrap_or(0);
-        let mut clock = Self { timed, first, last: 0.0 };
+        // The instants of events are their places in the list.
+        let second = history.likely_ticks_per_second().filter(|_| !history.has_clock());
+        let ticks_per_microsecond = second.map_or(1e3, |ticks| ticks as f64 / 1e6);
+        let mut clock = Self { timed, first, ticks_per_microsecond, last: 0.0 };
         let ends = |op: OpId| Some(history.end(op)).filter(|&end| end != NEVER).unwrap_or(history.start(op));
         let last = history.ops().map(ends).max().unwrap_or(0);
         clock.last = if timed { clock.at(last) + 1.0 } else { clock.of_place(history.len() as u32) };
@@ -136,7 +140,7 @@ impl Clock {
 
     #[expect(clippy::cast_precision_loss, reason = "a trace shows it to within nanoseconds for three months")]
     fn at(&self, time: i64) -> f64 {
-        time.saturating_sub(self.first) as f64 / 1_000.0
+        time.saturating_sub(self.first) as f64 / self.ticks_per_microsecond
     }
 
     fn of_place(&self, place: u32) -> f64 {

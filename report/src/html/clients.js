@@ -100,14 +100,14 @@ class Clients {
 
   // A time with enough digits to tell apart times within a stretch of this length.
   time(time, length = time) {
-    const units = [[1e9, " s"], [1e6, " ms"], [1e3, " µs"], [1, " ns"]];
-    const [unit, name] = this.data.dates ? units.find(([unit]) => Math.max(time, length, 1) >= unit) : [this.data.unit, ""];
+    const units = [" s", " ms", " µs", " ns"].map((name, i) => [this.data.second / 1000 ** i, name]);
+    const [unit, name] = this.data.second ? units.find(([unit]) => Math.max(time, length, 1) >= unit) ?? units[3] : [1, ""];
     const digits = Math.max(0, Math.min(Math.log10(unit), 2 - Math.floor(Math.log10(Math.max(length, 1) / unit))));
     return (time / unit).toLocaleString("en", { maximumFractionDigits: digits }) + name;
   }
 
   duration(length) {
-    return this.time(length) + (this.data.dates ? "" : length === 1 ? " tick" : " ticks");
+    return this.time(length) + (this.data.second ? "" : length === 1 ? " tick" : " ticks");
   }
 
   under({ offsetX: x, offsetY: y }) {
@@ -252,7 +252,7 @@ class Clients {
     else this.table.rows.forEach((row) => add(Math.floor(row.from / each), 1));
     const most = Math.max(1, ...began), floor = AXIS + LATENCY + RATE - 4;
     this.write("ink", "calls", 6, AXIS + LATENCY, this.left - 10);
-    this.write("faint", `max ${this.data.dates ? `${Math.round(1e9 * most / each).toLocaleString("en")}/s` : `${(most / each).toPrecision(2)}/tick`}`, 6, AXIS + LATENCY + 16, this.left - 10);
+    this.write("faint", `max ${this.data.second ? `${Math.round(this.data.second * most / each).toLocaleString("en")}/s` : `${(most / each).toPrecision(2)}/tick`}`, 6, AXIS + LATENCY + 16, this.left - 10);
     began.forEach((count, i) => {
       const x = this.x((first + i) * each), tall = (RATE - 8) * count / most;
       if (count) this.fill("ok", x, floor - tall, this.x((first + i + 1) * each) - x - 1, tall, 0.45);

@@ -50,7 +50,7 @@ pub(super) fn draw(
     let mut data = json!({
         "origin": origin,
         "n": history.len(), "span": axis.span, "lanes": names, "timed": history.is_timed(),
-        "dates": ruler.is_in_nanoseconds, "unit": 1,
+        "second": ruler.ticks_per_second,
         "faults": faults::of(history, &axis), "wrong": wrong.iter().map(|op| op.0).collect::<Vec<_>>(),
     });
     let packed = loop {

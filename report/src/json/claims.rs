@@ -48,8 +48,9 @@ impl Claims {
             }
         }
 
-        let about =
-            explanation.about.filter(|&(model, spec)| (model, Some(spec)) != (outcome.model, outcome.spec));
+        let about = explanation
+            .about
+            .filter(|&(model, spec)| (model, Some(spec)) != (outcome.checked_model(), outcome.spec));
         Self {
             claims_about: about.map(|(model, spec)| About { model: model.to_string(), spec: spec.name() }),
             claims_dropped: explanation.dropped,

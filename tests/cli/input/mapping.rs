@@ -10,6 +10,7 @@ mod properties;
 mod roles;
 mod shapes;
 mod statements;
+mod times;
 mod trials;
 mod verdicts;
 

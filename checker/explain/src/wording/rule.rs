@@ -93,7 +93,7 @@ impl Subject<'_> {
                 let newer = fact(usize::from(kind == OneStep::StaleRead));
                 match self.model {
                     Model::DeltaAtomic(Some(delta @ 1..)) => {
-                        let delta = history.clock().duration(i64::try_from(delta).unwrap_or(i64::MAX));
+                        let delta = history.duration(i64::try_from(delta).unwrap_or(i64::MAX));
                         format!("{saw}, but should have seen that {newer}, even with a delay of {delta}")
                     }
                     _ => format!("{saw}, but should have seen that {newer}"),

@@ -55,7 +55,7 @@ pub enum Model {
     /// any k, and the smallest is reported. 1-atomic is linearizable.
     KAtomic(Option<NonZeroU32>),
     /// Linearizable once the start of every read is moved back by this time, on the history's clock (Golab et al. 2011). `None`
-    /// means any time, and the smallest is reported.
+    /// means any time, and the smallest is reported. The program and `Check` take the number in the unit of the recorded times.
     DeltaAtomic(Option<u64>),
     /// For a key with one writing process, a read returns the last write before it, or one that overlaps it (Lamport 1986).
     Regular,
@@ -82,6 +82,10 @@ pub enum Model {
     BufferedDurableLinearizable,
     /// What a protocol promises of its messages, clocks, logs, leaders, schedules or timestamps.
     Protocol(Promises),
+    /// `delta-atomic=5ms` or `delta-atomic=1.5`, which becomes [`DeltaAtomic`](Self::DeltaAtomic) [`on`](Self::on) a history. The bound is in
+    /// billionths of a second, or else of the recorded unit.
+    #[doc(hidden)]
+    DeltaAtomicAsWritten { billionths: i64, has_unit: bool },
 }
 
 impl Model {
@@ -166,7 +170,7 @@ impl Model {
             Self::Session(guarantees) => guarantees.name(),
             Self::Eventual => "eventual",
             Self::KAtomic(_) => "k-atomic",
-            Self::DeltaAtomic(_) => "delta-atomic",
+            Self::DeltaAtomic(_) | Self::DeltaAtomicAsWritten { .. } => "delta-atomic",
             Self::Regular => "regular",
             Self::Safe => "safe",
             Self::Isolation(level) => level.name(),
@@ -273,7 +277,7 @@ impl Model {
     /// Whether it asks for one view of registers in which reads may be stale: k-atomic, delta-atomic.
     #[must_use]
     pub fn is_stale_view(self) -> bool {
-        matches!(self, Self::KAtomic(_) | Self::DeltaAtomic(_))
+        matches!(self, Self::KAtomic(_) | Self::DeltaAtomic(_) | Self::DeltaAtomicAsWritten { .. })
     }
 
     /// Whether it speaks only of updates and reads, so that it also applies to sets, lists and counters.
@@ -305,6 +309,9 @@ impl fmt::Display for Model {
             Self::Protocol(promises) => promises.fmt(f),
             Self::KAtomic(Some(k)) => write!(f, "{}={k}", self.name()),
             Self::DeltaAtomic(Some(delta)) => write!(f, "{}={delta}", self.name()),
+            &Self::DeltaAtomicAsWritten { billionths, has_unit } => {
+                write!(f, "{}={}", self.name(), staleness::spelled(billionths, has_unit))
+            }
             _ => f.write_str(self.name()),
         }
     }

@@ -10,6 +10,9 @@ impl Model {
     /// strict schedule. The default model, linearizable, stands for what the log of a protocol [usually](usual) promises.
     #[must_use]
     pub fn on(self, history: &History) -> Self {
+        if matches!(self, Self::DeltaAtomicAsWritten { .. }) {
+            return self.in_ticks(history);
+        }
         let Some(log) = history.protocol() else {
             // Transactions without an order of their steps have only the level.
             let is_level = self == Self::Protocol(Promise::ConflictSerializable.into());

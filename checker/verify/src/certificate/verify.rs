@@ -323,7 +323,9 @@ impl<'a> Case<'a> {
             },
             Model::Session(set) => sessions::check(self, set, witness),
             Model::Eventual => finals::check(self, witness),
-            Model::KAtomic(_) | Model::DeltaAtomic(_) => staleness::check(self, witness),
+            Model::KAtomic(_) | Model::DeltaAtomic(_) | Model::DeltaAtomicAsWritten { .. } => {
+                staleness::check(self, witness)
+            }
             Model::Regular | Model::Safe => one_writer::check(self, witness),
             _ => fault::refuted("a level of transactions needs their commit order"),
         }

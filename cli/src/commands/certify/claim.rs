@@ -20,6 +20,8 @@ pub(super) struct Claim {
     pub(super) verdict: Option<String>,
     /// eventual: the settle time.
     pub(super) settle: Option<i64>,
+    /// delta-atomic: the bound in ticks, if the name of the model has it in another unit.
+    pub(super) bound: Option<u64>,
     pub(super) machines: Machines,
     pub(super) certificate: Option<Box<RawValue>>,
     pub(super) explanation: Option<Box<RawValue>>,
@@ -32,6 +34,7 @@ struct Raw {
     spec: Option<String>,
     verdict: Option<String>,
     settle: Option<i64>,
+    bound: Option<u64>,
     #[serde(default)]
     machines: Machines,
     certificate: Option<Box<RawValue>>,
@@ -94,6 +97,7 @@ fn claim(object: Box<RawValue>) -> Result<Claim, Box<dyn std::error::Error>> {
             spec: None,
             verdict: None,
             settle: None,
+            bound: None,
             machines: Machines::default(),
             certificate: Some(object),
             explanation: None,
@@ -111,6 +115,7 @@ fn claim(object: Box<RawValue>) -> Result<Claim, Box<dyn std::error::Error>> {
         spec: spec.transpose()?,
         verdict: raw.verdict,
         settle: raw.settle,
+        bound: raw.bound,
         machines: raw.machines,
         certificate: raw.certificate,
         explanation: raw.explanation,

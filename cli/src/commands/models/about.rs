@@ -50,7 +50,7 @@ pub(super) fn about(model: Model) -> &'static About {
         Model::Session(_) => &session::SET_OF_WRITES,
         Model::Eventual => &session::EVENTUAL,
         Model::KAtomic(_) => &staleness::K_ATOMIC,
-        Model::DeltaAtomic(_) => &staleness::DELTA_ATOMIC,
+        Model::DeltaAtomic(_) | Model::DeltaAtomicAsWritten { .. } => &staleness::DELTA_ATOMIC,
         Model::Regular => &staleness::REGULAR,
         Model::Safe => &staleness::SAFE,
         Model::StrictLinearizable => &recovery::STRICT,

@@ -318,7 +318,7 @@ fn settings(args: &RunArgs, workload: Workload, addresses: &[Address]) -> Result
     // Under these models a client need not even see its own writes.
     let allows_lag = |model: &Model| match model {
         Model::Session(set) => !set.contains(Guarantees::READ_YOUR_WRITES),
-        _ => matches!(model, Model::Eventual | Model::KAtomic(_) | Model::DeltaAtomic(_)),
+        _ => *model == Model::Eventual || model.is_stale_view(),
     };
     let may_lag = !args.models.is_empty() && args.models.iter().all(allows_lag);
 

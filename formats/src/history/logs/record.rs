@@ -67,7 +67,7 @@ pub(super) fn role(name: &str, mapping: &Mapping) -> &'static str {
         FIELDS
             .into_iter()
             .find(|own| plain(own) == word)
-            .or_else(|| standard(Member::called(name).or_else(|| crate::words::clock(name))?))
+            .or_else(|| standard(Member::called(name).or_else(|| Some(crate::words::clock(name)?.0))?))
     };
     exact.or_else(|| if mapping.is_complete { None } else { inferred() }).unwrap_or_default()
 }
@@ -168,7 +168,11 @@ impl Record {
             }
             value => Typed::of(&value).and_then(|typed| in_unit(typed, unit)),
         };
-        time.map(Some).ok_or_else(|| format!("a time as {role:?}, written like those of the first records"))
+        time.map(Some).ok_or_else(|| {
+            format!(
+                "a time as {role:?}, written like those of the first records, or as `units` in a mapping says"
+            )
+        })
     }
 
     /// The fields that were not taken, by their recorded names.

@@ -10,9 +10,11 @@ use crate::json::object;
 use crate::json::{Fault, Token};
 use crate::native::Cell;
 use crate::recording::Source;
-use crate::usage::FieldMapper;
+use crate::usage::{FieldMapper, Told};
+use crate::words::time_unit;
 use crate::{etcd_log, objects, table};
 use rustc_hash::FxHashMap;
+use std::collections::BTreeSet;
 use tribunal_history::history::Datum;
 
 /// This many bytes are requested at once.
@@ -38,6 +40,10 @@ struct Scan<'a> {
     roles: Vec<&'static str>,
     /// The standard name of each name so far.
     role_of: FxHashMap<Box<str>, &'static str>,
+    /// The units that the names of times have had so far.
+    units: BTreeSet<i64>,
+    /// All records, if their times can only be converted together.
+    held: Option<Vec<Told>>,
 }
 
 /// Passes on all records of an input, and returns notes about its other lines.
@@ -59,17 +65,29 @@ pub(super) fn records(
         error: None,
         roles: Vec::new(),
         role_of: FxHashMap::default(),
+        units: BTreeSet::new(),
+        held: mapping.converts_times().then(Vec::new),
     };
 
     let is_json = matches!(input.peek(AHEAD)?.trim_ascii_start(), [] | [b'{' | b'[', ..]);
-    match source.format {
+    let scanned = match source.format {
         Format::JepsenEdn => {
             objects::edn::each(input, source.name, &mut |line, text, map| scan.map(line, text, map))
         }
         Format::JepsenLog => scan.lines(input),
         _ if is_json => objects::each(input, source.name, &mut |line, text| scan.object(line, text)),
         _ => table::scan(input, source, &mut scan),
-    }?;
+    };
+
+    // A sample may end inside a record, and its caller still wants those before.
+    if let Some((mapper, mut held)) = scan.mapper.take().zip(scan.held.take()) {
+        let error = scan.error.take();
+        mapper.convert_times(&mut held, source.name, &mut scan.notes)?;
+        if held.iter().all(|record| scan.mapped(record, record.text.as_bytes())) {
+            scan.error = error;
+        }
+    }
+    scanned?;
     scan.error.map_or(Ok(scan.notes), Err)
 }
 
@@ -84,28 +102,51 @@ impl Scan<'_> {
     fn role(&mut self, name: &str) -> &'static str {
         let known = self.role_of.get(name).copied();
         known.unwrap_or_else(|| {
-            *self.role_of.entry(name.into()).or_insert(role(name, &self.source.options.mapping))
+            let role = role(name, &self.source.options.mapping);
+            let is_compared =
+                matches!(role, "start" | "end") || role == "time" && self.source.options.is_joined;
+            self.units.extend(time_unit(name).filter(|_| is_compared));
+            *self.role_of.entry(name.into()).or_insert(role)
         })
     }
 
     fn fields(&mut self, line: u64, text: &[u8], mut fields: Vec<(&str, Datum)>) -> bool {
         fields.iter_mut().for_each(|field| restore_integers(&mut field.1));
-        let (mapping, mut record) = (&self.source.options.mapping, Record::new(line));
-        match &mut self.mapper {
-            None => fields.into_iter().for_each(|(name, value)| record.add(self.role(name), name, value)),
-            Some(mapper) => {
-                let mapped = mapper.map(fields);
-                if mapped.is_dropped() {
-                    return true;
-                }
-                for (member, name, value, _) in mapped.fields() {
-                    record.add(mapped_role(member, name, mapping), name, value.clone());
-                }
+        let Some(mapper) = &mut self.mapper else {
+            let mut record = Record::new(line);
+            fields.into_iter().for_each(|(name, value)| record.add(self.role(name), name, value));
+            let taken = self.has_one_unit().and_then(|()| (self.take)(Found::Record(record)));
+            return self.settle(line, text, taken);
+        };
+
+        let mut mapped = mapper.map(fields);
+        mapped.line = line;
+        match &mut self.held {
+            _ if mapped.is_dropped() => {}
+            Some(held) => {
+                mapped.text = String::from_utf8_lossy(text).into();
+                held.push(mapped);
             }
+            None => return self.mapped(&mapped, text),
+        }
+        true
+    }
+
+    fn mapped(&mut self, mapped: &Told, text: &[u8]) -> bool {
+        let mut record = Record::new(mapped.line);
+        for (member, name, value, _) in mapped.fields() {
+            record.add(mapped_role(member, name, &self.source.options.mapping), name, value.clone());
         }
 
         let taken = (self.take)(Found::Record(record));
-        self.settle(line, text, taken)
+        self.settle(mapped.line, text, taken)
+    }
+
+    fn has_one_unit(&self) -> Expected {
+        match self.units.len() {
+            0 | 1 => Ok(()),
+            _ => Err("times in one unit, or a mapping whose `fields` name all of them".into()),
+        }
     }
 
     fn cells(&mut self, line: u64, text: &str, cells: &[Cell<'_>]) -> Result<bool, Fault> {
@@ -115,7 +156,7 @@ impl Scan<'_> {
                 let role = self.role(cell.name);
                 self.roles.push(role);
             }
-            if (self.take)(Found::Cells(line, cells, &self.roles)).is_ok() {
+            if self.has_one_unit().is_ok() && (self.take)(Found::Cells(line, cells, &self.roles)).is_ok() {
                 return Ok(true);
             }
         }

@@ -38,7 +38,7 @@ use crate::json::{Token, typed};
 use crate::ledger;
 use crate::mapping::TXN;
 use crate::names::{Means, Verb};
-use crate::recording::{Recording, Source};
+use crate::recording::{Heed, Recording, Source};
 use plain::FIELDS;
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -187,7 +187,8 @@ impl<'s> Table<'s> {
     /// A history without operations. `name` appears in results and errors.
     #[must_use]
     pub fn new(name: &'s str, options: &'s ReadOptions) -> Self {
-        let source = Source::new(name, Format::Table, options);
+        let words = if options.mapping.converts_times() { Heed::Together } else { Heed::Alone };
+        let source = Source { words, ..Source::new(name, Format::Table, options) };
         Self { source, draft: Draft::new(source, "") }
     }
 

@@ -28,7 +28,7 @@ use crate::header::Header;
 use crate::ledger::Ledger;
 use crate::order::{Backwards, Clock};
 use crate::recording::{Heed, Source};
-use crate::usage::Usage;
+use crate::usage::{Converted, Usage};
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
@@ -87,6 +87,8 @@ pub(super) struct Draft<'s> {
     has_own_names: bool,
     /// The nanoseconds in the unit that the first operation has in the name of its time.
     time_unit: Option<i64>,
+    /// How the times were written, if they have become integers before they came here.
+    converted: Option<Converted>,
     /// A rule has said that the results of some reads mean nothing.
     ignores_results: bool,
     /// How many reads of null were made of other operations.
@@ -130,6 +132,7 @@ impl<'s> Draft<'s> {
             is_sorted: false,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,
+            converted: None,
             implied_nulls: 0,
             ignores_results: false,
             appended: Vec::new(),

@@ -21,7 +21,6 @@ mod extras;
 use super::layouts::{Plain, Simple, Step};
 use super::line::{Draft, Scratch};
 use super::mapped::Mapped;
-use crate::clock::Unit;
 use tribunal_history::history::{Function, OpId, Operation, Outcome, Value};
 
 impl Draft<'_> {
@@ -98,7 +97,7 @@ impl Draft<'_> {
             Simple::Small(value) => value.as_small_int().is_some(),
             Simple::Text(_) => true,
         };
-        is_named && (plain.unit == Unit::Unknown || plain.unit == self.unit())
+        is_named && (plain.unit == self.unit() || plain.unit.factor(self.unit()) == Some(1))
     }
 
     /// Appends an operation. Returns `None` if it must take the general path.

@@ -92,7 +92,8 @@ impl<'a, 's> Draft<'a, 's> {
         if let Err((line, expected)) = self.open.settle() {
             self.refuse(line.into(), b"commit or abort", expected);
         }
-        let Open { name, log, mut error, mut notes, unused, unknown, .. } = std::mem::take(&mut self.open);
+        let Open { name, log, mut error, mut notes, unused, unknown, unit, .. } =
+            std::mem::take(&mut self.open);
         match unused.warnings(self.source) {
             Ok(warnings) => notes.extend(warnings),
             Err(strict) => error = error.or(Some(strict)),
@@ -100,7 +101,7 @@ impl<'a, 's> Draft<'a, 's> {
         if !unknown.is_empty() {
             notes.push(format!("taken for local events: {}", Vec::from_iter(unknown).join(", ")));
         }
-        let history = error.map_or_else(|| Ok(History::of_protocol(log)), Err);
+        let history = error.map_or_else(|| Ok(History::of_protocol(log).written_as(unit.clock())), Err);
         let recording = Recording { notes, ..self.source.recording(&name, history) };
         self.is_over = self.is_over || (self.sink)(recording).is_break();
     }

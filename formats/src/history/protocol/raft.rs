@@ -28,7 +28,7 @@ fn time(line: &str) -> Option<String> {
     let time_at = |at: usize| {
         // The date may touch the logger's name, or the end of a colour.
         let day = words[at].rsplit(['m', '=', '|']).next()?.trim_start_matches("raft").replace('/', "-");
-        let is_time = |time: &String| matches!(Typed::parse(time), Some(Typed::Date(_)));
+        let is_time = |time: &String| matches!(Typed::parse(time), Some(Typed::Date(_) | Typed::Local(_)));
         [format!("{day} {}", words.get(at + 1).unwrap_or(&"")), day].into_iter().find(is_time)
     };
     let times = || (0..words.len()).filter_map(time_at);

@@ -156,10 +156,7 @@ pub(super) fn is_blank(value: &Datum) -> bool {
 
 /// The time that a value spells, as whole units and billionths.
 pub(super) fn time(value: &Datum) -> Option<(i64, u32)> {
-    Some(match Typed::of(value)? {
-        Typed::Whole(whole) | Typed::Date(whole) => (whole, 0),
-        Typed::Fraction(whole, part) => (whole, part),
-    })
+    Typed::of(value).map(Typed::rank)
 }
 
 /// This many nulls or noes in a row, and never another value, are no answers.

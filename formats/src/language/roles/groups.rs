@@ -3,8 +3,9 @@
 use super::column::{Column, Context, time};
 use super::derived::{follows_from_value, travels_with_value};
 use super::reading::{Doubt, Reading, Tried};
-use crate::mapping::{Mapping, TXN};
+use crate::mapping::{DURATION, Mapping, TXN};
 use crate::names::Member;
+use crate::words::fields::{Word, word};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, OpId, ProcessId, Value};
@@ -17,9 +18,10 @@ const STATEMENTS: usize = 16;
 const STATEMENTS_OF_AN_EXAMPLE: usize = 6;
 
 pub(super) fn readings(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) -> Vec<Reading> {
-    [key(column, context), transaction(column, context), clock(column, others, context)]
+    [key(column, context), transaction(column, context)]
         .into_iter()
         .flatten()
+        .chain(clock(column, others, context))
         .collect()
 }
 
@@ -225,13 +227,14 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     Some(Reading::of_field(column, TXN, "it is the id of a transaction", tried))
 }
 
-fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) -> Option<Reading> {
+fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) -> Vec<Reading> {
     let history = context.history;
     // A transaction of statements has a list of their times.
     let at = |column: &Column, op| match column.get(op)? {
         Datum::List(times) if history.function(op) == Function::Txn => time(times.first()?),
         value => time(value),
     };
+    let is_duration = |column: &Column| matches!(word(&column.name), Some(Word::Lasts(_)));
     let grows = |column: &Column| {
         let in_order = |process| {
             history
@@ -240,11 +243,12 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
                 .filter_map(|&op| at(column, op))
                 .is_sorted()
         };
-        history.ops().all(|op| !context.is_ok(op) || at(column, op).is_some())
+        !is_duration(column)
+            && history.ops().all(|op| !context.is_ok(op) || at(column, op).is_some())
             && (0..history.process_count()).all(in_order)
     };
     if history.is_timed() || column.values().next().is_none() || !grows(column) {
-        return None;
+        return Vec::new();
     }
 
     // Of two such fields, the one that is never later is the start.
@@ -258,13 +262,28 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
             && (0..history.process_count())
                 .all(|process| history.program_order(ProcessId::from_index(process)).windows(2).all(follows))
     };
+    let beside = |member: Member, meaning, role: &str, other: &Arc<Column>| {
+        let mut reading = Reading::of_field(column, member.name(), meaning, Tried::ForTimes);
+        reading.mapping.add_field(role, &other.name);
+        reading.columns.push(Arc::clone(other));
+        reading
+    };
+
     if let Some(end) = others.iter().find(|end| is_before(column, end)) {
-        let mut reading = Reading::of_field(column, Member::Start.name(), "it is the start", Tried::ForTimes);
-        reading.mapping.add_field(Member::End.name(), &end.name);
-        return Some(reading);
+        vec![beside(Member::Start, "it is the start", Member::End.name(), end)]
+    } else if others.iter().any(|start| is_before(start, column)) {
+        Vec::new()
+    } else if let Some(duration) = others.iter().find(|other| is_duration(other)) {
+        vec![
+            beside(Member::Start, "it is the start", DURATION, duration),
+            beside(Member::End, "it is the end", DURATION, duration),
+        ]
+    } else {
+        vec![Reading::of_field(
+            column,
+            Member::Time.name(),
+            "it is the instant of each operation",
+            Tried::ForTimes,
+        )]
     }
-    let is_end = others.iter().any(|start| is_before(start, column));
-    (!is_end).then(|| {
-        Reading::of_field(column, Member::Time.name(), "it is the instant of each operation", Tried::ForTimes)
-    })
 }

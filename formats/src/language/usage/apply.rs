@@ -2,7 +2,6 @@
 
 use super::said::Name;
 use super::{Said, Told};
-use crate::clock::Typed;
 use crate::ledger::says_done;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, Test};
 use crate::names::{self, Member, Verb};
@@ -10,11 +9,11 @@ use tribunal_history::history::{Datum, Function};
 
 /// Gives fields their standard meaning, and drops the ignored ones that no rule looks at.
 pub(super) fn fields(row: &mut Told, mapping: &Mapping) {
-    place_all(row, &mapping.fields, mapping.units);
+    place_all(row, &mapping.fields);
     ignore(row, mapping.ignore.iter().filter(|path| !mapping.tests(path)));
 }
 
-fn place_all(row: &mut Told, places: &[Place], units: [Option<i64>; 2]) {
+fn place_all(row: &mut Told, places: &[Place]) {
     // A lock takes its parts first, because a key may share them.
     let is_lock = |place: &&Place| place.member == Some(Member::Lock);
     for place in places.iter().filter(is_lock).chain(places.iter().filter(|place| !is_lock(place))) {
@@ -24,9 +23,6 @@ fn place_all(row: &mut Told, places: &[Place], units: [Option<i64>; 2]) {
             }
             _ => _ = place.paths.iter().any(|path| assign(row, place, path)),
         }
-    }
-    if places.iter().any(|place| *place.role == *DURATION) {
-        end(row, units);
     }
 }
 
@@ -173,6 +169,8 @@ fn assign(row: &mut Told, place: &Place, path: &str) -> bool {
     };
     match place.member {
         Some(member) => row.release(member),
+        // Its name may have its unit.
+        None if *place.role == *DURATION => {}
         None => row.said[at].name = Name::Other((*place.role).into()),
     }
     (row.said[at].member, row.said[at].is_placed) = (place.member, true);
@@ -202,31 +200,6 @@ fn compose(row: &mut Told, member: Member, paths: &[Box<str>]) {
     let Some(key) = (if parts.len() > 1 { Some(Datum::List(parts)) } else { parts.pop() }) else { return };
     row.release(member);
     row.said.push(Said { is_placed: true, ..Said::new(member, key, places[0]) });
-}
-
-/// Computes the end of an operation from its start and its duration. Both become nanoseconds, as dates are.
-fn end(row: &mut Told, [start_unit, unit]: [Option<i64>; 2]) {
-    let number = |value: &Datum| match value {
-        Datum::Int(number) => Some(Typed::Whole(*number)),
-        other => Typed::parse(other.to_string().trim_matches('"')),
-    };
-    let nanoseconds = |typed: Typed, unit: i64| match typed {
-        Typed::Date(time) => Some(time),
-        Typed::Whole(whole) => whole.checked_mul(unit),
-        Typed::Fraction(whole, part) => whole
-            .checked_mul(unit)?
-            .checked_add(i64::try_from(i128::from(part) * i128::from(unit) / 1_000_000_000).ok()?),
-    };
-    let Some(start) = row.get(Member::Start).and_then(number) else { return };
-    let unit = unit.or(start_unit).unwrap_or(1);
-    let start_unit =
-        start_unit.unwrap_or(if matches!(start, Typed::Fraction(..)) { 1_000_000_000 } else { unit });
-    let Some(start) = nanoseconds(start, start_unit) else { return };
-
-    row.set(Member::Start, Datum::Int(start));
-    if let Some(took) = take(row, DURATION).and_then(|(took, _)| nanoseconds(number(&took)?, unit)) {
-        row.set(Member::End, Datum::Int(start.saturating_add(took)));
-    }
 }
 
 fn ignore<'p>(row: &mut Told, paths: impl Iterator<Item = &'p Box<str>>) {
@@ -312,7 +285,7 @@ fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
     }
 
     if !then.fields.is_empty() {
-        place_all(row, &then.fields, mapping.units);
+        place_all(row, &then.fields);
         function(row, mapping);
     }
     if only_selects || then.each.is_some() {

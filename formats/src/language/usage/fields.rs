@@ -1,7 +1,8 @@
 //! Applies the user's mapping to the records of a reader that has functions and fields of its own. Nothing is inferred.
 
 use super::said::Layouts;
-use super::{Told, apply};
+use super::{Told, apply, times};
+use crate::error::FormatError;
 use crate::mapping::Mapping;
 use tribunal_history::history::Datum;
 
@@ -28,5 +29,15 @@ impl<'m> FieldMapper<'m> {
         apply::function(&mut row, self.mapping);
         apply::rules(&mut row, self.mapping);
         row
+    }
+
+    /// Gives the times of all records one unit.
+    pub(crate) fn convert_times(
+        &self,
+        rows: &mut [Told],
+        file: &str,
+        notes: &mut Vec<String>,
+    ) -> Result<(), FormatError> {
+        times::convert(rows, &mut self.mapping.clone(), file, notes).map(|_| ())
     }
 }

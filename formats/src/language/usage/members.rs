@@ -1,9 +1,8 @@
-//! Infers what fields with other names are: times in any unit, fields that identify objects, and the yes or no of a response.
+//! Infers what fields with other names are: fields that identify objects, and the yes or no of a response.
 
 use super::Told;
 use super::answers::yes_or_no;
 use super::zeros::reads;
-use crate::clock::Typed;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
 use crate::words::fields::{Word, word};
@@ -59,19 +58,13 @@ pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &
     let open: BTreeSet<&str> = open.into_iter().collect();
 
     let mut mapping = Mapping::default();
-    let (mut objects, mut lasts) = (Vec::new(), None);
+    let mut objects = Vec::new();
     for name in open.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
         match word(name) {
-            Some(Word::Clock(member, _))
-                if mapping.paths(member).is_empty() && is_clock(rows, name, member) =>
-            {
-                mapping.add_field(member.name(), name);
-            }
-            Some(Word::Lasts(unit)) => lasts = lasts.or(Some((name, unit))),
             Some(Word::Object) => objects.push(name),
             Some(Word::Done(yes)) => done(rows, name, yes, &mut mapping),
             Some(Word::Found) => found(rows, name, &mut mapping),
-            Some(Word::Clock(..)) | None => {}
+            Some(Word::Clock(..) | Word::Lasts(_)) | None => {}
         }
     }
 
@@ -80,9 +73,6 @@ pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &
     };
     if !objects.is_empty() && !is_placed(Member::Key) && !is_placed(Member::Lock) {
         tell_objects_apart(rows, &objects, known, &mut mapping, notes);
-    }
-    if let Some((name, unit)) = lasts {
-        duration(rows, name, unit, &mut mapping, notes);
     }
     mapping
 }
@@ -94,18 +84,6 @@ fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> + Clone {
 /// The value of the field with this original name.
 fn value<'r>(row: &'r Told, name: &str) -> Option<&'r Datum> {
     row.said.iter().find(|said| *said.name == *name).map(|said| &said.value)
-}
-
-/// Whether a field can be the time of events, or the start or end of operations.
-fn is_clock(rows: &[Told], name: &str, member: Member) -> bool {
-    let events = operations(rows).any(|row| row.get(Member::Type).is_some());
-    let is_time = |value: &Datum| match value {
-        Datum::Int(_) | Datum::Float(_) => true,
-        Datum::Text(text) => Typed::parse(text).is_some(),
-        _ => false,
-    };
-    events == (member == Member::Time)
-        && operations(rows).all(|row| row.get(member).is_none() && value(row, name).is_none_or(is_time))
 }
 
 fn is_write(row: &Told) -> bool {
@@ -228,20 +206,6 @@ fn tell_objects_apart(
     }
     let names: Vec<String> = names.iter().map(|name| format!("\"{name}\"")).collect();
     notes.push(format!("{} tells objects apart", names.join(" with ")));
-}
-
-/// Takes a field for the duration of operations that have a start and no end.
-fn duration(rows: &[Told], name: &str, unit: Option<i64>, mapping: &mut Mapping, notes: &mut Vec<String>) {
-    let has_ends =
-        operations(rows).any(|row| row.get(Member::End).is_some() || row.get(Member::Type).is_some());
-    let recorded = || operations(rows).find_map(|row| row.field(Member::Start)).map(|said| &*said.name);
-    let start = mapping.paths(Member::Start).first().map(|path| &**path).or_else(recorded);
-    let Some(start) = start.filter(|_| !has_ends && mapping.paths(Member::End).is_empty()) else { return };
-
-    let own = if let Some(Word::Clock(_, unit)) = word(start) { unit } else { None };
-    mapping.units = [own, unit];
-    mapping.add_field(DURATION, name);
-    notes.push(format!("operations ended \"{name}\" after their start; times are in nanoseconds"));
 }
 
 /// Clocks may start anywhere. Java's `nanoTime` may be negative.

@@ -2,7 +2,7 @@
 
 use super::{
     Op, Told, answers, appends, apply, balances, calls, clients, frames, functions, keys, members, missing,
-    named, overlap, pairs, reshape, results, start, statements, values, vectors, workloads, zeros,
+    named, overlap, pairs, reshape, results, start, statements, times, values, vectors, workloads, zeros,
 };
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
@@ -28,6 +28,8 @@ pub(crate) struct Retold {
     pub(crate) near: Option<named::Wrong>,
     /// The user's mapping, and what was inferred so far.
     pub(crate) mapping: Mapping,
+    /// How its times were written, if they were converted.
+    pub(crate) converted: Option<times::Converted>,
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
     /// The records that the mapping drops.
@@ -52,6 +54,7 @@ impl Retold {
             kind: None,
             near: None,
             mapping,
+            converted: None,
             has_statements: false,
             dropped: Vec::new(),
             initial,
@@ -75,7 +78,8 @@ impl Retold {
         self.apply_given(source)?;
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
-        self.infer_fields(&arguments);
+        self.infer_fields(&arguments, source);
+        self.converted = times::convert(&mut self.rows, &mut self.mapping, source.name, &mut self.notes)?;
         self.find_operations(source);
 
         let ops = pairs(&self.rows);
@@ -193,7 +197,6 @@ impl Retold {
             self.mapping.fields.retain(|known| known.role != place.role);
             self.mapping.fields.push(place);
         }
-        self.mapping.units = [0, 1].map(|at| self.mapping.units[at].or(inferred.units[at]));
         self.mapping.functions.extend(inferred.functions);
         self.mapping.rules.extend(inferred.rules);
     }
@@ -202,13 +205,22 @@ impl Retold {
         self.adopt(Mapping { rules, ..Mapping::default() });
     }
 
-    fn infer_fields(&mut self, arguments: &[&str]) {
+    fn infer_fields(&mut self, arguments: &[&str], source: &Source<'_>) {
         vectors::name_entries(&mut self.rows, &mut self.notes);
         members::release_stamps(&mut self.rows);
         for place in members::synonyms(&self.rows).fields {
             place.paths.iter().for_each(|path| self.mapping.add_field(&place.role, path));
         }
+        if self.infers || source.infers_early() {
+            self.adopt(times::fields::instants(&self.rows, &self.mapping, arguments, self.infers));
+        }
         if self.infers {
+            self.adopt(times::fields::durations(
+                &self.rows,
+                &self.mapping,
+                arguments,
+                source.options.is_joined,
+            ));
             let inferred = members::infer(&self.rows, &self.mapping, arguments, &mut self.notes);
             self.adopt(inferred);
             self.adopt_rules(answers::of_blocking_pops(&self.rows));

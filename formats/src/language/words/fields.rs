@@ -239,10 +239,10 @@ pub(crate) fn is_word(name: &str) -> bool {
     word(name).is_some_and(|word| !matches!(word, Word::Lasts(_)))
 }
 
-/// The start, end or time that a name such as `start_ns` or `sent_at` stands for.
-pub(crate) fn clock(name: &str) -> Option<Member> {
+/// The start, end or time that a name such as `start_ns` or `sent_at` stands for, and the nanoseconds in its unit.
+pub(crate) fn clock(name: &str) -> Option<(Member, Option<i64>)> {
     match word(name)? {
-        Word::Clock(member, unit) if member != Member::Time || unit.is_some() => Some(member),
+        Word::Clock(member, unit) if member != Member::Time || unit.is_some() => Some((member, unit)),
         _ => None,
     }
 }

@@ -32,6 +32,7 @@ pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation)
         let options = Options { spec: Some(spec), settle, ..Options::default() };
         match briefly(|| answer(&history, Model::Eventual, &options)).ok()?.verdict {
             Verdict::Consistent(_) => {
+                let settle = history.duration(settle).replace(' ', "");
                 return Some(format!(
                     "the store may still have been converging: with --settle {settle}, only later reads are final, and eventual holds"
                 ));

@@ -1,5 +1,6 @@
 //! Times as people wrote them. A history counts in integers, and keeps the original notation for reports.
 
+use crate::history::units::{self, SECOND};
 use crate::history::{History, NEVER};
 use jiff_core::civil::UnixEpochDay;
 
@@ -18,9 +19,6 @@ pub enum Clock {
     Columns,
 }
 
-/// Nanoseconds in a second.
-const SECOND: i64 = 1_000_000_000;
-
 impl Clock {
     /// Whether times are shown as the integers that the history has.
     #[must_use]
@@ -31,9 +29,19 @@ impl Clock {
     /// A length of time for people: `27.174 ms` if the times were dates, else in the unit in which they were written.
     #[must_use]
     pub fn duration(self, length: i64) -> String {
-        let units = [(SECOND, "s"), (1_000_000, "ms"), (1_000, "us")];
-        let (unit, name) = units.into_iter().find(|unit| length >= unit.0).unwrap_or((1, "ns"));
-        if self == Self::Dates { format!("{} {name}", fraction(length, unit)) } else { self.text(length) }
+        self.duration_at((self == Self::Dates).then_some(SECOND), length)
+    }
+
+    /// The same, with a unit if the number of ticks in a second is known.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn duration_at(self, ticks_per_second: Option<i64>, length: i64) -> String {
+        let Some(second) = ticks_per_second else { return self.text(length) };
+
+        // A unit that is shorter than a tick would pretend a precision.
+        let nanoseconds = i128::from(length.max(1)) * i128::from(SECOND) / i128::from(second);
+        let (name, unit) = units::fitting(nanoseconds.try_into().unwrap_or(i64::MAX));
+        format!("{} {name}", fraction(length, (second / (SECOND / unit)).max(1)))
     }
 
     fn text(self, time: i64) -> String {

@@ -24,9 +24,8 @@ impl Draft<'_> {
         self.has_own_names = self.has_own_names
             || found.lent.iter().any(|&(field, name)| found.called.name(name) != field.name())
             || row.scanned.is_some_and(|scanned| scanned.event.form.has_lent());
-        if op.index() == 0 {
-            let time = found.lent.iter().find(|lent| matches!(lent.0, Field::Start | Field::Time));
-            self.time_unit = time.and_then(|&(_, name)| time_unit(found.called.name(name)));
+        if op.index() == 0 || self.is_joined() {
+            self.note_unit(row, op, found);
         }
 
         let event = self.last.filter(|_| row.has(Field::Type)).map(|(_, is_answer)| !is_answer);
@@ -67,6 +66,16 @@ impl Draft<'_> {
         event
             .unknown_fields()
             .try_for_each(|(name, at)| self.left_over(row, op, name, &|| event.value_at(at, format), found))
+    }
+
+    /// Notes the unit in the name of the first time. If another file names none, only the whole history shows its unit.
+    fn note_unit(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
+        let unit = time_unit(found.name(if row.has(Field::Start) { Field::Start } else { Field::Time }));
+        if op.index() == 0 {
+            self.time_unit = unit;
+        } else if unit != self.time_unit {
+            self.source.doubt();
+        }
     }
 
     /// Accounts for one of tribunal's members that means nothing on this line.

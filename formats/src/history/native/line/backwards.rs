@@ -33,10 +33,7 @@ impl Draft<'_> {
             Token::Int(index) => Some(index),
             _ => None,
         };
-        let time = typed(row.get(Field::Time)).map(|typed| match typed {
-            Typed::Whole(time) | Typed::Date(time) => (time, 0),
-            Typed::Fraction(whole, part) => (whole, part),
-        });
+        let time = typed(row.get(Field::Time)).map(Typed::rank);
         let line = (row.text.into(), row.line, row.offset);
         match &mut self.backwards {
             Some(backwards) => backwards.push((index, time), line),

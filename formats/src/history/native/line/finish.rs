@@ -5,11 +5,9 @@ use crate::error::{ErrorKind, FormatError};
 use crate::format::{EventOrder, NilRead};
 use crate::input::Line;
 use crate::language::hints;
-use crate::mapping::{DURATION, Mapping};
-use crate::names::Member;
+use crate::mapping::Mapping;
 use crate::recording::{Recording, Source};
 use crate::roles::AbsentResults;
-use crate::words::time_unit;
 use crate::{absent, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
@@ -75,8 +73,7 @@ impl Draft<'_> {
         let history = match history {
             Ok(history) => {
                 let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
-                let history =
-                    self.with_absent_results(history, mapping).with_time_unit(self.unit_of_times(mapping));
+                let history = self.with_absent_results(self.with_unit(history, mapping), mapping);
                 let (history, warnings) = self.ledger.conclude(history, &self.source, mapping);
                 self.notes.extend(warnings);
                 Ok(history)
@@ -105,24 +102,13 @@ impl Draft<'_> {
                 .map_err(|error| FormatError::history(self.source.name, 0, error))?;
         }
         self.notes.extend(order::drains(&mut builder, options));
-        builder.set_clock(self.unit.clock());
+        builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
 
         let history = self.source.finish(builder)?;
         let history = if is_ordered { history } else { history.without_times() };
         let is_excerpt = self.header.as_ref().is_some_and(|header| header.is_excerpt)
             || begins_late && history.ops().all(|op| history.function(op) == Function::Read);
         Ok(if is_excerpt { history.as_excerpt() } else { history })
-    }
-
-    /// The nanoseconds in one unit of the times, as far as the mapping or the names of the fields say.
-    fn unit_of_times(&self, mapping: &Mapping) -> Option<i64> {
-        if mapping.fields.iter().any(|place| *place.role == *DURATION) {
-            // Adding the durations has converted the times.
-            return mapping.units.iter().any(Option::is_some).then_some(1);
-        }
-
-        let mut names = mapping.paths(Member::Start).iter().chain(mapping.paths(Member::Time));
-        mapping.units[0].or_else(|| names.find_map(|name| time_unit(name))).or(self.time_unit)
     }
 
     /// Gives [absent results](crate::absent) the meaning that the mapping names, or notes that they have two.
@@ -194,7 +180,7 @@ impl Draft<'_> {
         }
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
         // The type decides what a line means, so a piece counts only if it was read as the same type.
-        let fits = fits && self.declared() == piece.declared();
+        let fits = fits && self.declared() == piece.declared() && piece.told.is_none();
         if !fits || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
             return None;
         }

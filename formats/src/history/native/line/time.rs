@@ -3,8 +3,12 @@
 use super::super::row::{Field, Row};
 use super::Draft;
 use crate::clock::{Timed, Typed, Unit};
-use crate::error::FormatError;
+use crate::error::{ErrorKind, FormatError};
 use crate::json::Token;
+use crate::mapping::Mapping;
+use crate::usage::has_several_units;
+use crate::words::time_unit;
+use tribunal_history::history::History;
 
 impl Draft<'_> {
     /// When an operation started and ended, as far as that was recorded.
@@ -43,6 +47,12 @@ impl Draft<'_> {
         match typed(token).and_then(|typed| self.unit.take(typed)) {
             Some(Timed::At(time)) => Ok(Some(time)),
             Some(Timed::Rescaled { time, by }) if self.builder.scale_times(by) => Ok(Some(time)),
+            None if matches!(typed(token), Some(Typed::Local(_))) => {
+                let error = row.wrong(field, "a time whose day follows from the earlier ones");
+                Err(error
+                    .kind(ErrorKind::Unexplained)
+                    .help("set `dates` or `midnight` in the `units` of a mapping"))
+            }
             _ => Err(Self::out_of_range(row, field)),
         }
     }
@@ -54,8 +64,28 @@ impl Draft<'_> {
         row.wrong(field, expected).help("every time of a history in one unit, from one clock")
     }
 
+    /// Gives a history the unit of its times, as far as the mapping or the names of the fields say.
+    pub(super) fn with_unit(&self, history: History, mapping: &Mapping) -> History {
+        if let Some(converted) = self.converted {
+            return history.with_time_unit(converted.unit);
+        }
+
+        if has_several_units(history.recorded_times()) {
+            self.source.doubt();
+        }
+
+        let mut names = mapping.paths(Field::Start).iter().chain(mapping.paths(Field::Time));
+        let named = names.find_map(|name| time_unit(name)).or(self.time_unit);
+        history.with_time_unit(mapping.units.start.or(named))
+    }
+
     /// Converts the times of a piece and of this history to the same unit. Returns false if that is impossible.
     pub(super) fn same_unit(&mut self, piece: &mut Self) -> bool {
+        if self.time_unit != piece.time_unit && !self.builder.is_empty() && !piece.builder.is_empty() {
+            self.source.doubt();
+        }
+        self.time_unit = self.time_unit.or(piece.time_unit);
+
         if self.unit == piece.unit {
             return true;
         }

@@ -91,6 +91,7 @@ impl Draft<'_> {
             }
         };
         self.notes.extend(retold.notes);
+        self.converted = retold.converted;
         self.ledger.has_statements = retold.has_statements;
         if let Some(kind) = retold.kind {
             self.header.get_or_insert_default().spec = Some(kind);

@@ -80,10 +80,7 @@ fn interval(rows: &[Told], op: Op) -> [Time; 2] {
     if op.answer != Some(op.call) {
         return [(op.call as i64, 0), op.answer.map_or(NEVER, |at| (at as i64, 0))];
     }
-    let time = |member| match Typed::parse(rows[op.call].get(member)?.to_string().trim_matches('"'))? {
-        Typed::Whole(time) | Typed::Date(time) => Some((time, 0)),
-        Typed::Fraction(whole, part) => Some((whole, part)),
-    };
+    let time = |member| Typed::of(rows[op.call].get(member)?).map(Typed::rank);
     [time(Member::Start).unwrap_or_default(), time(Member::End).unwrap_or(NEVER)]
 }
 

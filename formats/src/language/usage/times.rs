@@ -1,0 +1,119 @@
+//! Decides the clock of a history, and converts its times to one unit.
+//!
+//! No cell decides for itself. Each column gets its meaning from the mapping, or else its name, or else all its values: [`numbers`] get a
+//! unit, dates and times of day their [`days`], and [`durations`] become ends. If two readings remain that order the operations
+//! differently, the error names both. Times that can be compared as they stand are left to the reader.
+
+mod columns;
+mod days;
+mod durations;
+pub(super) mod fields;
+mod numbers;
+
+pub(crate) use numbers::has_several_units;
+
+use super::Told;
+use crate::clock::factor;
+use crate::error::{ErrorKind, FormatError};
+use crate::mapping::{Mapping, PASTE, Units};
+use crate::names::Member;
+use columns::Column;
+use tribunal_history::history::{Clock, Datum, units};
+
+/// How times were written before they became integers.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Converted {
+    pub(crate) clock: Clock,
+    /// The nanoseconds in the recorded unit, if that is known.
+    pub(crate) unit: Option<i64>,
+}
+
+/// Times that have no single meaning.
+struct Unclear {
+    /// The record that shows it.
+    row: usize,
+    found: String,
+    expected: &'static str,
+    /// The end of a sentence that begins with "if", and the entries for that case.
+    readings: Vec<(String, Units)>,
+}
+
+/// Converts the times of all records if they need that, and adds to the mapping what was decided.
+pub(super) fn convert(
+    rows: &mut [Told],
+    mapping: &mut Mapping,
+    file: &str,
+    notes: &mut Vec<String>,
+) -> Result<Option<Converted>, FormatError> {
+    let given = mapping.units;
+
+    decide(rows, mapping, notes).map_err(|Unclear { row, found, expected, readings }| {
+        let error = FormatError::new(file, rows[row].line, 0, &found, expected).kind(ErrorKind::Unexplained);
+        let case = |(meaning, units): &(String, Units)| {
+            format!("if {meaning}: {}", Mapping { units: units.or(given), ..Mapping::default() }.inline())
+        };
+        let cases: Vec<String> = readings.iter().map(case).collect();
+        if cases.is_empty() { error } else { error.help(format!("{PASTE}, {}", cases.join("; "))) }
+    })
+}
+
+fn decide(
+    rows: &mut [Told],
+    mapping: &mut Mapping,
+    notes: &mut Vec<String>,
+) -> Result<Option<Converted>, Unclear> {
+    let (mut instants, mut lengths) = columns::of(rows, mapping);
+    let has_moved = days::place(&mut instants, rows, &mut mapping.units, notes)?;
+    let are_mixed = numbers::give_units(&mut instants, mapping.units, notes)?;
+    if instants.is_empty() || !has_moved && !are_mixed && lengths.is_empty() {
+        return Ok(None);
+    }
+
+    for length in &mut lengths {
+        durations::give_unit(length, &mut instants, rows, mapping)?;
+        notes.extend(length.is_number().then(|| durations::note(length, &instants)));
+    }
+    if let ([start], [length]) = (&instants[..], &lengths[..]) {
+        let start = start.unit.filter(|_| start.is_number());
+        mapping.units = mapping.units.or(Units { start, duration: length.unit, ..Units::default() });
+    }
+
+    // Where no unit is known, all columns have the same.
+    let has_fractions = instants.iter().chain(&lengths).any(Column::has_fractions);
+    let common = if has_fractions { factor(instants[0].greatest()) } else { 1 };
+    write(rows, &instants, &lengths, common)?;
+
+    let unit = instants.iter().filter_map(|column| column.unit).min();
+    let clock = match unit.unwrap_or(common) {
+        _ if !instants.iter().all(Column::is_number) => Clock::Dates,
+        1 => Clock::Integers,
+        ticks => Clock::Fractions(ticks),
+    };
+    Ok(Some(Converted { clock, unit }))
+}
+
+/// Replaces each time by an integer, and each duration by the end or the start that follows from it.
+fn write(rows: &mut [Told], instants: &[Column], lengths: &[Column], common: i64) -> Result<(), Unclear> {
+    for column in instants.iter().chain(lengths) {
+        let unit = column.unit.unwrap_or(common);
+
+        for &(at, typed) in &column.cells {
+            let time = typed.scaled(unit).ok_or_else(|| Unclear {
+                row: at,
+                found: format!("more than 292 years as {column}, which is in {}", units::name(unit)),
+                expected: "a time in that unit, or another in the `units` of a mapping",
+                readings: Vec::new(),
+            })?;
+
+            let row = &mut rows[at];
+            let (member, time) = match (column.member, row.get(Member::Start), row.get(Member::End)) {
+                (Some(member), ..) => (member, time),
+                (None, Some(Datum::Int(start)), _) => (Member::End, start.saturating_add(time)),
+                (None, None, Some(Datum::Int(end))) => (Member::Start, end.saturating_sub(time)),
+                _ => continue,
+            };
+            row.set(member, Datum::Int(time));
+        }
+    }
+    Ok(())
+}

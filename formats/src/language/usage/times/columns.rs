@@ -1,0 +1,106 @@
+//! The times of records, column by column.
+
+use crate::clock::Typed;
+use crate::mapping::Mapping;
+use crate::names::Member;
+use crate::usage::Told;
+use crate::usage::said::{Name, Said};
+use crate::words::time_unit;
+use std::fmt;
+use tribunal_history::history::{Datum, units};
+
+/// The numbers, or else the dates, that records have under one name.
+pub(super) struct Column {
+    pub(super) name: Name,
+    /// `None` for a duration.
+    pub(super) member: Option<Member>,
+    /// Each time with the place of its record; at least one.
+    pub(super) cells: Vec<(usize, Typed)>,
+    /// The nanoseconds in its unit, once that is known.
+    pub(super) unit: Option<i64>,
+}
+
+/// The columns of instants, and those of durations, which are taken out of their records. What is no time is left to the reader.
+pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> (Vec<Column>, Vec<Column>) {
+    let durations: Vec<&str> = mapping.durations().collect();
+    let is_duration =
+        |said: &Said| said.is_placed && said.member.is_none() && durations.contains(&&*said.name);
+    let mut columns = Vec::new();
+
+    for (at, row) in rows.iter_mut().enumerate() {
+        // Beside a whole operation, a `time` is a remark.
+        let is_whole = row.get(Member::F).is_some() && row.get(Member::Type).is_none();
+        let [start, end] =
+            [Member::Start, Member::End].map(|member| row.field(member).map(|said| &said.name));
+        let has_interval = start != end;
+
+        row.said.retain(|said| {
+            match said.member {
+                Some(Member::Start | Member::End) if is_whole => add(&mut columns, at, said),
+                Some(Member::Time) if !is_whole => add(&mut columns, at, said),
+                Some(Member::Until) => add(&mut columns, at, said),
+                None if has_interval && is_duration(said) => {
+                    add(&mut columns, at, said);
+                    return false;
+                }
+                _ => {}
+            }
+            true
+        });
+    }
+
+    columns.sort_by_key(|column| column.member);
+    columns.into_iter().partition(|column| column.member.is_some())
+}
+
+fn add(columns: &mut Vec<Column>, row: usize, said: &Said) {
+    let Some(typed) = Typed::of(&said.value) else { return };
+    let is_own = |column: &&mut Column| {
+        column.member == said.member && column.name == said.name && column.is_number() == typed.is_number()
+    };
+
+    match columns.iter_mut().find(is_own) {
+        Some(column) => column.cells.push((row, typed)),
+        None => columns.push(Column {
+            name: said.name.clone(),
+            member: said.member,
+            cells: vec![(row, typed)],
+            unit: (!typed.is_number()).then_some(1),
+        }),
+    }
+}
+
+impl Column {
+    pub(super) fn is_number(&self) -> bool {
+        self.cells[0].1.is_number()
+    }
+
+    pub(super) fn has_fractions(&self) -> bool {
+        self.cells.iter().any(|cell| matches!(cell.1, Typed::Fraction(..)))
+    }
+
+    /// Its numbers without their fractions.
+    pub(super) fn wholes(&self) -> impl Iterator<Item = i64> {
+        self.cells.iter().map(|cell| cell.1.rank().0)
+    }
+
+    pub(super) fn greatest(&self) -> i64 {
+        self.wholes().max().unwrap_or(0)
+    }
+
+    /// The unit in its name, unless its values are too large for that, as milliseconds in `start_epoch` are.
+    pub(super) fn named_unit(&self) -> Option<i64> {
+        time_unit(&self.name).filter(|&unit| self.cells[0].1.scaled(unit).is_some())
+    }
+
+    /// The unit in which it counts from 1970, if it looks like that.
+    pub(super) fn epoch_unit(&self) -> Option<i64> {
+        units::of_epoch(self.wholes().min()?, self.greatest())
+    }
+}
+
+impl fmt::Display for Column {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Datum::text(&self.name).fmt(f)
+    }
+}

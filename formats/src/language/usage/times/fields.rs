@@ -1,0 +1,75 @@
+//! Infers which fields are times and durations. Records from several sources may have different names for one of them.
+
+use crate::clock::Typed;
+use crate::mapping::{DURATION, Mapping};
+use crate::names::Member;
+use crate::usage::{Told, functions};
+use crate::words::clock;
+use crate::words::fields::{Word, word};
+use rustc_hash::FxHashSet;
+use std::collections::BTreeSet;
+use tribunal_history::history::Datum;
+
+/// The starts and ends of operations, or the times of events. Without `takes_all`, only those that a first reading takes.
+pub(in crate::language::usage) fn instants(
+    rows: &[Told],
+    known: &Mapping,
+    arguments: &[&str],
+    takes_all: bool,
+) -> Mapping {
+    let has_events = operations(rows).any(|row| row.get(Member::Type).is_some());
+    let is_time =
+        |value: &Datum| matches!(value, Datum::Null | Datum::Float(_)) || Typed::of(value).is_some();
+    let mut mapping = Mapping::default();
+
+    for name in open_names(rows, arguments).filter(|name| takes_all || clock(name).is_some()) {
+        let Some(Word::Clock(member, _)) = word(name) else { continue };
+        let has_other = |row: &Told| {
+            row.get(member).is_some() || mapping.paths(member).iter().any(|path| row.named(path).is_some())
+        };
+        let fits = |row: &Told| row.named(name).is_none_or(|value| is_time(value) && !has_other(row));
+
+        if has_events == (member == Member::Time) && operations(rows).all(fits) {
+            known.paths(member).iter().for_each(|path| mapping.add_field(member.name(), path));
+            mapping.add_field(member.name(), name);
+        }
+    }
+    mapping
+}
+
+/// The durations of operations that have a start and no end. Of joined files, some may have ends.
+pub(in crate::language::usage) fn durations(
+    rows: &[Told],
+    known: &Mapping,
+    arguments: &[&str],
+    is_joined: bool,
+) -> Mapping {
+    let mut mapping = Mapping::default();
+    if known.durations().next().is_some() {
+        return mapping;
+    }
+
+    for name in open_names(rows, arguments).filter(|name| matches!(word(name), Some(Word::Lasts(_)))) {
+        let concerned = || operations(rows).filter(|row| !is_joined || row.named(name).is_some());
+        let has_end = |row: &Told| {
+            row.get(Member::End).or(row.get(Member::Type)).is_some()
+                || row.named(name).is_some() && mapping.durations().any(|other| row.named(other).is_some())
+        };
+
+        if !concerned().any(has_end) && concerned().any(|row| row.get(Member::Start).is_some()) {
+            mapping.add_field(DURATION, name);
+        }
+    }
+    mapping
+}
+
+fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> {
+    rows.iter().filter(|row| row.is_operation())
+}
+
+/// The names of the fields that have no meaning yet, and are no arguments of the user's data type.
+fn open_names<'r>(rows: &'r [Told], arguments: &[&str]) -> impl Iterator<Item = &'r str> {
+    let names: FxHashSet<&str> =
+        operations(rows).flat_map(Told::open_fields).map(|said| &*said.name).collect();
+    BTreeSet::from_iter(names).into_iter().filter(|name| !arguments.contains(&&*functions::plain(name)))
+}

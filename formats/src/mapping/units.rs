@@ -1,0 +1,83 @@
+//! The entry `units` of a mapping: how the times of a history are written.
+
+use super::{DURATION, Mapping, Place};
+use crate::names::Member;
+use crate::words::time_unit;
+use std::fmt;
+
+/// The clock of a history, as far as it is known. A unit is given by its nanoseconds.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Units {
+    /// Also the unit of the times of events.
+    pub(crate) start: Option<i64>,
+    pub(crate) end: Option<i64>,
+    pub(crate) duration: Option<i64>,
+    pub(crate) dates: Option<DayOrder>,
+    /// Times of day pass midnight.
+    pub(crate) midnight: Option<bool>,
+}
+
+/// What `12/01/2026` begins with.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum DayOrder {
+    DayFirst,
+    MonthFirst,
+}
+
+impl DayOrder {
+    pub(crate) const ALL: [Self; 2] = [Self::DayFirst, Self::MonthFirst];
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::DayFirst => "day-first",
+            Self::MonthFirst => "month-first",
+        }
+    }
+}
+
+impl Units {
+    /// These, with what they leave open from the others.
+    pub(crate) fn or(self, other: Self) -> Self {
+        Self {
+            start: self.start.or(other.start),
+            end: self.end.or(other.end),
+            duration: self.duration.or(other.duration),
+            dates: self.dates.or(other.dates),
+            midnight: self.midnight.or(other.midnight),
+        }
+    }
+}
+
+// A checkpoint knows its run by this text, so entries that are not given must not change it.
+impl fmt::Debug for Units {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { start, end, duration, dates, midnight } = *self;
+        f.debug_list().entries([start, duration]).entries(end).entries(dates).entries(midnight).finish()
+    }
+}
+
+impl Mapping {
+    /// The fields that say how long an operation took.
+    pub(crate) fn durations(&self) -> impl Iterator<Item = &str> {
+        self.paths_where(|place| *place.role == *DURATION)
+    }
+
+    /// Whether times cannot be compared as they stand, so that their whole columns are needed.
+    pub(crate) fn converts_times(&self) -> bool {
+        use Member::{End, Start, Time, Until};
+
+        let instants = || self.paths_where(|place| matches!(place.member, Some(Start | End | Time | Until)));
+        let first = instants().next().and_then(time_unit);
+
+        self.durations().next().is_some()
+            || instants().any(|path| time_unit(path) != first)
+            || self.units.end.is_some()
+            || self.units.dates.is_some()
+            || self.units.midnight.is_some()
+    }
+
+    fn paths_where(&self, is_wanted: fn(&&Place) -> bool) -> impl Iterator<Item = &str> {
+        let places = self.fields.iter().chain(self.rules.iter().flat_map(|rule| &rule.then.fields));
+        places.filter(is_wanted).flat_map(|place| &place.paths).map(|path| &**path)
+    }
+}
