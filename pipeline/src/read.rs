@@ -43,7 +43,7 @@ impl Reader {
     pub fn options(&self) -> ReadOptions {
         let mut options = self.parsing.clone();
         self.spec.iter().for_each(|of| of.ask_for(&mut options));
-        options.spec = self.asked().map(|spec| spec.name().to_owned());
+        options.spec = self.asked().map(|spec| spec.name().to_owned()).or(options.spec);
         options.types.extend(self.listed().filter_map(|(name, of)| Some((name.to_owned(), of.declared()?))));
 
         let of_keys = if let Some(Datum::Map(pairs)) = &self.initial_of { &pairs[..] } else { &[] };
@@ -70,9 +70,16 @@ impl Reader {
         self.asked().filter(|&spec| spec != SpecKind::Bank)
     }
 
-    /// The data type that was asked for.
+    /// The data type that was asked for, by the option or else by the mapping.
     fn asked(&self) -> Option<SpecKind> {
-        match (self.spec.as_ref().map(DataType::kind), self.is_unordered) {
+        let spec = self.spec.as_ref().map(DataType::kind);
+        #[cfg(feature = "formats")]
+        let spec = spec.or_else(|| {
+            let name = self.parsing.spec.as_deref()?;
+            SpecKind::from_name(name).filter(|_| self.listed().all(|own| own.0 != name))
+        });
+
+        match (spec, self.is_unordered) {
             (Some(SpecKind::Queue), true) => Some(SpecKind::Bag),
             (Some(SpecKind::PriorityQueue), true) => Some(SpecKind::PriorityBag),
             (spec, _) => spec,

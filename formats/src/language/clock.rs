@@ -112,7 +112,7 @@ impl Typed {
 }
 
 /// Removes the thousands separators from a number as spreadsheets show it: `1,766,206,800.5`. `None` if it is not such a number,
-/// or has only one group, which may be a fraction.
+/// or ends in its only group, which may be a fraction.
 fn ungrouped(text: &str) -> Option<String> {
     let parts = text.chars().find(|c| !c.is_ascii_digit())?;
     if !matches!(parts, ',' | '.' | ' ' | '\'' | '’' | '_' | '\u{a0}' | '\u{202f}') {
@@ -133,7 +133,7 @@ fn ungrouped(text: &str) -> Option<String> {
         number.extend(fraction.into_iter().flat_map(|fraction| [".", fraction]));
         count += 1;
     }
-    (count > 1).then_some(number)
+    (count > 1 || number.contains('.')).then_some(number)
 }
 
 impl Unit {
@@ -200,14 +200,10 @@ impl Unit {
     }
 }
 
-/// The nanoseconds in the unit of such a number, if it counts from 1970. Otherwise the unit is seconds.
+/// The nanoseconds in the largest unit that such a number can have. If it counts from 1970, that is its unit.
+#[inline]
 pub(crate) fn factor(whole: i64) -> i64 {
-    match whole {
-        ..100_000_000_000 => 1_000_000_000,
-        100_000_000_000..100_000_000_000_000 => 1_000_000,
-        100_000_000_000_000..100_000_000_000_000_000 => 1_000,
-        _ => 1,
-    }
+    [1_000_000_000, 1_000_000, 1_000].into_iter().find(|unit| whole < i64::MAX / unit).unwrap_or(1)
 }
 
 /// The digits after a point, in billionths. Further digits are cut off.
@@ -246,6 +242,7 @@ mod tests {
             ("1766206800.123", Some(Typed::Fraction(1_766_206_800, 123_000_000))),
             ("3,5", Some(Typed::Fraction(3, 500_000_000))),
             ("3,500", None),
+            ("3,500.5", Some(Typed::Fraction(3_500, 500_000_000))),
             ("1766206800,100", Some(Typed::Fraction(1_766_206_800, 100_000_000))),
             ("1,766,206,800.5", Some(Typed::Fraction(1_766_206_800, 500_000_000))),
             ("1.766.206.800,5", Some(Typed::Fraction(1_766_206_800, 500_000_000))),

@@ -181,10 +181,13 @@ impl Usage {
         let mut retold = Retold::new(self.rows, source, initial);
         let done = retold.standardize(source, header);
         if let Some((survey, fields)) = source.options.survey.as_ref().zip(fields) {
-            survey.add(
-                source.name_of(history),
-                Found::new(retold.mapping.clone(), fields, &retold.rows, &retold.dropped),
-            );
+            let mut found = Found::new(retold.mapping.clone(), fields, &retold.rows, &retold.dropped);
+            // A script is no part of a mapping, and the types of parts are in its rules.
+            let is_built_in =
+                |spec: &String| spec != SpecKind::Custom.name() && source.options.part.is_none();
+            found.mapping.spec =
+                found.mapping.spec.or_else(|| source.options.spec.clone().filter(is_built_in));
+            survey.add(source.name_of(history), found);
         }
         match done {
             Ok(()) => Ok(retold),

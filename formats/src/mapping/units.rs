@@ -3,10 +3,9 @@
 use super::{DURATION, Mapping, Place};
 use crate::names::Member;
 use crate::words::time_unit;
-use std::fmt;
 
 /// The clock of a history, as far as it is known. A unit is given by its nanoseconds.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub(crate) struct Units {
     /// Also the unit of the times of events.
     pub(crate) start: Option<i64>,
@@ -45,14 +44,6 @@ impl Units {
             dates: self.dates.or(other.dates),
             midnight: self.midnight.or(other.midnight),
         }
-    }
-}
-
-// A checkpoint knows its run by this text, so entries that are not given must not change it.
-impl fmt::Debug for Units {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { start, end, duration, dates, midnight } = *self;
-        f.debug_list().entries([start, duration]).entries(end).entries(dates).entries(midnight).finish()
     }
 }
 

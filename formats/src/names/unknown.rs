@@ -18,7 +18,8 @@ type Inferred = (Member, Option<i64>);
 /// What names were found to mean, so that each is looked up once.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Called {
-    rows: Vec<(Box<str>, Means)>,
+    /// Each name with its meaning, and the unit of time in it.
+    rows: Vec<(Box<str>, Means, Option<i64>)>,
     by_name: FxHashMap<Box<str>, u32>,
     /// The meaning of a name that is no alias, with the unit of time in it.
     pub(crate) infer: Option<fn(&str) -> Option<Inferred>>,
@@ -34,24 +35,30 @@ impl Called {
             return (self.rows[row as usize].1, row);
         }
         let row = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
-        let means = match Member::called(name).or_else(|| self.clock(name)) {
-            Some(member) => Means::Member(member),
-            None => Means::Nothing,
-        };
-        self.rows.push((name.into(), means));
+        let (means, unit) =
+            match Member::called(name).map(|member| (member, None)).or_else(|| self.clock(name)) {
+                Some((member, unit)) => (Means::Member(member), unit),
+                None => (Means::Nothing, None),
+            };
+        self.rows.push((name.into(), means, unit));
         self.by_name.insert(name.into(), row);
         (means, row)
     }
 
     /// The time that a name stands for. One in a second unit stays unknown, so that the history is read as a whole.
-    fn clock(&mut self, name: &str) -> Option<Member> {
+    fn clock(&mut self, name: &str) -> Option<Inferred> {
         let (member, unit) = self.infer?(name)?;
         self.unit = self.unit.or(unit);
-        (unit.is_none() || unit == self.unit).then_some(member)
+        (unit.is_none() || unit == self.unit).then_some((member, unit))
+    }
+
+    /// The unit of time in the name of a row.
+    pub(crate) fn unit(&self, row: u32) -> Option<i64> {
+        self.rows.get(row as usize)?.2
     }
 
     /// The name of a row.
     pub(crate) fn name(&self, row: u32) -> &str {
-        self.rows.get(row as usize).map_or("", |(name, _)| name)
+        self.rows.get(row as usize).map_or("", |(name, ..)| name)
     }
 }

@@ -11,7 +11,7 @@ use crate::names::Member;
 use crate::recording::Recording;
 use crate::roles::is_unused;
 use crate::survey::Survey;
-use crate::usage::Inspection;
+use crate::usage::{Inspection, has_several_units};
 use crate::{detect, logs, table};
 use std::sync::Arc;
 
@@ -73,6 +73,11 @@ pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recordin
     }
 
     let is_log = history.log().is_some() || history.stream().is_some();
+    if is_log && has_several_units(history.recorded_times()) {
+        let error =
+            FormatError::new(&recording.name, 0, 0, "times since 1970 in several units", "one unit in a log");
+        return Recording { history: Err(error.kind(ErrorKind::Content)), ..recording };
+    }
     if options.keyed == Some(true) && (is_log || !has_fields) {
         let what = if is_log { "logs and streams".into() } else { format!("the format {format}") };
         if options.insists_on_keys || options.is_strict {

@@ -114,6 +114,28 @@ fn every_command_reads_by_the_mapping() {
 }
 
 #[test]
+fn the_printed_mapping_gives_the_same_result_for_every_data_type() {
+    for (spec, operations) in forms::of_every_type() {
+        let folder = folder(&[("run", &forms::text(&operations, forms::Form::Lines))]);
+        let result = |args: &[&str]| {
+            let ran = run_in(folder.path(), &[&["check", "run", "--format=jsonl"], args].concat());
+            let result = &crate::support::objects(&ran.out)[0];
+            // An error has a data type only if one was named.
+            let about = if ran.code == 2 { "error" } else { "spec" };
+            (ran.code, [about, "verdict", "reads"].map(|name| result[name].clone()))
+        };
+
+        for given in [&["--spec", spec][..], &[]] {
+            let printed = run_in(folder.path(), &[&["inspect", "run", "--format=toml"], given].concat());
+            if printed.code == 0 || !given.is_empty() {
+                std::fs::write(folder.path().join("printed.toml"), &printed.out).unwrap();
+                assert_eq!(result(&["--mapping", "printed.toml"]), result(given), "{spec}: {}", printed.out);
+            }
+        }
+    }
+}
+
+#[test]
 fn a_bad_mapping_is_an_error_with_its_line() {
     for (entry, word) in [
         ("feilds = {}", "feilds"),

@@ -48,7 +48,8 @@ pub(super) fn convert(
     let given = mapping.units;
 
     decide(rows, mapping, notes).map_err(|Unclear { row, found, expected, readings }| {
-        let error = FormatError::new(file, rows[row].line, 0, &found, expected).kind(ErrorKind::Unexplained);
+        let error = FormatError::new(file, rows[row].line, 0, "", expected).kind(ErrorKind::Unexplained);
+        let error = FormatError { found, ..error };
         let case = |(meaning, units): &(String, Units)| {
             format!("if {meaning}: {}", Mapping { units: units.or(given), ..Mapping::default() }.inline())
         };
@@ -62,7 +63,7 @@ fn decide(
     mapping: &mut Mapping,
     notes: &mut Vec<String>,
 ) -> Result<Option<Converted>, Unclear> {
-    let (mut instants, mut lengths) = columns::of(rows, mapping);
+    let (mut instants, mut lengths) = columns::of(rows, mapping)?;
     let has_moved = days::place(&mut instants, rows, &mut mapping.units, notes)?;
     let are_mixed = numbers::give_units(&mut instants, mapping.units, notes)?;
     if instants.is_empty() || !has_moved && !are_mixed && lengths.is_empty() {

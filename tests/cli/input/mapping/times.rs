@@ -6,6 +6,7 @@ use super::{run, said};
 use crate::support::{Ran, folder, objects, run_in};
 use fastrand::Rng;
 use recorder::{Recorder, STALE_BY, Second, Stated};
+use serde_json::json;
 use tempfile::TempDir;
 use tribunal::Check;
 use tribunal::formats::Mapping;
@@ -204,5 +205,28 @@ fn times_that_fit_no_reading_are_refused() {
         let rows = Vec::from_iter(times.iter().map(|time| format!("a,read,null,{time},{time}\n")));
         let ran = run(&format!("client,op,value,start,end\n{}", rows.concat()), "", &["check"]);
         assert!(ran.code == 2 && said(&ran).contains("date"), "{}", said(&ran));
+    }
+}
+
+#[test]
+fn a_log_compares_no_times_of_different_units() {
+    // The poll is right only if it lasts until the send has begun.
+    let log = |name: &str, [first, second]: [u32; 2]| {
+        let poll = json!({"client": 0, "op": "poll", "value": {"p": [[0, 7]]}, "start_ms": 10, name: first});
+        let send = json!({"client": 1, "op": "send", "key": "p", "value": 7, "offset": 0, "start_ms": 20, name: second});
+        format!("{poll}\n{send}\n")
+    };
+    let check = ["check", "--spec", "log"];
+
+    assert_eq!(run(&log("end_us", [15_000, 25_000]), "", &check).code, 2);
+    for (role, name, times, code) in [
+        ("end", "end_us", [15_000, 25_000], 1),
+        ("end", "end_us", [22_000, 25_000], 0),
+        ("duration", "took_us", [5_000, 5_000], 1),
+        ("duration", "took_us", [12_000, 5_000], 0),
+    ] {
+        let mapping = format!("[read]\nfields = {{ start = 'start_ms', {role} = '{name}' }}");
+        let ran = run(&log(name, times), &mapping, &check);
+        assert_eq!(ran.code, code, "{name}: {}", said(&ran));
     }
 }

@@ -18,7 +18,7 @@ pub(super) const K_ATOMIC: About = About {
 
 pub(super) const DELTA_ATOMIC: About = About {
     line: "each read is stale by at most the time delta; delta-atomic=50 sets the bound",
-    definition: "Once the start of every read is moved back by delta, in the history's clock, the history is linearizable. A \
+    definition: "Once the start of every read is moved back by delta, in the recorded unit, the history is linearizable. A \
                  read that is moved is ordered by time alone. 0-atomic in this sense is linearizable. Without a delta it is \
                  violated only if none will do.",
     source: "Golab, Li & Shah, Analyzing Consistency Properties for Fun and Profit, 2011",

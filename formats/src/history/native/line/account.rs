@@ -8,7 +8,6 @@ use crate::json::Token;
 use crate::ledger::{Record, Seen, is_taken};
 use crate::names::Verb;
 use crate::usage;
-use crate::words::time_unit;
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
 use tribunal_history::spec::{Answer, answers};
 
@@ -68,12 +67,13 @@ impl Draft<'_> {
             .try_for_each(|(name, at)| self.left_over(row, op, name, &|| event.value_at(at, format), found))
     }
 
-    /// Notes the unit in the name of the first time. If another file names none, only the whole history shows its unit.
+    /// Notes the unit in the name of the first time. If another time names none, only the whole history shows its unit.
     fn note_unit(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
-        let unit = time_unit(found.name(if row.has(Field::Start) { Field::Start } else { Field::Time }));
+        let unit = found.unit(if row.has(Field::Start) { Field::Start } else { Field::Time });
         if op.index() == 0 {
             self.time_unit = unit;
-        } else if unit != self.time_unit {
+        }
+        if unit != self.time_unit || row.has(Field::End) && unit != found.unit(Field::End) {
             self.source.doubt();
         }
     }

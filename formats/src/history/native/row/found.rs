@@ -25,6 +25,11 @@ impl Found {
         self.recorded.clear();
     }
 
+    /// The unit of time in the name that a member of the last line had.
+    pub(in crate::history::native) fn unit(&self, field: Field) -> Option<i64> {
+        self.called.unit(self.lent.iter().find(|lent| lent.0 == field)?.1)
+    }
+
     /// What a member of the last line was called.
     pub(in crate::history::native) fn name(&self, field: Field) -> &str {
         self.lent.iter().find(|lent| lent.0 == field).map_or(field.name(), |lent| self.called.name(lent.1))

@@ -1,13 +1,15 @@
 //! The times of records, column by column.
 
+use super::Unclear;
 use crate::clock::Typed;
+use crate::error::shorten;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::usage::Told;
 use crate::usage::said::{Name, Said};
 use crate::words::time_unit;
 use std::fmt;
-use tribunal_history::history::{Datum, units};
+use tribunal_history::history::{Datum, Outcome, units};
 
 /// The numbers, or else the dates, that records have under one name.
 pub(super) struct Column {
@@ -21,7 +23,7 @@ pub(super) struct Column {
 }
 
 /// The columns of instants, and those of durations, which are taken out of their records. What is no time is left to the reader.
-pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> (Vec<Column>, Vec<Column>) {
+pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> Result<(Vec<Column>, Vec<Column>), Unclear> {
     let durations: Vec<&str> = mapping.durations().collect();
     let is_duration =
         |said: &Said| said.is_placed && said.member.is_none() && durations.contains(&&*said.name);
@@ -33,6 +35,18 @@ pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> (Vec<Column>, Vec<Colu
         let [start, end] =
             [Member::Start, Member::End].map(|member| row.field(member).map(|said| &said.name));
         let has_interval = start != end;
+
+        if let Some(said) = row.said.iter().find(|said| is_duration(said) && is_garbled(&said.value))
+            && row.outcome() == Some(Outcome::Ok)
+        {
+            let found = format!("`{}` as a duration", shorten(&said.value.to_string()));
+            return Err(Unclear {
+                row: at,
+                found,
+                expected: "a plain number such as 1250.5",
+                readings: Vec::new(),
+            });
+        }
 
         row.said.retain(|said| {
             match said.member {
@@ -50,7 +64,12 @@ pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> (Vec<Column>, Vec<Colu
     }
 
     columns.sort_by_key(|column| column.member);
-    columns.into_iter().partition(|column| column.member.is_some())
+    Ok(columns.into_iter().partition(|column| column.member.is_some()))
+}
+
+/// Whether a value is meant as a time, and is none. Without a digit, it only says that the time is missing.
+fn is_garbled(value: &Datum) -> bool {
+    matches!(value, Datum::Text(text) if text.contains(char::is_numeric) && Typed::parse(text).is_none())
 }
 
 fn add(columns: &mut Vec<Column>, row: usize, said: &Said) {
@@ -101,6 +120,6 @@ impl Column {
 
 impl fmt::Display for Column {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        Datum::text(&self.name).fmt(f)
+        Datum::text(&shorten(&self.name)).fmt(f)
     }
 }

@@ -14,11 +14,17 @@ const APART: f64 = 100.0;
 pub(crate) fn has_several_units(times: impl Iterator<Item = i64>) -> bool {
     let (mut first, mut last) = (i64::MAX, 0);
     let (mut previous, mut differs) = (None, false);
+    let mut near = 0..0;
 
     for time in times {
+        // Every history comes here, and nearly all its times are close to the one that was looked at last.
+        if near.contains(&time) {
+            continue;
+        }
         let Some(unit) = units::of_epoch(time, time) else { return false };
         differs |= previous.replace(unit).is_some_and(|previous| previous != unit);
         (first, last) = (first.min(time * unit), last.max(time * unit));
+        near = time - time / 1_000..time + time / 1_000;
     }
     differs && units::of_epoch(first, last).is_some()
 }
