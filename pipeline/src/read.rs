@@ -43,7 +43,7 @@ impl Reader {
     pub fn options(&self) -> ReadOptions {
         let mut options = self.parsing.clone();
         self.spec.iter().for_each(|of| of.ask_for(&mut options));
-        options.spec = self.asked().map(|spec| spec.name().to_owned());
+        options.spec = self.asked().map(|spec| spec.name().to_owned()).or(options.spec);
         options.types.extend(self.listed().filter_map(|(name, of)| Some((name.to_owned(), of.declared()?))));
 
         let of_keys = if let Some(Datum::Map(pairs)) = &self.initial_of { &pairs[..] } else { &[] };

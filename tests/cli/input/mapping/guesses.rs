@@ -134,3 +134,13 @@ fn two_creates_of_one_key_do_not_both_pass() {
             .for_each(|form| assert_eq!(check(&records, form, "", &[]).code, code, "{status} {form:?}"));
     }
 }
+
+#[test]
+fn a_mapping_names_the_data_type_unless_an_option_does() {
+    let calls =
+        json!([{"f": "enqueue", "value": 1}, {"f": "enqueue", "value": 2}, {"f": "dequeue", "value": 2}]);
+    let records = in_turn(&calls, &mut Random(1));
+
+    assert_eq!(check(&records, Form::Lines, "spec = \"bag\"", &[]).code, 0);
+    assert_eq!(check(&records, Form::Lines, "spec = \"bag\"", &["--spec", "queue"]).code, 1);
+}
