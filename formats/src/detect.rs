@@ -11,6 +11,7 @@ use crate::format::Format;
 use crate::input::{Input, LIMIT, SAMPLE, binary};
 use crate::json::Token;
 use crate::json::object;
+use crate::mapping::Hint;
 use crate::names::Member;
 use crate::native::Cell;
 use crate::research::{chronos, polylin, violin};
@@ -72,7 +73,16 @@ pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, Format
         return Err(unknown::error(name, extension, head));
     }
     let fits = TABLE.iter().find(|(_, fits)| fits(head, extension));
-    fits.map(|&(format, _)| format).ok_or_else(|| unknown::error(name, extension, head))
+    if let Some(&(format, _)) = fits {
+        return Ok(format);
+    }
+
+    // A hint for the first list of an object is wrong if another one follows it.
+    let error = unknown::error(name, extension, head);
+    match Hint::is_in(error.help.as_deref()) {
+        true => Err(unknown::error(name, extension, skip_blank(input.peek(LIMIT)?))),
+        false => Err(error),
+    }
 }
 
 /// Whether the input begins with an EDN map that is longer than the head and is no event, such as the results of a checker.
@@ -264,7 +274,13 @@ fn shows_function(members: &[Cell<'_>]) -> bool {
     let names = members.iter().map(|cell| cell.name);
     let is_function = |cell: &Cell<'_>| {
         Member::called(cell.name).is_none()
-            && matches!(cell.value, Token::Text(word) if usage::is_function(word))
+            && match cell.value {
+                Token::Text(word) => usage::is_function(word),
+                Token::Raw(raw) => {
+                    matches!(&object::members_so_far(raw)[..], [variant] if usage::is_function(variant.name))
+                }
+                _ => false,
+            }
     };
     table::are_of_operations(names) && members.iter().any(is_function)
 }

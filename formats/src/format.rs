@@ -319,6 +319,12 @@ impl ReadOptions {
         self.mapping.overlap
     }
 
+    /// The options of a user who has added the entries of a hint to the mapping. A reading with them leaves no traces.
+    pub(crate) fn following(&self, hint: &Mapping) -> Self {
+        Self { survey: None, met_events: None, ..self.clone() }
+            .mapping(self.mapping.clone().with(hint.clone()))
+    }
+
     /// Whether records are changed before they are read, in a format that does not take `[key value]` apart by itself.
     pub(crate) fn rewrites(&self) -> bool {
         self.is_mapped || self.keyed == Some(true)

@@ -74,7 +74,7 @@ pub use read::{Join, Reread, is_report, read_counted};
 pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 pub use recording::Recording;
 #[doc(hidden)]
-pub use roles::{AbsentResults, Doubt, Reading, Tried, doubts};
+pub use roles::{AbsentResults, Alternative, Doubt, Guess, Reading, Tried, doubts};
 pub use survey::Term;
 #[doc(hidden)]
 pub use trial::{Sibling, siblings};

@@ -3,10 +3,11 @@
 //! Users write a mapping in TOML ([`parse`]), and inference adds to it what they left open ([`crate::usage`]). [`print`] writes
 //! it out again. Nothing here reads a history: [`crate::usage`] applies a mapping to records.
 
+mod hint;
 mod parse;
 mod print;
 
-pub(crate) use print::{PASTE, inline_field, inline_fields, inline_key, inline_rule};
+pub(crate) use hint::Hint;
 
 use crate::error::FormatError;
 use crate::names::{self, Member, Verb};
@@ -207,7 +208,14 @@ impl Mapping {
         self.functions.extend(hint.functions);
         self.ignore.extend(hint.ignore);
         self.rules.extend(hint.rules);
-        Self { spec: hint.spec.or(self.spec), overlap: self.overlap || hint.overlap, ..self }
+        Self {
+            spec: hint.spec.or(self.spec),
+            each: hint.each.or(self.each),
+            keyed: hint.keyed.or(self.keyed),
+            expects_version: hint.expects_version.or(self.expects_version),
+            overlap: self.overlap || hint.overlap,
+            ..self
+        }
     }
 
     /// Adds a place where a standard field may be, after those that it has.

@@ -337,14 +337,7 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
             "name a data type that has it with --spec: {}; or define one: `tribunal specs --for HISTORY > my-type.rhai`",
             named.join(", ")
         ),
-        [] => {
-            format!(
-                "define it with `tribunal specs --for HISTORY`, or add its standard name to [read] in tribunal.toml or --mapping FILE: \
-                 functions = {{ {} = \"{}\" }}",
-                tribunal_history::history::Datum::text(&crate::error::shorten(name)),
-                name.split(['-', '_', ' ', '.']).find_map(Verb::called).map_or("NAME", Verb::name)
-            )
-        }
+        [] => "define it with `tribunal specs --for HISTORY`, or add its standard name to `functions` in a mapping".into(),
         near => {
             let near = near.iter().map(|&&function| format!("`{function}` ({})", types(function)));
             format!("the nearest is {}", near.collect::<Vec<_>>().join(", or "))

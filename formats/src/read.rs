@@ -14,6 +14,7 @@ use crate::error::{ErrorKind, FormatError};
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input, is_gap};
+use crate::language::hints;
 use crate::recording::{Heed, Recording, Sink, Source};
 use crate::research::{chronos, polylin, violin};
 use crate::sections;
@@ -231,7 +232,8 @@ fn read_input(
         Err(error) => error.kind == ErrorKind::UnknownFormat,
     };
     let titled = if may_have_title { title::skip(&mut input, options.format)? } else { None };
-    let format = titled.as_ref().map_or(detected, |titled| Ok(titled.0))?;
+    let format = titled.as_ref().map_or(detected, |titled| Ok(titled.0));
+    let format = format.map_err(|error| with_tried_hints(error, input.bytes(), options))?;
     let sink: Sink<'_> = &mut |mut recording: Recording| {
         recording.notes.extend(titled.iter().map(|titled| titled.1.clone()));
         sink(mapped::noted(recording.noted(options), options))
@@ -285,6 +287,20 @@ fn read_input(
         Format::PolyLin => polylin::read(&mut input, &source, sink),
         Format::Chronos => chronos::read(&mut input, &source, sink),
     }
+}
+
+/// The error of an input that fits no format, after its hints were tried on these bytes.
+fn with_tried_hints(mut error: FormatError, bytes: &[u8], options: &ReadOptions) -> FormatError {
+    // The trial of `each` must not try it again.
+    if options.mapping.each.is_none() {
+        let same = error.clone();
+        hints::keep_helpful(&mut error, options, &|options| {
+            read_bytes(bytes, &same.file, options)?
+                .pop()
+                .map_or_else(|| Err(same.clone()), |read| read.history)
+        });
+    }
+    error
 }
 
 /// Reads all histories in `bytes`.

@@ -2,7 +2,7 @@
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
-use crate::mapping::PASTE;
+use crate::mapping::Hint;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::{History, HistoryBuilder};
@@ -46,8 +46,7 @@ impl Recording {
             }
             // The error has entries for a mapping.
             (Err(error), Err(_))
-                if error.help.as_ref().is_some_and(|help| help.contains(PASTE))
-                    && matches!(error.kind, ErrorKind::History(_)) =>
+                if Hint::is_in(error.help.as_deref()) && matches!(error.kind, ErrorKind::History(_)) =>
             {
                 false
             }
@@ -66,7 +65,19 @@ impl Recording {
             (Err(error), Err(_)) => error.kind != ErrorKind::Call,
             _ => false,
         };
-        by_line.filter(is_better).unwrap_or(self)
+        let Some(mut by_line) = by_line.filter(is_better) else { return self };
+
+        // Only the reading of the whole history has tried its hints.
+        if let (Err(first), Err(error)) = (&mut by_line.history, self.history) {
+            if first.line != error.line || first.expected != error.expected {
+                let advice =
+                    first.help.as_deref().and_then(Hint::offered).map(|(advice, _)| advice.to_owned());
+                first.help = advice.or(first.help.take()).filter(|help| !help.is_empty());
+            } else if Hint::is_in(first.help.as_deref()) || Hint::is_in(error.help.as_deref()) {
+                first.help = error.help;
+            }
+        }
+        by_line
     }
 }
 

@@ -1,13 +1,14 @@
-//! Reads a history again in another way: with a role for an unused field, or as another data type.
+//! Reads a history again in another way: with a role for an unused field, without a guess, or as another data type.
 //!
 //! The input may be gone by then, as a pipe or a data frame is. So the history is written in the native format, each line gets the
 //! values of the fields in question, and the same reader takes these lines with the mapping that is on trial.
 
 use crate::format::{Format, ReadOptions};
-use crate::mapping::{Mapping, PASTE};
+use crate::mapping::{Hint, Mapping};
 use crate::names::{Member, Verb};
-use crate::roles::{Column, Doubts, Part, Reading};
+use crate::roles::{Alternative, Column, Doubts, Part, Reading};
 use crate::{json, native, read};
+use rustc_hash::FxHashSet;
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Value};
 use tribunal_history::spec::SpecKind;
@@ -47,6 +48,33 @@ impl Reading {
     #[must_use]
     pub fn has_spec(&self) -> bool {
         self.mapping.spec.is_some()
+    }
+}
+
+impl Alternative {
+    /// The history under this reading. `None` if it cannot be read so.
+    #[must_use]
+    pub fn of(&self, history: &History) -> Option<History> {
+        if self.changes.is_empty() {
+            let other = history.doubts::<Doubts>()?.records.get()?.with(&self.hint.mapping)?;
+
+            // Some formats infer the initial value after the records are read.
+            let initial =
+                history.values().get(history.default_initial()).filter(|initial| *initial != Datum::Null);
+            return Some(initial.iter().fold(other, History::with_initial));
+        }
+
+        reread(history, &Mapping::default(), &|op, fields| {
+            let Ok(at) = self.changes.binary_search_by_key(&op, |change| change.op) else { return };
+            let change = self.changes[at];
+
+            let is_result = |name: &str| name == "value" && history.function(op).returns_value();
+            fields.retain(|(name, _)| !matches!(&**name, "outcome" | "ok" | "result") && !is_result(name));
+            fields.push(("outcome".into(), Datum::text(change.outcome.name())));
+            if let Some(function) = fields.iter_mut().find(|field| change.is_delete && *field.0 == *"f") {
+                function.1 = Datum::text(Verb::Delete.name());
+            }
+        })
     }
 }
 
@@ -152,14 +180,8 @@ impl Sibling {
             .filter_map(|&(name, standard)| Some((name.into(), own(standard)?.into())))
             .collect();
         let mapping = Mapping { spec: Some(self.spec.name().into()), functions, ..Mapping::default() };
-        Self {
-            advice: format!(
-                "{} ({PASTE}: {})",
-                self.spec.with_article(),
-                mapping.inline().replace('\n', " and ")
-            ),
-            ..self
-        }
+        let entries = Hint::offer("", [Hint::new("it is one", mapping)]).replace('\n', " and ");
+        Self { advice: format!("{} ({entries})", self.spec.with_article()), ..self }
     }
 
     fn reversed(functions: &'static [(&'static str, &'static str)]) -> Self {
@@ -245,8 +267,29 @@ pub fn siblings(history: &History, spec: SpecKind) -> Vec<Sibling> {
             siblings.push(Sibling::reversed(&[]));
             siblings.push(Sibling::new(Queue, &[("insert", "enqueue"), ("poll", "dequeue")]).mapped(names));
         }
+        SpecKind::Register if reads_several_writes(history) => {
+            siblings.push(Sibling::new(SpecKind::MvRegister, &[]))
+        }
         Mutex => siblings.push(Sibling::new(ReentrantMutex, &[])),
         _ => {}
     }
     siblings
+}
+
+/// Whether no list was written, and all reads return lists, some of several written values.
+fn reads_several_writes(history: &History) -> bool {
+    let values = history.values();
+    let of = |function| {
+        let ops = history.ops().filter(move |&op| history.function(op) == function);
+        ops.map(|op| history.micro(op).value).filter(|&value| value.is_known() && value != Value::NULL)
+    };
+    if !of(Function::Read).all(|value| values.is_list(value))
+        || of(Function::Write).any(|value| values.is_list(value))
+    {
+        return false;
+    }
+
+    let written: FxHashSet<Value> = of(Function::Write).collect();
+    let is_written = |item: &Datum| values.find(item).is_some_and(|item| written.contains(&item));
+    of(Function::Read).any(|read| matches!(values.get(read), Some(Datum::List(items)) if items.len() > 1 && items.iter().all(is_written)))
 }

@@ -2,7 +2,7 @@
 
 pub mod coverage;
 #[cfg(feature = "formats")]
-mod doubts;
+pub(crate) mod doubts;
 mod guards;
 pub mod reads;
 pub mod substance;

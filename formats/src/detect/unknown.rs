@@ -1,7 +1,7 @@
 //! The error for an input that is not a history. It says what the input is, if that is known, and what to give instead.
 
 use crate::error::{ErrorKind, FormatError, found};
-use crate::mapping::PASTE;
+use crate::mapping::{Hint, Mapping};
 use crate::table;
 use tribunal_history::history::Datum;
 
@@ -134,13 +134,28 @@ fn wrapped(head: &[u8]) -> Option<(&'static str, String)> {
         let help = "take out what stands in front of them: sed 's/^[^{]*//' FILE";
         return Some(("lines of JSON with something in front", help.into()));
     }
-    let text = std::str::from_utf8(head).unwrap_or(line);
+
+    let text = head.utf8_chunks().next()?.valid();
     let members = crate::json::object::members_so_far(text);
-    let list = members.iter().find(|cell| {
+    let lists = members.iter().filter(|cell| {
         let rest = text.as_bytes().get(cell.at..).unwrap_or_default();
         rest.starts_with(b"[") && super::is_line(&super::first_members(rest))
-    })?;
-    Some(("an object with the operations in it", format!("{PASTE}: each = {}", Datum::text(list.name))))
+    });
+
+    match lists.map(|list| list.name).collect::<Vec<_>>()[..] {
+        [] => None,
+        [name] => {
+            let hint = Hint::new("these are all", Mapping { each: Some(name.into()), ..Mapping::default() });
+            Some(("an object with the operations in it", Hint::offer("", [hint])))
+        }
+        // The entry `each` takes one list, and would leave the others unchecked.
+        ref names => {
+            let items: Vec<String> = names.iter().map(|name| format!(".{}[]", Datum::text(name))).collect();
+            let help =
+                format!("write the operations of one run as one list: jq -c '{}' FILE", items.join(", "));
+            Some(("an object with several lists of operations", help))
+        }
+    }
 }
 
 /// The text from its first letter on, after brackets, blanks and quotes.

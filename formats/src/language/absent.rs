@@ -4,7 +4,7 @@
 //! in a file that has tribunal's header or spells out a null result. The entry `absent` of a mapping and the trial of the second
 //! reading share [`fill`], so the hint does what it says.
 
-use crate::mapping::PASTE;
+use crate::mapping::{Hint, Mapping};
 use crate::roles::{AbsentResults, Doubts};
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
@@ -29,9 +29,9 @@ impl AbsentResults {
     /// The entries of a mapping for both readings.
     #[must_use]
     pub fn entries() -> String {
-        format!(
-            "{PASTE}, if nothing was there: absent = \"none\"; if the results were not recorded: absent = \"unrecorded\""
-        )
+        let hint =
+            |case, is_none| Hint::new(case, Mapping { absent_is_none: Some(is_none), ..Mapping::default() });
+        Hint::offer("", [hint("nothing was there", true), hint("the results were not recorded", false)])
     }
 
     /// Finds them. The reader has made `implied` reads of null out of other operations, which the file does not spell out.

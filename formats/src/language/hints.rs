@@ -1,55 +1,75 @@
-//! The entries of a mapping that an error offers are tried before anybody sees them.
+//! The [hints](Hint) of an error are tried before anybody sees them.
+//!
+//! Those of a verdict need a check as well, so they are left on the history: see [`trial`](crate::trial).
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::ReadOptions;
-use crate::mapping::{Mapping, PASTE};
+use crate::mapping::{Hint, Mapping};
 use crate::names::Member;
-use tribunal_history::history::HistoryError;
+use tribunal_history::history::{History, HistoryError, Outcome};
 
-/// Leaves in an error only the entries that parse and get the reading past it. `read` returns the error under other options.
+/// At most this many fields are offered for one meaning.
+const OFFERED: usize = 4;
+
+/// Leaves in an error only the hints that help. `read` reads the same input with other options.
 pub(crate) fn keep_helpful(
     error: &mut FormatError,
     options: &ReadOptions,
-    read: &dyn Fn(&ReadOptions) -> Option<FormatError>,
+    read: &dyn Fn(&ReadOptions) -> Result<History, FormatError>,
 ) {
-    let opening = format!("{PASTE}, if ");
-    let Some((advice, cases)) = error.help.as_ref().and_then(|help| help.split_once(&opening)) else {
-        return;
-    };
+    let Some((advice, hints)) = error.help.as_deref().and_then(Hint::offered) else { return };
+    let role = |hint: &Hint| hint.mapping.fields.first().map(|place| place.role.clone());
 
-    let helps = |case: &&str| {
-        let Some(hint) = entry(case) else { return false };
-        let names_process = !hint.paths(Member::Process).is_empty();
-        let options =
-            ReadOptions { survey: None, ..options.clone() }.mapping(options.mapping.clone().with(hint));
-
-        read(&options).is_none_or(|next| !(is_no_better(&next, error) || names_process && is_overlap(&next)))
-    };
-    let cases: Vec<&str> = cases.split("; if ").filter(helps).collect();
-
-    let help = match cases.is_empty() {
-        true => advice.trim_end_matches("or ").trim_end_matches([' ', ';', ',']).to_owned(),
-        false => format!("{advice}{opening}{}", cases.join("; if ")),
-    };
-    error.help = Some(help).filter(|help| !help.is_empty());
+    let mut kept: Vec<Hint> = Vec::new();
+    for hint in hints {
+        let rivals = kept.iter().filter(|kept| role(kept).is_some() && role(kept) == role(&hint)).count();
+        let options = options.following(&hint.mapping);
+        if rivals < OFFERED
+            && options.confirm(&hint.mapping).is_ok()
+            && helps(&hint.mapping, error, &read(&options))
+        {
+            kept.push(hint);
+        }
+    }
+    error.help = Some(Hint::offer(advice, kept)).filter(|help| !help.is_empty());
 }
 
 /// Adds the entry `overlap` to an error about two calls of one client.
 pub(crate) fn offer_overlap(error: &mut FormatError, options: &ReadOptions) {
     if is_overlap(error) && !options.mapping.overlap {
-        error.help = Some(format!("{PASTE}, if a client may have several calls in flight: overlap = true"));
+        let mapping = Mapping { overlap: true, ..Mapping::default() };
+        error.help = Some(Hint::offer("", [Hint::new("a client may have several calls in flight", mapping)]));
     }
 }
 
-/// The entry after the condition of a case.
-fn entry(case: &str) -> Option<Mapping> {
-    case.match_indices(": ").find_map(|(at, colon)| Mapping::from_toml(&case[at + colon.len()..], "").ok())
+/// Whether two readings stop for the same reason.
+pub(crate) fn is_same(one: &FormatError, other: &FormatError) -> bool {
+    one.line == other.line && one.found == other.found && one.expected == other.expected
 }
 
-/// Whether the reading stops for the same reason, or refuses the entry itself.
-fn is_no_better(next: &FormatError, error: &FormatError) -> bool {
-    let is_same = next.line == error.line && next.found == error.found && next.expected == error.expected;
-    is_same || next.expected.contains("because the mapping has")
+/// Whether a hint has got the reading past an error, without losing the result that it is about.
+fn helps(hint: &Mapping, error: &FormatError, read: &Result<History, FormatError>) -> bool {
+    let places = |member| !hint.paths(member).is_empty();
+    let drops_fields = !hint.ignore.is_empty();
+
+    match read {
+        Ok(history) => !(history.is_empty() || drops_fields && has_read_without_result(history, error.line)),
+        // An input may have several faults, so another error is progress, unless the hint is its cause.
+        Err(next) => {
+            !(is_same(next, error)
+                || next.expected.contains("because the mapping has")
+                || places(Member::Process) && is_overlap(next)
+                || places(Member::Result) && next.line <= error.line)
+        }
+    }
+}
+
+fn has_read_without_result(history: &History, line: u64) -> bool {
+    history.ops().filter(|&op| history.line(op) == line).any(|op| {
+        history.outcome(op) == Outcome::Ok
+            && history.function(op).returns_value()
+            && !history.micro(op).value.is_known()
+    })
 }
 
 fn is_overlap(error: &FormatError) -> bool {

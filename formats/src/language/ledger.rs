@@ -13,11 +13,13 @@
 
 mod advice;
 mod closing;
+mod failures;
 mod fields;
 mod suspects;
 mod variety;
 
 pub(crate) use advice::{Question, question, response_rule};
+pub(crate) use failures::Failure;
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
 };
@@ -27,8 +29,9 @@ use crate::error::{FormatError, shorten};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::roles::{AbsentResults, Column, Suspicion};
+use crate::roles::{AbsentResults, Column, Guess, Suspicion};
 use crate::words;
+use failures::Failures;
 use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
 use std::mem::discriminant;
@@ -109,6 +112,9 @@ pub(crate) struct Ledger {
     pub(crate) has_statements: bool,
     /// Reads that may have found nothing.
     pub(crate) absent: Option<AbsentResults>,
+    /// What inference has chosen among several readings.
+    pub(crate) guesses: Vec<Guess>,
+    failures: Failures,
     /// The versions that no header claims. Another field may be a condition on them.
     versions: Column,
     /// In a followed history: the name and the line of the first field with a new sort of value, since this was cleared.
@@ -270,6 +276,12 @@ impl Ledger {
         Ok(())
     }
 
+    /// Notes a failure that has several meanings. A followed history keeps no operation.
+    pub(crate) fn failure(&mut self, failure: Failure, op: Option<OpId>) {
+        self.count += 1;
+        self.failures.add(failure, op);
+    }
+
     /// Keeps the version of an operation, which the check does not use.
     pub(crate) fn unclaimed_version(&mut self, op: OpId, version: i64) {
         self.versions.cells.push((op, Datum::Int(version)));
@@ -328,6 +340,7 @@ impl Ledger {
     /// Adds the entries of a later part of the history, which begins after that many lines and operations.
     pub(crate) fn absorb(&mut self, source: &Source<'_>, other: Self, lines: u64, operations: usize) {
         self.versions.absorb(other.versions, OpId::from_index(operations).0);
+        self.failures.absorb(other.failures, operations);
         for entry in other.entries {
             let at = self.entry(source, &entry.column.name);
             let own = &mut self.entries[at];
@@ -367,7 +380,8 @@ impl Ledger {
 
     /// The name of a field that may explain a violation.
     pub(crate) fn suspect_field(&self) -> Option<&str> {
-        self.entries.iter().find(|entry| entry.suspicion().is_some()).map(|entry| &*entry.column.name)
+        let suspect = self.entries.iter().find(|entry| entry.suspicion().is_some());
+        suspect.map(|entry| &*entry.column.name).or(self.failures.field())
     }
 
     /// On how many lines fields were warned about.

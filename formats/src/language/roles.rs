@@ -25,6 +25,7 @@
 mod column;
 mod derived;
 mod groups;
+mod guess;
 mod reading;
 mod results;
 mod settled;
@@ -32,7 +33,9 @@ mod steps;
 mod updates;
 
 pub(crate) use column::{Column, Context, Idleness};
-pub(crate) use groups::join_keys;
+pub(crate) use groups::{join_keys, may_name_objects};
+pub use guess::{Alternative, Guess};
+pub(crate) use guess::{Change, Replay};
 pub use reading::{AbsentResults, Doubt, Reading, Tried, doubts};
 pub(crate) use reading::{Doubts, Part, Suspicion, is_unused};
 pub(crate) use settled::means_success;

@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`] |
 //! | infer one: these only look at records, and their word lists are frozen | [`members`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
-//! | standard steps, which guess nothing | [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
+//! | standard steps, which guess nothing | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
@@ -22,8 +22,10 @@ mod appends;
 mod apply;
 mod balances;
 mod calls;
+mod candidates;
 mod clients;
 mod doubt;
+mod failures;
 mod fields;
 mod frames;
 mod functions;
@@ -33,6 +35,7 @@ mod missing;
 mod named;
 mod nameless;
 mod overlap;
+mod packed;
 mod record;
 mod reshape;
 mod results;
@@ -42,6 +45,7 @@ mod statements;
 mod steps;
 mod survey;
 mod values;
+mod variants;
 mod vectors;
 mod workloads;
 mod zeros;
@@ -53,12 +57,14 @@ pub(crate) use functions::is_known as is_function;
 pub(crate) use missing::offer;
 pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
+pub(crate) use packed::Packed;
 pub(crate) use record::{Standard, Told};
 pub(crate) use start::begin;
 pub(crate) use steps::Retold;
 pub use survey::Inspection;
 
 use crate::error::{ErrorKind, FormatError};
+use crate::format::Format;
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
 use crate::mapping::Mapping;
@@ -136,20 +142,6 @@ impl Usage {
         self.rows.push(row);
     }
 
-    /// Its first records, on which [hints](crate::language::hints) are tried.
-    pub(crate) fn sample(&self) -> Self {
-        const SAMPLE: usize = 1 << 12;
-
-        let mut sample = Self { rows: self.rows.iter().take(SAMPLE).cloned().collect(), ..Self::default() };
-        sample.layouts.is_exact = self.layouts.is_exact;
-        sample
-    }
-
-    /// Whether it has the records up to this line.
-    pub(crate) fn reaches(&self, line: u64) -> bool {
-        self.rows.iter().any(|row| row.line >= line)
-    }
-
     /// Whether nothing has come yet.
     pub(crate) fn is_empty(&self) -> bool {
         self.rows.is_empty()
@@ -174,6 +166,9 @@ impl Usage {
         if let Some(path) = &source.options.mapping.each {
             self.rows = reshape::nested(self.rows, path, &mut self.layouts, source.name)?;
         }
+        if source.format != Format::Porcupine && !source.options.takes_any_call() {
+            variants::flatten(&mut self.rows, &source.options.mapping, &mut self.layouts);
+        }
         let fields = source.options.survey.as_ref().map(|_| survey::fields(&self.rows));
         let mut retold = Retold::new(self.rows, source, initial);
         let done = retold.standardize(source, header);
@@ -183,15 +178,12 @@ impl Usage {
                 Found::new(retold.mapping.clone(), fields, &retold.rows, &retold.dropped),
             );
         }
-        match done {
-            Ok(()) => Ok(retold),
-            Err(error) => Err(
-                match retold.rows.iter().find(|row| row.line == error.line && error.found.contains("no \"")) {
-                    Some(row) => offer(error, row, &[]),
-                    None => error,
-                },
-            ),
-        }
+        let Err(error) = done else { return Ok(retold) };
+        let is_lacking = error.found.contains("no \"") || error.expected.starts_with("a function such as");
+        Err(match retold.rows.iter().position(|row| is_lacking && row.line == error.line) {
+            Some(at) => offer(error, &retold.rows[at], &retold.rows[at + 1..]),
+            None => error,
+        })
     }
 }
 
@@ -230,6 +222,7 @@ pub(crate) fn map_alone(row: &mut Told, source: &Source<'_>, spec: Option<&str>)
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));
     }
+    failures::mark(row, source);
     let rows = std::slice::from_mut(row);
     results::outcomes(rows);
     if mapping.quoted_numbers == Some(true) {

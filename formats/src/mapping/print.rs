@@ -5,34 +5,10 @@ use super::{DURATION, Effect, Mapping, Place, Rule, Test};
 use std::fmt::{self, Write as _};
 use tribunal_history::history::Datum;
 
-/// Where the entries that a message offers go.
-pub(crate) const PASTE: &str = "add to [read] in tribunal.toml or --mapping FILE";
-
 impl fmt::Display for Mapping {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "[read]")?;
-        let write_version = self.expects_version.map(|expects| if expects { "expected" } else { "new" });
-        let guards = self.guards.iter().map(|(key, lock)| format!("{} = {}", inline_key(key), string(lock)));
-        let entries = [
-            ("infer", self.is_complete.then(|| "false".into())),
-            ("spec", self.spec.as_deref().map(string)),
-            ("guards", (!self.guards.is_empty()).then(|| table(guards))),
-            ("each", self.each.as_deref().map(string)),
-            ("zeros", self.zeros.map(|zeros| zeros.to_string())),
-            (
-                "absent",
-                self.absent_is_none.map(|is_none| string(if is_none { "none" } else { "unrecorded" })),
-            ),
-            ("overlap", self.overlap.then(|| "true".into())),
-            ("keyed", self.keyed.map(|keyed| keyed.to_string())),
-            ("quoted_numbers", self.quoted_numbers.map(|quoted| quoted.to_string())),
-            ("write_version", write_version.map(string)),
-            ("units", self.units_table()),
-            ("ignore", (!self.ignore.is_empty()).then(|| list(self.ignore.iter().map(|path| string(path))))),
-        ];
-        for (key, value) in entries {
-            value.map_or(Ok(()), |value| writeln!(f, "{key} = {value}"))?;
-        }
+        self.settings().try_for_each(|entry| writeln!(f, "{entry}"))?;
 
         if !self.fields.is_empty() {
             writeln!(f, "\n[read.fields]")?;
@@ -55,20 +31,43 @@ impl fmt::Display for Mapping {
 }
 
 impl Mapping {
-    /// Its data type, fields, functions and rules as lines of the `[read]` table.
-    pub(crate) fn inline(&self) -> String {
+    /// The entries other than fields, functions and rules.
+    fn settings(&self) -> impl Iterator<Item = String> {
+        let write_version = self.expects_version.map(|expects| if expects { "expected" } else { "new" });
+        let guards = self.guards.iter().map(|(key, lock)| format!("{} = {}", inline_key(key), string(lock)));
+        let entries = [
+            ("infer", self.is_complete.then(|| "false".into())),
+            ("spec", self.spec.as_deref().map(string)),
+            ("guards", (!self.guards.is_empty()).then(|| table(guards))),
+            ("each", self.each.as_deref().map(string)),
+            ("zeros", self.zeros.map(|zeros| zeros.to_string())),
+            (
+                "absent",
+                self.absent_is_none.map(|is_none| string(if is_none { "none" } else { "unrecorded" })),
+            ),
+            ("overlap", self.overlap.then(|| "true".into())),
+            ("keyed", self.keyed.map(|keyed| keyed.to_string())),
+            ("quoted_numbers", self.quoted_numbers.map(|quoted| quoted.to_string())),
+            ("write_version", write_version.map(string)),
+            ("units", self.units_table()),
+            ("ignore", (!self.ignore.is_empty()).then(|| list(self.ignore.iter().map(|path| string(path))))),
+        ];
+        entries.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?)))
+    }
+
+    /// Its entries as lines of the `[read]` table.
+    pub(super) fn inline(&self) -> String {
         let function =
             |(recorded, meant): (&str, &str)| format!("{} = {}", inline_key(recorded), string(meant));
         let functions = self.functions.iter().map(|(recorded, meant)| function((recorded, meant)));
         let rules = self.rules.iter().map(|rule| table(entries_of(rule).into_iter()));
         let entries = [
-            self.spec.as_deref().map(|spec| format!("spec = {}", string(spec))),
             (!self.fields.is_empty())
                 .then(|| format!("fields = {}", table(self.fields.iter().map(entry_of)))),
             (!self.functions.is_empty()).then(|| format!("functions = {}", table(functions))),
             (!self.rules.is_empty()).then(|| format!("rules = {}", list(rules))),
         ];
-        entries.into_iter().flatten().collect::<Vec<_>>().join("\n")
+        self.settings().chain(entries.into_iter().flatten()).collect::<Vec<_>>().join("\n")
     }
 
     fn units_table(&self) -> Option<String> {
@@ -82,21 +81,6 @@ impl Mapping {
     }
 }
 
-/// A rule as one line of the `[read]` table.
-pub(crate) fn inline_rule(rule: &Rule) -> String {
-    format!("rules = [{{ {} }}]", entries_of(rule).join(", "))
-}
-
-/// The place of one standard field as a line of the `[read]` table.
-pub(crate) fn inline_field(role: &str, path: &str) -> String {
-    format!("fields = {{ {} }}", entry_of(&Place::new(role, path)))
-}
-
-/// The same for several roles.
-pub(crate) fn inline_fields(paths: &std::collections::BTreeMap<&str, String>) -> String {
-    format!("fields = {}", table(paths.iter().map(|(role, path)| entry_of(&Place::new(role, path)))))
-}
-
 fn entry_of(place: &Place) -> String {
     format!("{} = {}", inline_key(&place.role), one_or_list(place.paths.iter().map(|path| string(path))))
 }
@@ -106,7 +90,7 @@ fn table(entries: impl Iterator<Item = String>) -> String {
 }
 
 /// A name as the key of a table.
-pub(crate) fn inline_key(name: &str) -> String {
+fn inline_key(name: &str) -> String {
     let is_bare = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
     if is_bare && !name.is_empty() { name.into() } else { string(name) }
 }

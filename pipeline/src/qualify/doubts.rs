@@ -4,9 +4,11 @@
 //! | --- | --- |
 //! | an unused field that a role fits | an error, with the mapping of each reading |
 //! | an unused field that may be a refusal or an expiry ([`suspects`]) | the same, in place of a violation |
+//! | what the reader took a version or a failure for ([`guesses`]) | the same, in place of a violation |
 //! | absent results, which may mean that nothing was there | an error in place of a pass; a warning if the file has the standard names |
 //! | the data type, which was inferred | the violation names the type that holds |
 
+mod guesses;
 mod suspects;
 
 use super::Question;
@@ -76,11 +78,18 @@ pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) 
         options: Options { spec: outcome.spec, settle: pipeline.settle, limits },
     };
 
+    if finding == Finding::Violated {
+        outcome.notes.extend(checked.guesses()?);
+    }
+
     let settled = checked.confirm(finding).inspect_err(|_| {
         // The error says all that the warnings about these fields do.
         withdraw(outcome, doubts(case.history).iter().filter_map(|doubt| doubt.warning.as_deref()));
     })?;
-    withdraw(outcome, settled);
+    // A field that may hold the missing results matters again once the violation is mended.
+    if finding != Finding::Violated || AbsentResults::of(case.history).is_none() {
+        withdraw(outcome, settled);
+    }
 
     if finding == Finding::Violated {
         outcome.notes.extend(checked.other_types()?);
@@ -88,6 +97,13 @@ pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) 
         outcome.notes.extend(checked.absent_results()?);
     }
     Ok(())
+}
+
+/// Whether a history that the engine finds consistent would be reported so. A note promises a pass only then.
+pub(crate) fn pass_stands(history: &History, model: Model, options: Options) -> bool {
+    // Another reading is made from the history, which has the user's options in it.
+    let checked = Checked { history, read: &Reader::default(), model, options };
+    checked.confirm(Finding::Consistent).is_ok() && checked.absent_results().is_ok()
 }
 
 /// Removes some warnings of the reader from a result.
@@ -214,7 +230,7 @@ impl<'a> Checked<'a> {
     /// For a violation: the note that names the data types which hold, if the type was inferred.
     ///
     /// # Errors
-    /// If only a map holds. The functions may then mean something else altogether.
+    /// If only a map or an mv-register holds. The functions may then mean something else altogether.
     fn other_types(&self) -> Result<Option<Note>, Question> {
         let Some(spec) = self.inferred() else { return Ok(None) };
         let mut holding: Vec<Sibling> = Vec::new();
@@ -224,9 +240,19 @@ impl<'a> Checked<'a> {
                 SpecKind::Map => false,
                 _ => sibling.rereads() && self.history.len() > REREAD,
             };
-            if !is_needless
-                && self.finding(&|| sibling.of(self.history), Some(sibling.spec)) == Some(Finding::Consistent)
-            {
+            let finding =
+                (!is_needless).then(|| self.finding(&|| sibling.of(self.history), Some(sibling.spec)));
+
+            // No register returns several values, so its violation says nothing, even where the model does not apply to them.
+            if sibling.spec == SpecKind::MvRegister && finding == Some(None) {
+                let message = format!(
+                    "the verdict depends on the data type: the history is violated as a register (--spec register), but its \
+                     reads return several written values, like those of {}, for which {} has no verdict",
+                    sibling.advice, self.model
+                );
+                return Err(Question { message, line: 0 });
+            }
+            if finding.flatten() == Some(Finding::Consistent) {
                 holding.push(sibling);
             }
         }
@@ -235,7 +261,7 @@ impl<'a> Checked<'a> {
         let advice: Vec<&str> = holding.iter().map(|sibling| &*sibling.advice).collect();
         match holding.first().map(|sibling| sibling.spec) {
             None => Ok(None),
-            Some(SpecKind::Map) => {
+            Some(SpecKind::Map | SpecKind::MvRegister) => {
                 let message = format!(
                     "the verdict depends on the data type: the history is violated as {guess} (--spec {name}), and consistent as {}",
                     advice[0]

@@ -5,7 +5,7 @@ use crate::report::{Answer, Outcome};
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::{AbsentResults, Follower, Reread, Tried, doubts, suspects};
+use tribunal_formats::{AbsentResults, Follower, Guess, Reread, Tried, doubts, suspects};
 use tribunal_pipeline::read::Reader;
 
 /// This many bytes of each history are always kept.
@@ -70,6 +70,7 @@ impl Bound {
         let suspect = suspects(history)
             .first()
             .map(|suspect| format!("a field on line {}", history.line(suspect.operations[0])));
+        let suspect = suspect.or_else(|| Guess::all(history).first().map(|guess| guess.subject.into()));
         let against_violation = against_pass.clone().or_else(|| doubtful_field(history, &tried)).or(suspect);
         Self { against_pass, against_violation }
     }

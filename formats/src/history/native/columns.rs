@@ -36,6 +36,7 @@ use crate::format::{Format, NilRead, ReadOptions};
 use crate::input::{Line, LineEnd};
 use crate::json::{Token, typed};
 use crate::ledger;
+use crate::ledger::Failure;
 use crate::mapping::TXN;
 use crate::names::{Means, Verb};
 use crate::recording::{Recording, Source};
@@ -103,6 +104,8 @@ pub struct Heading {
     members: Vec<(usize, Field, u32)>,
     /// The other columns that are not remarks: the index of each name, and whether any value there may change a verdict.
     others: Vec<(usize, u32, bool)>,
+    /// The same for remarks, which count only as the error of a failed row.
+    remarks: Vec<(usize, u32, bool)>,
     /// The positions of the members, for errors.
     places: Vec<(Field, usize)>,
     /// The columns of the [members of plain rows](FIELDS), where there are no others.
@@ -137,15 +140,14 @@ impl Heading {
         let plain =
             FIELDS.map(|field| members.iter().find(|member| member.1 == field).map(|member| member.0));
         let plain = Some(plain).filter(|plain| plain.iter().flatten().count() == members.len());
-        let is_other = |&(column, name): &(usize, &String)| {
-            members.iter().all(|member| member.0 != column) && !ledger::is_ignored(name)
-        };
+        let is_other = |&(column, _): &(usize, &String)| members.iter().all(|member| member.0 != column);
         let other = |(column, name): (usize, &String)| {
             (column, scratch.found.called.look_up(name).1, ledger::may_matter(name))
         };
-        let others = names.iter().enumerate().filter(is_other).map(other).collect();
+        let unused = names.iter().enumerate().filter(is_other).map(other);
+        let (remarks, others) = unused.partition(|other| ledger::is_ignored(&names[other.0]));
         let header = names.iter().position(|name| name == Field::Tribunal.name());
-        Self { names, members, others, places, plain, mapped: None, header, scratch }
+        Self { names, members, others, remarks, places, plain, mapped: None, header, scratch }
     }
 
     /// The member that a column holds, by tribunal's own name. `None` if the column is not used. Its cells may then be
@@ -162,6 +164,20 @@ impl Heading {
     /// Whether a row is the header of a history.
     fn is_header(&self, cells: &[Cell<'_>]) -> bool {
         self.header.is_some_and(|column| cells[column] != Cell::Missing)
+    }
+
+    /// Whether the unused cells of a row may be the error of a [`Failure`].
+    #[inline]
+    fn may_have_error(&self, cells: &[Cell<'_>]) -> bool {
+        let says_no = |&(column, field, _): &(usize, Field, u32)| match field {
+            Field::Ok => cells[column].token() == Token::Bool(false),
+            Field::Outcome => {
+                let word = cells[column].token().text().ok().flatten();
+                word.is_some_and(|word| Failure::is_vague(&word, self.names[column] == field.name()))
+            }
+            _ => false,
+        };
+        self.members.len() < self.names.len() && self.members.iter().any(says_no)
     }
 
     /// The columns whose names suggest no meaning.
@@ -214,16 +230,19 @@ impl<'s> Table<'s> {
         if self.draft.makes_record(false) {
             return self.record(heading, number, cells);
         }
-        let Heading { names, members, others, places, plain, scratch, .. } = heading;
+        let may_have_error = heading.may_have_error(cells);
+        let Heading { names, members, others, remarks, places, plain, scratch, .. } = heading;
         let is_said = |other: &(usize, u32, bool)| match cells[other.0] {
             Cell::Missing => false,
             Cell::Bool(false) => true,
             Cell::Json(json) => other.2 || json.contains('{'),
             _ => other.2,
         };
-        let left = others.iter().filter(|other| cells[other.0] != Cell::Missing);
+        let remarks = if may_have_error { &remarks[..] } else { &[] };
+        let left = others.iter().chain(remarks).filter(|other| cells[other.0] != Cell::Missing);
         let cell = |column: Option<usize>| column.map_or(Cell::Missing, |column| cells[column]);
-        if !others.iter().any(is_said)
+        if !may_have_error
+            && !others.iter().any(is_said)
             && plain.is_some_and(|plain| self.draft.push_cells(plain.map(cell), number))
         {
             for &(column, ..) in left {
@@ -285,7 +304,10 @@ impl<'s> Table<'s> {
             field == Field::Type && matches!(cells[column], Cell::Text("ok" | "invoke" | ":ok" | ":invoke"))
         });
         let members = heading.members.iter().map(|member| (member.0, Some(member.1)));
-        for (column, field) in members.chain(heading.others.iter().map(|other| (other.0, None))) {
+        let remarks = if heading.may_have_error(cells) { &heading.remarks[..] } else { &[] };
+        for (column, field) in
+            members.chain(heading.others.iter().chain(remarks).map(|other| (other.0, None)))
+        {
             let is_null = field == Some(Field::Value) && !has_answer && is_known && heading.has(Field::Value);
             if cells[column].token() == Token::Absent && !is_null {
                 continue;

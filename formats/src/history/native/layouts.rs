@@ -75,6 +75,8 @@ pub(super) struct Plain<'a> {
     pub(super) function: Function,
     /// What the function is called in the line.
     pub(super) name: &'a str,
+    /// Its outcome, as it was recorded.
+    pub(super) status: &'a str,
     pub(super) key: Simple<'a>,
     /// Absent where there is none.
     pub(super) value: Simple<'a>,
@@ -108,6 +110,7 @@ impl Layout {
         let cells = crate::json::object::members(line).ok()?;
         let fields: Vec<Option<Field>> = cells.iter().map(|cell| meaning(cell.name, called)).collect();
         let is_event = fields.contains(&Some(Field::Type));
+        let has_outcome = cells.iter().any(|cell| cell.name == Field::Outcome.name());
         let mut layout = Self { parts: Vec::new(), end: Known::default(), extras: Vec::new(), is_call };
 
         let mut from = 0;
@@ -116,7 +119,7 @@ impl Layout {
                 Some(_) if fields[..at].contains(&field) => return None,
                 Some(field) if is_plain(field, is_event) => Slot::Field(field),
                 _ => {
-                    layout.extras.push(Extra::of(cell.name, field, &line[from..cell.at])?);
+                    layout.extras.push(Extra::of(cell.name, field, &line[from..cell.at], has_outcome)?);
                     Slot::Extra
                 }
             };
@@ -211,6 +214,7 @@ impl<'a> Members<'a> for Plain<'a> {
         end: None,
         outcome: Outcome::Ok,
         name: "",
+        status: "",
         unit: Unit::Unknown,
         result: None,
         answer: None,
@@ -261,7 +265,7 @@ impl<'a> Members<'a> for Plain<'a> {
     }
 }
 
-impl Plain<'_> {
+impl<'a> Plain<'a> {
     #[inline(always)]
     fn time(&mut self, glance: &mut Glance<'_>) -> Option<i64> {
         let start = glance.at;
@@ -286,9 +290,15 @@ impl Plain<'_> {
     }
 
     #[inline]
-    pub(super) fn set_outcome(&mut self, word: &str) -> Option<()> {
+    pub(super) fn set_outcome(&mut self, word: &'a str) -> Option<()> {
+        self.status = word;
         self.outcome = if word == "ok" { Outcome::Ok } else { names::outcome(word)? };
         Some(())
+    }
+
+    #[inline]
+    pub(super) fn says_no(&self) -> bool {
+        self.outcome == Outcome::Fail || self.answer == Some(false)
     }
 
     /// Whether the function has the arguments that it takes. A function whose value is its result may have that value.

@@ -1,6 +1,7 @@
 //! What a line is (header, operation, call, answer, crash, annotation, log), and the history that it becomes part of.
 
 mod account;
+mod again;
 mod backwards;
 mod beside;
 mod details;

@@ -2,7 +2,7 @@
 
 use super::fields::last_part;
 use crate::error::{ErrorKind, FormatError, shorten};
-use crate::mapping::{Effect, Meaning, PASTE, Rule, Test, inline_field, inline_rule};
+use crate::mapping::{Effect, Hint, Meaning, Rule, Test};
 use crate::names::{self, Member, Verb};
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::{Answer, answers};
@@ -66,85 +66,78 @@ pub(super) fn unused_column(file: &str, name: &str) -> FormatError {
 pub(super) fn entries(function: &str, path: &str, value: &Datum, about: Question) -> String {
     let verb = Verb::called(function);
     let may = |answer| verb.is_some_and(|verb| answers(verb.function()).contains(&answer));
-    let rule = |test: Test, then: Effect| {
-        inline_rule(&Rule {
-            when: vec![("f".into(), Test::is(Datum::text(function))), (path.into(), test)],
-            then,
-        })
+    let rule = |case, test: Test, then: Effect| {
+        let when = vec![("f".into(), Test::is(Datum::text(function))), (path.into(), test)];
+        Hint::rule(case, Rule { when, then })
     };
     // A long message differs from line to line.
     let this = || if value.to_string().len() > 80 { Test::Present(true) } else { Test::is(value.clone()) };
-    let outcome = |outcome| rule(this(), Effect { outcome: Some(outcome), ..Effect::default() });
-    let result = |test, meaning| rule(test, Effect { result: Some(meaning), ..Effect::default() });
-    let field = |role: &str| inline_field(role, path);
+    let outcome = |case, outcome| rule(case, this(), Effect { outcome: Some(outcome), ..Effect::default() });
+    let result =
+        |case, test, meaning| rule(case, test, Effect { result: Some(meaning), ..Effect::default() });
 
-    let mut meanings = Vec::new();
+    let mut hints = Vec::new();
+    if may(Answer::Value)
+        && matches!(about, Question::Result | Question::Unused)
+        && Member::called(path).is_none()
+    {
+        hints.push(Hint::field("it is the result", Member::Result.name(), path));
+    }
     match about {
         Question::Error | Question::Result => {
             if may(Answer::Done) {
-                meanings
-                    .push(("if it means no", rule(this(), Effect { ok: Some(false), ..Effect::default() })));
+                hints.push(rule("it means no", this(), Effect { ok: Some(false), ..Effect::default() }));
             }
             if may(Answer::Value) {
-                meanings.push(("if nothing was there", result(this(), Meaning::None)));
+                hints.push(result("nothing was there", this(), Meaning::None));
             }
-            meanings.push(("if it had no effect", outcome("fail")));
-            meanings.push(("if that is unknown", outcome("info")));
+            hints.extend([outcome("it had no effect", "fail"), outcome("that is unknown", "info")]);
+
             let may_be_result = matches!(Member::called(path), None | Some(Member::Result));
             if about == Question::Result && may_be_result && !matches!(value, Datum::Bool(_) | Datum::Map(_))
             {
                 if may(Answer::Before) || may(Answer::Found) {
-                    meanings.push((
-                        "if it is the previous value",
-                        result(Test::Present(true), Meaning::Previous),
-                    ));
+                    hints.push(result("it is the previous value", Test::Present(true), Meaning::Previous));
                 }
                 if may(Answer::Sum) || may(Answer::Fence) {
-                    meanings.push(("if it is the sum or fence", result(Test::Present(true), Meaning::Value)));
+                    hints.push(result("it is the sum or fence", Test::Present(true), Meaning::Value));
                 }
             }
         }
         Question::Condition if matches!(verb.map(Verb::function), Some(Function::Write | Function::Put)) => {
             if ["nx", "ifnonematch"].contains(&&*names::plain(last_part(path))) {
                 let if_absent = Effect { f: Some("put-if-absent".into()), ..Effect::default() };
-                meanings.push(("if it writes only a missing key", rule(this(), if_absent)));
+                hints.push(rule("it writes only a missing key", this(), if_absent));
             } else if !matches!(value, Datum::Bool(_)) {
-                meanings.push(("if it is the expected version", field("expected_version")));
+                hints.push(Hint::field("it is the expected version", "expected_version", path));
             }
         }
         Question::Expiry if may(Answer::Before) && !path.contains('.') => {
-            meanings.push(("if keys may expire at any time", "spec = \"map\"".into()));
+            hints.push(Hint::spec("keys may expire at any time", "map"));
         }
-        Question::Amount => meanings.push(("if it is the amount", field("value"))),
+        Question::Amount => hints.push(Hint::field("it is the amount", Member::Value.name(), path)),
         Question::Condition | Question::Expiry | Question::Levels | Question::Unused => {}
     }
 
-    // Other functions may need a field of this name.
-    let is_shared = matches!(Member::called(path), Some(Member::Result | Member::Value));
-    let ignore =
-        if is_shared { result(Test::Present(true), Meaning::Ignored) } else { ignore([path].into_iter()) };
-    meanings.push(("if it does not matter", ignore));
-    let meanings: Vec<String> = meanings.iter().map(|(case, entry)| format!("{case}: {entry}")).collect();
-    let first = if about == Question::Expiry { "record the time of the end in \"until\", or " } else { "" };
-    format!("{first}{PASTE}, {}", meanings.join("; "))
+    // Reads may need a field of this name. On a read itself, the rule would drop its other result too.
+    let is_shared =
+        matches!(Member::called(path), Some(Member::Result | Member::Value)) && !may(Answer::Value);
+    hints.push(match is_shared {
+        true => result("it does not matter", Test::Present(true), Meaning::Ignored),
+        false => Hint::ignore("it does not matter", [path]),
+    });
+    Hint::offer(if about == Question::Expiry { "record the time of the end in \"until\"" } else { "" }, hints)
 }
 
 /// The entry that says that events of this type are responses.
 pub(crate) fn response_rule(kind: &Datum) -> String {
     let when = vec![(Member::Type.name().into(), Test::is(kind.clone()))];
     let rule = Rule { when, then: Effect { event: Some("ok"), ..Effect::default() } };
-    format!("{PASTE}, if it is a response: {}", inline_rule(&rule))
+    Hint::offer("", [Hint::rule("it is a response", rule)])
 }
 
 /// The entry that says that these fields do not matter.
 pub(super) fn ignoring<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    format!(
-        "`tribunal inspect` shows how fields are read; if these do not matter, {PASTE}: {}",
-        ignore(names)
-    )
-}
-
-fn ignore<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let names: Vec<String> = names.map(|name| Datum::text(name).to_string()).collect();
-    format!("ignore = [{}]", names.join(", "))
+    let entry = Hint::offer("", [Hint::ignore("these do not matter", names)]);
+    format!("`tribunal inspect` shows how fields are read; {entry}")
 }

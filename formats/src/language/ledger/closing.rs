@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | is always zero or null, or the same in all records | nothing |
 //! | fits a [role](crate::roles) | a [`Doubt`] on the history, and a warning with the mapping of each role |
-//! | follows from used fields, or is in all records | no warning, unless a role fits it closely |
+//! | follows from used fields, or is in all records | no warning, unless a role fits it closely; a note if it could be a part of the key |
 //! | anything else | a warning |
 
 use super::fields::Class;
@@ -36,8 +36,10 @@ impl Ledger {
                 .map(|entry| entry.column.name.clone())
                 .collect(),
             absent: self.absent.take(),
+            guesses: std::mem::take(&mut self.guesses),
             ..Doubts::default()
         };
+        doubts.guesses.extend(std::mem::take(&mut self.failures).guesses(&history));
 
         let (mut columns, owners) = self.take_columns();
         if !self.versions.cells.is_empty() {
@@ -51,7 +53,7 @@ impl Ledger {
         context.has_statements = self.has_statements;
 
         let mut warnings = Vec::new();
-        let mut unspoken = Vec::new();
+        let (mut unspoken, mut parts) = (Vec::new(), Vec::new());
         for (at, entry) in self.entries.iter_mut().enumerate() {
             let mut own =
                 columns.iter().zip(&owners).filter(|owned| *owned.1 == at).map(|owned| owned.0).peekable();
@@ -72,6 +74,10 @@ impl Ledger {
             let has_roles = entry.class != Class::Error && (idleness != Idleness::Constant || entry.is_old());
             let mut is_told = false;
             for column in own.filter(|_| has_roles) {
+                if idleness == Idleness::Common && roles::may_name_objects(column, &context) {
+                    parts.push(Datum::text(&shorten(&column.name)).to_string());
+                }
+
                 let readings = roles::readings(column, &columns, &context);
                 let Some(first) = column.cells.first().filter(|_| !readings.is_empty()) else { continue };
                 let mut doubt =
@@ -97,7 +103,17 @@ impl Ledger {
         roles::join_keys(&mut doubts.fields);
         warnings.truncate(super::SHOWN);
         warnings.extend(self.warnings());
-        let is_empty = doubts.unused.is_empty() && doubts.functions.is_empty() && doubts.absent.is_none();
+
+        parts.retain(|name| !warnings.iter().any(|warning| warning.contains(name)));
+        parts.truncate(super::SHOWN);
+        if !parts.is_empty() {
+            warnings.push(format!("{} could be a part of the key, and was not used", parts.join(" or ")));
+        }
+
+        let is_empty = doubts.guesses.is_empty()
+            && doubts.unused.is_empty()
+            && doubts.functions.is_empty()
+            && doubts.absent.is_none();
         (if is_empty { history } else { history.with_doubts(Arc::new(doubts)) }, warnings)
     }
 

@@ -62,6 +62,27 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         .then(|| of_key(column, context, (member, is_named), tried))
 }
 
+/// Whether a field has a few values that reads and updates of one key share, as a tenant has. If reads return what was written under
+/// another value, it is either no part of the key or the sign of a leak, and no check can tell which.
+pub(crate) fn may_name_objects(column: &Column, context: &Context<'_>) -> bool {
+    const FIRST: usize = 1 << 12;
+
+    let cells = || column.values().take(FIRST);
+    let of = |reads: bool| -> FxHashSet<&Datum> {
+        cells().filter(|cell| context.is_read(cell.0) == reads).map(|cell| cell.1).collect()
+    };
+    let (read, updated) = (of(true), of(false));
+    let mut first = FxHashMap::default();
+
+    cells().all(|cell| matches!(cell.1, Datum::Text(_) | Datum::Int(_)))
+        && crate::words::time_unit(&column.name).is_none()
+        && read.union(&updated).count()
+            <= (cells().count() / 2).max(2 + usize::from(!read.is_disjoint(&updated)))
+        && (!read.is_disjoint(&updated) || cells().all(|cell| time(cell.1).is_none()))
+        && cells().any(|(op, value)| *first.entry(context.object(op)).or_insert(value) != value)
+        && !column.follows_from(context.history, REPEATS, |op| context.function(op))
+}
+
 /// Whether one of the first reads shows that reads do not [stay apart](reads_stay_apart). For most fields, that spares the tables.
 fn is_soon_refuted(column: &Column, context: &Context<'_>) -> bool {
     const FIRST: usize = 1 << 12;

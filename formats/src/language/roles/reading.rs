@@ -1,10 +1,11 @@
 //! What a reader leaves to the caller that checks a history: other readings, which may have another verdict.
 
 use super::column::Column;
-use crate::mapping::{Effect, Mapping, PASTE, Place, Rule, Test};
+use super::guess::{Guess, Replay};
+use crate::mapping::{Effect, Hint, Mapping, Place, Rule, Test};
 use crate::names::Member;
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use tribunal_history::history::{Datum, Function, History, OpId};
 
 /// What is attached to a history.
@@ -18,6 +19,9 @@ pub(crate) struct Doubts {
     pub(crate) suspicions: Vec<Suspicion>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
+    pub(crate) guesses: Vec<Guess>,
+    /// Kept only if a guess needs them.
+    pub(crate) records: OnceLock<Box<dyn Replay>>,
 }
 
 /// The reads of a history whose absent results may mean that nothing was there.
@@ -101,9 +105,11 @@ impl Tried {
 impl Reading {
     /// Where the entries of these readings go, and when each is the right one. `None` without a reading.
     pub fn entries<'r>(readings: impl Iterator<Item = &'r Self>) -> Option<String> {
-        let case = |reading: &Self| format!("if {}: {}", reading.meaning, reading.mapping.inline());
-        let cases: Vec<String> = readings.map(case).collect();
-        (!cases.is_empty()).then(|| format!("{PASTE}, {}", cases.join("; ")))
+        Some(Hint::offer("", readings.map(Self::hint))).filter(|entries| !entries.is_empty())
+    }
+
+    fn hint(&self) -> Hint {
+        Hint::new(self.meaning, self.mapping.clone())
     }
 
     pub(super) fn new(column: &Arc<Column>, meaning: &'static str, tried: Tried, mapping: Mapping) -> Self {
@@ -143,8 +149,18 @@ impl Doubt {
     /// The entries for these readings, and the one that ignores the field.
     #[must_use]
     pub fn entries<'r>(&self, readings: impl Iterator<Item = &'r Reading>) -> String {
-        let cases = Reading::entries(readings).unwrap_or_default();
-        format!("{cases}; if it does not matter: ignore = [{}]", Datum::text(&self.name))
+        Hint::offer(
+            "",
+            readings.map(Reading::hint).chain([Hint::ignore("it does not matter", [&*self.name])]),
+        )
+    }
+}
+
+impl Guess {
+    /// Those that a history rests on.
+    #[must_use]
+    pub fn all(history: &History) -> &[Self] {
+        history.doubts::<Doubts>().map_or(&[], |doubts| &doubts.guesses)
     }
 }
 

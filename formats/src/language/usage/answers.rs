@@ -19,7 +19,7 @@ pub(super) use results::of_results;
 use super::{Op, Said, Told};
 use crate::error::{ErrorKind, FormatError};
 use crate::ledger::is_blank_error;
-use crate::mapping::{Effect, Meaning, PASTE, Rule, Test, inline_rule};
+use crate::mapping::{Effect, Hint, Meaning, Rule, Test};
 use crate::names::{self, Member, Verb};
 use crate::words::answers::{Tells, error_tells, status, tells};
 use std::collections::{BTreeMap, BTreeSet};
@@ -314,6 +314,7 @@ pub(super) fn of_creates(
             then: ok(true),
         }
     };
+    let entry = |function: &str| Hint::offer("", [Hint::rule("all did", rule(function))]);
 
     let (mut functions, mut keys) = (BTreeSet::new(), BTreeSet::new());
     let mut silent = Vec::new();
@@ -331,17 +332,17 @@ pub(super) fn of_creates(
             let found = format!("a second `{function}` of a key");
             let error =
                 FormatError::new(file, row.line, 0, &found, "an \"ok\" that says whether each one wrote");
-            return Err(error
-                .kind(ErrorKind::Unexplained)
-                .help(format!("{PASTE}, if all did: {}", inline_rule(&rule(function)))));
+            return Err(error.kind(ErrorKind::Unexplained).help(entry(function)));
         }
     }
 
     if begins_empty && come_first(&silent, rows) {
         functions.extend(silent.iter().filter_map(|create| create.recorded()));
     } else if let Some(function) = silent.first().and_then(|create| create.recorded()) {
-        let entry = inline_rule(&rule(function));
-        notes.push(format!("warning: `{function}` does not say whether it wrote, so its outcome is unknown; {PASTE}, if all did: {entry}"));
+        let entry = entry(function);
+        notes.push(format!(
+            "warning: `{function}` does not say whether it wrote, so its outcome is unknown; {entry}"
+        ));
     }
     Ok(functions.into_iter().map(rule).collect())
 }
@@ -384,10 +385,8 @@ pub(super) fn refuse_batches(rows: &[Told], ops: &[Op], file: &str) -> Result<()
 
     let when = vec![("f".into(), Test::is(Datum::text(row.recorded().unwrap_or_default())))];
     let rule = Rule { when, then: Effect { each: Some((*said.name).into()), ..Effect::default() } };
-    let help = format!(
-        "record each value of a batch as an operation; or {PASTE}, if it is a batch: {}",
-        inline_rule(&rule)
-    );
+    let help =
+        Hint::offer("record each value of a batch as an operation", [Hint::rule("it is a batch", rule)]);
     let error = FormatError::new(
         file,
         row.line,

@@ -3,7 +3,7 @@
 use super::apply::{by_key, inside, key_name};
 use super::{Told, keys};
 use crate::error::{ErrorKind, FormatError, shorten};
-use crate::mapping::{Effect, PASTE, Rule, Test, inline_rule};
+use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::{Member, Verb};
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -73,8 +73,10 @@ pub(super) fn confirm(rows: &[Told], accounts: &Accounts, file: &str) -> Result<
     let Some((row, result)) = odd_reads(rows).next().or_else(|| read_of_no_account(rows, accounts)) else {
         return Ok(());
     };
-    let ways: Vec<String> =
-        ways(result, accounts).into_iter().map(|then| inline_rule(&rule(row.recorded(), then))).collect();
+    let ways: Vec<Hint> = ways(result, accounts)
+        .into_iter()
+        .map(|then| Hint::rule("these are the balances", rule(row.recorded(), then)))
+        .collect();
     let help = match &ways[..] {
         [] if are_balances(result) => {
             "no transfer has such an account; record the balance of each, and not their total".into()
@@ -83,7 +85,7 @@ pub(super) fn confirm(rows: &[Told], accounts: &Accounts, file: &str) -> Result<
             "record whole amounts, such as cents; a rule with `take` finds them in rows or in a nested object"
                 .into()
         }
-        ways => format!("{PASTE}, if these are the balances: {}", ways.join("; if these are: ")),
+        _ => Hint::offer("", ways),
     };
     let found = format!("`{}`", shorten(&result.to_string()));
     let error =

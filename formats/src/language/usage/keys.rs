@@ -3,6 +3,7 @@
 use super::{Told, token};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::keyed::{Evidence, evidence};
+use crate::mapping::Hint;
 use crate::meaning::is_step;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
@@ -96,9 +97,8 @@ pub(super) fn split(row: &mut Told, file: &str) -> Result<(), FormatError> {
             "a key in a field of its own",
             "keys only in [key value] pairs",
         );
-        return Err(error
-            .kind(ErrorKind::Unexplained)
-            .help("leave out --keyed yes, or add to [read]: ignore = [\"key\"]"));
+        let hint = Hint::ignore("it does not matter", row.field(Member::Key).map(|said| &*said.name));
+        return Err(error.kind(ErrorKind::Unexplained).help(Hint::offer("leave out --keyed yes", [hint])));
     }
     let function = row.verb().map(Verb::function);
     let (key, value) = match row.get(Member::Value) {

@@ -1,18 +1,15 @@
 //! Standard fields that records lack, because they have them under unknown names. The values show which field is meant.
 
 use super::said::Said;
-use super::{Told, functions};
+use super::{Told, candidates, functions, variants};
 use crate::clock::Typed;
 use crate::error::{ErrorKind, FormatError};
 use crate::ledger;
-use crate::mapping::{Effect, Mapping, PASTE, Rule, TXN, Test, inline_field, inline_fields, inline_rule};
+use crate::mapping::{Effect, Hint, Mapping, Rule, TXN, Test};
 use crate::names::{self, Member, Verb};
 use crate::words::may_be_key;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
-
-/// At most this many fields are offered for one meaning.
-const OFFERED: usize = 4;
 
 /// Finds the function and the type of event, if no record has them: the only field whose values are such words.
 pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
@@ -58,6 +55,14 @@ pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
 
 /// Adds to the error about a record the entries for its unused fields that may be what it lacks. `later` are the records after it.
 pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> FormatError {
+    if Hint::is_in(error.help.as_deref()) {
+        return error;
+    }
+    if let Some(hints) = meanings(row).filter(|_| error.expected.starts_with("a function such as")) {
+        let help = Hint::offer(error.help.as_deref().unwrap_or_default(), hints);
+        return error.help(help);
+    }
+
     let lacks = |member| row.get(member).is_none();
     let is_name = |value: &Datum| matches!(value, Datum::Int(_) | Datum::Text(_));
     let is_time = |value: &Datum| Typed::parse(value.to_string().trim_matches('"')).is_some();
@@ -71,10 +76,11 @@ pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> Forma
     let unused = || row.open_fields().filter(|said| !ledger::is_ignored(&said.name));
     let mut offers = Vec::new();
     let entry = |role: &str, said: &Said| {
-        format!("if {} is the {role}: {}", Datum::text(&said.name), inline_field(role, &said.name))
+        Hint::field(format!("{} is the {role}", Datum::text(&said.name)), role, &said.name)
     };
     let mut wanted = |role: &str, fits: &dyn Fn(&Datum) -> bool| {
-        offers.extend(unused().filter(|said| fits(&said.value)).take(OFFERED).map(|said| entry(role, said)));
+        let fields = candidates::ranked(role, unused().filter(|said| fits(&said.value)), row, later);
+        offers.extend(fields.into_iter().map(|said| entry(role, said)));
     };
 
     // The errors of data types name the argument that is missing.
@@ -83,17 +89,14 @@ pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> Forma
     let nested = unused().find_map(|said| nested_fields(said, row));
     match () {
         () if nested.is_some() => offers.extend(nested),
-        () if lacks(Member::F) => wanted("f", &is_name),
+        () if lacks(Member::F) => wanted("f", &|value| is_name(value) || variants::variant(value).is_some()),
         () if lacks(Member::Process) => {
-            let groups = || {
-                row.open_fields().filter(|said| is_name(&said.value) && groups_operations(said, row, later))
-            };
-            offers.extend(groups().take(OFFERED).map(|said| entry("process", said)));
+            let groups =
+                row.open_fields().filter(|said| is_name(&said.value) && groups_operations(said, row, later));
+            let groups = candidates::ranked("process", groups, row, later);
+            offers.extend(groups.iter().map(|said| entry("process", said)));
             offers.extend(
-                groups()
-                    .filter(|said| !ledger::is_ignored(&said.name))
-                    .take(OFFERED)
-                    .map(|said| entry(TXN, said)),
+                groups.iter().filter(|said| !ledger::is_ignored(&said.name)).map(|said| entry(TXN, said)),
             );
         }
         () if lacks(Member::Start) && !lacks(Member::End) => wanted("start", &is_time),
@@ -112,23 +115,46 @@ pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> Forma
         let delete = |said: &Said| {
             let then = Effect { f: Some(Verb::Delete.name().into()), ..Effect::default() };
             let rule = Rule { when: vec![((*said.name).into(), Test::is(said.value.clone()))], then };
-            format!("if it deletes: {}", inline_rule(&rule))
+            Hint::rule("it deletes", rule)
         };
-        offers.extend(unused().filter(|said| said.value == Datum::Bool(true)).take(OFFERED).map(delete));
+        offers.extend(
+            unused().filter(|said| said.value == Datum::Bool(true)).take(candidates::MOST).map(delete),
+        );
     }
 
-    if offers.is_empty() || error.help.as_ref().is_some_and(|help| help.contains(PASTE)) {
+    if offers.is_empty() {
         return error;
     }
     if error.kind == ErrorKind::Content {
         error.kind = ErrorKind::Unexplained;
     }
-    let before = error.help.take().map_or_else(String::new, |help| format!("{help}; or "));
-    error.help(format!("{before}{PASTE}, {}", offers.join("; ")))
+    let help = Hint::offer(error.help.as_deref().unwrap_or_default(), offers);
+    error.help(help)
+}
+
+/// The entries for a function that no data type has: by a part of its name, or else as a write or a read.
+fn meanings(row: &Told) -> Option<Vec<Hint>> {
+    let name = match row.get(Member::F)? {
+        Datum::Text(name) if !functions::is_known(name) => name.to_string(),
+        Datum::Int(code) => code.to_string(),
+        // The items of a variant have no names.
+        Datum::Map(_) => {
+            let hint = |case, keyed| Hint::new(case, Mapping { keyed: Some(keyed), ..Mapping::default() });
+            return Some(vec![
+                hint("its items are a key and a value", true),
+                hint("they are one value", false),
+            ]);
+        }
+        _ => return None,
+    };
+
+    let by_part = name.split(['-', '_', ' ', '.']).find_map(Verb::called);
+    let meant = by_part.map_or(vec![Function::Write.name(), Function::Read.name()], |verb| vec![verb.name()]);
+    Some(meant.into_iter().map(|meant| Hint::function(&name, meant)).collect())
 }
 
 /// The entry for an object whose members have the names of standard fields that the record lacks, the value among them.
-fn nested_fields(said: &Said, row: &Told) -> Option<String> {
+fn nested_fields(said: &Said, row: &Told) -> Option<Hint> {
     let Datum::Map(members) = &said.value else { return None };
     let paths: BTreeMap<&str, String> = members
         .iter()
@@ -138,9 +164,12 @@ fn nested_fields(said: &Said, row: &Told) -> Option<String> {
         })
         .collect();
 
-    paths
-        .contains_key(Member::Value.name())
-        .then(|| format!("if {} holds the arguments: {}", Datum::text(&said.name), inline_fields(&paths)))
+    let mut mapping = Mapping::default();
+    for (role, path) in &paths {
+        mapping.add_field(role, path);
+    }
+    let case = format!("{} holds the arguments", Datum::text(&said.name));
+    paths.contains_key(Member::Value.name()).then(|| Hint::new(case, mapping))
 }
 
 /// Whether some operations with different values share a value of this field. One that is new in each record, or that follows from

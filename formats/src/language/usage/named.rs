@@ -11,13 +11,17 @@
 //! | `deletes` | whether the results of deletes need a type that checks them |
 //! | `errors` | what errors and codes say |
 //! | `versions` | finds conditional writes, and which version a member is |
+//! | `guesses` | the other readings of those versions |
+//! | `sets` | whether an ordered set is used as a plain one |
 //! | `fit` | reads an operation as one call of a type |
 
 mod deletes;
 mod errors;
 mod fit;
+mod guesses;
 mod heard;
 mod members;
+mod sets;
 mod types;
 mod versions;
 
@@ -29,10 +33,11 @@ use super::{Op, Told, functions};
 use crate::header::Header;
 use crate::mapping::Mapping;
 use crate::names::Member;
+use crate::roles::Guess;
 use heard::Heard;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal_history::history::Datum;
+use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Returns};
 use types::Type;
@@ -52,7 +57,7 @@ pub(super) fn settle(
     spec: Option<&str>,
     (header, initial): (Option<&Header>, &[Datum]),
     mapping: &mut Mapping,
-    notes: &mut Vec<String>,
+    (notes, guessed): (&mut Vec<String>, &mut Vec<Guess>),
 ) -> Result<Option<String>, Wrong> {
     let named = spec.and_then(SpecKind::named);
     let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
@@ -60,6 +65,7 @@ pub(super) fn settle(
         None => SpecKind::NAMED,
         // A header with a capacity means this unless the calls say more.
         Some("bounded-queue") if has_header => &[SpecKind::Deque],
+        Some("set") => &[SpecKind::OrderedSet],
         Some(_) => named.as_slice(),
     };
     let ops: Vec<Op> = ops.iter().copied().filter(|op| types::is_client(&rows[op.call])).collect();
@@ -97,6 +103,7 @@ pub(super) fn settle(
             !heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| initial.contains(told));
     }
     let is_sure = kinds.iter().all(Type::has_versions) && is_new;
+    let is_open = mapping.expects_version.is_none();
     match may_be_versioned
         .then(|| versions::settle(&mut heard, is_sure, has_header, &mut mapping.expects_version, notes))
         .transpose()?
@@ -113,6 +120,18 @@ pub(super) fn settle(
     if matches!(SpecKind::named(kind.name), Some(SpecKind::MessageGroup | SpecKind::WorkQueue)) {
         same_keys(&heard)?;
     }
+    if is_open && mapping.expects_version == Some(true) {
+        guessed.extend(guesses::of_expected(&heard, rows));
+    }
+    if spec.is_none() && own.is_empty() && kind.has_versions() {
+        guessed.extend(guesses::of_type(&heard, rows, kind.name));
+    }
+
+    let is_set = !is_asked && own.is_empty() && sets::is_plain(kind, &heard, &calls, initial);
+    if spec == Some(SpecKind::Set.name()) && !is_asked && !is_set {
+        return Ok(None);
+    }
+
     let mut renamed = BTreeSet::new();
     for ((heard, call), op) in heard.iter().zip(calls).zip(&ops) {
         let (argument, result) = fit::arguments(kind.definition, call.0, heard)?;
@@ -120,19 +139,29 @@ pub(super) fn settle(
         // A read without its answer gives no information, and its arguments could be mistaken for an answer.
         let is_empty = call.0.looks() && result.is_none() && call.0.takes(&Datum::Null);
         heard.write(rows, *op, call.0, if is_empty { Datum::Null } else { argument }, outcome, result);
-        renamed.insert((heard.word, call.0.name));
+
+        let name = if is_set && call.0.name == "scan" { Function::Read.name() } else { call.0.name };
+        if name != call.0.name {
+            op.answer.into_iter().chain([op.call]).for_each(|at| rows[at].rename(name));
+        }
+        renamed.insert((heard.word, name));
     }
     notes.extend(heard::unclear(&heard));
     if kind.definition.is_own && !is_asked {
         notes.push(format!("its functions show that it is of {kind}"));
     }
+    let (name, kind) = if is_set {
+        (SpecKind::Set.name(), SpecKind::Set.with_article())
+    } else {
+        (kind.name, kind.to_string())
+    };
     renamed.retain(|(word, name)| *word != functions::plain(name));
     if !renamed.is_empty() {
         let renamed: Vec<String> = renamed.iter().map(|(word, name)| format!("{word} as {name}")).collect();
         notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
     }
-    mapping.spec = Some(kind.name.into());
-    Ok(Some(kind.name.into()))
+    mapping.spec = Some(name.into());
+    Ok(Some(name.into()))
 }
 
 /// Clients name the queue or the group when they send, but often not when they receive. Those would be two queues here.

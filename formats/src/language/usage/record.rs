@@ -1,6 +1,7 @@
 //! A record of any format: its fields with their values and positions.
 
 use super::said::Said;
+use crate::ledger::Failure;
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb, event_type};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -33,6 +34,7 @@ pub(super) struct Fate {
     pub(super) spec: Option<Box<str>>,
     /// What its result says that an append left in its key.
     pub(super) state_after: Option<Datum>,
+    pub(super) failure: Option<Failure>,
 }
 
 /// What a record with only the plainest fields says apart from its data.
@@ -69,6 +71,11 @@ impl Told {
     /// What its result says that an append left in its key.
     pub(crate) fn state_after(&self) -> Option<&Datum> {
         self.fate.as_ref()?.state_after.as_ref()
+    }
+
+    /// How it says that it did not succeed, if that has several meanings.
+    pub(crate) fn failure(&self) -> Option<&Failure> {
+        self.fate.as_ref()?.failure.as_ref()
     }
 
     /// Whether it was an update that found nothing, and has become a read of null.

@@ -85,8 +85,8 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
             }
             if has_no_place && row.get(Member::Ok) == Some(&Datum::Bool(true)) {
                 // That a delete found a value is not checked.
-                let is_named = row.field(Member::Ok).is_some_and(|said| crate::words::is_word(&said.name));
-                if verb == Verb::Delete && is_named {
+                let is_named = || row.field(Member::Ok).is_some_and(|said| crate::words::is_word(&said.name));
+                if verb == Verb::Delete && is_named() {
                     row.release_as_recorded(Member::Ok);
                 } else {
                     row.leave_out(Member::Ok);

@@ -1,15 +1,16 @@
 //! The order of the steps that give records their standard form.
 
 use super::{
-    Op, Told, answers, appends, apply, balances, calls, clients, frames, functions, keys, members, missing,
-    named, overlap, pairs, reshape, results, start, statements, values, vectors, workloads, zeros,
+    Op, Told, answers, appends, apply, balances, calls, clients, failures, frames, functions, keys, members,
+    missing, named, overlap, pairs, reshape, results, start, statements, values, vectors, workloads, zeros,
 };
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
 use crate::header::Header;
-use crate::mapping::{Mapping, Place, Rule, TXN, inline_key};
+use crate::mapping::{Hint, Mapping, Place, Rule, TXN};
 use crate::names::{self, Member, Verb};
 use crate::recording::Source;
+use crate::roles::Guess;
 use rustc_hash::FxHashSet;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
@@ -28,6 +29,8 @@ pub(crate) struct Retold {
     pub(crate) near: Option<named::Wrong>,
     /// The user's mapping, and what was inferred so far.
     pub(crate) mapping: Mapping,
+    /// What inference has chosen among several readings.
+    pub(crate) guesses: Vec<Guess>,
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
     /// The records that the mapping drops.
@@ -51,6 +54,7 @@ impl Retold {
             installed,
             kind: None,
             near: None,
+            guesses: Vec::new(),
             mapping,
             has_statements: false,
             dropped: Vec::new(),
@@ -66,7 +70,9 @@ impl Retold {
     ) -> Result<(), FormatError> {
         let spec = source.options.spec.as_deref().or_else(|| header?.spec.as_deref());
         let of_call = |(line, found, expected): named::Wrong| {
-            FormatError::new(source.name, line, 0, &found, expected).kind(ErrorKind::Call)
+            let (expected, hints) = Hint::offered(&expected).unwrap_or((&expected, Vec::new()));
+            let error = FormatError::new(source.name, line, 0, &found, expected).kind(ErrorKind::Call);
+            if hints.is_empty() { error } else { error.help(Hint::offer("", hints)) }
         };
 
         if header.is_some_and(|header| header.is_of_run) {
@@ -80,6 +86,7 @@ impl Retold {
 
         let ops = pairs(&self.rows);
         calls::share_functions(&mut self.rows, &ops);
+        self.rows.iter_mut().for_each(|row| failures::mark(row, source));
         let is_plain = own.is_empty() && !source.options.takes_any_call();
         if is_plain && self.of_statements(source, header.is_some(), spec)? {
             return Ok(());
@@ -91,9 +98,9 @@ impl Retold {
             source.options.is_strict && own.is_empty() && named::deletes_have_results(&self.rows, &ops);
         let spec = spec.or(needs_map.then(|| SpecKind::Map.name()));
         if !source.options.takes_any_call() && (spec.is_some() || !self.mapping.is_complete) {
-            let Self { rows, mapping, notes, initial, .. } = self;
-            self.kind =
-                named::settle(rows, &ops, &own, spec, (header, initial), mapping, notes).map_err(of_call)?;
+            let Self { rows, mapping, notes, initial, guesses, .. } = self;
+            self.kind = named::settle(rows, &ops, &own, spec, (header, initial), mapping, (notes, guesses))
+                .map_err(of_call)?;
         }
         if self.kind.is_none() && !source.options.takes_any_call() {
             self.near = spec.is_none().then(|| named::near(&self.rows, source.options)).flatten();
@@ -406,7 +413,7 @@ impl Retold {
         if let Some((row, (name, meant))) = unmapped.filter(|_| self.mapping.is_complete) {
             let expected = "a standard function, because the mapping has infer = false";
             let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
-            let help = format!("add to [read.functions]: {} = \"{meant}\"", inline_key(name));
+            let help = Hint::offer("", [Hint::function(name, meant)]);
             return Err(error.kind(ErrorKind::Unexplained).help(help));
         }
         self.adopt(inferred);

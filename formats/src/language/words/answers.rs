@@ -86,6 +86,11 @@ const LOST: &[&str] = &[
     "interrupted",
 ];
 
+const ERRORS: &[&str] = &["error", "err", "exception", "reason", "cause", "errormessage", "error_message"];
+
+/// Names of the code of an answer.
+pub(in crate::language) const CODES: &[&str] = &["statuscode", "httpstatus", "code", "rc"];
+
 /// What a text says, without the names that programming languages put around it: `java.util.NoSuchElementException`.
 pub(in crate::language) fn tells(text: &str) -> Option<Tells> {
     // Most strings are ids, and no word has a digit.
@@ -150,9 +155,25 @@ pub(crate) fn is_no(value: &Datum) -> bool {
 
 /// Whether a field of this name says what went wrong.
 pub(crate) fn is_error(name: &str) -> bool {
-    ["error", "err", "exception", "reason", "cause", "errormessage", "error_message"]
-        .iter()
-        .any(|error| name.eq_ignore_ascii_case(error))
+    ERRORS.iter().any(|error| name.eq_ignore_ascii_case(error))
+}
+
+/// Whether a field may say what went wrong: by the beginning of its name, as `errorType` does, by a part of its text, or as a code.
+pub(in crate::language) fn may_be_error(name: &str, value: &Datum) -> bool {
+    let begins = |error: &&str| name.get(..error.len()).is_some_and(|own| own.eq_ignore_ascii_case(error));
+    let mentions = |text: &str| {
+        let text = super::plain(text);
+        LOST.iter().chain(&["error", "exception"]).any(|word| text.contains(word))
+    };
+    ERRORS.iter().any(begins)
+        || match value {
+            Datum::Text(text) => text.len() > 6 && mentions(text),
+            Datum::Int(code) => {
+                status(*code).is_none_or(|told| told == Tells::Lost)
+                    && CODES.contains(&&*crate::names::plain(name))
+            }
+            _ => false,
+        }
 }
 
 /// The yes or no that a value is.

@@ -60,12 +60,18 @@ fn quoted(value: &Datum) -> String {
     format!("'{}'", value.to_string().replace('\'', r"'\''"))
 }
 
-/// Whether a check with bounded effort finds the history consistent.
+/// Whether a check with bounded effort finds the history consistent, and no other reading of its file questions that.
 pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let options = Options { spec: Some(spec), limits, ..Options::default() };
-    for_verdict_only(|| check(&clocked(history, model, 0), model, &options))
-        .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)))
+    let holds = for_verdict_only(|| check(&clocked(history, model, 0), model, &options))
+        .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)));
+
+    #[cfg(feature = "formats")]
+    if holds {
+        return crate::qualify::doubts::pass_stands(history, model, options);
+    }
+    holds
 }
 
 /// For each key, the value of its first read if nobody had written it by then. For a list, the elements that nobody appended.

@@ -8,6 +8,8 @@ pub(in crate::history::native) struct Extra {
     pub purpose: Purpose,
     /// The bytes from the beginning of its name to its value, if the history keeps its position.
     pub name_length: Option<usize>,
+    /// Its line has the field `outcome`, under that name.
+    pub is_beside_outcome: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -21,7 +23,12 @@ pub(in crate::history::native) enum Purpose {
 
 impl Extra {
     /// `None` if the field needs the general path. `before` is the text between the last value and its own.
-    pub(super) fn of(name: &str, field: Option<Field>, before: &str) -> Option<Self> {
+    pub(super) fn of(
+        name: &str,
+        field: Option<Field>,
+        before: &str,
+        is_beside_outcome: bool,
+    ) -> Option<Self> {
         let purpose = match field {
             None | Some(Field::Time | Field::Index) => Purpose::Unused,
             Some(Field::Id) => Purpose::Id,
@@ -31,6 +38,6 @@ impl Extra {
 
         let is_kept = field.is_none_or(|field| purpose != Purpose::Unused && name == field.name());
         let name_length = is_kept.then_some(before.len() - before.find('"')?);
-        Some(Self { name: name.into(), purpose, name_length })
+        Some(Self { name: name.into(), purpose, name_length, is_beside_outcome })
     }
 }

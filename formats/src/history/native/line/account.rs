@@ -5,7 +5,7 @@ use super::super::row::{Field, Found, Row, Scanned};
 use super::Draft;
 use crate::error::FormatError;
 use crate::json::Token;
-use crate::ledger::{Record, Seen, is_taken};
+use crate::ledger::{Failure, Record, Seen, is_taken};
 use crate::names::Verb;
 use crate::usage;
 use crate::words::time_unit;
@@ -53,6 +53,12 @@ impl Draft<'_> {
             }
             self.ledger.has_results |= field == Field::Result && function.returns_value();
         }
+        // A record has noted its failure before it got its standard form.
+        if found.recorded.is_empty()
+            && (self.builder.outcome(op) == Outcome::Fail || self.builder.answer(op) == Some(false))
+        {
+            self.failed_line(row, op, found);
+        }
         for &(name, value) in &row.left {
             self.left_over(
                 row,
@@ -67,6 +73,38 @@ impl Draft<'_> {
         event
             .unknown_fields()
             .try_for_each(|(name, at)| self.left_over(row, op, name, &|| event.value_at(at, format), found))
+    }
+
+    fn failed_line(&mut self, row: &Row<'_>, op: OpId, found: &Found) {
+        let text = |field| row.get(field).text().ok().flatten();
+        let function = text(Field::F).unwrap_or(self.builder.function(op).name().into());
+        let word = text(Field::Outcome).unwrap_or_default();
+        let is_standard = row.name(Field::Outcome, found) == Field::Outcome.name();
+
+        let format = self.source.format;
+        let left =
+            row.left.iter().filter_map(|&(name, value)| Some((found.called.name(name), value.datum().ok()?)));
+        let scanned = row.scanned.iter().flat_map(|Scanned { event, .. }| {
+            event.unknown_fields().map(move |(name, at)| (name, event.value_at(at, format)))
+        });
+        self.failed(op, &function, (&word, is_standard), left.chain(scanned));
+    }
+
+    /// Accounts for the unused fields of an operation that failed or said no. `word` is its outcome as it was recorded, and
+    /// `is_standard` means that this field has the standard name.
+    pub(in crate::history::native) fn failed<'n>(
+        &mut self,
+        op: OpId,
+        function: &str,
+        (word, is_standard): (&str, bool),
+        unused: impl Iterator<Item = (&'n str, Datum)>,
+    ) {
+        let has_failed = self.builder.outcome(op) == Outcome::Fail;
+        if (!has_failed || Failure::is_vague(word, is_standard))
+            && let Some(failure) = Failure::new(function, Failure::flag(has_failed), unused, true)
+        {
+            self.ledger.failure(failure, self.followed.is_none().then_some(op));
+        }
     }
 
     /// Accounts for one of tribunal's members that means nothing on this line.

@@ -1,5 +1,6 @@
 //! The end of a history, and histories that are put together from parts.
 
+use super::again::Original;
 use super::{Draft, Style};
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{EventOrder, NilRead};
@@ -7,8 +8,8 @@ use crate::input::Line;
 use crate::language::hints;
 use crate::mapping::{DURATION, Mapping};
 use crate::names::Member;
-use crate::recording::{Recording, Source};
-use crate::roles::AbsentResults;
+use crate::recording::Recording;
+use crate::roles::{AbsentResults, Doubts, Guess};
 use crate::words::time_unit;
 use crate::{absent, order, usage};
 use std::sync::atomic::Ordering;
@@ -18,24 +19,27 @@ use tribunal_history::spec::SpecKind;
 impl Draft<'_> {
     /// The history, or its first error.
     pub(in crate::history::native) fn finish(self) -> Recording {
-        let (source, header) = (self.source, self.header.clone());
-        let sample = self.told.as_ref().map(|told| (told.sample(), self.builder.clone()));
+        let (options, original) = (self.source.options, Original::of(&self));
         let mut recording = self.into_recording();
-        let Err(error) = &mut recording.history else { return recording };
 
-        hints::offer_overlap(error, source.options);
-        if let Some((records, builder)) = sample.filter(|sample| sample.0.reaches(error.line)) {
-            hints::keep_helpful(error, source.options, &|options| {
-                let mut draft = Draft::within(Source { options, ..source }, "", builder.clone());
-                draft.header.clone_from(&header);
-                draft.adopt(Box::new(records.sample()));
-                draft.into_recording().history.err()
-            });
+        match &mut recording.history {
+            Ok(history) => {
+                let doubts = history
+                    .doubts::<Doubts>()
+                    .filter(|doubts| doubts.guesses.iter().any(Guess::needs_records));
+                if let Some((doubts, original)) = doubts.zip(original) {
+                    doubts.records.get_or_init(|| Box::new(original));
+                }
+            }
+            Err(error) => {
+                hints::offer_overlap(error, options);
+                original.iter().for_each(|original| original.try_hints(error));
+            }
         }
         recording
     }
 
-    fn into_recording(mut self) -> Recording {
+    pub(super) fn into_recording(mut self) -> Recording {
         let is_retold = self.told.is_some();
         let (begins_with, mapping) = self.retell();
         let is_named = is_retold && self.definition().is_some();

@@ -91,6 +91,7 @@ impl Draft<'_> {
             }
         };
         self.notes.extend(retold.notes);
+        self.ledger.guesses = retold.guesses;
         self.ledger.has_statements = retold.has_statements;
         if let Some(kind) = retold.kind {
             self.header.get_or_insert_default().spec = Some(kind);
@@ -126,7 +127,14 @@ impl Draft<'_> {
         });
         let row = Row::of_record(self.source.name, record, cells, &mut scratch.found);
         scratch.found.recorded.extend(record.recorded());
+        let operations = self.builder.len();
         self.take_standard(&row, scratch);
+
+        if let Some(failure) = record.failure().filter(|_| self.error.is_none()) {
+            let whole = (self.builder.len() > operations).then(|| OpId::from_index(operations));
+            let op = whole.or(self.last.map(|last| last.0));
+            self.ledger.failure(failure.clone(), op.filter(|_| self.followed.is_none()));
+        }
 
         self.ignores_results |= record.is_ignored_read();
         self.implied_nulls += usize::from(record.is_implied_null());

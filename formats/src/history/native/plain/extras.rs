@@ -29,6 +29,14 @@ impl Draft<'_> {
             layouts.extras().filter_map(|(extra, value)| Some(value.start - extra.name_length?..value.end));
         self.keep_extras(op, (bytes, offset), spans);
 
+        if plain.says_no() {
+            let is_standard = layouts.extras().any(|(extra, _)| extra.is_beside_outcome);
+            let unused = layouts
+                .extras()
+                .filter_map(|(extra, value)| Some((&*extra.name, token(&bytes[value]).datum().ok()?)));
+            self.failed(op, plain.name, (plain.status, is_standard), unused);
+        }
+
         let record = plain.record(op, line);
         for (extra, Range { start, end }) in layouts.extras() {
             let value = || token(&bytes[start..end]);

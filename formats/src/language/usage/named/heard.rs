@@ -6,7 +6,7 @@ use super::super::{Op, Said, Told};
 use super::errors::{Status, blames_version};
 use super::members::{known, place};
 use crate::names::Member;
-use crate::words::answers::Tells;
+use crate::words::answers::{CODES, Tells};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Outcome};
@@ -45,9 +45,8 @@ pub(super) struct Heard<'a> {
     taken: [Vec<usize>; 2],
 }
 
-/// Members that name the key in some systems, and members that have the code of an answer.
+/// Members that name the key in some systems.
 const KEYS: &[&str] = &["path", "znode", "messagegroupid"];
-const CODES: &[&str] = &["statuscode", "httpstatus", "code", "rc"];
 
 /// A note about the errors that were not understood.
 pub(super) fn unclear(all: &[Heard<'_>]) -> Option<String> {
@@ -175,7 +174,7 @@ pub(super) fn all<'a>(
     all
 }
 
-fn may_be_argument(said: &Said) -> bool {
+pub(super) fn may_be_argument(said: &Said) -> bool {
     matches!(said.member, None | Some(Member::Old | Member::New | Member::Mode | Member::Version))
         && !said.is_spare
 }

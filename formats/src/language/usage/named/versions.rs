@@ -9,6 +9,7 @@ use super::super::{Said, Told};
 use super::Wrong;
 use super::errors::{blames_version, error, error_blames_version, word};
 use super::heard::Heard;
+use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::Member;
 use crate::words::answers::Tells;
 use crate::words::versions::{EITHER, EXPECTED, TAGS, TOLD, is_expected_version, is_version, named};
@@ -70,11 +71,11 @@ fn find<'a>(members: &'a [(&str, Datum)], names: &[&str]) -> Option<&'a Datum> {
     members.iter().find(|(name, value)| names.contains(name) && *value != Datum::Null).map(|member| &member.1)
 }
 
-fn reads(op: &Heard<'_>) -> bool {
+pub(super) fn reads(op: &Heard<'_>) -> bool {
     op.word == "read" || op.word.starts_with("get")
 }
 
-fn is_refused(op: &Heard<'_>) -> bool {
+pub(super) fn is_refused(op: &Heard<'_>) -> bool {
     op.ok == Some(false)
         || op.result == Some(Datum::Bool(false))
         || op.tells.or(op.result.as_ref().and_then(word)) == Some(Tells::No)
@@ -237,12 +238,12 @@ fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), Wrong> {
         .filter(|op| !reads(op))
         .find_map(|op| Some((op, op.result.as_ref().filter(|_| op.result != op.key).filter(is_status)?)));
     status.map_or(Ok(()), |(op, result)| {
-        let rule = |outcome| format!("rules = [{{ when = {{ result = {result} }}, {outcome} }}]");
-        let expected = format!(
-            "a tag that some read shows; add to [read] in tribunal.toml or --mapping FILE, if it means done: {}; if refused: {}",
-            rule("ok = true"),
-            rule("ok = false")
-        );
+        let hint = |case, ok| {
+            let when = vec![(Member::Result.name().into(), Test::is(result.clone()))];
+            Hint::rule(case, Rule { when, then: Effect { ok: Some(ok), ..Effect::default() } })
+        };
+        let expected =
+            Hint::offer("a tag that some read shows", [hint("it means done", true), hint("refused", false)]);
         Err((op.line, format!("{} with the result {result}", op.word), expected))
     })
 }

@@ -71,6 +71,9 @@ impl Merger<'_> {
         let mut record = Told::new(*line, *offset, text, Vec::new());
         self.other_fields(transaction, &sources, &mut record);
         record.said.iter_mut().for_each(|said| said.at = 0);
+        if let Some(failure) = transaction.end.and_then(|end| self.rows[end.answer?].failure()) {
+            record.fate.get_or_insert_default().failure = Some(failure.clone());
+        }
 
         let start = self.time(first.call, Member::Start);
         let end = last.answer.and_then(|at| self.time(at, Member::End));

@@ -1,0 +1,217 @@
+//! Operations that did not succeed, and whose records do not say what that means.
+//!
+//! | recorded | read as | the other reading |
+//! | --- | --- | --- |
+//! | a no or "failed", with an error that is no known refusal | it had no effect | its outcome is unknown |
+//! | no success, on a read without a result | it found nothing | it failed |
+//!
+//! `"outcome":"fail"`, `:type :fail`, "aborted" and "rejected" promise that there was no effect, so they are no guesses.
+
+use super::fields::is_blank_error;
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
+use crate::names::{Member, Verb};
+use crate::roles::{Alternative, Change, Guess};
+use crate::words::answers::{Tells, error_tells, may_be_error};
+use std::collections::BTreeSet;
+use tribunal_base::sort::Sort;
+use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
+
+/// A rule lists at most this many errors. More are messages with details, and the rule is then for any error.
+const LISTED: usize = 8;
+
+/// How one record says that its operation did not succeed.
+#[derive(Clone, Debug)]
+pub(crate) struct Failure {
+    form: Form,
+    error: Option<Datum>,
+}
+
+/// What the failures of one rule have in common.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Form {
+    function: Box<str>,
+    /// The field that says no, and its value.
+    flag: (Box<str>, Datum),
+    error_field: Option<Box<str>>,
+}
+
+impl Failure {
+    /// Whether a word for an outcome says only that the call failed. `is_standard` means that it is in the field `outcome`.
+    pub(crate) fn is_vague(word: &str, is_standard: bool) -> bool {
+        let fail = Outcome::Fail.name();
+        !(is_standard && word == fail)
+            && word.get(..fail.len()).is_some_and(|own| own.eq_ignore_ascii_case(fail))
+    }
+
+    /// That of a record with these unused fields. `None` if one says why the call was refused, or if `needs_error` and none is an error.
+    pub(crate) fn new<'n>(
+        function: &str,
+        (name, no): (&str, Datum),
+        unused: impl Iterator<Item = (&'n str, Datum)>,
+        needs_error: bool,
+    ) -> Option<Self> {
+        let mut first = None;
+        for error in unused.filter(|(name, value)| may_be_error(name, value) && !is_blank_error(value)) {
+            if matches!(error_tells(&error.1), Some((_, Tells::No | Tells::Nothing))) {
+                return None;
+            }
+            first.get_or_insert(error);
+        }
+
+        let (field, error) = first.unzip();
+        (error.is_some() || !needs_error).then(|| Self {
+            form: Form {
+                function: function.into(),
+                flag: (name.into(), no),
+                error_field: field.map(Into::into),
+            },
+            error,
+        })
+    }
+
+    /// The flag of a record with standard words: a vague outcome, or else a no.
+    pub(crate) fn flag(is_outcome: bool) -> (&'static str, Datum) {
+        match is_outcome {
+            true => (Member::Outcome.name(), Datum::text(Outcome::Fail.name())),
+            false => (Member::Ok.name(), Datum::Bool(false)),
+        }
+    }
+}
+
+/// The failures of a history.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Failures(Vec<Group>);
+
+#[derive(Clone, Debug)]
+struct Group {
+    form: Form,
+    errors: BTreeSet<Datum>,
+    ops: Vec<OpId>,
+}
+
+impl Failures {
+    /// A history that is checked as it comes keeps no operations.
+    pub(super) fn add(&mut self, Failure { form, error }: Failure, op: Option<OpId>) {
+        self.extend(form, error, op);
+    }
+
+    /// Adds those of a later part of the history, which begins after that many operations.
+    pub(super) fn absorb(&mut self, other: Self, operations: usize) {
+        for Group { form, errors, ops } in other.0 {
+            self.extend(form, errors, ops.into_iter().map(|op| OpId::from_index(op.index() + operations)));
+        }
+    }
+
+    /// The name of a field whose meaning was guessed.
+    pub(super) fn field(&self) -> Option<&str> {
+        self.0.first().map(|Group { form, .. }| &**form.error_field.as_ref().unwrap_or(&form.flag.0))
+    }
+
+    pub(super) fn guesses(mut self, history: &History) -> Vec<Guess> {
+        for Group { form, ops, .. } in &mut self.0 {
+            ops.retain(|&op| form.is_guessed(history, op));
+        }
+
+        // The runner knows the outcomes of its calls.
+        let all: Vec<&Group> =
+            self.0.iter().filter(|group| !group.ops.is_empty() && !history.is_of_run()).collect();
+        let (errors, reads): (Vec<&Group>, Vec<&Group>) =
+            all.iter().partition(|group| group.form.error_field.is_some());
+        let both = if errors.is_empty() || reads.is_empty() { Vec::new() } else { all };
+
+        [
+            (errors, ["the error of a failed call", "it had no effect", "its outcome is unknown"]),
+            (reads, ["a read without success", "it found nothing", "it failed"]),
+            (both, ["a call without success", "it had no effect or found nothing", "its outcome is unknown"]),
+        ]
+        .into_iter()
+        .filter_map(|(groups, wording)| guess(history, &groups, wording))
+        .collect()
+    }
+
+    fn extend(
+        &mut self,
+        form: Form,
+        errors: impl IntoIterator<Item = Datum>,
+        ops: impl IntoIterator<Item = OpId>,
+    ) {
+        let at = self.0.iter().position(|group| group.form == form).unwrap_or_else(|| {
+            self.0.push(Group { form, errors: BTreeSet::new(), ops: Vec::new() });
+            self.0.len() - 1
+        });
+
+        let group = &mut self.0[at];
+        group.ops.extend(ops);
+        if group.errors.len() <= LISTED {
+            group.errors.extend(errors);
+        }
+    }
+}
+
+fn guess(history: &History, groups: &[&Group], [subject, taken, other]: [&'static str; 3]) -> Option<Guess> {
+    let mut changes: Vec<Change> = groups.iter().flat_map(|group| group.changes(history)).collect();
+    changes.sort_by_rank_of(|change| change.op);
+    let line = history.line(changes.first()?.op);
+
+    let hint = |case: &str, then: &dyn Fn(&Form) -> Effect| {
+        let rules = groups.iter().map(|group| group.rule(then(&group.form))).collect();
+        Hint::new(case, Mapping { rules, ..Mapping::default() })
+    };
+    let other = hint(other, &|form| Effect { outcome: Some(form.other().name()), ..Effect::default() });
+    Some(Guess {
+        subject,
+        line,
+        taken: hint(taken, &Form::taken),
+        others: vec![Alternative { hint: other, changes }],
+    })
+}
+
+impl Group {
+    fn changes(&self, history: &History) -> impl Iterator<Item = Change> {
+        let deletes = Verb::called(&self.form.function) == Some(Verb::Delete);
+        self.ops.iter().map(move |&op| Change {
+            op,
+            outcome: self.form.other(),
+            is_delete: deletes && history.function(op) == Function::Read,
+        })
+    }
+
+    fn rule(&self, then: Effect) -> Rule {
+        let Form { function, flag, error_field } = self.form.clone();
+        let errors =
+            if self.errors.len() > LISTED { Test::Present(true) } else { Test::OneOf(self.errors.clone()) };
+
+        let mut when =
+            vec![(Member::F.name().into(), Test::is(Datum::Text(function))), (flag.0, Test::is(flag.1))];
+        when.extend(error_field.map(|field| (field, errors)));
+        Rule { when, then }
+    }
+}
+
+impl Form {
+    /// Whether the history says more about an operation than its record does.
+    fn is_guessed(&self, history: &History, op: OpId) -> bool {
+        let reads = history.function(op).returns_value();
+        let call = history.call_values(op);
+        match (history.outcome(op), &self.error_field) {
+            (Outcome::Fail, Some(_)) => history.function(op) != Function::Read,
+            (Outcome::Ok, Some(_)) => reads || call.is_some() || history.answer(op) == Some(false),
+            (Outcome::Ok, None) => reads || matches!(call, Some([.., Value::NULL])),
+            _ => false,
+        }
+    }
+
+    fn taken(&self) -> Effect {
+        match self.error_field {
+            None => Effect { result: Some(Meaning::None), ..Effect::default() },
+            Some(_) if matches!(&self.flag.1, Datum::Text(word) if Failure::is_vague(word, false)) => {
+                Effect { outcome: Some(Outcome::Fail.name()), ..Effect::default() }
+            }
+            Some(_) => Effect { ok: Some(false), ..Effect::default() },
+        }
+    }
+
+    fn other(&self) -> Outcome {
+        if self.error_field.is_some() { Outcome::Info } else { Outcome::Fail }
+    }
+}
