@@ -19,9 +19,13 @@ pub(super) struct Checked {
 impl Checked {
     /// The entries that its error offers, without those that ignore a field.
     pub(super) fn offers(&self) -> Vec<&str> {
+        self.entries().into_iter().filter(|entry| !entry.starts_with("ignore")).collect()
+    }
+
+    /// All entries that its error offers.
+    pub(super) fn entries(&self) -> Vec<&str> {
         let offered = self.message.split_once("--mapping FILE, ").map_or("", |(_, offered)| offered);
-        let entries = offered.split("; if ").filter_map(|case| Some(case.split_once(": ")?.1));
-        entries.filter(|entry| !entry.starts_with("ignore")).collect()
+        offered.split("; if ").filter_map(|case| Some(case.split_once(": ")?.1)).collect()
     }
 
     pub(super) fn warns_of_fields(&self) -> bool {
