@@ -3,11 +3,12 @@
 //! Users write a mapping in TOML ([`parse`]), and inference adds to it what they left open ([`crate::usage`]). [`print`] writes
 //! it out again. Nothing here reads a history: [`crate::usage`] applies a mapping to records.
 
+mod hint;
 mod parse;
 mod print;
 mod units;
 
-pub(crate) use print::{PASTE, inline_field, inline_fields, inline_key, inline_rule};
+pub(crate) use hint::Hint;
 pub(crate) use units::{DayOrder, Units};
 
 use crate::error::FormatError;
@@ -209,8 +210,15 @@ impl Mapping {
         self.functions.extend(hint.functions);
         self.ignore.extend(hint.ignore);
         self.rules.extend(hint.rules);
-        self.units = hint.units.or(self.units);
-        Self { spec: hint.spec.or(self.spec), overlap: self.overlap || hint.overlap, ..self }
+        Self {
+            spec: hint.spec.or(self.spec),
+            each: hint.each.or(self.each),
+            keyed: hint.keyed.or(self.keyed),
+            expects_version: hint.expects_version.or(self.expects_version),
+            overlap: self.overlap || hint.overlap,
+            units: hint.units.or(self.units),
+            ..self
+        }
     }
 
     /// Adds a place where a standard field may be, after those that it has.

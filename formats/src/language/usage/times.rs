@@ -15,7 +15,7 @@ pub(crate) use numbers::has_several_units;
 use super::Told;
 use crate::clock::factor;
 use crate::error::{ErrorKind, FormatError};
-use crate::mapping::{Mapping, PASTE, Units};
+use crate::mapping::{Hint, Mapping, Units};
 use crate::names::Member;
 use columns::Column;
 use tribunal_history::history::{Clock, Datum, units};
@@ -49,12 +49,11 @@ pub(super) fn convert(
 
     decide(rows, mapping, notes).map_err(|Unclear { row, found, expected, readings }| {
         let error = FormatError::new(file, rows[row].line, 0, "", expected).kind(ErrorKind::Unexplained);
-        let error = FormatError { found, ..error };
-        let case = |(meaning, units): &(String, Units)| {
-            format!("if {meaning}: {}", Mapping { units: units.or(given), ..Mapping::default() }.inline())
+        let hint = |(case, units): (String, Units)| {
+            Hint::new(case, Mapping { units: units.or(given), ..Mapping::default() })
         };
-        let cases: Vec<String> = readings.iter().map(case).collect();
-        if cases.is_empty() { error } else { error.help(format!("{PASTE}, {}", cases.join("; "))) }
+        let help = (!readings.is_empty()).then(|| Hint::offer("", readings.into_iter().map(hint)));
+        FormatError { found, help, ..error }
     })
 }
 
