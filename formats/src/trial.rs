@@ -268,7 +268,7 @@ pub fn siblings(history: &History, spec: SpecKind) -> Vec<Sibling> {
             siblings.push(Sibling::new(Queue, &[("insert", "enqueue"), ("poll", "dequeue")]).mapped(names));
         }
         SpecKind::Register if reads_several_writes(history) => {
-            siblings.push(Sibling::new(SpecKind::MvRegister, &[]))
+            siblings.push(Sibling::new(SpecKind::MvRegister, &[]));
         }
         Mutex => siblings.push(Sibling::new(ReentrantMutex, &[])),
         _ => {}

@@ -128,7 +128,7 @@ impl Case {
                     if self.may_warn(model)
                         && (result["vacuous"] == true || result.to_string().contains("in flight")) =>
                 {
-                    count("warned")
+                    count("warned");
                 }
                 "error" if self.is_refusal(model, &result["error"].to_string()) => count("refused"),
                 _ => faults.push(format!("check {name}: {verdict} {}", result["error"])),

@@ -112,7 +112,7 @@ impl Call {
         match &self.results[..] {
             _ if self.reads() && self.found_nothing(conventions) => record["value"] = Value::Null,
             [value] | [value, Value::Bool(true) | Value::Null] if self.reads() => {
-                record["value"] = value.clone()
+                record["value"] = value.clone();
             }
             [value, version] if self.reads() => {
                 record["value"] = value.clone();
