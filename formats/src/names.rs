@@ -5,6 +5,7 @@
 //! are ignored: `ClientId`, `client_id` and `client id` are one name.
 
 mod near;
+pub(crate) mod units;
 mod unknown;
 
 pub(crate) use near::nearly;

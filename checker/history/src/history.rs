@@ -32,8 +32,6 @@ mod operation;
 mod provenance;
 mod recorded;
 mod subset;
-#[doc(hidden)]
-pub mod units;
 mod value;
 #[doc(hidden)]
 pub mod versions;
@@ -55,6 +53,8 @@ pub use datum::Datum;
 #[doc(hidden)]
 pub use effect::Effect;
 pub use error::HistoryError;
+#[doc(hidden)]
+pub use event::units;
 pub use event::{Clock, Event, EventKind, LogLine, Span, Stamp, Timestamp};
 #[doc(hidden)]
 pub use fingerprint::Mixer;

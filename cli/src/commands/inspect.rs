@@ -15,7 +15,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::history::{Clock, Datum, History, Outcome};
 use tribunal_checker::spec::infer;
-use tribunal_formats::{FormatError, Inspection, ReadOptions, Term, inspect, read_path};
+use tribunal_formats::{FormatError, Guess, Inspection, ReadOptions, Term, inspect, read_path};
 use tribunal_pipeline::{coverage, signs};
 
 /// An example is cut after this many characters.
@@ -138,6 +138,15 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
     let mut text = format!("# How tribunal reads {}.\n", clean(&first.recording.name).replace('\n', " "));
     for note in &first.recording.notes {
         _ = writeln!(text, "# {}", clean(note).replace('\n', " "));
+    }
+    for guess in first.recording.history.iter().flat_map(Guess::all) {
+        _ = writeln!(
+            text,
+            "# Left to inference: {} (line {}). It assumes that {}.",
+            guess.subject,
+            guess.line,
+            clean(guess.meaning()).replace('\n', " ")
+        );
     }
     for function in first.functions.iter().filter(|function| function.meaning == Term::UNKNOWN) {
         let name = Datum::text(&function.name).to_string();

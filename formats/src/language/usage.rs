@@ -73,6 +73,7 @@ use crate::json::{Cell, Fault, Scanner, Token};
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::recording::Source;
+use crate::roles::Guess;
 use crate::survey::Found;
 use rustc_hash::FxHashMap;
 use said::{Layouts, Said};
@@ -177,6 +178,12 @@ impl Usage {
         let done = retold.standardize(source, header);
         if let Some((survey, fields)) = source.options.survey.as_ref().zip(fields) {
             let mut found = Found::new(retold.mapping.clone(), fields, &retold.rows, &retold.dropped);
+            // Written down, a guess would count as the user's word, and could convict a correct run.
+            if retold.guesses.iter().any(Guess::needs_records) {
+                let Mapping { spec, expects_version, is_complete, .. } = source.options.mapping.clone();
+                found.mapping = Mapping { spec, expects_version, is_complete, ..found.mapping };
+            }
+
             // A script is no part of a mapping, and the types of parts are in its rules.
             let is_built_in =
                 |spec: &String| spec != SpecKind::Custom.name() && source.options.part.is_none();

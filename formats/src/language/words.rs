@@ -5,7 +5,7 @@ pub(super) mod fields;
 pub(super) mod versions;
 
 pub(crate) use answers::{finds_nothing, is_done, is_error, is_no};
-pub(crate) use fields::{clock, is_of_removal, is_word, may_be_key, time_unit};
+pub(crate) use fields::{clock, is_of_removal, is_word, may_be_key};
 pub(crate) use versions::{is_expected_version, is_version};
 
 /// The name of the mark that a read is final.

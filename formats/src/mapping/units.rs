@@ -2,7 +2,7 @@
 
 use super::{DURATION, Mapping, Place};
 use crate::names::Member;
-use crate::words::time_unit;
+use crate::names::units::time_unit;
 
 /// The clock of a history, as far as it is known. A unit is given by its nanoseconds.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

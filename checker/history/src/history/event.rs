@@ -3,7 +3,7 @@
 mod clock;
 mod stamps;
 
-pub use clock::Clock;
+pub use clock::{Clock, units};
 pub(super) use stamps::Stamps;
 pub use stamps::{Stamp, Timestamp};
 

@@ -77,7 +77,7 @@ pub(crate) fn may_name_objects(column: &Column, context: &Context<'_>) -> bool {
     let mut first = FxHashMap::default();
 
     cells().all(|cell| matches!(cell.1, Datum::Text(_) | Datum::Int(_)))
-        && crate::words::time_unit(&column.name).is_none()
+        && crate::names::units::time_unit(&column.name).is_none()
         && read.union(&updated).count()
             <= (cells().count() / 2).max(2 + usize::from(!read.is_disjoint(&updated)))
         && (!read.is_disjoint(&updated) || cells().all(|cell| time(cell.1).is_none()))

@@ -260,7 +260,9 @@ fn meanings(
     }
     for &(name, to) in OTHERS.iter().filter(|other| has(other.0)) {
         // A set has elements to remove.
-        if name == "remove" && (has("add") || has("contains") || has("has") || has("broadcast")) {
+        if name == "remove"
+            && (spec == Some("set") || has("add") || has("contains") || has("has") || has("broadcast"))
+        {
             continue;
         }
         meant.insert(name.into(), to);

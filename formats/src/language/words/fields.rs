@@ -1,5 +1,6 @@
 //! The meanings of names that are not a member's name.
 
+use crate::names::units::{last_unit, words};
 use crate::names::{Member, Verb};
 use tribunal_history::history::Function;
 
@@ -17,32 +18,6 @@ pub(in crate::language) enum Word {
     /// What a compare-and-set or a write found.
     Found,
 }
-
-/// Units at the end of a name.
-const UNITS: [(&str, i64); 22] = [
-    ("ns", 1),
-    ("nanos", 1),
-    ("nanosec", 1),
-    ("nanoseconds", 1),
-    ("us", 1_000),
-    ("µs", 1_000),
-    ("usec", 1_000),
-    ("micros", 1_000),
-    ("microsec", 1_000),
-    ("microseconds", 1_000),
-    ("ms", 1_000_000),
-    ("msec", 1_000_000),
-    ("millis", 1_000_000),
-    ("millisec", 1_000_000),
-    ("milliseconds", 1_000_000),
-    ("s", 1_000_000_000),
-    ("sec", 1_000_000_000),
-    ("secs", 1_000_000_000),
-    ("second", 1_000_000_000),
-    ("seconds", 1_000_000_000),
-    ("unix", 1_000_000_000),
-    ("epoch", 1_000_000_000),
-];
 
 /// Words that only say that a member is a time.
 const CLOCKS: &[&str] = &[
@@ -176,24 +151,6 @@ pub(crate) fn is_of_removal(name: &str) -> bool {
     matches!(verb, Some(Verb::Delete | Verb::Is(Function::Remove)))
 }
 
-/// The words of a name: `startedAtNs`, `started_at_ns` and `started at ns` have the same.
-fn words(name: &str) -> Vec<String> {
-    let mut words = vec![String::new()];
-    let mut was_small = false;
-    for c in name.chars() {
-        let joint = matches!(c, '_' | '-' | ' ' | '.' | ':' | '(' | ')' | '[' | ']');
-        if (joint || c.is_uppercase() && was_small) && words.last().is_some_and(|word| !word.is_empty()) {
-            words.push(String::new());
-        }
-        if !joint {
-            words.last_mut().expect("there is one").extend(c.to_lowercase());
-        }
-        was_small = c.is_lowercase();
-    }
-    words.retain(|word| !word.is_empty());
-    words
-}
-
 /// The meaning of a name that is not a member's name.
 pub(in crate::language) fn word(name: &str) -> Option<Word> {
     let words = words(name);
@@ -211,7 +168,7 @@ pub(in crate::language) fn word(name: &str) -> Option<Word> {
     if is(FOUND) {
         return Some(Word::Found);
     }
-    let unit = words.last().and_then(|last| UNITS.iter().find(|unit| unit.0 == last)).map(|unit| unit.1);
+    let unit = last_unit(&words);
     let rest = &words[..words.len() - usize::from(unit.is_some())];
     let rest: Vec<&str> = rest.iter().map(String::as_str).collect();
     let said: Vec<&str> = rest.iter().copied().filter(|word| !CLOCKS.contains(word)).collect();
@@ -245,12 +202,6 @@ pub(crate) fn clock(name: &str) -> Option<(Member, Option<i64>)> {
         Word::Clock(member, unit) if member != Member::Time || unit.is_some() => Some((member, unit)),
         _ => None,
     }
-}
-
-/// The nanoseconds in the unit that ends a name such as `start_ms`.
-pub(crate) fn time_unit(name: &str) -> Option<i64> {
-    let last = words(name).pop()?;
-    UNITS.iter().find(|unit| unit.0 == last).map(|unit| unit.1)
 }
 
 /// Whether a remark of this name may say what an operation works on. Those that name a machine do not: a read at another node

@@ -4,6 +4,7 @@ use super::forms::{Form, Random, Record, text};
 use super::trials::{TABLES, check, in_turn, unknown_name};
 use serde_json::{Value, json};
 use tribunal::cli::Host;
+use tribunal::formats::{Mapping, ReadOptions, inspect};
 use tribunal::{Check, Model};
 use tribunal_tiers::cases;
 
@@ -63,6 +64,11 @@ fn assert_verdict(records: &[Record], form: Form, mapping: &str, is_faulty: bool
         "{form:?} {mapping}: {checked:?} {followed:?}\n{}",
         text(records, form)
     );
+
+    let options = ReadOptions::new().mapping(Mapping::from_toml(mapping, "given").unwrap());
+    let inspected = inspect(text(records, form).as_bytes(), "run", &options).unwrap();
+    let printed = inspected[0].mapping.as_ref().unwrap().to_string();
+    assert_eq!(check(records, form, &printed, &[]).code, checked.code, "{printed}{}", text(records, form));
     checked.code
 }
 
@@ -102,7 +108,7 @@ fn run_with_failures(random: &mut Random, is_faulty: bool) -> Vec<Record> {
 
 #[test]
 fn the_spelling_of_a_failure_convicts_no_correct_run() {
-    let (mut random, mut asked, all) = (Random(104), 0, cases(48, 500));
+    let (mut random, mut asked, all) = (Random(11), 0, cases(48, 500));
     for case in 0..all {
         let is_faulty = case % 3 == 0;
         let records = run_with_failures(&mut random, is_faulty);

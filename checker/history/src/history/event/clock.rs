@@ -1,8 +1,11 @@
 //! Times as people wrote them. A history counts in integers, and keeps the original notation for reports.
 
-use crate::history::units::{self, SECOND};
+#[doc(hidden)]
+pub mod units;
+
 use crate::history::{History, NEVER};
 use jiff_core::civil::UnixEpochDay;
+use units::SECOND;
 
 /// How the times of a history were written.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

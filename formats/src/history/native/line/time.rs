@@ -6,8 +6,8 @@ use crate::clock::{Timed, Typed, Unit};
 use crate::error::{ErrorKind, FormatError};
 use crate::json::Token;
 use crate::mapping::Mapping;
+use crate::names::units::time_unit;
 use crate::usage::has_several_units;
-use crate::words::time_unit;
 use tribunal_history::history::History;
 
 impl Draft<'_> {

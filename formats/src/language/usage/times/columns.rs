@@ -5,9 +5,9 @@ use crate::clock::Typed;
 use crate::error::shorten;
 use crate::mapping::Mapping;
 use crate::names::Member;
+use crate::names::units::time_unit;
 use crate::usage::Told;
 use crate::usage::said::{Name, Said};
-use crate::words::time_unit;
 use std::fmt;
 use tribunal_history::history::{Datum, Outcome, units};
 

@@ -1,6 +1,7 @@
 //! Units of time. A history counts in *ticks*, and every length that a user gives or sees is converted here.
 
-use super::{Clock, History, NEVER, OpId};
+use super::Clock;
+use crate::history::{History, NEVER, OpId};
 use std::time::Duration;
 use tribunal_base::sort::Sort;
 
