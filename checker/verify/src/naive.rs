@@ -200,7 +200,10 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
     let (history, model) = match model.is_recovery() {
         true => {
             after = recovery::after_crashes(history, model, spec)?;
-            (&after, if model == Model::BufferedDurableLinearizable { model } else { Model::Linearizable })
+            // Where no crash can undo anything, each operation has its level.
+            let is_buffered = model == Model::BufferedDurableLinearizable
+                && (model.may_lose(history) || !history.has_levels());
+            (&after, if is_buffered { model } else { Model::Linearizable })
         }
         false => (history, model),
     };

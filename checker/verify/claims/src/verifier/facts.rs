@@ -65,7 +65,7 @@ impl Verifier<'_> {
             model => model.is_in_real_time() && history.end(a) < history.start(b),
         };
 
-        let level = Some(history.level(b)).filter(|_| self.model == Model::Linearizable);
+        let level = Some(history.level(b)).filter(|_| self.model.is_in_real_time());
         match level.unwrap_or(OperationLevel::Linearizable) {
             OperationLevel::Linearizable => self.in_program_order(a, b) || history.is_timed() && by_time,
             OperationLevel::Sequential => self.in_program_order(a, b),
