@@ -74,6 +74,9 @@ fn nothing_overflows_in_a_store() {
             }
         }
 
+        // The builder refuses a watch from a negative revision.
+        draft.watched.iter_mut().for_each(|watched| watched.from = watched.from.max(0));
+
         let history = draft.build();
         _ = naive::consistent(&history);
         match judge(&history, &Limits::default()) {

@@ -96,7 +96,7 @@ fn unit_beside(column: &Column, known: &Column) -> Result<i64, Unclear> {
         let unit = numbers.epoch_unit().ok_or_else(|| Unclear {
             row: numbers.cells[0].0,
             found: format!("a number as {numbers}"),
-            expected: "a date like the other times, or a time since 1970",
+            expected: "every time in one unit: a date like the others, or a time since 1970",
             readings: Vec::new(),
         })?;
         return Ok(column.unit.unwrap_or(unit));
