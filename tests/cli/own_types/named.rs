@@ -213,6 +213,19 @@ fn histories_are_generated_from_a_definition() {
 }
 
 #[test]
+fn a_call_does_not_leave_a_barrier_on_an_arrival_that_timed_out() {
+    let three = r#"{"tribunal":1,"spec":"barrier","initial":2}
+{"process":1,"f":"await","outcome":"info","start":0,"end":4}
+{"process":2,"f":"await","start":1,"end":5}
+{"process":1,"f":"await","start":10,"end":20}
+"#;
+    let fourth = r#"{"process":2,"f":"await","start":11,"end":21}"#;
+
+    assert_eq!(verdict(&[], three), "barrier violated");
+    assert_eq!(verdict(&[], &format!("{three}{fourth}\n")), "barrier consistent");
+}
+
+#[test]
 fn a_long_planted_violation_is_found_and_certified() {
     for kind in SpecKind::NAMED.iter().step_by(by_tier(6, 1)).map(|kind| kind.name()) {
         let generate = |more: &[&str]| {

@@ -54,8 +54,11 @@ pub fn outcomes(history: &History, held: &Value, op: &Op) -> Outcomes {
         "rw-lock" => waiting::rw_lock(held, f, argument, &op.process),
         "barrier" => {
             // Each call in flight is a party.
-            let party =
-                history.machines.least_gap.map_or_else(|| op.process.clone(), |_| op.line.to_string());
+            let party = if history.machines.least_gap.is_none() && op.is_answered() {
+                op.process.clone()
+            } else {
+                format!("line {}", op.line)
+            };
             waiting::barrier(held, f, &party, given.as_u64().expect("parties"))
         }
         _ => waiting::latch(held, f, argument),

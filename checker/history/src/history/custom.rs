@@ -235,7 +235,7 @@ impl History {
     /// The caller, if the data type needs it. Otherwise null.
     pub(crate) fn caller(&self, op: OpId) -> Value {
         match &self.custom {
-            Some(defined) if defined.of.asks_process() => self.process_name(self.party(op)),
+            Some(defined) if defined.of.asks_process() => self.party(op),
             _ => Value::NULL,
         }
     }

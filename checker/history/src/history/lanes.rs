@@ -78,11 +78,24 @@ impl History {
         self.machines.clients.get(lane.index()).copied().unwrap_or(lane)
     }
 
-    /// Whom a data type sees as the caller of a call by name: the client. Only at a barrier is each of its calls a party of its own.
-    pub(crate) fn party(&self, op: OpId) -> ProcessId {
-        let is_named = |name| self.micros(op).next().map(|micro| micro.value) == Value::short_text(name);
-        let is_client = self.allows_overlap() && !is_named("arrive") && !is_named("leave");
-        if is_client { self.client(op) } else { self.process(op) }
+    /// The name that a data type sees as the caller of a call by name: the client's. Only at a barrier is each call a party of its own.
+    pub(crate) fn party(&self, op: OpId) -> Value {
+        let is_named = |op, name| self.micros(op).next().map(|micro| micro.value) == Value::short_text(name);
+        let process = self.process(op);
+
+        // A call must not leave on the arrival of an earlier one that timed out.
+        if self.outcome(op) == Outcome::Info && is_named(op, "arrive") {
+            let calls = self.program_order(process);
+            let from = calls.partition_point(|&other| self.start(other) < self.start(op));
+            let mut later = calls[from..].iter().skip_while(|&&other| other != op).skip(1);
+            let next = later.find(|&&other| self.micro(other).key() == self.micro(op).key());
+            if let Some(nobody) = next.filter(|&&next| is_named(next, "arrive")).and(Value::short_text("?")) {
+                return nobody;
+            }
+        }
+
+        let is_client = self.allows_overlap() && !is_named(op, "arrive") && !is_named(op, "leave");
+        self.process_name(if is_client { self.client(op) } else { process })
     }
 
     /// The lanes of each client that has several.

@@ -210,11 +210,7 @@ impl Definition {
         // Fields that do not matter are left out, because a search saves work on equal calls.
         let invocation = Invocation {
             row,
-            process: if self.asks_process {
-                datum(history.process_name(history.party(op)))
-            } else {
-                Datum::Null
-            },
+            process: if self.asks_process { datum(history.party(op)) } else { Datum::Null },
             key: if self.is_whole { datum(key) } else { Datum::Null },
             argument: datum(argument),
             until,

@@ -23,10 +23,6 @@ pub fn pipelined(random: &mut Random, text: &str) -> String {
     // A longer call could outlive a crash or its lease.
     let merges = text.contains("crash") || text.contains("until") || random.chance(30);
     edited(text, |line| match line["process"].as_i64() {
-        // A barrier cannot tell an await that timed out from the next one of its process.
-        Some(process) if line["f"] == "await" && line["outcome"] == "info" => {
-            line["process"] = json!(format!("{process} at {}", line["start"]));
-        }
         Some(process) if merges => line["process"] = json!(process % 2),
         Some(_) => {
             shift(line, "start", 8 - random.one(&[0, 0, 0, 3, 8]));
