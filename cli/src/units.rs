@@ -51,9 +51,14 @@ pub(crate) fn length(text: &str) -> Result<Length, String> {
 
     // A bare number is parsed as seconds, so its nanoseconds are billionths.
     let time = duration(text)?;
-    i64::try_from(time.as_nanos()).map_err(|_| "that is too long")?;
     let is_bare = text.trim().parse::<f64>().is_ok();
     Ok(if is_bare { Length::Written(time.as_nanos().cast_signed()) } else { Length::Duration(time) })
+}
+
+/// A [`length`] that a checkpoint can hold.
+pub(crate) fn settle(text: &str) -> Result<Length, String> {
+    let length = length(text)?;
+    i64::try_from(as_number(length)).map(|_| length).map_err(|_| "that is too long".into())
 }
 
 /// The number by which a checkpoint knows a settle time: an integer as it stands, and otherwise nanoseconds.
@@ -146,13 +151,14 @@ mod tests {
 
     #[test]
     fn settle_times() {
-        let settle = |text| length(text).map(as_number);
+        let settle = |text| settle(text).map(as_number);
         assert_eq!(settle("5s"), Ok(5_000_000_000));
         assert_eq!(settle("70"), Ok(70));
         assert_eq!(settle("0"), Ok(0));
         for bad in ["-1", "soon", "1e12h"] {
             assert!(settle(bad).is_err(), "{bad}");
         }
+        assert!(length("10000000000.5").is_ok());
     }
 
     #[test]

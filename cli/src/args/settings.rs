@@ -52,7 +52,7 @@ impl Settings {
             mapping_text: options.value("mapping-text", mapping::of_text)?,
             strict: options.flag("strict")?,
         };
-        let settle = options.value("settle", units::length)?.unwrap_or_default();
+        let settle = options.value("settle", units::settle)?.unwrap_or_default();
         let shown = options.taken.iter().filter(|(name, _)| name != "mapping-text");
         let given =
             shown.map(|(name, value)| spell(name, value.as_deref()).to_string_lossy().into()).collect();

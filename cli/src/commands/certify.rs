@@ -42,7 +42,7 @@ pub(crate) struct CertifyArgs {
     model: Option<Model>,
 
     /// For eventual consistency, the settle time that the history was checked with [default: the result's]
-    #[arg(long, value_name = "TIME", value_parser = units::length)]
+    #[arg(long, value_name = "TIME", value_parser = units::settle)]
     settle: Option<Length>,
 
     #[command(flatten)]

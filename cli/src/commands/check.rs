@@ -76,7 +76,7 @@ pub(crate) struct TrialArgs {
     /// For eventual consistency, how long after the last write the replicas must agree. Give a number in the unit of the
     /// recorded times, or a duration such as 5s
     #[arg(
-        long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::length, hide_short_help = true
+        long, value_name = "TIME", default_value = "0", hide_default_value = true, value_parser = units::settle, hide_short_help = true
     )]
     settle: Length,
     /// Check only part I of N of the histories; `merge` combines the results
