@@ -223,6 +223,11 @@ static CALLED: LazyLock<FxHashMap<&'static str, Function>> = LazyLock::new(|| {
 });
 
 impl Verb {
+    /// Whether a function of this name usually replaces a value, so that what looks like a queue may be a map.
+    pub(crate) fn overwrites(name: &str) -> bool {
+        matches!(Self::called(name), Some(Self::Is(Function::Put | Function::Write)))
+    }
+
     /// The function that the operation has in a history.
     pub(crate) fn function(self) -> Function {
         match self {

@@ -64,14 +64,14 @@ pub(crate) use record::{Standard, Told};
 pub(crate) use start::begin;
 pub(crate) use steps::Retold;
 pub use survey::Inspection;
-pub(crate) use times::{Converted, has_several_units};
+pub(crate) use times::{Converted, convert_alone, has_distant_ends, has_several_units};
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
 use crate::mapping::Mapping;
-use crate::names::Member;
+use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::roles::Guess;
 use crate::survey::Found;
@@ -182,6 +182,17 @@ impl Usage {
             if retold.guesses.iter().any(Guess::needs_records) {
                 let Mapping { spec, expects_version, is_complete, .. } = source.options.mapping.clone();
                 found.mapping = Mapping { spec, expects_version, is_complete, ..found.mapping };
+            }
+            let has_keys = retold.rows.iter().any(|row| row.get(Member::Key).is_some());
+            if has_keys
+                && retold
+                    .mapping
+                    .functions
+                    .iter()
+                    .any(|(name, to)| **to == *"enqueue" && Verb::overwrites(name))
+            {
+                let Mapping { functions, is_complete, .. } = source.options.mapping.clone();
+                found.mapping = Mapping { functions, is_complete, ..found.mapping };
             }
 
             // A script is no part of a mapping, and the types of parts are in its rules.

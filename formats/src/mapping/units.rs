@@ -59,12 +59,28 @@ impl Mapping {
 
         let instants = || self.paths_where(|place| matches!(place.member, Some(Start | End | Time | Until)));
         let first = instants().next().and_then(time_unit);
+        // The other one is then found by its name, which may show another unit or none.
+        let places_one_end = self.paths(Start).is_empty() != self.paths(End).is_empty();
 
         self.durations().next().is_some()
+            || places_one_end && first.is_some()
             || instants().any(|path| time_unit(path) != first)
             || self.units.end.is_some()
             || self.units.dates.is_some()
             || self.units.midnight.is_some()
+    }
+
+    /// The units of the start and of the duration, if it leaves nothing about them to the values. A start without one must be a date.
+    pub(crate) fn units_of_interval(&self) -> Option<(Option<i64>, i64)> {
+        let Units { start, end: None, duration, dates: None, midnight: None } = self.units else {
+            return None;
+        };
+        let durations: Vec<&str> = self.durations().collect();
+        let (starts @ ([] | [_]), [length]) = (self.paths(Member::Start), &durations[..]) else {
+            return None;
+        };
+
+        Some((start.or_else(|| time_unit(starts.first()?)), duration.or_else(|| time_unit(length))?))
     }
 
     fn paths_where(&self, is_wanted: fn(&&Place) -> bool) -> impl Iterator<Item = &str> {

@@ -23,8 +23,13 @@ pub(super) fn has_records(format: Format) -> bool {
 
 /// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
 pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
+    let converts_lines =
+        matches!(format, Format::Native | Format::Table) && options.mapping.units_of_interval().is_some();
+
     match format {
-        _ if options.surveys_names() || options.mapping.converts_times() => has_records(format),
+        _ if options.surveys_names() || options.mapping.converts_times() && !converts_lines => {
+            has_records(format)
+        }
         Format::Native | Format::Table
             if options.mapping.needs_all_records() || options.mapping.moves_fields() =>
         {

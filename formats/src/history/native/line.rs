@@ -83,6 +83,8 @@ pub(super) struct Draft<'s> {
     told: Option<Box<Usage>>,
     /// Makes the records, if the mapping is applied to each line by itself.
     alone: Option<Box<Usage>>,
+    /// The units of the start and the duration in such a line.
+    interval_units: Option<(Option<i64>, i64)>,
     is_sorted: bool,
     /// A field has another name than the standard one.
     has_own_names: bool,
@@ -130,6 +132,11 @@ impl<'s> Draft<'s> {
             backwards: None,
             told: is_together.then(usage),
             alone: (!is_together && source.options.rewrites()).then(usage),
+            interval_units: source
+                .options
+                .mapping
+                .units_of_interval()
+                .filter(|_| matches!(source.words, Heed::First(_))),
             is_sorted: false,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,

@@ -255,7 +255,7 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
         Datum::List(times) if history.function(op) == Function::Txn => time(times.first()?),
         value => time(value),
     };
-    let is_duration = |column: &Column| matches!(word(&column.name), Some(Word::Lasts(_)));
+    let is_duration = |column: &Column| matches!(word(&column.name), Some(Word::Lasts));
     let grows = |column: &Column| {
         let in_order = |process| {
             history

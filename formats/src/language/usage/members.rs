@@ -3,7 +3,7 @@
 use super::Told;
 use super::answers::yes_or_no;
 use super::zeros::reads;
-use crate::mapping::{DURATION, Effect, Mapping, Meaning, Rule, Test};
+use crate::mapping::{Effect, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
 use crate::words::fields::{Word, word};
 use rustc_hash::FxHashSet;
@@ -50,21 +50,25 @@ pub(super) fn synonyms(rows: &[Told]) -> Mapping {
     mapping
 }
 
+/// The names of the fields that have no meaning yet, and are no arguments of the user's data type.
+pub(super) fn open_names<'r>(rows: &'r [Told], arguments: &[&str]) -> impl Iterator<Item = &'r str> {
+    let names: FxHashSet<&str> =
+        operations(rows).flat_map(Told::open_fields).map(|said| &*said.name).collect();
+    BTreeSet::from_iter(names)
+        .into_iter()
+        .filter(|name| !arguments.contains(&&*super::functions::plain(name)))
+}
+
 /// The meanings of the fields that `known` leaves open. Those named in `arguments` are arguments of the user's data type.
 pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &mut Vec<String>) -> Mapping {
-    let open =
-        operations(rows).flat_map(|row| &row.said).filter(|said| said.member.is_none() && !said.is_placed);
-    let open: FxHashSet<&str> = open.map(|said| &*said.name).collect();
-    let open: BTreeSet<&str> = open.into_iter().collect();
-
     let mut mapping = Mapping::default();
     let mut objects = Vec::new();
-    for name in open.into_iter().filter(|name| !arguments.contains(&&*super::functions::plain(name))) {
+    for name in open_names(rows, arguments) {
         match word(name) {
             Some(Word::Object) => objects.push(name),
             Some(Word::Done(yes)) => done(rows, name, yes, &mut mapping),
             Some(Word::Found) => found(rows, name, &mut mapping),
-            Some(Word::Clock(..) | Word::Lasts(_)) | None => {}
+            Some(Word::Clock(..) | Word::Lasts) | None => {}
         }
     }
 
@@ -77,7 +81,7 @@ pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &
     mapping
 }
 
-fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> + Clone {
+pub(super) fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> + Clone {
     rows.iter().filter(|row| row.is_operation())
 }
 
@@ -226,5 +230,5 @@ pub(super) fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
 
 /// Whether a name that is not a member's name suggests a time or a duration.
 pub(super) fn is_time(name: &str) -> bool {
-    name == DURATION || matches!(word(name), Some(Word::Clock(..) | Word::Lasts(_)))
+    matches!(word(name), Some(Word::Clock(..) | Word::Lasts))
 }

@@ -9,8 +9,10 @@ mod days;
 mod durations;
 pub(super) mod fields;
 mod numbers;
+mod stated;
 
-pub(crate) use numbers::has_several_units;
+pub(crate) use numbers::{has_distant_ends, has_several_units};
+pub(crate) use stated::convert_alone;
 
 use super::Told;
 use crate::clock::factor;
@@ -26,6 +28,15 @@ pub(crate) struct Converted {
     pub(crate) clock: Clock,
     /// The nanoseconds in the recorded unit, if that is known.
     pub(crate) unit: Option<i64>,
+}
+
+impl Converted {
+    const DATES: Self = Self { clock: Clock::Dates, unit: Some(1) };
+
+    /// Numbers that were multiplied by `ticks`.
+    fn numbers(ticks: i64, unit: Option<i64>) -> Self {
+        Self { clock: if ticks == 1 { Clock::Integers } else { Clock::Fractions(ticks) }, unit }
+    }
 }
 
 /// Times that have no single meaning.
@@ -84,12 +95,8 @@ fn decide(
     write(rows, &instants, &lengths, common)?;
 
     let unit = instants.iter().filter_map(|column| column.unit).min();
-    let clock = match unit.unwrap_or(common) {
-        _ if !instants.iter().all(Column::is_number) => Clock::Dates,
-        1 => Clock::Integers,
-        ticks => Clock::Fractions(ticks),
-    };
-    Ok(Some(Converted { clock, unit }))
+    let has_dates = !instants.iter().all(Column::is_number);
+    Ok(Some(if has_dates { Converted::DATES } else { Converted::numbers(unit.unwrap_or(common), unit) }))
 }
 
 /// Replaces each time by an integer, and each duration by the end or the start that follows from it.

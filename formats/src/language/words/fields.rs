@@ -9,8 +9,8 @@ use tribunal_history::history::Function;
 pub(in crate::language) enum Word {
     /// A time, and how many nanoseconds its unit has, if the name says so.
     Clock(Member, Option<i64>),
-    /// A duration, with the nanoseconds of its unit if the name says so.
-    Lasts(Option<i64>),
+    /// A duration.
+    Lasts,
     /// Something that identifies an object.
     Object,
     /// Whether it was done, or with `false` whether it was refused.
@@ -177,8 +177,8 @@ pub(in crate::language) fn word(name: &str) -> Option<Word> {
         [] if !words.is_empty() && (unit.is_some_and(|unit| unit < 1_000_000_000) || !rest.is_empty()) => {
             Some(Word::Clock(Member::Time, unit))
         }
-        [one] if LASTS.contains(one) => Some(Word::Lasts(unit)),
-        ["response", "time"] => Some(Word::Lasts(unit)),
+        [one] if LASTS.contains(one) => Some(Word::Lasts),
+        ["response", "time"] => Some(Word::Lasts),
         // `from` and `to` alone do not show that they are times.
         [one] if (unit.is_some() || rest.len() > 1) && STARTS.contains(one) => {
             Some(Word::Clock(Member::Start, unit))
@@ -193,7 +193,7 @@ pub(in crate::language) fn word(name: &str) -> Option<Word> {
 /// Whether a name that is not a member's name may get a meaning from the whole history.
 #[cold]
 pub(crate) fn is_word(name: &str) -> bool {
-    word(name).is_some_and(|word| !matches!(word, Word::Lasts(_)))
+    word(name).is_some_and(|word| !matches!(word, Word::Lasts))
 }
 
 /// The start, end or time that a name such as `start_ns` or `sent_at` stands for, and the nanoseconds in its unit.
@@ -226,7 +226,7 @@ mod tests {
             ("call_ts", Some(Word::Clock(Member::Start, None))),
             ("invoked at (ms)", Some(Word::Clock(Member::Start, Some(1_000_000)))),
             ("completedAt", Some(Word::Clock(Member::End, None))),
-            ("latency_ms", Some(Word::Lasts(Some(1_000_000)))),
+            ("latency_ms", Some(Word::Lasts)),
             ("queue", Some(Word::Object)),
             ("applied", Some(Word::Done(true))),
             ("s", None),

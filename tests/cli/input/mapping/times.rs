@@ -194,6 +194,31 @@ fn of_two_readings_the_error_names_both() {
 }
 
 #[test]
+fn a_unit_in_one_name_does_not_speak_for_the_other_column() {
+    for (names, mapped, lost, write, read) in [
+        ("start_ms,end", "", "900,", "1000,1005000", "2000,2005000"),
+        ("alpha_ms,end", "start = 'alpha_ms'", "900,", "1000,1005000", "2000,2005000"),
+        ("alpha_ms,end_us", "start = 'alpha_ms'", "900,", "1000,1005000", "2000,2005000"),
+        ("alpha,end_us", "start = 'alpha'", "900,", "1000,1005000", "2000,2005000"),
+        ("start,omega_us", "end = 'omega_us'", "900,", "1000,1005000", "2000,2005000"),
+        ("start,took_ms", "", "19.000,", "20.000,6", "21.000,6"),
+    ] {
+        let history = format!(
+            "client,op,value,outcome,{names}\nc,write,2,info,{lost}\na,write,1,ok,{write}\nb,read,null,ok,{read}\n"
+        );
+        let check =
+            |entry: &str| run(&history, &format!("[read]\nfields = {{ {mapped} }}\n{entry}"), &["check"]);
+
+        let ran = check("");
+        assert!(
+            ran.code == 1 || offered(&ran).iter().any(|entry| check(entry).code == 1),
+            "{names}: {}",
+            said(&ran)
+        );
+    }
+}
+
+#[test]
 fn times_that_fit_no_reading_are_refused() {
     let two_days = Vec::from_iter((0..48).map(|hour| format!("{}:00", hour % 24)));
     for times in [

@@ -7,7 +7,7 @@ use crate::error::{ErrorKind, FormatError};
 use crate::json::Token;
 use crate::mapping::Mapping;
 use crate::names::units::time_unit;
-use crate::usage::has_several_units;
+use crate::usage::{Told, convert_alone, has_distant_ends, has_several_units};
 use tribunal_history::history::History;
 
 impl Draft<'_> {
@@ -64,14 +64,32 @@ impl Draft<'_> {
         row.wrong(field, expected).help("every time of a history in one unit, from one clock")
     }
 
-    /// Gives a history the unit of its times, as far as the mapping or the names of the fields say.
-    pub(super) fn with_unit(&self, history: History, mapping: &Mapping) -> History {
-        if let Some(converted) = self.converted {
-            return history.with_time_unit(converted.unit);
+    /// Gives a record that is read by itself the end that follows from its duration.
+    ///
+    /// # Errors
+    /// If that needs all records. The error ends the first reading, and the second replaces it.
+    pub(super) fn convert_times(&mut self, record: &mut Told) -> Result<(), FormatError> {
+        let Some(units) = self.interval_units else { return Ok(()) };
+        self.converted = convert_alone(record, &self.source.options.mapping, units);
+        if self.converted.is_some() {
+            return Ok(());
         }
 
-        if has_several_units(history.recorded_times()) {
+        self.source.doubt();
+        let error =
+            FormatError::new(self.source.name, record.line, 0, "other times", "a start and a duration");
+        Err(error.kind(ErrorKind::Unexplained))
+    }
+
+    /// Gives a history the unit of its times, as far as the mapping or the names of the fields say.
+    pub(super) fn with_unit(&self, history: History, mapping: &Mapping) -> History {
+        let may_name_units = self.has_own_names || !mapping.fields.is_empty();
+        if has_several_units(history.recorded_times()) || may_name_units && has_distant_ends(&history) {
             self.source.doubt();
+        }
+
+        if let Some(converted) = self.converted {
+            return history.with_time_unit(converted.unit);
         }
 
         let mut names = mapping.paths(Field::Start).iter().chain(mapping.paths(Field::Time));
@@ -85,6 +103,7 @@ impl Draft<'_> {
             self.source.doubt();
         }
         self.time_unit = self.time_unit.or(piece.time_unit);
+        self.converted = self.converted.or(piece.converted);
 
         if self.unit == piece.unit {
             return true;

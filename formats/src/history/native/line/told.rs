@@ -44,19 +44,23 @@ impl Draft<'_> {
                 super::spec(&self.source, self.header.as_ref()),
             ) {
                 Ok(()) if record.is_dropped() => {}
-                Ok(()) => self.take_mapped(&record, scratch),
+                Ok(()) => self.take_mapped(&mut record, scratch),
                 Err(error) => self.reject(error),
             },
         }
     }
 
     /// Processes a record that the mapping explains by itself, and lets the fast path learn from it.
-    fn take_mapped(&mut self, record: &Told, scratch: &mut Scratch) {
+    fn take_mapped(&mut self, record: &mut Told, scratch: &mut Scratch) {
+        if let Err(error) = self.convert_times(record) {
+            return self.reject(error);
+        }
+
         let (options, warnings) = (self.source.options, self.ledger.count());
         self.take_record(record, scratch, &mut String::new());
 
         let is_simple = options.keyed != Some(true) && options.mapping.quoted_numbers != Some(true);
-        let is_simple = is_simple && !options.mapping.moves_fields();
+        let is_simple = is_simple && !options.mapping.moves_fields() && self.converted.is_none();
         if is_simple && self.error.is_none() && self.ledger.count() == warnings && self.followed.is_none() {
             scratch.mapped.learn(record, &options.mapping);
         }

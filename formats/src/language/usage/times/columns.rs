@@ -98,6 +98,14 @@ impl Column {
         self.cells.iter().any(|cell| matches!(cell.1, Typed::Fraction(..)))
     }
 
+    /// Whether its recorder prints decimal places, even if all are zero. A single zero is how many programs print any number.
+    pub(super) fn has_decimals(&self, rows: &[Told]) -> bool {
+        let row = &rows[self.cells[0].0];
+        let text = self.member.and_then(|member| row.text.get(row.field(member)?.at..)).unwrap_or_default();
+        self.has_fractions()
+            || text.trim_start_matches('"').trim_start_matches(char::is_numeric).starts_with(".00")
+    }
+
     /// Its numbers without their fractions.
     pub(super) fn wholes(&self) -> impl Iterator<Item = i64> {
         self.cells.iter().map(|cell| cell.1.rank().0)

@@ -55,7 +55,7 @@ pub(super) fn give_unit(
     length.unit = length.unit.or(stated);
 
     let anchor = anchor(length, instants);
-    let Some((plain, others)) = readings(anchor, length) else { return Ok(()) };
+    let Some((plain, others)) = readings(anchor, length, rows) else { return Ok(()) };
     let rivals = rivals(plain, &others, |reading| Shape::of(anchor, length, reading, rows, mapping.overlap));
     if !rivals.is_empty() {
         return Err(unclear(anchor, length, rivals.into_iter().chain([plain])));
@@ -91,7 +91,7 @@ fn cell(column: &Column, row: usize) -> Option<Typed> {
 }
 
 /// The plainest reading, and the possible ones. `None` if both columns are taken to have one unknown unit.
-fn readings(anchor: &Column, length: &Column) -> Option<(Reading, Vec<Reading>)> {
+fn readings(anchor: &Column, length: &Column, rows: &[Told]) -> Option<(Reading, Vec<Reading>)> {
     let all = UNITS.map(|unit| unit.1);
     let of_fractions = anchor.has_fractions().then(|| factor(anchor.greatest()));
 
@@ -102,7 +102,8 @@ fn readings(anchor: &Column, length: &Column) -> Option<(Reading, Vec<Reading>)>
             (None, Some(unit)) => {
                 (unit, Vec::from_iter((duration == 1 && of_fractions.is_none()).then_some(1)))
             }
-            (None, None) => (of_fractions.unwrap_or(duration), all.to_vec()),
+            (None, None) if anchor.has_decimals(rows) => (factor(anchor.greatest()), all.to_vec()),
+            (None, None) => (duration, all.to_vec()),
         };
         let reading = |instant| Reading { instant, duration };
         return Some((reading(plain), others.into_iter().map(reading).collect()));

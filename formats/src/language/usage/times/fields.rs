@@ -3,11 +3,10 @@
 use crate::clock::Typed;
 use crate::mapping::{DURATION, Mapping};
 use crate::names::Member;
-use crate::usage::{Told, functions};
+use crate::usage::Told;
+use crate::usage::members::{open_names, operations};
 use crate::words::clock;
 use crate::words::fields::{Word, word};
-use rustc_hash::FxHashSet;
-use std::collections::BTreeSet;
 use tribunal_history::history::Datum;
 
 /// The starts and ends of operations, or the times of events. Without `takes_all`, only those that a first reading takes.
@@ -49,7 +48,7 @@ pub(in crate::language::usage) fn durations(
         return mapping;
     }
 
-    for name in open_names(rows, arguments).filter(|name| matches!(word(name), Some(Word::Lasts(_)))) {
+    for name in open_names(rows, arguments).filter(|name| matches!(word(name), Some(Word::Lasts))) {
         let concerned = || operations(rows).filter(|row| !is_joined || row.named(name).is_some());
         let has_end = |row: &Told| {
             row.get(Member::End).or(row.get(Member::Type)).is_some()
@@ -61,15 +60,4 @@ pub(in crate::language::usage) fn durations(
         }
     }
     mapping
-}
-
-fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> {
-    rows.iter().filter(|row| row.is_operation())
-}
-
-/// The names of the fields that have no meaning yet, and are no arguments of the user's data type.
-fn open_names<'r>(rows: &'r [Told], arguments: &[&str]) -> impl Iterator<Item = &'r str> {
-    let names: FxHashSet<&str> =
-        operations(rows).flat_map(Told::open_fields).map(|said| &*said.name).collect();
-    BTreeSet::from_iter(names).into_iter().filter(|name| !arguments.contains(&&*functions::plain(name)))
 }

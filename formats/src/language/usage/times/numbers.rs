@@ -6,6 +6,7 @@ use crate::mapping::Units;
 use crate::names::Member;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::units::{self, UNITS};
+use tribunal_history::history::{History, NEVER};
 
 /// Columns of one recording end at about the same time. If one ends this many times later, its unit is in doubt.
 const APART: f64 = 100.0;
@@ -27,6 +28,13 @@ pub(crate) fn has_several_units(times: impl Iterator<Item = i64>) -> bool {
         near = time - time / 1_000..time + time / 1_000;
     }
     differs && units::of_epoch(first, last).is_some()
+}
+
+/// Whether a history ends so long after its last start that its ends may have another unit.
+pub(crate) fn has_distant_ends(history: &History) -> bool {
+    let last_start = history.ops().map(|op| history.start(op)).max().unwrap_or(0);
+    let last_end = history.ops().map(|op| history.end(op)).filter(|&end| end != NEVER).max();
+    last_end.is_some_and(|last| last as f64 >= last_start.max(1) as f64 * APART)
 }
 
 /// Gives every column its unit, or none if nothing shows any. Returns whether they differ.
