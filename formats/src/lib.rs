@@ -77,7 +77,7 @@ pub use recording::Recording;
 pub use roles::{AbsentResults, Alternative, Doubt, Guess, Reading, Tried, doubts};
 pub use survey::Term;
 #[doc(hidden)]
-pub use trial::{Sibling, siblings};
+pub use trial::{Sibling, siblings, with_tried_hints};
 pub use usage::Inspection;
 #[doc(hidden)]
 pub use value::parse_value;

@@ -70,9 +70,8 @@ impl Recording {
         // Only the reading of the whole history has tried its hints.
         if let (Err(first), Err(error)) = (&mut by_line.history, self.history) {
             if first.line != error.line || first.expected != error.expected {
-                let advice =
-                    first.help.as_deref().and_then(Hint::offered).map(|(advice, _)| advice.to_owned());
-                first.help = advice.or(first.help.take()).filter(|help| !help.is_empty());
+                let advice = first.help.as_deref().map(|help| Hint::sift(help, |_| false));
+                first.help = advice.filter(|advice| !advice.is_empty());
             } else if Hint::is_in(first.help.as_deref()) || Hint::is_in(error.help.as_deref()) {
                 first.help = error.help;
             }

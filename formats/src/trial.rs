@@ -3,10 +3,14 @@
 //! The input may be gone by then, as a pipe or a data frame is. So the history is written in the native format, each line gets the
 //! values of the fields in question, and the same reader takes these lines with the mapping that is on trial.
 
+mod warnings;
+
+pub use warnings::with_tried_hints;
+
 use crate::format::{Format, ReadOptions};
 use crate::mapping::{Hint, Mapping};
 use crate::names::{Member, Verb};
-use crate::roles::{Alternative, Column, Doubts, Part, Reading};
+use crate::roles::{Alternative, Column, Doubts, Part, Reading, Tried};
 use crate::{json, native, read};
 use rustc_hash::FxHashSet;
 use std::sync::Arc;
@@ -19,6 +23,12 @@ impl Reading {
     /// The history under this reading. `None` if it cannot be read so.
     #[must_use]
     pub fn of(&self, history: &History) -> Option<History> {
+        // The times of statements are not in their transactions.
+        let records = history.doubts::<Doubts>().and_then(|doubts| doubts.records.get());
+        if let Some(records) = records.filter(|_| self.tried == Tried::ForTimes) {
+            return records.with(&self.mapping);
+        }
+
         if let Some(part) = self.part {
             return reread(history, &Mapping::default(), &|op, fields| {
                 change_steps(fields, part, &|step| self.columns[0].of_step(op, step).cloned());
@@ -244,10 +254,8 @@ pub fn siblings(history: &History, spec: SpecKind) -> Vec<Sibling> {
                 siblings.push(Sibling::new(Stack, &[("enqueue", "push"), ("dequeue", "pop")]));
             }
             siblings.extend([Sibling::new(Bag, &[]), Sibling::new(AtLeastOnce, &[])]);
-            let overwrites = |name: &(&str, &str)| {
-                matches!(Verb::called(name.0), Some(Verb::Is(Function::Put | Function::Write)))
-            };
-            if recorded.iter().any(overwrites) && history.find_key(Value::NULL).is_none() {
+            if recorded.iter().any(|name| Verb::overwrites(name.0)) && history.find_key(Value::NULL).is_none()
+            {
                 siblings.push(
                     Sibling::new(Map, &[("enqueue", "set"), ("dequeue", "get-and-delete")]).mapped(&recorded),
                 );

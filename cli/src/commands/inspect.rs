@@ -136,8 +136,8 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
     }
 
     let mut text = format!("# How tribunal reads {}.\n", clean(&first.recording.name).replace('\n', " "));
-    for note in &first.recording.notes {
-        _ = writeln!(text, "# {}", clean(note).replace('\n', " "));
+    for note in first.recording.tried_notes() {
+        _ = writeln!(text, "# {}", clean(&note).replace('\n', " "));
     }
     for guess in first.recording.history.iter().flat_map(Guess::all) {
         _ = writeln!(
@@ -178,9 +178,8 @@ fn describe(
     terms("function", functions, text);
 
     let remarks: Vec<Note> = recording
-        .notes
-        .iter()
-        .map(|note| Note::of_text(note))
+        .tried_notes()
+        .map(|note| Note::of_text(&note))
         .chain(history.iter().flat_map(self::remarks))
         .collect();
     if !remarks.is_empty() {

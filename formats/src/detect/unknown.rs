@@ -151,8 +151,8 @@ fn wrapped(head: &[u8]) -> Option<(&'static str, String)> {
         // The entry `each` takes one list, and would leave the others unchecked.
         ref names => {
             let items: Vec<String> = names.iter().map(|name| format!(".{}[]", Datum::text(name))).collect();
-            let help =
-                format!("write the operations of one run as one list: jq -c '{}' FILE", items.join(", "));
+            let filter = items.join(", ").replace('\'', r"'\''");
+            let help = format!("write the operations of one run as one list: jq -c '{filter}' FILE");
             Some(("an object with several lists of operations", help))
         }
     }

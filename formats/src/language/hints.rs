@@ -1,6 +1,6 @@
 //! The [hints](Hint) of an error are tried before anybody sees them.
 //!
-//! Those of a verdict need a check as well, so they are left on the history: see [`trial`](crate::trial).
+//! Those of a warning or a verdict are tried on the history: see [`trial`](crate::trial).
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::ReadOptions;
@@ -17,21 +17,18 @@ pub(crate) fn keep_helpful(
     options: &ReadOptions,
     read: &dyn Fn(&ReadOptions) -> Result<History, FormatError>,
 ) {
-    let Some((advice, hints)) = error.help.as_deref().and_then(Hint::offered) else { return };
-    let role = |hint: &Hint| hint.mapping.fields.first().map(|place| place.role.clone());
+    let mut roles = Vec::new();
+    let help = Hint::sift(error.help.as_deref().unwrap_or_default(), |Hint { mapping, .. }| {
+        let role = mapping.fields.first().map(|place| &place.role);
+        let rivals = roles.iter().filter(|&offered| Some(offered) == role).count();
+        let options = options.following(mapping);
 
-    let mut kept: Vec<Hint> = Vec::new();
-    for hint in hints {
-        let rivals = kept.iter().filter(|kept| role(kept).is_some() && role(kept) == role(&hint)).count();
-        let options = options.following(&hint.mapping);
-        if rivals < OFFERED
-            && options.confirm(&hint.mapping).is_ok()
-            && helps(&hint.mapping, error, &read(&options))
-        {
-            kept.push(hint);
-        }
-    }
-    error.help = Some(Hint::offer(advice, kept)).filter(|help| !help.is_empty());
+        let passes =
+            rivals < OFFERED && options.confirm(mapping).is_ok() && helps(mapping, error, &read(&options));
+        roles.extend(role.filter(|_| passes).cloned());
+        passes
+    });
+    error.help = Some(help).filter(|help| !help.is_empty());
 }
 
 /// Adds the entry `overlap` to an error about two calls of one client.

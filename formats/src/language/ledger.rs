@@ -29,7 +29,7 @@ use crate::error::{FormatError, shorten};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::roles::{AbsentResults, Column, Guess, Suspicion};
+use crate::roles::{AbsentResults, Column, Example, Guess, Suspicion};
 use crate::words;
 use failures::Failures;
 use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
@@ -74,6 +74,8 @@ struct Entry {
     lines: u64,
     /// Set if it may explain a violation.
     suspicion: Option<Suspicion>,
+    /// The occurrence that its warning is about.
+    example: Option<Example>,
     integers: Integers,
     /// In a followed history, this stands in for the column.
     variety: Variety,
@@ -248,6 +250,9 @@ impl Ledger {
             Datum::Int(_) if may_refuse => entry.integers.has_other = true,
             _ => {}
         }
+        if entry.example.is_none() || suspicion.is_some() && entry.suspicion.is_none() {
+            entry.example = Some(Example { op, name: name.into(), value: value.clone() });
+        }
         if let Some(about) = suspicion {
             let (path, value) = no.as_ref().map_or((name, &value), |(path, no)| (path, no));
             entry.suspicion.get_or_insert_with(|| Suspicion::new(function, name, (path, value), about));
@@ -320,6 +325,7 @@ impl Ledger {
             is_word,
             lines: 0,
             suspicion: None,
+            example: None,
             integers: Integers::default(),
             variety: Variety::default(),
         });
@@ -346,6 +352,10 @@ impl Ledger {
             let own = &mut self.entries[at];
             own.column.absorb(entry.column, OpId::from_index(operations).0);
             own.lines += entry.lines;
+            if own.example.is_none() || entry.suspicion.is_some() && own.suspicion.is_none() {
+                let moved = |op: OpId| OpId::from_index(operations + op.index());
+                own.example = entry.example.map(|example| Example { op: moved(example.op), ..example });
+            }
             own.suspicion = own.suspicion.take().or(entry.suspicion);
             own.integers.has_zero |= entry.integers.has_zero;
             own.integers.has_one |= entry.integers.has_one;

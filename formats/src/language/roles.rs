@@ -37,7 +37,7 @@ pub(crate) use groups::{join_keys, may_name_objects};
 pub use guess::{Alternative, Guess};
 pub(crate) use guess::{Change, Replay};
 pub use reading::{AbsentResults, Doubt, Reading, Tried, doubts};
-pub(crate) use reading::{Doubts, Part, Suspicion, is_unused};
+pub(crate) use reading::{Doubts, Example, Part, Suspicion, is_unused};
 pub(crate) use settled::means_success;
 
 use std::sync::Arc;

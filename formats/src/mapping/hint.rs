@@ -68,6 +68,19 @@ impl Hint {
         Some((advice.trim_end_matches("; or "), hints))
     }
 
+    /// A message with only those of its hints that are valid, and that pass a trial.
+    pub(crate) fn sift(message: &str, passes: impl FnMut(&Self) -> bool) -> String {
+        let (Some((before, _)), Some((advice, hints))) = (message.split_once(PASTE), Self::offered(message))
+        else {
+            return message.into();
+        };
+
+        match &*Self::offer("", hints.into_iter().filter(passes)) {
+            "" => advice.trim_end_matches("; ").into(),
+            offer => format!("{before}{offer}"),
+        }
+    }
+
     /// Whether a text has hints.
     pub(crate) fn is_in(text: Option<&str>) -> bool {
         text.is_some_and(|text| text.contains(PASTE))

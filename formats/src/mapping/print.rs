@@ -55,7 +55,7 @@ impl Mapping {
     }
 
     /// Its entries as lines of the `[read]` table.
-    pub(super) fn inline(&self) -> String {
+    pub(crate) fn inline(&self) -> String {
         let function =
             |(recorded, meant): (&str, &str)| format!("{} = {}", inline_key(recorded), string(meant));
         let functions = self.functions.iter().map(|(recorded, meant)| function((recorded, meant)));

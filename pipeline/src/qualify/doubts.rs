@@ -18,12 +18,12 @@ use crate::clocked::clocked;
 use crate::pipeline::{Case, Pipeline};
 use crate::read::Reader;
 use tribunal_checker::engine::{self, Options};
-use tribunal_checker::history::{Datum, Function, History};
+use tribunal_checker::history::{Datum, History};
 use tribunal_checker::limits::{Limits, for_verdict_only};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
-use tribunal_formats::{AbsentResults, Doubt, Reading, Sibling, Tried, doubts, siblings};
+use tribunal_formats::{AbsentResults, Doubt, Reading, Sibling, Tried, doubts, siblings, with_tried_hints};
 use tribunal_report::{Answer, Note, Outcome, count};
 
 /// At most this many readings of one history are checked for one model.
@@ -60,6 +60,19 @@ impl Finding {
 /// # Errors
 /// If the verdict rests on a guess.
 pub(super) fn weigh(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) -> Result<(), Question> {
+    let compared = compare_readings(pipeline, case, outcome);
+
+    // Only the warnings that are left need their hints.
+    for warning in case.notes {
+        let untried = Note::of_text(warning);
+        if let Some(note) = outcome.notes.iter_mut().find(|note| **note == untried) {
+            *note = Note::of_text(&with_tried_hints(case.history, warning));
+        }
+    }
+    compared
+}
+
+fn compare_readings(pipeline: &Pipeline, case: Case<'_>, outcome: &mut Outcome) -> Result<(), Question> {
     let finding = match &mut outcome.answer {
         Answer::Consistent(_) if outcome.vacuous => Finding::Vacuous,
         Answer::Consistent(_) => Finding::Consistent,
@@ -297,9 +310,6 @@ fn times(history: &History) -> Option<String> {
         .flat_map(|doubt| &doubt.readings)
         .filter(|reading| reading.tried == Tried::ForTimes);
 
-    // The statements that a transaction was made of are gone, so their times cannot be tried.
-    let gives_times = |reading: &&Reading| {
-        history.has(Function::Txn) || reading.of(history).is_some_and(|history| history.is_timed())
-    };
+    let gives_times = |reading: &&Reading| reading.of(history).is_some_and(|history| history.is_timed());
     Reading::entries(readings.take(4).filter(gives_times))
 }

@@ -40,6 +40,11 @@ impl Ledger {
             ..Doubts::default()
         };
         doubts.guesses.extend(std::mem::take(&mut self.failures).guesses(&history));
+        // Elsewhere, an operation is not the record that had the field.
+        if !self.has_statements && !history.is_picture() {
+            let examples = self.entries.iter_mut().filter_map(|entry| entry.example.take());
+            doubts.examples = examples.filter(|example| example.op.index() < history.len()).collect();
+        }
 
         let (mut columns, owners) = self.take_columns();
         if !self.versions.cells.is_empty() {

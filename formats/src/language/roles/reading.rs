@@ -15,13 +15,32 @@ pub(crate) struct Doubts {
     pub(crate) absent: Option<AbsentResults>,
     /// The names of all unused fields.
     pub(crate) unused: Vec<Box<str>>,
+    /// One for each of them, on which hints are tried.
+    pub(crate) examples: Vec<Example>,
     /// The fields that may explain a violation.
     pub(crate) suspicions: Vec<Suspicion>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
     pub(crate) guesses: Vec<Guess>,
-    /// Kept only if a guess needs them.
+    /// Kept only if they are [needed](Self::needs_records).
     pub(crate) records: OnceLock<Box<dyn Replay>>,
+}
+
+impl Doubts {
+    /// Whether some other reading cannot be made from the history.
+    pub(crate) fn needs_records(&self) -> bool {
+        let mut readings = self.fields.iter().flat_map(|doubt| &doubt.readings);
+        self.guesses.iter().any(Guess::needs_records)
+            || readings.any(|reading| reading.tried == Tried::ForTimes)
+    }
+}
+
+/// An unused field of one operation.
+#[derive(Clone, Debug)]
+pub(crate) struct Example {
+    pub(crate) op: OpId,
+    pub(crate) name: Box<str>,
+    pub(crate) value: Datum,
 }
 
 /// The reads of a history whose absent results may mean that nothing was there.

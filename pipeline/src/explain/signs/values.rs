@@ -281,14 +281,7 @@ impl<'h> Index<'h> {
         } else if let Some((twin, writer)) = twin.and_then(|twin| Some((shown(&twin), writer_of(&twin)?))) {
             signs.add(Mistake::Quoted, || {
                 let (returned, writer) = (returned(), place(history, writer));
-                let entry = if matches!(value, Datum::Text(_)) {
-                    ", or add to [read]: quoted_numbers = true"
-                } else {
-                    ""
-                };
-                format!(
-                    "{returned}, and {writer} wrote {twin}; if these are the same, record both alike{entry}"
-                )
+                format!("{returned}, and {writer} wrote {twin}; if these are the same, record both alike")
             });
         } else if let Some((column, writer)) = only_column(value).and_then(|one| Some((one, writer_of(one)?)))
         {

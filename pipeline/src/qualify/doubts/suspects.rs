@@ -8,7 +8,7 @@ use tribunal_checker::history::{Function, History, OpId, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
-use tribunal_formats::{Suspect, suspects};
+use tribunal_formats::{Suspect, suspects, with_tried_hints};
 
 /// The error that replaces a violation, with its line, if the history is consistent where an unused field means a refusal or an expiry.
 /// `options` name the data type that it was checked as.
@@ -28,6 +28,7 @@ pub(super) fn question(history: &History, model: Model, options: &Options) -> Op
         (true, _) => true,
     };
     let Suspect { warning, operations, .. } = suspects.iter().find(explains)?;
+    let warning = with_tried_hints(history, warning);
     Some((format!("the verdict depends on what a field means: {warning}"), history.line(operations[0])))
 }
 

@@ -2,7 +2,7 @@
 
 use super::forms::{Form, Random, Record, text};
 use super::spellings::run_of_registers;
-use super::trials::{TABLES, check, in_turn};
+use super::trials::{TABLES, check, entries_in, in_turn};
 use super::{run, said};
 use serde_json::{Value, json};
 use tribunal_tiers::cases;
@@ -46,6 +46,48 @@ fn each_hint_gets_past_its_error_and_one_finds_the_stale_read() {
         assert!(followed.iter().any(|next| next.code == 1), "{context}");
         assert!(at > 0 || followed.iter().all(|next| next.code == 1), "{context}");
     }
+}
+
+#[test]
+fn each_hint_about_an_unused_field_settles_its_message() {
+    let fields = json!({
+        "": 3, "zq": "DENIED", "zqa": false, "ttl": 5, "error": ["retried"],
+        "options": {"ttl": 5}, "extra": {"ok": false, "size": 2},
+    });
+
+    for (write, read) in [("put", "get"), ("enqueue", "dequeue"), ("inc", "read")] {
+        for ((name, value), found) in
+            fields.as_object().unwrap().iter().flat_map(|field| [(field, 1), (field, 2)])
+        {
+            let calls = json!([{"f": write, "value": 1}, {"f": write, "value": 2, name: value}, {"f": read, "value": found}]);
+            let records = in_turn(&calls, &mut Random(1));
+            let checked = check(&records, Form::Lines, "", &[]);
+
+            let messages = checked.notes.iter().chain([&checked.message]);
+            let hints = messages
+                .flat_map(|message| entries_in(message).into_iter().map(move |entry| (message, entry)));
+            assert_eq!(hints.clone().count() == 0, name.is_empty(), "{calls}: {checked:?}");
+
+            for (message, entry) in hints {
+                let next = check(&records, Form::Lines, entry, &[]);
+                assert!(next.code != 2 && !next.notes.contains(message), "{calls} by {entry}: {next:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_name_cannot_leave_the_quotes_of_an_offered_command() {
+    let write = json!({"process": 0, "f": "write", "value": 1});
+    let told = said(&run(&json!({"ann's": [&write], "others": [&write]}).to_string(), "", &["check"]));
+    assert!(told.contains(r#"'."ann'\''s"[]"#), "{told}");
+}
+
+#[test]
+fn the_printed_mapping_leaves_open_whether_a_queue_is_a_map() {
+    let history = "client,op,key,value,start,end\na,put,job,7,1,2\na,put,job,8,3,4\nb,take,job,8,5,6\nb,take,job,null,7,8\n";
+    let printed = run(history, "", &["inspect", "--format=toml"]).out;
+    assert_eq!(["", &printed].map(|mapping| run(history, mapping, &["check"]).code), [2, 2], "{printed}");
 }
 
 #[test]

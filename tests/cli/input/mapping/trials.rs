@@ -24,13 +24,17 @@ impl Checked {
 
     /// All entries that its error offers.
     pub(super) fn entries(&self) -> Vec<&str> {
-        let offered = self.message.split_once("--mapping FILE, ").map_or("", |(_, offered)| offered);
-        offered.split("; if ").filter_map(|case| Some(case.split_once(": ")?.1)).collect()
+        entries_in(&self.message)
     }
 
     pub(super) fn warns_of_fields(&self) -> bool {
         self.notes.iter().any(|note| note.starts_with("warning") && note.contains("ignore = "))
     }
+}
+
+pub(super) fn entries_in(message: &str) -> Vec<&str> {
+    let offered = message.split_once("--mapping FILE, ").map_or("", |(_, offered)| offered);
+    offered.split("; if ").filter_map(|case| Some(case.split_once(": ")?.1)).collect()
 }
 
 pub(super) fn check(records: &[Record], form: Form, mapping: &str, args: &[&str]) -> Checked {

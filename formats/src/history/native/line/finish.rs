@@ -8,7 +8,7 @@ use crate::input::Line;
 use crate::language::hints;
 use crate::mapping::Mapping;
 use crate::recording::Recording;
-use crate::roles::{AbsentResults, Doubts, Guess};
+use crate::roles::{AbsentResults, Doubts};
 use crate::{absent, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
@@ -22,9 +22,7 @@ impl Draft<'_> {
 
         match &mut recording.history {
             Ok(history) => {
-                let doubts = history
-                    .doubts::<Doubts>()
-                    .filter(|doubts| doubts.guesses.iter().any(Guess::needs_records));
+                let doubts = history.doubts::<Doubts>().filter(|doubts| doubts.needs_records());
                 if let Some((doubts, original)) = doubts.zip(original) {
                     doubts.records.get_or_init(|| Box::new(original));
                 }
