@@ -26,6 +26,7 @@ use crate::engine::judgement::CheckError;
 use crate::evidence::Refutation;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome};
 use crate::limits::{Meter, Stop, ask_for_answer};
+use crate::minimise::total_order::with_all_sources;
 use crate::model::Model;
 use crate::problem::interval;
 use crate::problem::levels;
@@ -207,7 +208,9 @@ impl Register {
             Answer::Order((number, view)) => {
                 Answer::Order((number, view.into_iter().map(|op| self.transactions[op.index()]).collect()))
             }
-            Answer::Conflict(refutation) => Answer::Conflict(of_transactions(refutation, &self.transactions)),
+            Answer::Conflict(refutation) => {
+                Answer::Conflict(of_transactions(refutation, history, &self.transactions))
+            }
             unknown @ Answer::Open(..) => unknown,
         };
         Ok((judged, method))
@@ -215,10 +218,20 @@ impl Register {
 }
 
 /// Turns a refutation of the accesses to one key into a refutation of the transactions.
-fn of_transactions(refutation: Refutation, transactions: &[OpId]) -> Refutation {
+fn of_transactions(refutation: Refutation, register: &History, transactions: &[OpId]) -> Refutation {
+    let named = refutation.named();
     let core = match refutation {
         core @ Refutation::Core { .. } => core,
-        shown => Refutation::core(shown.named(), false),
+        // A cycle may use a cas only as a write. A core also needs the write that it read.
+        _ if named.iter().any(|&op| register.function(op) == Function::Cas) => {
+            match with_all_sources(register, SpecKind::Register, &Vec::from_iter(register.ops()), &named) {
+                Some(closed) => {
+                    Refutation::core(tribunal_base::sort::sorted(closed.into_iter(), |op| op), false)
+                }
+                None => Refutation::core(named, true),
+            }
+        }
+        _ => Refutation::core(named, false),
     };
     core.renamed(&|op| transactions[op.index()])
 }
@@ -249,7 +262,7 @@ fn on_one_key(history: &History, model: Model, meter: &Meter) -> Result<Option<R
         let (part, ops) = history.on_key(key, spec.start(key));
         let judged = by_time(&part, (model, SpecKind::Register), meter, FIRST * GROWTH)?;
         if let Some((Answer::Conflict(refutation), _)) = judged.into_iter().next() {
-            return Ok(Some(of_transactions(refutation, &ops)));
+            return Ok(Some(of_transactions(refutation, &part, &ops)));
         }
     }
     Ok(None)
