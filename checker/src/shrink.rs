@@ -116,12 +116,27 @@ pub fn shrink(
     refutation: &Refutation,
     options: &ShrinkOptions,
 ) -> Shrunk {
+    shrink_around(history, model, spec, refutation, &[], options)
+}
+
+/// Like [`shrink`], but the ascending operations `kept` stay, because a report names them. The refutation must name them too.
+/// Isolation levels and vector clocks ignore them.
+#[doc(hidden)]
+#[must_use]
+pub fn shrink_around(
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    refutation: &Refutation,
+    kept: &[OpId],
+    options: &ShrinkOptions,
+) -> Shrunk {
     let limits = &options.check.limits;
-    let own = (history.clone(), refutation.clone(), options.clone());
+    let own = (history.clone(), refutation.clone(), kept.to_vec(), options.clone());
     let work = move || {
-        let (history, refutation, options) = &own;
+        let (history, refutation, kept, options) = &own;
         limits::within(&options.check.limits, || {
-            limits::briefly(|| shrunk(history, model, spec, refutation, options))
+            limits::briefly(|| shrunk(history, model, spec, refutation, kept, options))
         })
     };
     // If the limit was reached first, the smallest known part is the whole history.
@@ -139,21 +154,22 @@ fn shrunk(
     model: Model,
     spec: SpecKind,
     refutation: &Refutation,
+    kept: &[OpId],
     options: &ShrinkOptions,
 ) -> Shrunk {
     if let Refutation::OneStep { kind: OneStep::Impossible, read, .. } = refutation {
         return alone(history, *read, model, spec, options);
     }
     if let Some(operations) = as_operations(history, model) {
-        return shrunk(&operations, model, spec, refutation, options);
+        return shrunk(&operations, model, spec, refutation, kept, options);
     }
-    if let Some(shrunk) = replicated::shrink(history, model, spec, refutation, options) {
+    if let Some(shrunk) = replicated::shrink(history, model, spec, refutation, kept, options) {
         return shrunk;
     }
     if let Refutation::Clocked { encoded: shown, .. } = refutation
         && let Some((encoded, by)) = crate::model::clocks::encode(history, model)
     {
-        let Shrunk { mut operations, minimal, .. } = shrunk(&encoded, by, spec, shown, options);
+        let Shrunk { mut operations, minimal, .. } = shrunk(&encoded, by, spec, shown, &[], options);
         operations.retain(|op| op.index() < history.len());
         return Shrunk {
             history: history.stamped_subset(&operations),
@@ -198,7 +214,7 @@ fn shrunk(
         return alone(history, *read, model, spec, options);
     }
     if spec == SpecKind::MultiRegister
-        && let Some(shrunk) = one_key::shrink(history, model, refutation, options)
+        && let Some(shrunk) = one_key::shrink(history, model, refutation, kept, options)
     {
         return shrunk;
     }
@@ -214,7 +230,11 @@ fn shrunk(
     // If operations may come before their calls, operations must not be left out because of time order.
     let by_levels = levels::count(history, model);
     let case = Case { history, model: if by_levels { Model::Sequential } else { model }, spec };
-    let smallest = Run::new(case, &mut oracle, &over, options.effort).smallest(refutation);
+    let smallest = Run::new(case, &mut oracle, &over, options.effort).keeping(kept).smallest(refutation);
+    if !kept.is_empty() && !smallest.minimal {
+        // The report has its proof already, and this part may be as hard as the whole.
+        return Shrunk::new(smallest, None);
+    }
     let judgement = check(&smallest.history, model, &left()).ok();
     if judgement.as_ref().is_some_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_))) {
         // Only the whole history shows that nobody made a version. The same may hold for what a call without effect says about a

@@ -1,5 +1,6 @@
 //! The fourth stage: from a refutation to a small counterexample and its sentences.
 
+mod counterexample;
 mod extent;
 pub mod signs;
 
@@ -14,12 +15,11 @@ use tribunal_checker::engine::Options;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Allowance, Limits, Meter, Stop, within};
 use tribunal_checker::model::Model;
-use tribunal_checker::naive::NaiveOptions;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::steps;
-use tribunal_explain::make::{Numbered, Smallest, as_core, explain, settled, smallest};
-use tribunal_explain::{Claim, Explanation};
+use tribunal_explain::Explanation;
+use tribunal_explain::make::{Numbered, Smallest, explain, settled, smallest};
 use tribunal_report::{Answer, Note, Outcome};
 
 /// A refutation, with the check that found it.
@@ -67,8 +67,28 @@ impl Violation<'_> {
         }
     }
 
-    /// A minimal part that is violated by itself, and its explanation. This may take much longer than `explain`.
+    /// The counterexample of the report, also if it is too large to be shown, and its explanation. This may take much longer than
+    /// `explain`.
     pub fn shrink(&self, limits: &Limits) -> (Explanation, Shrunk) {
+        if !counterexample::is_of_objects(self.refutation) || self.history.is_picture() {
+            return self.shrink_first(limits);
+        }
+        let whole = Meter::start(limits);
+        let rest = || whole.rest_of(limits);
+
+        let Explained { explanation, part, .. } =
+            self.explain_within(&most_of(limits), &allowance(self.refutation, 0));
+        if let Some(shrunk) = counterexample::of_report(self, &explanation, part.as_ref(), rest()) {
+            return (explanation, shrunk);
+        }
+
+        let (explanation, part) = self.shrink_first(&rest());
+        let shrunk = counterexample::of_report(self, &explanation, Some(&part), rest());
+        (explanation, shrunk.filter(|shrunk| shrunk.minimal).unwrap_or(part))
+    }
+
+    /// Searches for a minimal part with far more effort than a report does, and explains that.
+    fn shrink_first(&self, limits: &Limits) -> (Explanation, Shrunk) {
         let Self { history, model, spec, settle, refutation } = *self;
         let whole = Meter::start(limits);
         let check = |limits| Options { spec: Some(spec), settle, limits };
@@ -119,9 +139,9 @@ impl Pipeline {
         let explained = caught(|| {
             let violation =
                 Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
-            let Explained { explanation, part, stop } =
+            let Explained { explanation, stop, .. } =
                 violation.explain_within(&limits, &allowance(refutation, looks));
-            let simpler = by_paths(refutation, &explanation).or_else(|| smaller_core(refutation, &part?));
+            let simpler = counterexample::certificates(refutation, &explanation);
             (explanation, simpler, stop)
         });
         let (explanation, simpler, stop) = match explained {
@@ -129,11 +149,18 @@ impl Pipeline {
             Err(fault) => return note_fault(outcome, &fault),
         };
 
+        // The claim of a counterexample was verified as a core. That need not be repeated if it was about the same check.
+        let is_core_verified = explanation.counterexample().is_some()
+            && matches!(model, Model::Linearizable | Model::Sequential)
+            && matches!(settled(Cow::Borrowed(case.history), model), Cow::Borrowed(_));
+        let is_valid = |simpler: &Refutation| {
+            is_core_verified && matches!(simpler, Refutation::Core { .. })
+                || self.proves(case, model, spec, &Certificate::Refutation(simpler.clone()))
+        };
+
         outcome.explanation = Some(explanation);
         outcome.notes.extend(stop.map(|stop| Note::cut_short(case.supervisor.cause(stop))));
-        if let Some(simpler) = simpler
-            .filter(|simpler| self.proves(case, model, spec, &Certificate::Refutation(simpler.clone())))
-        {
+        if let Some(simpler) = simpler.into_iter().find(is_valid) {
             outcome.answer = Answer::Violated(simpler);
         }
     }
@@ -151,18 +178,6 @@ impl Pipeline {
         verify(&clocked(case.history, model, self.settle(case.history)), model, spec, certificate, &options)
             == Ok(Verification::Verified)
     }
-}
-
-/// A core is verified by enumeration, if at all. The paths that explain it are verified edge by edge.
-fn by_paths(refutation: &Refutation, explanation: &Explanation) -> Option<Refutation> {
-    let is_told_by_paths = explanation.circle && matches!(refutation, Refutation::Core { .. });
-    explanation.claims.iter().filter(|_| is_told_by_paths).find_map(Claim::refutation)
-}
-
-/// Where the engine found no small core, the part may be one. To verify a larger part would take a search.
-fn smaller_core(refutation: &Refutation, part: &Shrunk) -> Option<Refutation> {
-    let is_exhausted = matches!(refutation, Refutation::Core { exhausted: true, .. });
-    (is_exhausted && part.operations.len() <= NaiveOptions::default().operations).then(|| as_core(part))
 }
 
 /// Gives the results of one history the text of its input, and its explanations the ids that stand there.

@@ -10,7 +10,7 @@ use tribunal_checker::history::{Clock, Function, History, NEVER, OpId, ReplicaId
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::figure::Figure;
 use tribunal_checker::spec::SpecKind;
-use tribunal_claims::Claim;
+use tribunal_claims::{Claim, Counterexample};
 
 /// The explanation of a violation.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -21,7 +21,7 @@ pub struct Explanation {
     pub anomaly: Option<String>,
     /// Further sentences, without their full stops. Reports put the diagram between the summary and them.
     pub details: Vec<String>,
-    /// The operations that matter, at most `SHOWN`, in the order of the input.
+    /// The counterexample, or a part of a large one, in the order of the input.
     pub operations: Vec<OpId>,
     /// The operations that cannot be fitted in.
     pub guilty: Vec<OpId>,
@@ -114,6 +114,14 @@ impl Explanation {
     /// Shows operations below a sentence, and blames none of them.
     pub fn of_operations(sentence: &str, operations: Vec<OpId>) -> Self {
         Self { summary: sentence.to_owned(), operations, ..Self::default() }
+    }
+
+    /// The verified claim that these operations violate the model, whatever the others did.
+    pub fn counterexample(&self) -> Option<&Counterexample> {
+        self.claims.iter().find_map(|claim| match claim {
+            Claim::Counterexample(part) if part.is_closed => Some(part),
+            _ => None,
+        })
     }
 
     /// The time of day and the ids of an operation. Like its line, they help to find it in the log.

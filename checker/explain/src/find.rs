@@ -1,6 +1,7 @@
 //! Proposes claims about a violation. This may use the engine and any heuristic, because nothing here reaches a report unchecked.
 
 mod blame;
+mod counterexample;
 mod hints;
 mod legal;
 pub(crate) mod logs;
@@ -33,12 +34,13 @@ pub(crate) struct Claims<'a> {
     verifier: Verifier<'a>,
     kept: Vec<Claim>,
     dropped: usize,
+    is_excerpt: bool,
 }
 
 impl<'a> Claims<'a> {
     pub(crate) fn new(subject: Subject<'a>, options: VerifyOptions) -> Self {
         let verifier = Verifier::new(subject.history, subject.model, subject.spec, options);
-        Self { subject, verifier, kept: Vec::new(), dropped: 0 }
+        Self { subject, verifier, kept: Vec::new(), dropped: 0, is_excerpt: false }
     }
 
     pub(crate) fn verifier(&self) -> &Verifier<'a> {
@@ -52,6 +54,15 @@ impl<'a> Claims<'a> {
     /// How many claims were false, or too large to be checked.
     pub(crate) fn dropped(&self) -> usize {
         self.dropped
+    }
+
+    /// Whether the engine finds the shown operations consistent, because the counterexample is too large to be shown.
+    pub(crate) fn is_excerpt(&self) -> bool {
+        self.is_excerpt
+    }
+
+    fn has_reason(&self) -> bool {
+        self.kept.iter().any(|claim| matches!(claim, Claim::Reason(_)))
     }
 
     /// Adds a claim that was derived, and so must be true. Returns whether it was kept.
@@ -111,6 +122,9 @@ pub(crate) fn violation(
         Refutation::Transactions(refuted) => transactions::first(own, refuted, claims),
         _ => objects::find(own, refutation, smallest, claims),
     };
+    if !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {
+        counterexample::complete(own, smallest.part.as_ref(), claims);
+    }
 
     let shown = claims.shown();
     if let Some(wrong) = wrong {

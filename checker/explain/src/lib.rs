@@ -48,7 +48,7 @@ pub mod make {
     pub use crate::census::Census;
     pub use crate::explain::explain;
     pub use crate::justify::{JUSTIFIED, justify};
-    pub use crate::minimise::{Numbered, Smallest, as_core, smallest};
+    pub use crate::minimise::{Numbered, Smallest, smallest};
     pub use crate::overview::{Findings, overview};
-    pub use tribunal_claims::settled;
+    pub use tribunal_claims::{cited, settled};
 }

@@ -2,13 +2,14 @@
 
 use crate::subject::Subject;
 use tribunal_checker::certificate::{OneStep, Refutation};
-use tribunal_checker::engine::{Options, crashed};
+use tribunal_checker::engine::{Options, check, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
-use tribunal_checker::limits::{Limits, Meter};
+use tribunal_checker::limits::{Limits, Meter, briefly};
 use tribunal_checker::model::Model;
-use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
+use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink, shrink_around};
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::steps::{Steps, steps};
+use tribunal_checker::verdict::Verdict;
 use tribunal_versions::{self as store, log, stream};
 
 /// The total number of operations in the parts that are tried for a report, plus an allowance for each operation of the history.
@@ -16,8 +17,11 @@ use tribunal_versions::{self as store, log, stream};
 const EFFORT: u64 = 200_000;
 const EFFORT_EACH: u64 = 4;
 
+/// The effort to complete a few operations to a counterexample. One that takes more is too large to be shown.
+const EFFORT_AROUND: u64 = 2_000;
+
 /// A history with more operations counts as long.
-const LONG: usize = 5_000;
+pub(crate) const LONG: usize = 5_000;
 
 /// Bytes that the search of a part may use for its tables, plus an allowance for each operation of the history. Long searches are
 /// large, so this bounds their steps, and a history gets the same report on every machine.
@@ -119,16 +123,44 @@ pub fn smallest(
 }
 
 /// The operations of a part that is violated by itself, as small as the bounded effort gets it.
-pub(crate) fn violated_part(
-    Subject { history, model, spec }: Subject<'_>,
-    refutation: &Refutation,
-    limits: &Limits,
-) -> Vec<OpId> {
-    let length = history.len() as u64;
-    let limits = with_bounded_tables(history, limits);
-    let check = Options { spec: Some(spec), limits, ..Options::default() };
-    shrink(history, model, spec, refutation, &ShrinkOptions { check, effort: EFFORT + EFFORT_EACH * length })
-        .operations
+pub(crate) fn violated_part(subject: Subject<'_>, refutation: &Refutation, limits: &Limits) -> Vec<OpId> {
+    shrink(subject.history, subject.model, subject.spec, refutation, &bounded(subject, limits)).operations
+}
+
+/// A counterexample that has the ascending operations of a proof, and all that could explain their results.
+pub(crate) fn part_around(subject: Subject<'_>, named: &[OpId], limits: &Limits) -> Shrunk {
+    let options = ShrinkOptions { effort: EFFORT_AROUND, ..bounded(subject, limits) };
+    let start = Refutation::core(named.to_vec(), true);
+    shrink_around(subject.history, subject.model, subject.spec, &start, named, &options)
+}
+
+/// A counterexample among the steps. They lead to the first violation of an object, and the engine may have found another one.
+pub(crate) fn part_of_steps(subject: Subject<'_>, steps: &Steps, limits: &Limits) -> Option<Shrunk> {
+    let Subject { history, model, spec } = subject;
+
+    // A write that ends after the misfit is as free as one that never ends, and can stay as it was recorded.
+    let mut pending = steps.pending.clone();
+    pending.retain(|&op| history.micros(op).any(|micro| micro.function != Function::Write));
+
+    let (prefix, options) = (history.subset(&steps.operations, &pending), bounded(subject, limits));
+    let Verdict::Violated(refutation) = briefly(|| check(&prefix, model, &options.check)).ok()?.verdict
+    else {
+        return None;
+    };
+
+    let mut part = shrink(&prefix, model, spec, &refutation, &options);
+    for op in part.operations.iter_mut().chain(&mut part.pending) {
+        *op = steps.operations[op.index()];
+    }
+    pending.append(&mut part.pending);
+    part.pending = part.operations.iter().copied().filter(|op| pending.contains(op)).collect();
+    (!hides_a_write(history, &part.refutation()?)).then_some(part)
+}
+
+fn bounded(Subject { history, spec, .. }: Subject<'_>, limits: &Limits) -> ShrinkOptions {
+    let check =
+        Options { spec: Some(spec), limits: with_bounded_tables(history, limits), ..Options::default() };
+    ShrinkOptions { check, effort: EFFORT + EFFORT_EACH * history.len() as u64 }
 }
 
 fn with_bounded_tables(history: &History, limits: &Limits) -> Limits {
@@ -149,15 +181,4 @@ fn hides_a_write(history: &History, refutation: &Refutation) -> bool {
     };
     // One of the values that a transaction read is enough.
     history.micros(*read).filter(|micro| micro.function != Function::Write).all(is_written)
-}
-
-/// The part as a certificate of the whole history. The caller must verify it.
-pub fn as_core(part: &Shrunk) -> Refutation {
-    Refutation::Core {
-        operations: part.operations.clone(),
-        pending: part.pending.clone(),
-        stuck: None,
-        longest: Vec::new(),
-        exhausted: false,
-    }
 }

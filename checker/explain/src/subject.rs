@@ -4,8 +4,11 @@ use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
-/// The most operations that a diagram of objects shows.
+/// A larger counterexample is shown only in part.
 pub(crate) const SHOWN: usize = 16;
+
+/// If that part would satisfy the model, a counterexample of up to this many operations is shown whole.
+pub(crate) const SHOWN_IF_NEEDED: usize = 48;
 
 /// The most operations of a counterexample that is confirmed by enumeration.
 pub(crate) const ENUMERATED: usize = 10;

@@ -23,7 +23,7 @@ use crate::paths;
 use crate::state::Correction;
 use crate::subject::Subject;
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{Function, OpId, Outcome};
+use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::spec::SpecKind;
 use tribunal_claims::{Arrow, Claim};
 
@@ -74,7 +74,16 @@ pub(crate) fn render(subject: Subject<'_>, checked: &Claims<'_>) -> Explanation 
         Some((anomaly, numbered)) => transactions::render(subject, numbered, anomaly, base),
         None => of_objects(subject, claims, base),
     };
-    hints::add(subject, claims, with_row(subject, claims, explanation))
+    let mut explanation = hints::add(subject, claims, with_row(subject, claims, explanation));
+    explanation.details.extend(excerpt(checked));
+    explanation
+}
+
+/// Warns a reader who would look for the violation among the shown operations alone.
+fn excerpt(checked: &Claims<'_>) -> Option<String> {
+    let sentence =
+        "The violation needs more operations than can be shown here; `tribunal shrink` writes them all";
+    checked.is_excerpt().then(|| sentence.to_owned())
 }
 
 fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Explanation {
@@ -139,6 +148,11 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
         names: long_lists(subject, shown),
         ..base
     }
+}
+
+/// Whether an operation had begun but not returned when another one began. A sentence must not tell it as finished.
+fn is_running(history: &History, op: OpId, other: OpId) -> bool {
+    history.is_timed() && (history.start(op)..history.end(op)).contains(&history.start(other))
 }
 
 /// Makes the line and the label of each read of a long list show the place that matters.

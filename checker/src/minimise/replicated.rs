@@ -14,7 +14,8 @@ use tribunal_base::sort::Sort;
 const MANY: usize = 1 << 9;
 
 /// The least closed part that has these operations, ascending.
-pub(crate) fn closed(events: &Events, operations: &[OpId]) -> Vec<OpId> {
+#[must_use]
+pub fn closed(events: &Events, operations: &[OpId]) -> Vec<OpId> {
     let (mut elements, mut counters) = (FxHashSet::default(), FxHashSet::default());
     for event in operations.iter().flat_map(|&op| events.of_op(op)).map(|&event| &events[event]) {
         match &event.action {

@@ -63,6 +63,8 @@ pub(crate) struct Run<'a> {
     effort: u64,
     /// The oracle answered every question.
     complete: bool,
+    /// The operations that must stay, ascending.
+    kept: Vec<OpId>,
 }
 
 /// Beyond that many operations, no attempt is made to leave out one that merely comes late.
@@ -74,14 +76,23 @@ const UNANSWERED: u64 = 4;
 impl<'a> Run<'a> {
     /// Takes the case to shrink, its oracle, and the budget.
     pub(crate) fn new(case: Case<'a>, oracle: Oracle<'a>, over: &'a dyn Fn() -> bool, effort: u64) -> Self {
-        Self { case, oracle, over, effort, complete: true }
+        Self { case, oracle, over, effort, complete: true, kept: Vec::new() }
+    }
+
+    /// Takes only parts that have these ascending operations, as far as the model looks at them.
+    pub(crate) fn keeping(mut self, kept: &[OpId]) -> Self {
+        self.kept = kept.iter().copied().filter(|&op| self.case.judges(op)).collect();
+        self
     }
 
     /// The smallest violated part that is found, starting from the refutation of the whole.
     pub(crate) fn smallest(mut self, refutation: &Refutation) -> Smallest {
         let part = start::find(self.case, refutation, &mut |part| self.violates(part));
-        let part = self.beginning(part);
+        let part = if part.ops == self.kept { part } else { self.beginning(part) };
         let part = delta::smallest(part, &mut |part, range| match self.effort {
+            _ if part.ops[range.clone()].iter().any(|op| self.kept.binary_search(op).is_ok()) => {
+                Attempt::Needed
+            }
             0 => {
                 self.complete = false;
                 Attempt::Over
@@ -98,6 +109,10 @@ impl<'a> Run<'a> {
 
     /// Whether a part is violated. Also false if that is not decided in time.
     fn violates(&mut self, part: &Part) -> bool {
+        if self.kept.iter().any(|op| part.ops.binary_search(op).is_err()) {
+            return false;
+        }
+
         let cost = part.ops.len() as u64 + 1;
         if self.effort < cost || (self.over)() {
             // The other parts would cost about as much, so stop.

@@ -16,6 +16,7 @@ pub(super) fn shrink(
     model: Model,
     spec: SpecKind,
     refutation: &Refutation,
+    kept: &[OpId],
     options: &ShrinkOptions,
 ) -> Option<Shrunk> {
     let events = applies(model, spec).then(|| Events::of(history, spec).ok())??;
@@ -23,6 +24,9 @@ pub(super) fn shrink(
     let (mut effort, mut minimal) = (options.effort, true);
 
     let operations = smallest(&events, &refutation.named(), &mut |part: &[OpId]| {
+        if kept.iter().any(|op| part.binary_search(op).is_err()) {
+            return Some(false);
+        }
         effort = effort.saturating_sub(part.len() as u64);
         let ask = || violates_at_length(&history.subset(part, &[]), model, spec, &options.check, &meter);
         let answer = (effort > 0).then(ask).flatten();
@@ -32,6 +36,7 @@ pub(super) fn shrink(
 
     // Without its updates, a part would be taken for one of registers.
     let part = history.subset(&operations, &[]).with_spec(spec.name());
-    let judgement = check(&part, model, &Options { spec: Some(spec), ..options.check.clone() }).ok();
+    let options = Options { spec: Some(spec), ..options.check.clone() };
+    let judgement = kept.is_empty().then(|| check(&part, model, &options).ok()).flatten();
     Some(Shrunk { operations, pending: Vec::new(), history: part, judgement, minimal })
 }

@@ -17,10 +17,9 @@ use std::io::Write;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
-use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{Options, violates};
-use tribunal_checker::history::{Function, History, OpId};
+use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{SpecKind, infer};
@@ -257,12 +256,7 @@ impl Session<'_> {
         let watchdog = Arc::clone(&self.watchdog);
         let _step = watchdog.meter().step(format_args!("shrinking {name}"), None, limits.timeout);
 
-        let (explanation, mut shrunk) =
-            Violation { history, model, spec, settle, refutation }.shrink(&limits);
-        let options = Options { spec: Some(spec), settle, limits };
-        keep_sources(history, &mut shrunk, &explanation.operations, |part| {
-            violates(part, model, spec, &options) == Some(true)
-        });
+        let (explanation, shrunk) = Violation { history, model, spec, settle, refutation }.shrink(&limits);
 
         self.tell(name, history, &shrunk, explanation)?;
         if history.is_picture() {
@@ -286,6 +280,10 @@ impl Session<'_> {
             message.push_str("; all writes stay, because a count may depend on any of them");
         } else if !shrunk.minimal {
             message.push_str("; a limit was reached, so there may be a smaller part");
+        }
+        if (1..shrunk.operations.len()).contains(&explanation.operations.len()) {
+            message
+                .push_str(&format!("; the diagram has {}", count(explanation.operations.len(), "operation")));
         }
         self.say(name, &message);
         explanation.ids = self.lines.ids(history, &explanation.operations);
@@ -351,33 +349,6 @@ impl Session<'_> {
         out.extend(format!("expect: {} no\n", self.args.model).bytes());
         out.extend(text);
         out
-    }
-}
-
-/// A message that was delivered twice shrinks to one delivery of a message that nobody sent, which looks like another bug. So where a
-/// part takes a value without putting it in, it gets back the `shown` operations on that value, if it is still violated with them.
-fn keep_sources(
-    history: &History,
-    shrunk: &mut Shrunk,
-    shown: &[OpId],
-    is_violated: impl Fn(&History) -> bool,
-) {
-    let takes =
-        |op: &OpId| matches!(history.function(*op), Function::Dequeue | Function::Pop | Function::Poll);
-    let value = |op: &OpId| history.micros(*op).next().map(|micro| (micro.key(), micro.value));
-    let is_put = |ops: &[OpId], take: &OpId| ops.iter().any(|op| !takes(op) && value(op) == value(take));
-    let lacks = |op: &&OpId| is_put(shown, op) && !is_put(&shrunk.operations, op);
-    let lacking: Vec<_> = shrunk.operations.iter().filter(|op| takes(op)).filter(lacks).map(value).collect();
-    if lacking.is_empty() {
-        return;
-    }
-    let mut operations = shrunk.operations.clone();
-    operations.extend(shown.iter().filter(|op| lacking.contains(&value(op))));
-    operations.sort_by_rank();
-    operations.dedup();
-    let part = history.subset(&operations, &shrunk.pending);
-    if is_violated(&part) {
-        (shrunk.operations, shrunk.history, shrunk.judgement) = (operations, part, None);
     }
 }
 

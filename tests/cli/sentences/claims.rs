@@ -240,12 +240,22 @@ impl<'a> Recording<'a> {
                     && self.before(a, op)
             }) == 0
         };
+        let shows = |op: &Op, value: &Op| {
+            put(op) == Some(value) || is_ok(op) && op["ok"] != false && got(op) == value
+        };
+        let is_newer = |value: &Op| {
+            let leads = |old: &Op| {
+                self.count(r, |new| shows(new, value) && (self.before(old, new) || old == new)) > 0
+            };
+            self.count(r, |old| old != r && shows(old, got(r)) && leads(old)) > 0
+        };
         let (inside, greater) =
             (|| put(w).is_some_and(|value| self.was_inside(r, value)), number(got(w)) > number(got(r)));
         claims! { self.sentence;
-            "{saw} after {it} had replaced it by {new}" => first && differs && self.count(r, |op| is_source(op) && self.before(op, w)) > 0,
+            "{saw} after {it} had replaced it by {new}" => first && differs && is_newer(put(w)?),
             "{saw} after {it} had written {new}" => first && differs,
-            "{saw} after {it} had read {new}, which is newer" => first && self.count(r, |op| put(op) == Some(got(w))) == 1,
+            "{saw} after {it} had read {new}, which is newer" => first && got(w) != got(r) && (got(r).is_null() || is_newer(got(w))),
+            "{did} after {fact}, which is newer" => first && got(r).as_array().map_or(0, Vec::len) < got(w).as_array()?.len(),
             "{did}, but should have seen that {fact}" => differs,
             "{did}, but should have seen that {fact}, even with a delay of 3" => differs && number(&w["start"]) + 3 < number(&r["start"]),
             "{both} replaced {v}{twice}, but it was there only once" => twins && puts + usize::from(got(r).is_null()) == 1,

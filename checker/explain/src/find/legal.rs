@@ -18,14 +18,14 @@ const TABLES: u64 = 16 << 20;
 const EFFORT: usize = 100_000;
 const TRIED: usize = 24;
 
-/// Claims the legal results that are found. Returns the operations that supply their values, as far as they are not in the proof.
+/// Claims the legal results that are found.
 pub(super) fn add(
     subject: Subject<'_>,
     wrong: OpId,
     steps: Option<&Steps>,
     counterexample: Option<&Counterexample>,
     claims: &mut Claims<'_>,
-) -> Vec<OpId> {
+) {
     let history = subject.history;
     let proof = counterexample.map_or(&[][..], |part| &part.operations);
     let guesses = Guesses { subject, wrong, steps, proof };
@@ -72,13 +72,6 @@ pub(super) fn add(
             }
         }
     }
-
-    let source_of = |instead: &Alteration| {
-        let Alteration::Finds { step, value } = instead else { return None };
-        let key = At { operation: wrong, step: *step }.get(history)?.key();
-        source(history, wrong, (key, history.values().find(value)?), proof)
-    };
-    legal.iter().take(FEW).filter(|_| subject.spec != SpecKind::Counter).filter_map(source_of).collect()
 }
 
 /// The last operation that may have supplied a value to `finder`, unless one of the `known` ones does.

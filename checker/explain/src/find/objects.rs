@@ -6,11 +6,11 @@
 //! counterexample, read as a cycle of forced orders or as the one order that leads up to a misfit.
 
 use super::path::{self, Proven};
-use super::{Claims, blame, legal, order, orders, proof, reasons, row, split, transfers};
+use super::{Claims, blame, counterexample, legal, order, orders, proof, reasons, row, split, transfers};
 use crate::explanation::{in_time, nearest};
-use crate::minimise::Smallest;
+use crate::minimise::{LONG, Smallest, part_of_steps};
 use crate::missed;
-use crate::subject::{ENUMERATED, SHOWN, Subject};
+use crate::subject::{SHOWN, Subject};
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::{Branch, Edge, Refutation, Why};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
@@ -20,9 +20,6 @@ use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::Steps;
 use tribunal_claims::{Arrow, At, Because, Claim, Counterexample, Reason, Rule};
-
-/// The most operations of a counterexample that is enumerated once for each of them.
-const ENUMERATED_OFTEN: usize = 7;
 
 /// Of each shown operation, this many steps are repeated in the claims.
 const STEPS: usize = 4;
@@ -54,7 +51,29 @@ pub(super) fn find(
     }
 
     search.about.extend(search.steps.iter().flat_map(|steps| &steps.telling));
-    search.run()
+    let reason = search.reason();
+    let needs_part = || {
+        reason.as_ref().is_none_or(|reason| {
+            subject.spec == SpecKind::Register
+                && !counterexample::is_closed(named_by(subject, reason), search.claims)
+        })
+    };
+    let is_elsewhere = |steps: &&Steps| match search.part {
+        Some(part) => !part.operations.contains(&steps.misfit),
+        None => part.is_none() && subject.history.len() <= LONG,
+    };
+    let Some(steps) = search.steps.filter(is_elsewhere).filter(|_| needs_part()) else {
+        return search.run(reason);
+    };
+
+    // The steps and the counterexample must be about the same violation, so one of them gives way.
+    let first = part_of_steps(subject, steps, &search.claims.verifier().options().limits)
+        .filter(|part| part.operations.len() <= SHOWN && part.operations.contains(&steps.misfit));
+    let mut search = match &first {
+        Some(part) => Search { part: Some(part), about: part.operations.clone(), ..search },
+        None => Search { steps: (search.part.is_none() || reason.is_some()).then_some(steps), ..search },
+    };
+    search.run(search.reason())
 }
 
 struct Search<'a, 'b> {
@@ -70,9 +89,9 @@ struct Search<'a, 'b> {
 }
 
 impl Search<'_, '_> {
-    fn run(&mut self) -> Option<OpId> {
+    fn run(&mut self, reason: Option<Reason>) -> Option<OpId> {
         let subject = self.subject;
-        let reason = self.reason().filter(|reason| self.claims.assert(Claim::Reason(reason.clone())));
+        let reason = reason.filter(|reason| self.claims.assert(Claim::Reason(reason.clone())));
 
         // Two holds that overlap are the fault together, and so are two winners. An order that ends at one does not show that.
         self.steps = self.steps.filter(|steps| {
@@ -95,11 +114,15 @@ impl Search<'_, '_> {
         let wrong = blame::of_object(suspects, self.steps, self.part, &shown, self.claims);
         self.steps = self.steps.filter(|steps| wrong == Some(steps.misfit));
 
-        if let Some(Reason { operation, because: Because::Replaced { source: Some(source), .. } }) = reason {
+        if let Some(Reason {
+            operation,
+            because: Because::Replaced { source: Some(source), .. } | Because::Reverted { source, .. },
+        }) = reason
+        {
             self.precede([Edge { from: source, to: operation, why: Why::ReadsFrom }]);
         }
         if let Some(wrong) = wrong {
-            shown.extend(legal::add(subject, wrong, self.steps, counterexample.as_ref(), self.claims));
+            legal::add(subject, wrong, self.steps, counterexample.as_ref(), self.claims);
             if let Some(Reason { because: Because::WrongTotal { total, .. }, .. }) = reason {
                 shown.extend(transfers::add(subject.history, wrong, total, self.claims));
             }
@@ -120,12 +143,12 @@ impl Search<'_, '_> {
     fn beside_path(&mut self, Proven { mut shown, suspects }: Proven) -> Option<OpId> {
         let subject = self.subject;
 
-        let part = self.part.filter(|part| shown.iter().all(|op| part.operations.contains(op)));
-        let counterexample =
-            part.and_then(|part| self.counterexample(part.operations.clone(), part.pending.clone(), false));
-        if let Some(part) = &counterexample {
-            shown.clone_from(&part.operations);
-        }
+        let cited = tribunal_claims::cited(self.claims.kept());
+        let part = counterexample::around(subject, &cited, self.part, self.claims);
+        let counterexample = part.and_then(|(operations, pending)| {
+            shown = operations;
+            counterexample::claim(subject, (&shown, &pending), true, self.claims)
+        });
         self.claims.show(shown.iter().flat_map(|&op| At::each(subject.history, op).map(|step| step.0)));
 
         let wrong = blame::of_object(suspects.into_iter().map(Some), None, None, &shown, self.claims)?;
@@ -138,7 +161,11 @@ impl Search<'_, '_> {
     fn reason(&self) -> Option<Reason> {
         let history = self.subject.history;
         let about = nearest(&self.about, self.stuck());
-        let of = |op: OpId| reasons::of(self.subject, op, &about);
+        // In a long history, a read may have a source that the search does not look at.
+        let is_true = |reason: &Reason| {
+            !is_reverted(reason) || self.claims.verifier().check(&Claim::Reason(reason.clone())).is_ok()
+        };
+        let of = |op: OpId| reasons::of(self.subject, op, &about).filter(is_true);
 
         let Some(steps) = self.steps else {
             let mut suspects = self.part.map_or_else(Vec::new, |part| part.operations.clone());
@@ -158,7 +185,13 @@ impl Search<'_, '_> {
                 TakenTooOften { .. } | TwoWinners { .. } | SameId { .. } | SameSum { .. }
             )
         });
-        of(steps.misfit).into_iter().chain(rivals).min_by_key(|reason| reason.because.operations().len())
+
+        // Where reads go back and forth between two values, a later one may show more plainly which is the older.
+        let own = of(steps.misfit);
+        let part =
+            self.part.filter(|part| own.iter().any(is_reverted) && part.operations.contains(&steps.misfit));
+        let later = part.into_iter().flat_map(|part| &part.operations).filter_map(|&op| of(op));
+        own.into_iter().chain(rivals).chain(later).min_by_key(|reason| reason.because.operations().len())
     }
 
     /// The operation at which the engine stopped.
@@ -185,52 +218,57 @@ impl Search<'_, '_> {
             part.is_some()
                 && matches!(reason.because, NotFull { .. } | NotHeld | NobodyHeld | Overdraft { .. })
         };
-        let (operations, pending) = match (reason.filter(|reason| !needs_part(reason)), part) {
-            (Some(reason), _) => {
-                let named = [reason.because.operations(), vec![reason.operation]].concat();
-                (with_sources(self.subject, named), Vec::new())
+        match (reason.filter(|reason| !needs_part(reason)), part) {
+            (Some(reason), _) => self.proof_by(reason),
+            (None, Some(part)) => {
+                let shown = with_sources(self.subject, part.operations.clone());
+                let mut claim = |operations: &[OpId], is_closed| {
+                    counterexample::claim(self.subject, (operations, &part.pending), is_closed, self.claims)
+                };
+                let counterexample = claim(&shown, true)
+                    .or_else(|| (shown != part.operations).then(|| claim(&part.operations, true))?)
+                    .or_else(|| reason.and_then(|_| claim(&part.operations, false)));
+                (if shown.len() > SHOWN { part.operations.clone() } else { shown }, counterexample)
             }
-            (None, Some(part)) => (part.operations.clone(), part.pending.clone()),
-            (None, None) => return (self.surroundings(), None),
-        };
-
-        if operations.len() > SHOWN {
-            let latest = in_time(self.subject.history, &operations).into_iter().rev().take(SHOWN / 4);
-            return (latest.chain(wrong).collect(), None);
+            (None, None) => (self.surroundings(), None),
         }
-        let counterexample = self.counterexample(operations.clone(), pending, reason.is_some());
-        (with_sources(self.subject, operations), counterexample)
     }
 
-    /// Claims that operations violate the model. With a reason, they need not be closed: the reason speaks for the others.
-    fn counterexample(
-        &mut self,
-        operations: Vec<OpId>,
-        pending: Vec<OpId>,
-        has_reason: bool,
-    ) -> Option<Counterexample> {
-        let Subject { history, model, .. } = self.subject;
-        let is_searched =
-            matches!(model, Model::Linearizable | Model::Strict | Model::Sequential) && !history.has_levels();
-        if !is_searched && operations.len() > ENUMERATED {
-            return None;
+    /// The same for the operations that a reason names.
+    fn proof_by(&mut self, reason: &Reason) -> (Vec<OpId>, Option<Counterexample>) {
+        let subject = self.subject;
+        let named = named_by(subject, reason);
+        if named.len() > SHOWN {
+            let latest = in_time(subject.history, &named).into_iter().rev().take(SHOWN / 4);
+            return (latest.chain([reason.operation]).collect(), None);
+        }
+        if let Some(closed) = counterexample::claim(subject, (&named, &[]), true, self.claims) {
+            return (named, Some(closed));
         }
 
-        let is_needed = |op: &&OpId| {
-            let part = history.subset(&operations, &[&pending[..], &[**op]].concat());
-            legal::witness(self.subject, &part, self.claims).is_some()
-        };
-        let is_tested = is_searched || operations.len() <= ENUMERATED_OFTEN;
-        let certain =
-            operations.iter().filter(|op| history.outcome(**op) == Outcome::Ok && !pending.contains(op));
-        let needed = certain.filter(|_| is_tested).filter(is_needed).copied().collect();
+        // Where values repeat, the engine's part knows which other writes matter. A search would take all the earlier ones.
+        if let Some(part) = self
+            .part
+            .filter(|part| subject.spec == SpecKind::Register && part.operations.contains(&reason.operation))
+        {
+            let writes = part.operations.iter().filter(|&&op| !subject.history.changed_nothing(op));
+            let both = with_sources(subject, named.iter().chain(writes).copied().collect());
+            if let Some(closed) = counterexample::claim(subject, (&both, &[]), true, self.claims) {
+                return (both, Some(closed));
+            }
+        }
 
-        let closed = Counterexample { operations, pending, needed, is_closed: true };
-        let open = has_reason.then(|| Counterexample { is_closed: false, ..closed.clone() });
-        [closed]
-            .into_iter()
-            .chain(open)
-            .find(|claim| self.claims.attempt(Claim::Counterexample(claim.clone())))
+        // No transfer could explain a wrong total, and more of them would hide those that led to it.
+        let may_be_explained = !matches!(reason.because, Because::WrongTotal { .. });
+        let whole = may_be_explained.then(|| counterexample::around(subject, &named, self.part, self.claims));
+        let whole = whole.flatten().filter(|(_, pending)| !pending.contains(&reason.operation));
+        let (shown, pending) = whole.unwrap_or_else(|| (named.clone(), Vec::new()));
+
+        // The claim need not be closed, because the reason speaks for the other operations.
+        let mut claim =
+            |is_closed| counterexample::claim(subject, (&shown, &pending), is_closed, self.claims);
+        let counterexample = (shown != named).then(|| claim(true)).flatten().or_else(|| claim(false));
+        (shown, counterexample)
     }
 
     /// Some operations around the violation, where its proof is too large to be shown.
@@ -293,7 +331,7 @@ impl Search<'_, '_> {
 
         let part = counterexample.filter(|_| model != Model::BufferedDurableLinearizable)?;
         let cases = split::split(history, model, spec, &part.operations)
-            .filter(|_| part.pending.is_empty() && part.is_closed && !self.has_reason())
+            .filter(|_| part.pending.is_empty() && part.is_closed && !self.claims.has_reason())
             .filter(|cases| self.claims.assert(Claim::Split(cases.clone())));
 
         let whole = |op: OpId| part.operations[op.index()];
@@ -315,10 +353,6 @@ impl Search<'_, '_> {
         cases.map(|cases| cases.cases[1].1).or(blamed)
     }
 
-    fn has_reason(&self) -> bool {
-        self.claims.kept().iter().any(|claim| matches!(claim, Claim::Reason(_)))
-    }
-
     fn cycle(&mut self, edges: &[Edge], lemmas: &[Edge]) -> bool {
         let branch = Branch { given: Vec::new(), edges: edges.to_vec(), lemmas: lemmas.to_vec() };
         self.claims.attempt(Claim::of_branches(&[branch]))
@@ -332,6 +366,14 @@ impl Search<'_, '_> {
             }
         }
     }
+}
+
+fn named_by(subject: Subject<'_>, reason: &Reason) -> Vec<OpId> {
+    with_sources(subject, [reason.because.operations(), vec![reason.operation]].concat())
+}
+
+fn is_reverted(reason: &Reason) -> bool {
+    matches!(reason.because, Because::Reverted { .. })
 }
 
 /// The operations, ascending, with the arrival of every value that one of them took out or read from a register.

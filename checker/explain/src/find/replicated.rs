@@ -1,6 +1,6 @@
 //! The claims about a violation of a weak model on sets, lists or counters. The engine's refutation is small already.
 
-use super::{Claims, blame};
+use super::{Claims, blame, counterexample};
 use crate::minimise::Smallest;
 use crate::subject::{ENUMERATED, FEW, SHOWN, Subject};
 use std::cmp::Reverse;
@@ -8,6 +8,7 @@ use tribunal_checker::certificate::{Branch, Edge, Refutation, Why, rules};
 use tribunal_checker::engine::{Options, answer};
 use tribunal_checker::history::OpId;
 use tribunal_checker::limits::{briefly, for_verdict_only};
+use tribunal_checker::minimise::closed;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::SpecKind;
@@ -67,6 +68,13 @@ pub(crate) fn find(events: &Events, refutation: &Refutation, smallest: &Smallest
     let shown = claims.shown();
     if matches!(refutation, Refutation::Cycle { .. }) && shown.len() <= ENUMERATED {
         claims.attempt(counterexample(shown));
+    }
+
+    let whole = closed(events, &tribunal_claims::cited(claims.kept()));
+    if whole.len() <= SHOWN {
+        claims.show(whole.into_iter().map(At::first));
+    } else {
+        counterexample::complete(claims.subject, smallest.part.as_ref(), claims);
     }
 }
 

@@ -1,22 +1,46 @@
 //! The simple reasons in words.
 
-use super::Told;
+use super::{Told, is_running};
 use crate::notation::{
     LONGEST, container, count, did, embed, found, grouped, lists, object, process, value, who, words,
 };
 use crate::state::{Correction, State};
 use crate::subject::Subject;
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, ProcessId, Value};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
 use tribunal_claims::{At, Because, Reason, Stay};
 
 /// The most values inside a container that are named one by one.
 const NAMED: usize = 3;
 
 pub(super) fn tell(subject: Subject<'_>, reason: &Reason) -> Told {
-    let wrong =
-        Wrong { history: subject.history, op: reason.operation, me: who(subject.history, reason.operation) };
+    let wrong = Wrong {
+        history: subject.history,
+        spec: subject.spec,
+        op: reason.operation,
+        me: who(subject.history, reason.operation),
+    };
     let (summary, instead) = wrong.tell(&reason.because);
-    Told { instead: Some(instead), ..summary.into() }
+
+    let overlaps = |op: &OpId| is_running(subject.history, *op, reason.operation);
+    let by_starts = (subject.model == Model::Strict && reason.because.operations().iter().any(overlaps))
+        .then(|| "Under strict, an operation takes effect at its start, even if it returns later".to_owned());
+    let details = why_newer(subject.history, &reason.because).into_iter().chain(by_starts).collect();
+    Told { summary, details, instead: Some(instead) }
+}
+
+/// What orders two writes that overlap.
+fn why_newer(history: &History, because: &Because) -> Option<String> {
+    let Because::Reverted { source, write, old, new, .. } = *because else { return None };
+    let is_evident = old == new || (old, new) == (source, write);
+    (!is_evident).then(|| {
+        format!(
+            "The order of the two values is known because {} before {}",
+            did(history, old),
+            did(history, new)
+        )
+    })
 }
 
 /// The sentence about a read that does not add up.
@@ -27,6 +51,7 @@ pub(super) fn wrong_total(reader: &str, found: i64, total: i64) -> String {
 /// The operation whose result is impossible.
 struct Wrong<'a> {
     history: &'a History,
+    spec: SpecKind,
     op: OpId,
     /// Its process.
     me: String,
@@ -35,7 +60,7 @@ struct Wrong<'a> {
 impl Wrong<'_> {
     /// The sentence, and what follows from it for the result.
     fn tell(&self, because: &Because) -> (String, Correction) {
-        let Self { history, op, ref me } = *self;
+        let Self { history, spec, op, ref me } = *self;
         let (own, from) = (self.value(op), self.beside("from"));
         let rule = |sentence: String, rule: &str| (sentence, Correction::from(rule));
 
@@ -60,6 +85,9 @@ impl Wrong<'_> {
             }
             Because::TakenTooOften { ref others, times, .. } => self.taken_too_often(others, times),
             Because::Replaced { step, source, write, seen_by } => self.replaced(step, source, write, seen_by),
+            Because::Reverted { step, source, write, seen, .. } => {
+                self.replaced(step, Some(source), write, Some(seen).filter(|&seen| seen != write))
+            }
             Because::Torn { earlier, step } => {
                 let (first, then) = (self.step(earlier), self.step(step));
                 let (verb, to) =
@@ -97,6 +125,11 @@ impl Wrong<'_> {
                     format!("{own} left only {sum}, but {} had come before it", words(history, other)),
                     "should be greater",
                 )
+            }
+            Because::Shrank { other } if spec == SpecKind::AppendList => {
+                let (own, theirs) = (self.read_list(op, &[other]), self.read_list(other, &[op]));
+                let rest = format!("should agree with the read of {}", who(history, other));
+                rule(format!("{own} after {theirs}, which is newer"), &rest)
             }
             Because::Shrank { other } => {
                 let (read, other) = (self.read_counter(), words(history, other));
@@ -365,6 +398,12 @@ impl Wrong<'_> {
         };
 
         let sentence = match (seen_by, source) {
+            (Some(read), _) if is_running(history, read, self.op) => {
+                format!("{saw} after {} had begun a read that returned {new}, which is newer", subject(read))
+            }
+            (None, _) if is_running(history, write, self.op) => {
+                format!("{saw} after {} had begun to write {new}", subject(write))
+            }
             (Some(read), _) => format!("{saw} after {} had read {new}, which is newer", subject(read)),
             (None, None) => format!("{saw} after {} had written {new}", subject(write)),
             (None, Some(_)) => format!("{saw} after {} had replaced it by {new}", subject(write)),

@@ -39,8 +39,9 @@ pub(crate) fn render(
         Some(cycle) => Some(cycle::tell(&phrases, cycle)),
         None => each!(claims, Rule).next().and_then(|rule| result::tell(&mut phrases, rule)),
     };
-    let Told { mut summary, details, instead } =
+    let Told { mut summary, mut details, instead } =
         told.unwrap_or_else(|| by_search(&phrases, wrong, complete).into());
+    details.extend(super::excerpt(checked));
 
     for sentence in cycle.iter().filter_map(|cycle| across_keys(subject, cycle)).chain(holding(neighbours)) {
         summary = format!("{summary}. {sentence}");

@@ -165,3 +165,19 @@ pub fn shown(claims: &[Claim]) -> Vec<OpId> {
     shown.dedup();
     shown
 }
+
+/// The operations that a report of these claims lists, and those that their proofs name, ascending.
+pub fn cited(claims: &[Claim]) -> Vec<OpId> {
+    let mut cited = shown(claims);
+    for claim in claims {
+        match claim {
+            Claim::Reason(reason) => cited.extend(reason.because.operations()),
+            Claim::Rule(rule) => cited.extend(&rule.with),
+            _ => cited.extend(claim.refutation().iter().flat_map(Refutation::named)),
+        }
+    }
+
+    cited.sort_unstable();
+    cited.dedup();
+    cited
+}

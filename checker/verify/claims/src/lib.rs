@@ -24,7 +24,7 @@ pub use claim::reported::store::{StoreBreach, StoreFault, Stored};
 pub use claim::reported::stream::{StreamBreach, StreamFault};
 pub use claim::reported::{Misread, Reported, TimestampBreach, TimestampFault, VersionClash, VersionFault};
 pub use claim::transactions::{Access, Anomaly, Count, Dependency, Edge, Evidence, ReadFault, VersionOrder};
-pub use claim::{At, Claim, Step, shown};
+pub use claim::{At, Claim, Step, cited, shown};
 pub use numbered::Transactions;
 pub use verifier::{
     Fault, MISSING_ROW, Verifier, afresh, altered, contradiction, forbids, misread, name_by_definition,

@@ -43,18 +43,22 @@ impl Recording<'_> {
             self.count(r, |op| is(op, "read") && got(op) == got(r) && saw_both(op)) > 0
         };
 
+        let is_running = !is_ok(w) || (number(&w["start"])..number(&w["end"])).contains(&number(&r["start"]));
         let sources = self.count(r, |op| supplies(op, r));
         let cases = self.result["explanation"]["claims"][0]["cases"].as_array().map_or(0, Vec::len);
         claims! { sentence;
             "{did} after it had {written}" => differs && in_program_order(w, r),
             "{did} after it had read {new}" => differs && got(r).is_null() && has_read(),
             "{did} after it had read the newer {new}" => differs && has_read(),
-            "{did}, but {other} had {written}*, and {me} had already read *" => differs && self.reaches(w, r),
+            "{did}, but {other} had {written}*, and {me} had already read *" => differs && self.reaches(w, r) && !is_running,
+            "{did}, but {other} {wrote}*, and {me} had already read *" => differs && self.reaches(w, r),
             "{did} before it {wrote}" => supplies(w, r) && in_program_order(r, w),
             "{did}, but that write comes after the read (*" => supplies(w, r) && self.reaches(r, w),
             "{did}, but each of the {sources} possible sources of that result comes after the read" => self.count(r, |op| supplies(op, r) && self.reaches(r, op)) == sources,
             "{me} saw {new} before {v}*, and * saw {v} before {new}" => differs && has_read() && is_contradicted(),
             // Their reasons are stories, which are compared below.
+            "{did} after it had {written}, which is newer (*" => differs && in_program_order(w, r),
+            "{did} after it had read {new}, which is newer (*" => differs && has_read(),
             "Two orders contradict each other*: {other}'s *write of {new}* must come before *" => is(w, "write"),
             "The reads put writes in a cycle*: each of {other}'s *write of {new}*" => is(w, "write"),
             "Both cases fail. If *" => cases == 2,

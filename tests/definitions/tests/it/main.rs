@@ -2,6 +2,7 @@
 
 mod agree;
 mod claims_of_logs;
+mod counterexamples;
 mod doors;
 mod hard;
 mod implied;

@@ -43,7 +43,16 @@ pub(super) fn reason(ops: &Object<'_>) -> Option<Because> {
         happened(history, op)
             && datum(op).is_some_and(|other| !goes_on(&content, &other) && !goes_on(&other, &content))
     };
-    ops.with(Function::Read).find(apart).map(|other| Because::Diverges { other })
+    if let Some(other) = ops.with(Function::Read).find(apart) {
+        return Some(Because::Diverges { other });
+    }
+
+    let is_longer = |&op: &OpId| {
+        datum(op).is_some_and(|other| {
+            matches!(other, Datum::List(_) | Datum::Text(_)) && !goes_on(&content, &other)
+        })
+    };
+    ops.certain(Function::Read).into_iter().rfind(is_longer).map(|other| Because::Shrank { other })
 }
 
 /// Whether content may hold what was appended.

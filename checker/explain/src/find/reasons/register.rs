@@ -4,11 +4,16 @@
 //! several operations together cause the violation, and the picture must show it.
 
 use super::object::{Object, happened};
+use std::cmp::Reverse;
+use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use tribunal_claims::Because;
 
 /// Values that are written more often get no simple reason.
 const CANDIDATES: usize = 64;
+
+/// This many of the last operations up to a read are asked for the order of two writes.
+const WITNESSES: usize = 64;
 
 /// Why a read, a transaction, or a cas that found its old value, does not fit.
 pub(super) fn reason(ops: &Object<'_>) -> Option<Because> {
@@ -55,7 +60,7 @@ fn of_read(ops: &Object<'_>, step: usize, found: MicroOp) -> Option<Because> {
     case.future().or_else(|| case.taken(&cas)).or_else(|| {
         let reads = |&op: &OpId| matches!(history.function(op), Function::Read | Function::Txn);
         let readers = others().filter(reads).collect::<Vec<_>>();
-        case.replaced(&writes, &readers)
+        case.replaced(&writes, &readers).or_else(|| case.reverted(&writes, others()))
     })
 }
 
@@ -122,7 +127,7 @@ impl Case<'_> {
             .collect();
         for &read in readers.iter().filter(|&&read| happened(history, read) && self.before(read, reader)) {
             let Some(seen) = read_from(history, read, self.key) else { continue };
-            let mut of_it = writes.iter().filter(|(_, other)| *other == seen);
+            let mut of_it = writes.iter().filter(|&&(op, other)| other == seen && !self.before(reader, op));
             let unique = of_it.next().filter(|_| of_it.next().is_none());
             let initial = history.initial(self.key) == seen;
             if let Some(&(write, _)) = unique.filter(|_| seen != value && !initial) {
@@ -144,6 +149,65 @@ impl Case<'_> {
         let by = *replacing.iter().filter(past).max_by_key(last)?;
         let source = self.sources.iter().copied().rfind(|&source| self.before(source, by.write));
         Some(Because::Replaced { step: self.step, source, write: by.write, seen_by: by.read })
+    }
+
+    /// The source overlaps the write that replaced it, so only reads show which of the two is newer.
+    fn reverted(&self, writes: &[(OpId, Value)], others: impl Iterator<Item = OpId>) -> Option<Because> {
+        let (history, reader, step) = (self.history, self.reader, self.step);
+        let own = written(history, reader, self.key).map(|value| (reader, value));
+        let writes = Vec::from_iter(writes.iter().copied().chain(own));
+        let sources = Vec::from_iter(self.possible_sources(reader, &writes).into_iter().flatten());
+        let source = *sources.iter().max_by_key(|&&op| history.end(op))?;
+
+        let mut near =
+            Vec::from_iter(others.filter(|&op| !self.before(reader, op) && !self.before(op, source)));
+        near.sort_by_rank_of(|&op| Reverse((history.start(op), op)));
+        near.truncate(WITNESSES);
+
+        // A sign is an operation, a write that had taken effect by its end, and whether it cannot have been another write.
+        let of_read = |&op: &OpId| {
+            let all = self.possible_sources(op, &writes);
+            Some((op, (*all.first()?)?, all.len() == 1))
+        };
+        let signs =
+            Vec::from_iter(near.iter().filter_map(of_read).chain(near.iter().map(|&op| (op, op, true))));
+        let sure_signs =
+            |write: OpId| signs.iter().filter(move |sign| sign.1 == write && sign.2).map(|sign| sign.0);
+
+        let reason = |&(new, write, is_sure): &(OpId, OpId, bool)| {
+            written(history, write, self.key).filter(|&value| value != self.value && write != reader)?;
+            let is_older = |&old: &OpId| self.before(old, new) || [old, new] == [write; 2];
+            let is_past = |&seen: &OpId| {
+                happened(history, seen) && self.before(seen, reader) && (is_sure || seen == new)
+            };
+
+            let old = [source].into_iter().chain(sure_signs(source)).find(is_older)?;
+            let seen = [new, write].into_iter().chain(sure_signs(write)).find(is_past)?;
+            let are_all_older = sources.iter().all(|&other| other == source || self.before(other, new));
+            are_all_older.then_some(Because::Reverted { step, source, write, old, new, seen })
+        };
+        signs.iter().filter_map(reason).min_by_key(|because| because.operations().len())
+    }
+
+    /// The writes of the value that an operation read, unless they came later or had been overwritten. `None` is the initial value.
+    fn possible_sources(&self, read: OpId, writes: &[(OpId, Value)]) -> Vec<Option<OpId>> {
+        let history = self.history;
+        let has_result = happened(history, read) && history.answer(read) != Some(false);
+        let Some(value) = read_from(history, read, self.key).filter(|_| has_result) else {
+            return Vec::new();
+        };
+
+        let earlier = Vec::from_iter(
+            writes.iter().rev().filter(|&&(op, _)| happened(history, op) && self.before(op, read)),
+        );
+        let sources = writes.iter().filter(|&&(op, own)| {
+            own == value
+                && op != read
+                && !self.before(read, op)
+                && !earlier.iter().any(|other| self.before(op, other.0))
+        });
+        let initial = (history.initial(self.key) == value && earlier.is_empty()).then_some(None);
+        sources.map(|source| Some(source.0)).chain(initial).collect()
     }
 }
 

@@ -5,9 +5,10 @@ use crate::missed::Missed;
 use crate::notation::{did, found, is_delete, object, predicate, who};
 use crate::paths::{Conflict, Cycle, Precedence, is_inferred, is_overwritten};
 use crate::subject::Subject;
+use crate::wording::is_running;
 use tribunal_checker::certificate::rules::{EXCLUSION, UNRELEASED};
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{Function, History, OpId};
+use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 
 /// The most processes of a path, or writes of a cycle, that a headline names.
@@ -44,7 +45,10 @@ fn in_words(Subject { history, model, .. }: Subject<'_>, conflict: &Conflict) ->
             };
 
             match &orders[..] {
-                [one, other] => match seen_both_ways(history, one, other) {
+                [one, other] => match seen_both_ways(history, one, other)
+                    .or_else(|| went_back(history, *missed, [one, other]))
+                    .or_else(|| both_replaced(history, one, other))
+                {
                     Some(sentence) => ("", sentence),
                     None => (
                         "Two",
@@ -70,7 +74,7 @@ fn stale(history: &History, Missed { read, write }: Missed, path: &[Edge], is_in
             let newer = if is_initial { "" } else { "the newer " };
             format!("{saw} after it had read {newer}{}", found(history, written(history, write)))
         }
-        _ => format!("{saw}, but {}", journey(history, write, path)),
+        _ => format!("{saw}, but {}", journey(history, Missed { read, write }, path)),
     }
 }
 
@@ -82,8 +86,10 @@ fn is_seen_directly(history: &History, path: &[Edge]) -> bool {
 }
 
 /// The way of a write to a read, with one clause for each process that it passes through.
-fn journey(history: &History, write: OpId, path: &[Edge]) -> String {
-    let mut clauses = vec![format!("{} {}", who(history, write), had_done(history, write))];
+fn journey(history: &History, Missed { read, write }: Missed, path: &[Edge]) -> String {
+    let is_over = history.outcome(write) == Outcome::Ok && !is_running(history, write, read);
+    let wrote = if is_over { had_done(history, write) } else { predicate(history, write) };
+    let mut clauses = vec![format!("{} {wrote}", who(history, write))];
 
     for (at, step) in path.iter().enumerate() {
         let is_in_reader = path[at + 1..].iter().all(|later| later.why == Why::ProgramOrder);
@@ -154,6 +160,46 @@ fn seen_both_ways(history: &History, one: &Precedence, other: &Precedence) -> Op
     let second = if first == second { "it also" } else { &second };
     let place = object(history, one.first).map_or_else(String::new, |key| format!(" in {key}"));
     (a != b).then(|| format!("{first} saw {a} before {b}{place}, and {second} saw {b} before {a}"))
+}
+
+/// A client read a value that is older than one which it had written or read itself. The other order says why it is older.
+fn went_back(history: &History, missed: Missed, mut orders: [&Precedence; 2]) -> Option<String> {
+    orders.sort_by_key(|order| order.inference.as_ref().and_then(Missed::of) != Some(missed));
+    let [own, other] = orders;
+    own.inference.as_ref().filter(|edge| is_overwritten(edge) && Missed::of(edge) == Some(missed))?;
+
+    let new = written(history, missed.write);
+    let is_own = |path: &[Edge]| !path.is_empty() && path.iter().all(|step| step.why == Why::ProgramOrder);
+    let finds_it = |op: OpId| {
+        history.function(op) == Function::Read
+            && (history.micro(op).key(), history.micro(op).value) == (history.micro(missed.write).key(), new)
+    };
+
+    let before = match &own.path[..] {
+        path if is_own(path) && (path.len() == 1 || !finds_it(path[0].to)) => had_done(history, missed.write),
+        path if !is_own(path) && !is_seen_directly(history, path) => return None,
+        _ if is_delete(history, missed.write) => format!("had seen {}", name(history, missed.write)),
+        _ => format!("had read {}", found(history, new)),
+    };
+    Some(format!(
+        "{} after it {before}, which is newer ({})",
+        did(history, missed.read),
+        reason(history, other)
+    ))
+}
+
+/// Two cas operations that found the value of the same write.
+fn both_replaced(history: &History, one: &Precedence, other: &Precedence) -> Option<String> {
+    let [a, b] = [one.first, other.first];
+    let found = |op: OpId| (history.function(op) == Function::Cas).then(|| history.micro(op).value);
+
+    (one.path.is_empty() && other.path.is_empty() && found(a)? == found(b)?).then(|| {
+        format!(
+            "{}, and {}, but only one of them can have found that value",
+            did(history, a),
+            did(history, b)
+        )
+    })
 }
 
 fn both_ways(history: &History, one: &Precedence, other: &Precedence) -> String {

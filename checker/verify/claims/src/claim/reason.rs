@@ -3,6 +3,7 @@
 //! "Before" is the order that the model forces on two operations by themselves: program order, and real time if it counts.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, OpId};
 
 /// An operation, and why its result is impossible.
@@ -25,6 +26,11 @@ pub enum Because {
     TakenTooOften { others: Vec<OpId>, sources: Vec<OpId>, times: usize },
     /// Every write of the value was replaced before it. `write` came after `source`, and before it or before the read `seen_by`.
     Replaced { step: usize, source: Option<OpId>, write: OpId, seen_by: Option<OpId> },
+    /// `write` took effect after `source`, which supplies its value, and before it. `old` is `source` or a read of it, and `new` and
+    /// `seen` are `write` or reads of it. `old` came before `new`, or both are `write`, and `seen` came before it.
+    ///
+    /// Each other possible source came before `new` too. A read that is both `new` and `seen` may have several sources.
+    Reverted { step: usize, source: OpId, write: OpId, old: OpId, new: OpId, seen: OpId },
     /// A read of a transaction contradicts its `earlier` step on that key.
     Torn { earlier: usize, step: usize },
     /// It and the `other` conditional write both won with a version that was current only once. `source` shows that version.
@@ -34,7 +40,7 @@ pub enum Because {
     TooLow { least: i64, increments: Vec<OpId> },
     /// The `increments` that can come before the read give the counter at most this value.
     TooHigh { most: i64, increments: Vec<OpId> },
-    /// The counter only grows, but it found less than the `other` operation before it had seen.
+    /// The counter or list only grows, but it found less than the `other` operation before it had seen.
     Shrank { other: OpId },
     /// The counter only grows, but the `other` increment left the same sum.
     SameSum { other: OpId },
@@ -154,6 +160,9 @@ impl Because {
             Self::TakenTooOften { others, sources, .. } => [&others[..], sources].concat(),
             Self::Replaced { source, write, seen_by, .. } => {
                 source.iter().chain([write]).chain(seen_by).copied().collect()
+            }
+            Self::Reverted { source, write, old, new, seen, .. } => {
+                Vec::from_iter(BTreeSet::from([*source, *write, *old, *new, *seen]))
             }
             Self::Membership { since, changes, .. } => since.iter().chain(changes).copied().collect(),
             Self::NotEmpty { stays } | Self::NotGreatest { stays } => {

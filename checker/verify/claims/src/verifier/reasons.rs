@@ -68,12 +68,16 @@ impl<'a> Scene<'a> {
             Because::Replaced { step, source, write, seen_by } => {
                 self.is_replaced(step, source, write, seen_by)
             }
+            Because::Reverted { step, source, write, old, new, seen } => {
+                self.is_reverted(step, [source, write], [old, new, seen])
+            }
             Because::Torn { earlier, step } => self.is_torn(earlier, step),
             Because::Listed { step } => self.is_listed_unwritten(step),
             Because::Unlisted { step, write } => self.is_unlisted(step, write),
 
             Because::TooLow { least, ref increments } => self.is_too_low(least, increments),
             Because::TooHigh { most, ref increments } => self.is_too_high(most, increments),
+            Because::Shrank { other } if self.spec == SpecKind::AppendList => self.is_shorter(other),
             Because::Shrank { other } => self.shrank(other),
             Because::SameSum { other } => self.has_same_sum(other),
             Because::WrongTotal { found, total } => self.has_wrong_total(found, total),

@@ -101,6 +101,15 @@ impl Scene<'_> {
         Some(are_the_only && is_in_front && self.before(second, first))
     }
 
+    pub(super) fn is_shorter(&self, other: OpId) -> Option<bool> {
+        let length = |read: OpId| match self.content(read)? {
+            Datum::List(items) => Some(items.len()),
+            Datum::Text(text) => Some(text.len()),
+            content => (content == Datum::Null).then_some(0),
+        };
+        Some(self.is_sure(other) && length(self.op)? < length(other)?)
+    }
+
     pub(super) fn diverges(&self, other: OpId) -> Option<bool> {
         Some(match (self.content(self.op)?, self.content(other)?) {
             (Datum::List(own), Datum::List(theirs)) => own.iter().zip(&theirs).any(|(a, b)| a != b),

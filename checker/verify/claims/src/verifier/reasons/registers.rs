@@ -113,9 +113,17 @@ impl Scene<'_> {
             Some(cell.1)
         };
         let mut writers = rustc_hash::FxHashMap::<Value, Option<OpId>>::default();
-        for &op in &self.others {
+        // A read of a write that comes after it shows nothing, but earlier releases cite it if the value has no other write.
+        let (possible, later): (Vec<OpId>, Vec<OpId>) =
+            self.others.iter().partition(|&&op| self.is_possible(op));
+        for op in possible {
             if let Some(new) = self.supplied(op, key).filter(|&new| new != value) {
                 writers.entry(new).and_modify(|only| *only = None).or_insert(Some(op));
+            }
+        }
+        for op in later {
+            if let Some(new) = self.supplied(op, key).filter(|&new| new != value) {
+                writers.entry(new).or_insert(Some(op));
             }
         }
         let shown_by = |read: OpId| *writers.get(&seen(read)?)?;
@@ -136,6 +144,43 @@ impl Scene<'_> {
                 sources.contains(&source) && self.before(source, write)
             });
         Some(is_named_right && sources.iter().all(is_gone))
+    }
+
+    pub(super) fn is_reverted(
+        &self,
+        step: usize,
+        [source, write]: [OpId; 2],
+        [old, new, seen]: [OpId; 3],
+    ) -> Option<bool> {
+        let (key, value) = self.found_by(self.op, step).filter(|_| self.has_registers())?;
+        let shows = |op: OpId, write: OpId| op == write || self.possible_sources(op, key) == [Some(write)];
+        let is_write_shown = shows(new, write) && shows(seen, write)
+            || new == seen && self.possible_sources(seen, key).contains(&Some(write));
+
+        let sources = self.possible_sources(self.op, key);
+        let is_newer = sources.contains(&Some(source))
+            && shows(old, source)
+            && (self.before(old, new) || [old, new] == [write; 2])
+            && sources.iter().flatten().all(|&other| other == source || self.before(other, new));
+        Some(is_write_shown && is_newer && self.is_sure(seen) && self.supplied(write, key)? != value)
+    }
+
+    /// The writes of the value that an operation read from a key, unless they came later or had been overwritten. `None` stands for
+    /// the initial value.
+    fn possible_sources(&self, read: OpId, key: KeyId) -> Vec<Option<OpId>> {
+        let step = self.history.micros(read).position(|micro| micro.key() == Some(key));
+        let Some(cell) = step.and_then(|step| self.found_by(read, step)) else { return Vec::new() };
+
+        let all = self.others.iter().copied().chain([self.op]);
+        let writes = all.filter(|&op| op != read && self.supplied(op, key).is_some());
+        let earlier = Vec::from_iter(writes.clone().filter(|&op| self.happened(op) && self.before(op, read)));
+
+        let sources = writes.filter(|&op| {
+            self.supplied(op, key) == Some(cell.1)
+                && !self.before(read, op)
+                && !earlier.iter().rev().any(|&other| self.before(op, other))
+        });
+        sources.map(Some).chain((self.at_first(cell) > 0 && earlier.is_empty()).then_some(None)).collect()
     }
 
     pub(super) fn is_torn(&self, earlier: usize, step: usize) -> Option<bool> {
