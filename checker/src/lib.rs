@@ -23,13 +23,14 @@
 //! can explain. [`shrink::shrink`] reduces these operations as far as it can.
 //!
 //! # Why believe it
-//! [`certificate::verify`] checks evidence, and [`naive`] enumerates each definition on tiny histories. Neither imports the
+//! [`certificate::verify`] checks evidence, and [`naive`] enumerates each definition on tiny histories. Neither trusts the
 //! engine, so each side can expose a bug in the other. If a limit prevents an answer, the result is
 //! [`verdict::Verdict::Unknown`], never a guess.
 //!
 //! A separate crate, `tribunal-quorum`, checks whether the sizes of read and write quorums keep replicas consistent. With the
 //! feature `quorum`, it is also available here as `quorum`.
 
+pub mod certificate;
 pub mod engine;
 #[doc(hidden)]
 pub mod minimise;
@@ -50,6 +51,6 @@ pub use tribunal_history::released::*;
 #[doc(inline)]
 pub use tribunal_history::testing;
 #[doc(inline)]
-pub use tribunal_verify::{certificate, naive};
+pub use tribunal_verify::naive;
 
 pub use tribunal_protocols as protocols;

@@ -323,11 +323,11 @@ fn judge(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::limits::Meter;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
+    use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
     #[test]
     fn a_history_between_the_models() {

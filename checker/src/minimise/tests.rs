@@ -2,7 +2,6 @@
 
 use super::part::{Case, Part};
 use super::{rules, start};
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::{Certificate, Refutation};
 use crate::history::{History, OpId};
@@ -15,6 +14,7 @@ use crate::verdict::Verdict;
 use proptest::prelude::*;
 use rustc_hash::FxHashSet;
 use std::num::NonZeroU32;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 const ONE_VIEW: &[Model] = &[Model::Strict, Model::Linearizable, Model::Sequential];
 const OTHERS: &[Model] = &[

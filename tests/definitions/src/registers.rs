@@ -347,6 +347,13 @@ impl Run {
                 break;
             }
         }
+
+        // A process's writes to one key keep their order. That makes none of them visible.
+        for op in self.all().filter(|&op| is(op, false)) {
+            let own = &self.accesses[op];
+            before[op] |= own.before & self.set(|other| other.write.is_some() && other.key == own.key);
+        }
+
         // Nothing sees itself, or comes before itself.
         self.all().all(|op| (before[op] | sees[op]) >> op & 1 == 0) && self.arbitrated(&before, &sees, from)
     }

@@ -161,7 +161,16 @@ impl World<'_> {
 
         let is_closed =
             |read: usize| members(visible[read] | 1 << read).all(|at| needs[at] & !visible[read] == 0);
-        members(reads).all(is_closed) && self.has_arbitration(reads, visible, &needs)
+
+        // A process's updates of one element of a set keep their order. That makes none of them visible.
+        let before = |at: usize| {
+            let own = self.steps[at].op;
+            let rivals =
+                self.those(|step| step.is_update && step.op.key == own.key && step.op.value == own.value);
+            needs[at] | if self.history.spec == "set" { earlier[at] & rivals } else { 0 }
+        };
+        members(reads).all(is_closed)
+            && self.has_arbitration(reads, visible, &Vec::from_iter((0..earlier.len()).map(before)))
     }
 
     fn has_view(&self, steps: Steps, before: &[Steps]) -> bool {

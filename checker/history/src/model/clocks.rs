@@ -7,7 +7,8 @@
 //! A session guarantee passes on less than causality does. So each process is split into two chains: one carries its earlier
 //! writes,
 //! the other what its earlier reads saw. An operation is linked to the chains that the guarantees name. Its causal past is then its
-//! least visible set, and the guarantees hold if and only if the encoded history is causal-convergent.
+//! least visible set, and the guarantees hold if and only if the encoded history is causal-convergent. Two writes to one
+//! key of which one happened before the other are ordered by a conflict on a new key, which makes neither of them visible.
 
 mod vectors;
 
@@ -68,6 +69,26 @@ fn fits(history: &History, model: Model) -> bool {
 /// O(n·p²) at worst for p processes; O(n·p) where an operation learns from one message.
 #[must_use]
 pub fn encode(history: &History, model: Model) -> Option<(History, Model)> {
+    let (mut plan, before) = plan_visibility(history, model)?;
+    if matches!(model, Model::Session(set) if !set.contains(Guarantees::MONOTONIC_WRITES)) {
+        plan.arbitrate(&before.replacements(history));
+    }
+
+    let model = match model {
+        Model::Session(_) => Model::CausalConvergent,
+        Model::Linearizable => Model::Sequential,
+        model => model,
+    };
+    Some((plan.history(history), model))
+}
+
+/// The first operations of the [encoding](encode), which make writes visible. Witnesses of releases up to 68887dfc know no others.
+#[doc(hidden)]
+pub fn encode_visibility(history: &History, model: Model) -> Option<History> {
+    Some(plan_visibility(history, model)?.0.history(history))
+}
+
+fn plan_visibility(history: &History, model: Model) -> Option<(Plan, HappenedBefore)> {
     // A certificate is written and read with the recorded history, which lacks the clocks of its lanes.
     let ordered = history.with_order_of_clients();
     let history = ordered.as_ref().unwrap_or(history);
@@ -111,20 +132,15 @@ pub fn encode(history: &History, model: Model) -> Option<(History, Model)> {
             used.iter().for_each(|&number| keys[number] = plan.send(chain(number)));
         }
     }
-    let model = match model {
-        Model::Session(_) => Model::CausalConvergent,
-        Model::Linearizable => Model::Sequential,
-        model => model,
-    };
-    Some((plan.history(history), model))
+    Some((plan, before))
 }
 
 /// The encoded history. Its instants only give each process its order.
 struct Plan {
     /// The process and the instant of each recorded operation.
     places: Vec<(usize, i64)>,
-    /// The process and the instant of each new operation, with its function and its new key.
-    messages: Vec<((usize, i64), Function, i64)>,
+    /// The process and the instant of each new operation, with its function, its new key and its value.
+    messages: Vec<((usize, i64), Function, i64, Value)>,
     now: i64,
     keys: i64,
 }
@@ -132,7 +148,7 @@ struct Plan {
 impl Plan {
     fn step(&mut self, process: usize, function: Function, key: i64) {
         self.now += 1;
-        self.messages.push(((process, self.now), function, key));
+        self.messages.push(((process, self.now), function, key, Value::TRUE));
     }
 
     fn send(&mut self, from: usize) -> i64 {
@@ -145,6 +161,33 @@ impl Plan {
         if from != to {
             let key = self.send(from);
             self.step(to, Function::Read, key);
+        }
+    }
+
+    /// Orders pairs of writes, each of which has a process to itself. The pairs with the same later write are adjacent.
+    ///
+    /// ```text
+    /// earlier ── W(k)false ── R(k)true        so false is before true
+    /// W(k)true ── later
+    /// ```
+    fn arbitrate(&mut self, pairs: &[(OpId, OpId)]) {
+        let mut reads = Vec::new();
+        for group in pairs.chunk_by(|a, b| a.1 == b.1) {
+            self.keys += 1;
+            let first = (self.places[group[0].1.index()].0, 0);
+            self.messages.push((first, Function::Write, self.keys, Value::TRUE));
+
+            for (earlier, _) in group {
+                let process = self.places[earlier.index()].0;
+                self.now += 1;
+                self.messages.push(((process, self.now), Function::Write, self.keys, Value::FALSE));
+                reads.push((process, self.keys));
+            }
+        }
+
+        // A write after such a read would inherit the orders of another pair.
+        for (process, key) in reads {
+            self.step(process, Function::Read, key);
         }
     }
 
@@ -178,8 +221,8 @@ impl Plan {
             }
             push(&mut builder, place, of.function(op), &micros, (of.outcome(op), of.answer(op)));
         }
-        for &(place, function, number) in &self.messages {
-            let micro = Micro::new(function, key(&mut builder, number), Value::TRUE);
+        for &(place, function, number, value) in &self.messages {
+            let micro = Micro::new(function, key(&mut builder, number), value);
             push(&mut builder, place, function, &[micro], (Outcome::Ok, None));
         }
         builder.finish().expect("no two operations share an instant")

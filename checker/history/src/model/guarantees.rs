@@ -6,7 +6,8 @@ use std::ops::BitOr;
 /// A set of the client-centric guarantees of Terry et al., "Session guarantees for weakly consistent replicated data",
 /// PDIS 1994: at least one.
 ///
-/// A set is checked together: one choice of what each read saw must satisfy all of its guarantees.
+/// A set is checked together: one choice of what each read saw must satisfy all of its guarantees. Whatever the set is, a
+/// session's later write to a key is newer than its earlier one.
 ///
 /// # Examples
 /// ```

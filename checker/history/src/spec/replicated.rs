@@ -9,6 +9,7 @@ mod strings;
 use super::{SpecError, SpecKind};
 use crate::history::{Function, History, OpId};
 use crate::model::{Guarantees, Model};
+use rustc_hash::FxHashMap;
 use std::ops::Range;
 use thiserror::Error;
 use tribunal_base::csr::Csr;
@@ -215,6 +216,33 @@ impl Events {
             Action::Contains(element, _) => self.of_element.of(element),
             _ => self.of_key.of(self[read].key),
         }
+    }
+
+    /// Whether two events update one element of a set in program order. Every model applies them in that order.
+    pub fn is_replaced_by(&self, earlier: u32, later: u32) -> bool {
+        let changes = self[earlier].change().zip(self[later].change());
+        self.spec == SpecKind::Set
+            && changes.is_some_and(|(first, second)| first.0 == second.0)
+            && self.is_guaranteed(Guarantees::ALL, earlier, later)
+    }
+
+    /// The pairs from which all [such orders](Self::is_replaced_by) follow, unless the guarantees have them already.
+    pub fn replacements(&self, set: Guarantees) -> Vec<(u32, u32)> {
+        if self.spec != SpecKind::Set || set.contains(Guarantees::MONOTONIC_WRITES) {
+            return Vec::new();
+        }
+
+        // The updates come element by element.
+        let (mut last, mut pairs) = (FxHashMap::default(), Vec::new());
+        for &update in self.of_element.items() {
+            let Event { process, is_certain, .. } = self[update];
+            let earlier = last.get(&process).filter(|&&earlier| self.is_replaced_by(earlier, update));
+            pairs.extend(earlier.map(|&earlier| (earlier, update)));
+            if is_certain {
+                last.insert(process, update);
+            }
+        }
+        pairs
     }
 
     /// Whether one event is before another by a step of program order that the guarantees cover.

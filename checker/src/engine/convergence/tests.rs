@@ -1,6 +1,5 @@
 //! Tests the scan against the rules of the definition, and on small examples.
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Judgement, Options, check};
 use crate::evidence::{Certificate, OneStep, Refutation};
 use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation, Outcome};
@@ -11,6 +10,7 @@ use crate::testing::of_kind;
 use crate::verdict::Verdict;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(cases(120, 600)))]

@@ -5,7 +5,6 @@ use super::cells::{Access, Cells};
 use super::lists::{ListStep, Lists};
 use super::steps::{Effort, Role, Step, is_allowed, scattered};
 use super::{Operations, Sweep, order_of_transactions, sums};
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::evidence::{Certificate, Witness};
 use crate::history::{History, OpId};
 use crate::limits::Meter;
@@ -23,6 +22,7 @@ use tribunal_transactions::history::{Builder, History as Transactions, NIL, Outc
 use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::naive::satisfied;
 use tribunal_transactions::verify::witness as verified;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 const PATIENCE: u64 = 1 << 14;
 

@@ -1,6 +1,5 @@
 //! On transactions of registers the levels agree with the views of everything, which other code decides.
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::Certificate;
 use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome};
@@ -12,6 +11,7 @@ use crate::testing::{history, of_kind};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 fn level(name: &str) -> Model {
     Model::Isolation(Level::from_name(name).expect("a level"))

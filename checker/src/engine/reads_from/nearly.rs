@@ -225,12 +225,12 @@ impl<'a> Replay<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::evidence::Certificate;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
     use tribunal_tiers::cases;
+    use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
     const MODELS: [Model; 7] = [
         Model::Causal,

@@ -10,6 +10,7 @@ mod explain;
 mod happens_before;
 mod levels;
 mod linear_extension;
+mod monotonic;
 mod processor;
 mod session;
 mod slow;
@@ -61,7 +62,7 @@ pub(crate) fn decide(
 
 /// Checks any set of the guarantees. All four together equal causal-convergent: a read then sees the writes of its causal past,
 /// and a cas is a read and a write in both. An arbitration for all four is also one for each subset. A smaller set needs its own
-/// search only if that check fails.
+/// procedure only if that check fails.
 fn guarantees(
     scope: Scope<'_>,
     registers: &Registers,
@@ -69,5 +70,8 @@ fn guarantees(
     meter: &Meter,
 ) -> Result<Option<Finding>, Stop> {
     let finding = causal_order::decide(scope, registers, meter)?;
-    Ok(Some(finding).filter(|finding| set == Guarantees::ALL || finding.evidence.is_ok()))
+    if set == Guarantees::ALL || finding.evidence.is_ok() {
+        return Ok(Some(finding));
+    }
+    set.contains(Guarantees::MONOTONIC_READS).then(|| monotonic::decide(registers, set, meter)).transpose()
 }

@@ -332,13 +332,13 @@ impl Dice {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::evidence::Certificate;
     use crate::model::Model;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
     use tribunal_tiers::cases;
+    use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
     fn explained(history: &History) -> bool {
         let (scope, meter) = (Scope::new(history, Model::Processor), &Meter::unlimited());

@@ -3,7 +3,7 @@
 //! # Algorithm
 //! A read has an edge from each update that its result needs. Then the [past] of each read is searched for an update that
 //! contradicts its result. If nothing undoes that update, the read has missed it, and the path between them is the proof. If one
-//! other update undoes it, the read saw that one too, and later. A list orders its appends.
+//! other update undoes it, the read saw that one too, and later. A list orders its appends, and a process its updates of an element.
 //!
 //! ```text
 //! P   add p ─┐
@@ -228,7 +228,10 @@ impl<'a> Saturation<'a> {
         Group { reads, links }
     }
 
-    fn one_order(&self, graph: &Graph<'_>, orders: Vec<Link>) -> Result<Group, End> {
+    fn one_order(&self, graph: &Graph<'_>, mut orders: Vec<Link>) -> Result<Group, End> {
+        let own = self.events.replacements(guarantees(self.model));
+        orders.extend(own.into_iter().map(|(from, to)| Link { from, to, read: NONE, undone: NONE }));
+
         let mut overlay = Overlay::new(graph);
         let group = self.group(self.events.reads().collect(), orders, &mut overlay);
         match overlay.cycle(graph) {

@@ -220,13 +220,15 @@ impl<'a> Encoding<'a> {
     }
 
     /// Each node has four vertices: its write, its read, all writes of its process so far, and all reads so far. Each guarantee
-    /// links one of the last two to one of the first two. The arbitration extends the same graph.
+    /// links one of the last two to one of the first two. The arbitration extends the same graph, and the order of a process's
+    /// writes to each key.
     fn guarantees(&mut self, set: Guarantees) -> Result<(), Stop> {
         let Problem { registers, likely, .. } = self.problem;
         let order = self.size;
         let vertices =
             |graph: u32, node: u32| [0, 1, 2, 3].map(|copy| graph + copy * registers.len() as u32 + node);
         self.order_totally(order, |node| registers.kind(node).writes());
+        self.program_order(order, &registers.replaced_writes())?;
 
         for (&node, graph) in likely.iter().flat_map(|node| [(node, 0), (node, order)]) {
             let [write, read, writes, reads] = vertices(graph, node);
@@ -268,11 +270,10 @@ impl<'a> Encoding<'a> {
     fn synchronised(&mut self) -> Result<(), Stop> {
         let Problem { scope, registers, likely, .. } = self.problem;
         let order = self.size;
-        let written_key = |node: u32| registers.kind(node).writes().then(|| registers.key(node));
 
         self.program_order(0, &synchronised_order(scope.history, scope.model, registers))?;
         self.order_totally(order, |node| registers.kind(node).writes());
-        self.program_order(order, &registers.program_order_within(registers.keys, written_key))?;
+        self.program_order(order, &registers.replaced_writes())?;
         self.order_synchronisation()?;
         self.agreements = vec![(0, order)];
 

@@ -103,6 +103,11 @@ impl<'a> Encoding<'a> {
             }
         }
 
+        // These order updates, and make none visible.
+        for (earlier, later) in events.replacements(guarantees(model)) {
+            (1..graphs as u32).for_each(|graph| formula.edge(graph * nodes + earlier, graph * nodes + later));
+        }
+
         let (visible, orders, most_work) = (BTreeMap::new(), Vec::new(), meter.worked() + building);
         Ok(Self { events, model, formula, nodes, has_one_graph, visible, orders, meter, most_work })
     }

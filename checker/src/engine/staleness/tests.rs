@@ -1,6 +1,5 @@
 //! The engine, the definitions and the verifier must agree: on verdicts, on the least bounds, on evidence.
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{CheckError, Judgement, Options, check};
 use crate::evidence::{Certificate, Staleness, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
@@ -11,6 +10,7 @@ use crate::testing::{Registers, history, registers};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
 use std::num::NonZeroU32;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 fn k(k: u32) -> Model {
     Model::KAtomic(NonZeroU32::new(k))

@@ -12,7 +12,8 @@
 //! Each process keeps the least set of writes that its next read will see. Each write keeps the set that its readers also see
 //! (`rules`). Each set is paired with the set of writes that must come before one of its members. When a read of `w` sees another
 //! write `v` to the key, `v` comes before `w`. So all predecessors of `v` are put before `w` and before all successors of `w`. If
-//! `w` is itself before `v`, this event is the first that violates the model.
+//! `w` is itself before `v`, this event is the first that violates the model. A process's writes to one key are
+//! ordered even if they do not come with each other (`own_writes`).
 //!
 //! ```text
 //! P0  W(x)1
@@ -47,6 +48,7 @@
 
 mod alone;
 mod forget;
+mod own_writes;
 mod process_order;
 mod reads;
 mod rows;

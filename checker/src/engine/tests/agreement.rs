@@ -1,6 +1,5 @@
 //! The polynomial algorithms, the search and the definitions must agree.
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::reads_from::decide::{decide, with_core};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
@@ -14,6 +13,7 @@ use crate::spec::SpecKind;
 use crate::testing::{Registers, registers, replicas};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// Random numbers that are the same everywhere.
 pub(super) struct Random(pub(super) u64);

@@ -1,6 +1,5 @@
 //! Operations of different levels: the engine against the definition, and small examples.
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::Certificate;
 use crate::history::{History, OpId, OperationLevel};
@@ -12,6 +11,7 @@ use crate::testing::{Registers, history, of_kind, registers};
 use crate::verdict::Verdict;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// Assigns levels to the operations of a history. Operations that change something are mostly strong.
 fn with_levels(history: History, levels: &[u8]) -> History {

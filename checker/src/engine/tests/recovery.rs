@@ -2,7 +2,6 @@
 //!
 //! `TRIBUNAL_CASES` sets the number of histories for each data type.
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::Certificate;
 use crate::history::{History, OpId};
@@ -13,6 +12,7 @@ use crate::testing::crashing;
 use crate::verdict::Verdict;
 use rayon::prelude::*;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// The history as readable text.
 fn text(history: &History) -> String {

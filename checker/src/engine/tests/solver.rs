@@ -1,7 +1,6 @@
 //! The solver alone against the definitions, and the procedures that follow a timeline against the solver.
 
 use super::agreement::{Random, Recipe, models, random, show};
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation;
 use crate::engine::scope::Scope;
@@ -18,6 +17,7 @@ use crate::testing;
 use crate::verdict::Verdict;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 const CORE: [Model; 8] = [
     Model::Sequential,

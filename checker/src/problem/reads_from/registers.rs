@@ -154,6 +154,11 @@ impl Registers {
         previous
     }
 
+    /// For each write, the last write to its key before it in program order, or [`NONE`].
+    pub(crate) fn replaced_writes(&self) -> Vec<u32> {
+        self.program_order_within(self.keys, |node| self.kind(node).writes().then(|| self.key(node)))
+    }
+
     /// These nodes with their possible sources, and the sources of those, ascending.
     pub(crate) fn with_their_sources(&self, mut nodes: Vec<u32>) -> Vec<u32> {
         let (mut closed, mut classes) = (FxHashSet::default(), FxHashSet::default());

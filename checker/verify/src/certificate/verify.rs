@@ -40,7 +40,7 @@ mod staleness;
 mod synchronised;
 mod versions;
 
-pub use fault::VerifyError;
+pub use fault::{SWAPS_OWN_WRITES, VerifyError};
 #[doc(hidden)]
 pub use replicated::sum_bounds;
 
@@ -81,28 +81,6 @@ pub enum Verification {
 ///
 /// # Errors
 /// If the history itself cannot be checked against the model: times that the model needs are missing, or operations do not fit.
-///
-/// # Examples
-/// ```
-/// use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
-/// use tribunal_checker::certificate::{Certificate, Witness};
-/// use tribunal_checker::history::{Function, HistoryBuilder, Micro, OpId, Operation};
-/// use tribunal_checker::model::Model;
-/// use tribunal_checker::spec::SpecKind;
-///
-/// let mut builder = HistoryBuilder::new();
-/// let (process, key, one) = (builder.process_int(0), builder.key_text("x"), builder.int(1));
-/// builder.push(&Operation::new(process, Function::Write, &[Micro::new(Function::Write, key, one)]))?;
-/// builder.push(&Operation::new(process, Function::Read, &[Micro::new(Function::Read, key, one)]))?;
-/// let history = builder.finish()?;
-/// let certificate = |view: [u32; 2]| Certificate::Witness(Witness::View(view.map(OpId).to_vec()));
-/// let verify = |certificate| {
-///     verify(&history, Model::Sequential, SpecKind::Register, &certificate, &VerifyOptions::default())
-/// };
-/// assert_eq!(verify(certificate([0, 1]))?, Verification::Verified);
-/// assert!(matches!(verify(certificate([1, 0]))?, Verification::Refuted(_)));
-/// # Ok::<(), Box<dyn std::error::Error>>(())
-/// ```
 pub fn verify(
     history: &History,
     model: Model,

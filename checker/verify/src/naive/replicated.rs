@@ -18,7 +18,9 @@ pub(super) fn holds(events: &Events, model: Model, meter: &Meter) -> Result<bool
         return Err(NaiveError::TooLarge { operations: events.all.len(), limit: Mask::BITS as usize });
     }
     let updates = mask(events.of_key.items().iter().copied());
-    let world = World { events, model, updates, meter: &meter.with_work(STEPS) };
+    let replaced = |later| mask(events.numbers().filter(|&event| events.is_replaced_by(event, later)));
+    let replaced = events.numbers().map(replaced).collect();
+    let world = World { events, model, updates, replaced, meter: &meter.with_work(STEPS) };
 
     let earlier =
         |later| mask(events.numbers().filter(|&event| events.is_guaranteed(guarantees(model), event, later)));
@@ -51,6 +53,8 @@ struct World<'a> {
     events: &'a Events,
     model: Model,
     updates: Mask,
+    /// By update: the earlier ones of its process and element.
+    replaced: Vec<Mask>,
     meter: &'a Meter,
 }
 
@@ -146,7 +150,9 @@ impl World<'_> {
         }
 
         let is_view = matches!(self.model, Model::Fifo | Model::Causal);
-        for event in members(left).filter(|&event| pasts[event as usize] & left == 0) {
+        for event in
+            members(left).filter(|&event| (pasts[event as usize] | self.replaced[event as usize]) & left == 0)
+        {
             let seen =
                 order.iter().copied().filter(|earlier| is_view || pasts[event as usize] >> earlier & 1 == 1);
             if self.events[event].is_update() || self.gives(seen, event) {

@@ -8,6 +8,8 @@
 //! - **monotonic-writes**: w1 before w2 ⇒ w1 before w2 in ar, and every vis(r) that contains w2 contains w1.
 //! - **writes-follow-reads**: r before w, v ∈ vis(r) ⇒ v before w in ar, and every vis(r') that contains w contains v.
 //!
+//! Whatever G is, ar keeps the writes of one process to one key in program order. That makes no write visible.
+//!
 //! A cas is a read and then a write: writes-follow-reads applies to it, it never reads from itself, and ar puts what it
 //! reads from before it.
 //!
@@ -60,7 +62,9 @@ fn least(world: &World<'_>, set: Guarantees, reads_from: &[Source]) -> Option<Re
     }
     Some(Relation::new(n, |a, b| {
         let overwritten = |read: usize| a != b && reads_from[read] == Source::Write(b) && on_key(a, read);
-        reads_from[b] == Source::Write(a) && world.ops[b].writes.is_some()
+        let are_writes = world.ops[a].writes.is_some() && world.ops[b].writes.is_some();
+        are_writes && world.program(a, b) && world.ops[a].key == world.ops[b].key
+            || reads_from[b] == Source::Write(a) && world.ops[b].writes.is_some()
             || must_precede(world, set, &seen, a, b)
             || (0..n).any(overwritten)
     }))

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use tribunal_checker::certificate::Why;
 use tribunal_checker::certificate::rules::{FROM_READ, OVERWRITTEN, READS_INITIAL};
-use tribunal_checker::model::Model;
+use tribunal_checker::model::{Guarantees, Model};
 
 /// Derives all orders, unless they form a cycle. Returns the pairs of writes that the model must order, and that stay open.
 pub(super) fn saturate<'a>(
@@ -144,6 +144,18 @@ impl<'a, 'b> View<'a, 'b> {
             Model::CausalWeak | Model::CausalConvergent | Model::Session(_) => Some(order.clone()),
             model => model.is_synchronised().then(|| ground.graph.clone()),
         };
+
+        // Without monotonic writes, a client's writes to one key keep their order, but that makes none of them visible.
+        if matches!(scene.model, Model::Session(set) if !set.contains(Guarantees::MONOTONIC_WRITES)) {
+            for first in sources.writes(scene) {
+                for second in sources
+                    .writes_beside(scene, first)
+                    .filter(|&second| scene.in_program_order(first, second))
+                {
+                    order.try_add(Fact::recorded(scene, (first, second), Why::ProgramOrder))?;
+                }
+            }
+        }
         Ok(Self { scene, sources, reads, order, visibility })
     }
 

@@ -1,6 +1,6 @@
 //! What happened before what, by the vector clocks of operations.
 
-use crate::history::{Datum, History, OpId, Outcome, ProcessId};
+use crate::history::{Datum, Function, History, OpId, Outcome, ProcessId};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 
@@ -102,5 +102,45 @@ impl HappenedBefore {
     #[must_use]
     pub fn sources(&self, op: OpId) -> &[OpId] {
         self.sources.get(&op).map_or(&[], Vec::as_slice)
+    }
+
+    /// For each write in turn, its pairs with the latest writes to its key that happened before it.
+    pub(super) fn replacements(&self, history: &History) -> Vec<(OpId, OpId)> {
+        // The past of an operation has, for some processes, the place in the order of the last operation that it knows.
+        let mut pasts = vec![FxHashMap::<ProcessId, usize>::default(); history.len()];
+        let mut last: Vec<Option<OpId>> = vec![None; history.process_count()];
+        let mut writes: FxHashMap<_, Vec<usize>> = FxHashMap::default();
+        let mut pairs = Vec::new();
+
+        for (place, &op) in self.order.iter().enumerate() {
+            let own = history.process(op);
+            let mut past = FxHashMap::from_iter([(own, place)]);
+            for earlier in self.sources(op).iter().copied().chain(last[own.index()].replace(op)) {
+                for (&process, &known) in &pasts[earlier.index()] {
+                    past.entry(process).and_modify(|most| *most = known.max(*most)).or_insert(known);
+                }
+            }
+
+            if history.function(op) == Function::Write && history.outcome(op) != Outcome::Fail {
+                let key = history.micro(op).key();
+                let latest = past.iter().filter_map(|(&process, &known)| {
+                    let places = writes.get(&(process, key))?;
+                    places[..places.partition_point(|&write| write <= known)].last().copied()
+                });
+                let mut latest: Vec<usize> = latest.collect();
+                latest.sort_unstable();
+
+                while let Some(write) = latest.pop().map(|place| self.order[place]) {
+                    pairs.push((write, op));
+                    let known = &pasts[write.index()];
+                    latest.retain(|other| known.get(&history.process(self.order[*other])) < Some(other));
+                }
+                if history.outcome(op) == Outcome::Ok {
+                    writes.entry((own, key)).or_default().push(place);
+                }
+            }
+            pasts[op.index()] = past;
+        }
+        pairs
     }
 }

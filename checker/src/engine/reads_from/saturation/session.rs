@@ -4,18 +4,18 @@
 //! That set is the least one that the guarantees allow.
 //!
 //! Algorithm: for these sets of guarantees everything that ar must contain is a linear number of edges; it exists iff
-//! they have no cycle. An edge to the source of a read r of key x:
+//! they have no cycle. The edges lead:
 //!
-//! - monotonic-reads: from the source of the process's read of x before r; the earlier ones follow.
-//! - read-your-writes: from each write to x of the process before r, itself excepted. They are linked into a prefix node,
-//!   so that it is one edge; with monotonic-writes the last of them is enough.
+//! - always: from each write of a process to its next write to that key.
+//! - monotonic-reads: to the source of a read, from the source of the process's previous read of that key.
+//! - read-your-writes: to the source of a read, from the process's last write to that key.
 //! - monotonic-writes: from each write of a process to its next.
 //! - writes-follow-reads: from the source of each read to every later write of the process, through a node for all
 //!   sources so far. What a read sees besides its source is before its source then.
 //!
 //! ```text
 //! P   R(x)1 ── R(x)2          monotonic-reads: W(x)1 → W(x)2
-//! Q   W(x)2 ── W(x)1          monotonic-writes: W(x)2 → W(x)1, a cycle: not both
+//! Q   W(x)2 ── W(x)1          program order: W(x)2 → W(x)1, a cycle
 //! ```
 //!
 //! A cas is a read and then a write, and its source is before it. A read of the initial value must not see a write.
@@ -31,10 +31,11 @@ use crate::evidence::Witness;
 use crate::limits::{Meter, Stop};
 use crate::model::Guarantees;
 use crate::problem::reads_from::{NONE, Registers, UNKNOWN};
+use rustc_hash::FxHashMap;
 use tribunal_base::graph::order_or_cycle;
 use tribunal_base::sort::Sort;
 
-const METHOD: &str = "saturation";
+pub(super) const METHOD: &str = "saturation";
 
 /// Whether [`session`] decides the set.
 pub(crate) fn is_linear(set: Guarantees) -> bool {
@@ -56,19 +57,36 @@ pub(crate) fn session(registers: &Registers, set: Guarantees, meter: &Meter) -> 
         Some(nodes) => nodes,
         None => match order_or_cycle(2 * registers.len(), &build.edges) {
             Ok(order) => {
-                let is_write =
-                    |&node: &u32| (node as usize) < registers.len() && registers.kind(node).writes();
-                let writes: Vec<u32> = order.into_iter().filter(is_write).collect();
-                let arbitration = registers.ops(&writes);
                 meter.refund(registers.len() * 40);
-                let witness = Witness::Arbitrated { reads_from: reads_from(registers), arbitration };
-                return Ok(Finding::holds(witness, METHOD));
+                return Ok(arbitrated(registers, order));
             }
             Err(cycle) => build.met(&cycle),
         },
     };
     meter.refund(registers.len() * 40);
     Ok(Finding::suspects(registers.ops(&nodes), METHOD))
+}
+
+/// The pass whose arbitration is the writes of a topological order.
+pub(super) fn arbitrated(registers: &Registers, mut order: Vec<u32>) -> Finding {
+    order.retain(|&node| (node as usize) < registers.len() && registers.kind(node).writes());
+    let arbitration = registers.ops(&order);
+    Finding::holds(Witness::Arbitrated { reads_from: reads_from(registers), arbitration }, METHOD)
+}
+
+/// Each node of a cycle, with the read that forces its edge to the next node, or [`NONE`].
+pub(super) fn reasons(cycle: &[u32], edges: &[(u32, u32)], because: &[u32]) -> Vec<(u32, u32)> {
+    let mut next: FxHashMap<u32, u32> =
+        cycle.iter().copied().zip(cycle.iter().copied().cycle().skip(1)).collect();
+
+    let mut reasons = Vec::new();
+    for (&(from, to), &read) in edges.iter().zip(because) {
+        if next.get(&from) == Some(&to) {
+            next.remove(&from);
+            reasons.push((from, read));
+        }
+    }
+    reasons
 }
 
 /// The edges while they are built. Node `len + i` stands for what led up to node `i`.
@@ -78,9 +96,9 @@ struct Build<'a> {
     edges: Vec<(u32, u32)>,
     /// For each edge the read that forces it, or [`NONE`].
     because: Vec<u32>,
-    /// By key, for the chain at hand: the last read, the last write, and the own write that was read last.
+    /// By key, for the chain at hand: the last read and the last write.
     last: Vec<Last>,
-    /// For each write, the previous write of its chain to its key, or [`NONE`]. Kept for read-your-writes.
+    /// For each write, the previous write of its process to its key, or [`NONE`].
     previous: Vec<u32>,
 }
 
@@ -89,20 +107,18 @@ struct Last {
     chain: u32,
     read: u32,
     write: u32,
-    /// The own write that was read although there were others, and the last of those then.
-    chosen: (u32, u32),
 }
 
 impl<'a> Build<'a> {
     fn new(registers: &'a Registers, set: Guarantees) -> Self {
-        let empty = Last { chain: NONE, read: NONE, write: NONE, chosen: (NONE, NONE) };
+        let empty = Last { chain: NONE, read: NONE, write: NONE };
         Self {
             registers,
             set,
             edges: Vec::new(),
             because: Vec::new(),
             last: vec![empty; registers.keys],
-            previous: vec![NONE; registers.len()],
+            previous: registers.replaced_writes(),
         }
     }
 
@@ -167,26 +183,19 @@ impl<'a> Build<'a> {
         let chain = chain as u32;
         let last = &mut self.last[key as usize];
         if last.chain != chain {
-            *last = Last { chain, read: NONE, write: NONE, chosen: (NONE, NONE) };
+            *last = Last { chain, read: NONE, write: NONE };
         }
         *last
     }
 
     fn write(&mut self, chain: usize, node: u32) {
         let key = self.registers.key(node);
-        let last = self.last(chain, key);
-        if self.set == Guarantees::READ_YOUR_WRITES
-            || self.set == Guarantees::MONOTONIC_READS | Guarantees::READ_YOUR_WRITES
-        {
-            // The prefix node of this write: the earlier writes to the key, and itself.
-            let here = self.beside(node);
-            self.edge(node, here, NONE);
-            if last.write != NONE {
-                self.edge(self.beside(last.write), here, NONE);
-            }
+        self.last[key as usize] = Last { write: node, ..self.last(chain, key) };
+
+        let previous = self.previous[node as usize];
+        if previous != NONE {
+            self.edge(previous, node, NONE);
         }
-        self.previous[node as usize] = last.write;
-        self.last[key as usize].write = node;
     }
 
     fn read(&mut self, chain: usize, node: u32) -> Result<(), Vec<u32>> {
@@ -207,47 +216,9 @@ impl<'a> Build<'a> {
         if self.set.contains(Guarantees::MONOTONIC_READS) && saw < UNKNOWN {
             self.edge(saw, source, node);
         }
-        if !self.set.contains(Guarantees::READ_YOUR_WRITES) || last.write == NONE {
-            return Ok(());
-        }
-        if self.set.contains(Guarantees::MONOTONIC_WRITES) {
+        if self.set.contains(Guarantees::READ_YOUR_WRITES) && last.write != NONE {
             self.edge(last.write, source, node);
-            return Ok(());
         }
-        let own = registers.chains.of(source) == chain && source < node;
-        if !own {
-            self.edge(self.beside(last.write), source, node);
-            return Ok(());
-        }
-        self.own(chain, node, last)
-    }
-
-    /// Handles a read of an own write: the other own writes before the read come before that write.
-    fn own(&mut self, chain: usize, node: u32, last: Last) -> Result<(), Vec<u32>> {
-        let registers = self.registers;
-        let (key, source) = (registers.key(node), registers.source(node));
-        let (chosen, until) = last.chosen;
-        if chosen != NONE && chosen != source && source <= until {
-            // Both were visible when the other was read.
-            let range = registers.chains.range(chain);
-            let other = (range.start..node).find(|&read| {
-                registers.kind(read).reads() && registers.source(read) == chosen && read > until
-            });
-            let mut met = vec![chosen, source, node];
-            met.extend(other);
-            return Err(met);
-        }
-        let known = if chosen == source { until } else { source };
-        let earlier = self.previous[source as usize];
-        if chosen != source && earlier != NONE {
-            self.edge(self.beside(earlier), source, node);
-        }
-        let mut write = last.write;
-        while write != NONE && write > known {
-            self.edge(write, source, node);
-            write = self.previous[write as usize];
-        }
-        self.last[key as usize].chosen = (source, last.write);
         Ok(())
     }
 
@@ -255,12 +226,8 @@ impl<'a> Build<'a> {
     fn met(&self, cycle: &[u32]) -> Vec<u32> {
         let registers = self.registers;
         let mut met: Vec<u32> = Vec::new();
-        for (at, &from) in cycle.iter().enumerate() {
-            let to = cycle[(at + 1) % cycle.len()];
-            let because =
-                self.edges.iter().position(|&edge| edge == (from, to)).map(|edge| self.because[edge]);
-            for node in [Some(from), because] {
-                let Some(node) = node.filter(|&node| node != NONE) else { continue };
+        for (from, because) in reasons(cycle, &self.edges, &self.because) {
+            for node in [from, because] {
                 if (node as usize) < registers.len() {
                     met.push(node);
                     let earlier = registers.chains.range(registers.chains.of(node)).start..node;

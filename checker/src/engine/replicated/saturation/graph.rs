@@ -12,6 +12,7 @@ use tribunal_base::csr::Csr;
 pub(super) struct Link {
     pub(super) from: u32,
     pub(super) to: u32,
+    /// [`NONE`] for two updates of an element in program order, which need no read.
     pub(super) read: u32,
     /// The update in the past of the read that had to be undone, or [`NONE`] if the result alone forces the edge.
     pub(super) undone: u32,

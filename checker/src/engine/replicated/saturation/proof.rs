@@ -157,6 +157,9 @@ impl Prover<'_> {
         let shows_order = |ground: &Ground| {
             let Ground::Link(index) = *ground else { return false };
             let Link { read, undone, .. } = self.links[index];
+            if read == NONE {
+                return false;
+            }
             let mut appends =
                 events[read].found().iter().map(|&element| self.sources.only(read, element, true));
             undone == NONE && appends.any(|append| append == from) && appends.any(|append| append == to)
@@ -190,6 +193,7 @@ impl Prover<'_> {
             Ground::Program if op(hop.from) == op(hop.to) => return None,
             Ground::Program => Why::ProgramOrder,
             Ground::Needed => Why::ReadsFrom,
+            Ground::Link(index) if self.links[index].read == NONE => Why::ProgramOrder,
             Ground::Link(index) if self.links[index].undone == NONE => {
                 Why::Derived { rule: rules::LIST_ORDER, because: vec![op(self.links[index].read)] }
             }

@@ -58,7 +58,8 @@ impl State {
             self.most = MANY + 2 * (self.writes.len() - self.free_writes.len());
             let rows = 2 * self.clients.len() + self.writes.len().max(self.columns.len());
             let size = rows * self.shape.width * self.shape.parts * 8
-                + [&self.gone, &self.unread, &self.strays].map(Values::size).iter().sum::<usize>();
+                + [&self.gone, &self.unread, &self.strays].map(Values::size).iter().sum::<usize>()
+                + self.size_of_origins();
             meter.refund(std::mem::replace(charged, size));
             meter.charge(size)?;
         }
@@ -86,6 +87,7 @@ impl State {
             }
         }
         self.set_aside();
+        self.prune_origins();
         self.forget_clients();
         if self.columns.len() - self.free_columns.len() > MANY {
             self.drop_strays();
@@ -123,6 +125,7 @@ impl State {
                 let key = &mut self.keys[key as usize];
                 key.columns.retain(|&other| other != column);
                 key.tops.retain(|&(_, top)| top != column);
+                self.note_dropped(column, true);
                 self.free(column);
             }
         }
@@ -147,6 +150,9 @@ impl State {
                 && self.of.get(&write.written) == Some(&id)
             {
                 bare.push(id);
+                if self.rules.orders_own_writes() {
+                    self.origins.insert(write.written, write.origin);
+                }
             }
         }
         let bare: Vec<_> = bare.into_iter().map(|id| self.free_write(id)).collect();
@@ -222,6 +228,7 @@ impl State {
         let mut mask = vec![0; shape.width];
         for &column in columns {
             bits_mut(&mut mask).set(column as usize, true);
+            self.note_dropped(column, false);
         }
         let over = |column: u32, view: usize| {
             let mut over = vec![0; shape.width];
@@ -309,7 +316,7 @@ impl State {
         self.free_write(id)
     }
 
-    fn free_write(&mut self, id: u32) -> super::state::Written {
+    pub(super) fn free_write(&mut self, id: u32) -> super::state::Written {
         self.free_writes.push(id);
         let write = &mut self.writes[id as usize];
         write.row = Row::new();

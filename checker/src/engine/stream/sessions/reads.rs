@@ -43,7 +43,8 @@ impl State {
         if self.rules.writes_follow_reads() || self.rules.writes_follow_writes() {
             self.views().for_each(|view| self.shape.set(&mut row, view, LEAKY));
         }
-        let id = self.add(Write { written, row, column: NONE, in_flight: false });
+        let origin = self.origins.remove(&written).unwrap_or_default();
+        let id = self.add(Write { written, row, column: NONE, in_flight: false, origin });
         self.of.insert(written, id);
         self.read_from(client, id)
     }
@@ -82,6 +83,10 @@ impl State {
     /// A client has read from a write: every other write to the key that it sees comes before that one.
     fn read_from(&mut self, client: usize, id: u32) -> Step {
         let (shape, view) = (self.shape, self.view(client));
+        if let Some(step) = self.read_among_dropped(client, id) {
+            return step;
+        }
+
         let column = self.column(id);
         let key = self.writes[id as usize].written.0;
         let mut sees = self.clients[client].seen.clone();

@@ -63,6 +63,11 @@ impl Rules {
         self.set.contains(Guarantees::WRITES_FOLLOW_READS)
     }
 
+    /// Whether the order of a session's writes to one key can matter to a read, and does not follow from what they come with.
+    pub(super) fn orders_own_writes(self) -> bool {
+        self.remembers() && !self.writes_follow_writes()
+    }
+
     /// Whether a read can depend on what its session did before. If not, no read is ever too old.
     pub(super) fn remembers(self) -> bool {
         self.reads_stay() || self.writes_stay()

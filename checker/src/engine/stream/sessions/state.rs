@@ -28,6 +28,32 @@ pub(super) struct Write {
     /// [`NONE`] until a process may have seen it.
     pub(super) column: u32,
     pub(super) in_flight: bool,
+    pub(super) origin: Origin,
+}
+
+/// The place of a write in program order.
+#[derive(Clone, Copy, Default, Debug)]
+pub(super) struct Origin {
+    pub(super) client: u32,
+    /// The step at which it began. It grows after each write that took effect.
+    pub(super) step: u64,
+    /// It took effect. Otherwise it precedes nothing.
+    pub(super) is_certain: bool,
+}
+
+impl Origin {
+    pub(super) fn precedes(self, later: Self) -> bool {
+        self.is_certain && self.client == later.client && self.step < later.step
+    }
+}
+
+/// What remains of the dropped writes of one client to one key.
+#[derive(Default, Debug)]
+pub(super) struct Dropped {
+    /// The origin of the latest one.
+    pub(super) latest: Origin,
+    /// That one is not known to be overwritten.
+    pub(super) is_stray: bool,
 }
 
 /// What is known of a key.
@@ -82,6 +108,14 @@ pub(super) struct State {
     pub(super) strays: Values,
     /// The values of writes that no process has read and that come with nothing.
     pub(super) unread: Values,
+    /// Their origins, if the rules order a client's own writes.
+    pub(super) origins: FxHashMap<Written, Origin>,
+    /// With more origins than this, they are searched for old ones.
+    pub(super) most_origins: usize,
+    /// By key and client, under the same rules.
+    pub(super) dropped: FxHashMap<(u32, u32), Dropped>,
+    /// By key and client: an entry of `writes` that cannot be read. It holds what precedes their latest certain dropped write.
+    pub(super) remnants: FxHashMap<(u32, u32), u32>,
     /// With more writes than this, they are searched for old ones.
     pub(super) most: usize,
     /// The number of steps.
@@ -114,6 +148,10 @@ impl State {
             any_gone: false,
             strays: Values::default(),
             unread: Values::default(),
+            origins: FxHashMap::default(),
+            most_origins: 0,
+            dropped: FxHashMap::default(),
+            remnants: FxHashMap::default(),
             most: MANY,
             now: 0,
             grown: Row::new(),
@@ -205,7 +243,8 @@ impl State {
             let shape = self.shape;
             shape.part_mut(&mut row, own.view).copy_from_slice(shape.part(seen, own.view));
         }
-        let id = self.add(Write { written, row, column: NONE, in_flight: true });
+        let origin = Origin { client: client as u32, step: self.now, is_certain: false };
+        let id = self.add(Write { written, row, column: NONE, in_flight: true, origin });
         self.clients[client].flight = id;
         let again = self.unread.contains(written.0, written.1) || self.strays.contains(written.0, written.1);
         if self.of.insert(written, id).is_some() || again {
@@ -239,6 +278,7 @@ impl State {
         self.clients[client].last = now;
         let Some(write) = self.writes.get_mut(id as usize) else { return };
         write.in_flight = false;
+        write.origin.is_certain = true;
         if !self.rules.writes_stay() && !self.rules.writes_follow_writes() {
             return;
         }
@@ -287,6 +327,7 @@ impl State {
             self.columns[write.column as usize] = id;
             let (key, column) = (write.written.0, write.column);
             self.key(key).columns.push(column);
+            self.order_among_own(id);
         }
         self.writes[id as usize].column
     }

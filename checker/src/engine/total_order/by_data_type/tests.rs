@@ -7,7 +7,6 @@ mod coarse;
 mod ends;
 mod random;
 
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::total_order::search_alone;
 use crate::engine::{Options, check};
 use crate::evidence::{Certificate, Refutation};
@@ -19,6 +18,7 @@ use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
 use random::{Random, history};
 use rayon::prelude::*;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// The memory limit of a check, in bytes. Where no monitor applies, a few of the longer histories are too hard for the search.
 const MEMORY: u64 = 1 << 26;

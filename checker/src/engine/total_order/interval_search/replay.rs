@@ -160,13 +160,13 @@ impl<M: Mask> Replay<'_, M> {
 
 #[cfg(test)]
 mod tests {
-    use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::engine::{Options, check};
     use crate::evidence::Certificate;
     use crate::model::Model;
     use crate::spec::SpecKind;
     use crate::testing::history;
     use crate::verdict::Verdict;
+    use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
     /// Two writes of unknown outcome, and program order ties one of them. Both are needed, and must not be confused.
     #[test]

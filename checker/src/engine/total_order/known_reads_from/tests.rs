@@ -2,7 +2,6 @@
 
 use super::super::answer::Answer;
 use super::problem::{Access, Known, NOTHING};
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::Certificate;
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome as Happened, Value};
@@ -14,6 +13,7 @@ use crate::verdict::Verdict;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use rustc_hash::FxHashSet;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// How many problems each property is tried on: `TRIBUNAL_CASES`, else few.
 fn cases() -> u32 {

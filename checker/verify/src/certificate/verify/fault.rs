@@ -35,6 +35,10 @@ pub enum VerifyError {
     Naive(NaiveError),
 }
 
+/// Why a witness of session guarantees proves nothing, although releases up to 68887dfc accepted it. Its verdict may still be true.
+#[doc(hidden)]
+pub const SWAPS_OWN_WRITES: &str = "it does not keep a process's writes to one key in program order";
+
 /// A reason to end a check early.
 #[derive(Debug)]
 pub(super) enum Fault {

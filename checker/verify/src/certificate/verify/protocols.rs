@@ -41,7 +41,18 @@ pub(super) fn check(
         // A violation without the clocks is also one with them.
         Certificate::Refutation(_) => return None,
     };
-    Some(super::verified(&encoded, by, spec, &inner, options))
+    let verify = |encoded: &History| super::verified(encoded, by, spec, &inner, options);
+
+    let verification = verify(&encoded);
+    let is_outdated =
+        matches!((&verification, &inner), (Ok(Verification::Refuted(_)), Certificate::Witness(_)))
+            && clocks::encode_visibility(history, model)
+                .is_some_and(|part| verify(&part) == Ok(Verification::Verified));
+    Some(if is_outdated {
+        Ok(Verification::Unverified(super::SWAPS_OWN_WRITES.into()))
+    } else {
+        verification
+    })
 }
 
 fn of_promises(

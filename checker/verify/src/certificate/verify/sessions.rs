@@ -21,13 +21,14 @@ mod sweep;
 
 use super::Case;
 use super::causal::CausalOrder;
-use super::fault::{Fault, refuted};
+use super::fault::{Fault, SWAPS_OWN_WRITES, refuted};
 use super::orders::processes;
 use super::reads_from::{Sources, arbitration};
 use super::registers::write_of;
 use crate::evidence::Witness;
-use crate::history::{OpId, Outcome};
+use crate::history::{KeyId, OpId, Outcome};
 use crate::model::Guarantees;
+use rustc_hash::FxHashMap;
 use sweep::Sweep;
 
 /// Checks that the witness proves the guarantees.
@@ -48,8 +49,17 @@ pub(super) fn check(case: &Case<'_>, set: Guarantees, witness: &Witness) -> Resu
             ));
         }
     }
-    session.monotonic_writes()?;
-    Sweep::new(&session, &graph).run()
+    if session.asks(Guarantees::MONOTONIC_WRITES)
+        && let Some((first, second)) = session.swapped(|_| None)
+    {
+        return refuted(format!("the arbitration does not put {first} before {second} of the same process"));
+    }
+    Sweep::new(&session, &graph).run()?;
+
+    match session.swapped(|write| case.history.micro(write).key()) {
+        Some(_) => Err(Fault::Unverified(SWAPS_OWN_WRITES.into())),
+        None => Ok(()),
+    }
 }
 
 struct Session<'a> {
@@ -89,24 +99,21 @@ impl Session<'_> {
         self.sources.chain(self.case, read).take(chain)
     }
 
-    /// The arbitration keeps each process's writes in order.
-    fn monotonic_writes(&self) -> Result<(), Fault> {
-        if !self.asks(Guarantees::MONOTONIC_WRITES) {
-            return Ok(());
-        }
+    /// Two writes of one process and one `group` that the arbitration does not keep in program order.
+    fn swapped(&self, group: impl Fn(OpId) -> Option<KeyId>) -> Option<(OpId, OpId)> {
         for process in processes(self.case.history) {
-            let mut last: Option<OpId> = None;
+            let mut last = FxHashMap::default();
             for &op in self.case.history.program_order(process).iter().filter(|&&op| self.writes(op)) {
-                if let Some(last) = last.filter(|last| self.places[last.index()] > self.places[op.index()]) {
-                    return refuted(format!(
-                        "the arbitration does not put {last} before {op} of the same process"
-                    ));
+                if let Some(&earlier) =
+                    last.get(&group(op)).filter(|&&earlier| self.place(earlier) > self.place(op))
+                {
+                    return Some((earlier, op));
                 }
                 if self.certain(op) {
-                    last = Some(op);
+                    last.insert(group(op), op);
                 }
             }
         }
-        Ok(())
+        None
     }
 }

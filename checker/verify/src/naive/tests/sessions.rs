@@ -25,7 +25,9 @@ fn of_clients() {
     // Each guarantee holds alone, but not both together: the process's own write overwrites the value that it read.
     let both = "P: R(x)1 W(x)2 R(x)1\nQ: W(x)1";
     expect(both, "read-your-writes yes, writes-follow-reads yes, read-your-writes+writes-follow-reads no");
-    expect("P: W(x)1 W(x)2\nQ: R(x)2 R(x)1", "monotonic-writes yes, monotonic-reads+monotonic-writes no");
+    expect("P: W(x)1 W(x)2\nQ: R(x)2 R(x)1", "monotonic-writes yes, monotonic-reads no");
+    expect("P: W(x)1 W(x)2 R(x)1", "monotonic-reads yes, read-your-writes no");
+    expect("P: W(x)1 W(y)1\nQ: R(y)1 R(x)NIL", "monotonic-reads yes, monotonic-reads+monotonic-writes no");
 }
 
 #[test]
@@ -148,7 +150,9 @@ fn satisfies(
     let monotonic_writes = || writes.iter().all(|&a| writes.iter().all(|&b| !program(a, b) || closed(a, b)));
     let writes_follow_reads =
         |r: usize, v: usize| !sees(r, v) || writes.iter().all(|&w| !follows(r, w) || closed(v, w));
+    let replaces = |a: usize, b: usize| program(a, b) && world.ops[a].key == world.ops[b].key;
     reads.iter().all(last)
+        && writes.iter().all(|&a| writes.iter().all(|&b| !replaces(a, b) || before(a, b)))
         && all(&cas)
         && (!set.contains(Guarantees::MONOTONIC_READS) || all(&monotonic_reads))
         && (!set.contains(Guarantees::READ_YOUR_WRITES) || all(&read_your_writes))

@@ -333,7 +333,6 @@ impl<'a> Pass<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::certificate::verify::{Verification, VerifyOptions, verify};
     use crate::engine::total_order::by_data_type::timeline::Timeline;
     use crate::evidence::{Certificate, Witness};
     use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome};
@@ -342,6 +341,7 @@ mod tests {
     use crate::spec::{Decoder, SpecKind};
     use proptest::prelude::*;
     use tribunal_tiers::cases;
+    use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
     /// The amount (0: a read), when it takes effect, its interval around that, whether it returned, and by how much a read is
     /// wrong.

@@ -1,7 +1,6 @@
 use super::super::timeline::Timeline;
 use super::super::{assumed, queue, stack};
 use super::{Found, pair};
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::total_order::answer::Answer;
 use crate::evidence::{Certificate, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
@@ -11,6 +10,7 @@ use crate::naive::{NaiveOptions, judge};
 use crate::spec::{Decoder, SpecKind};
 use proptest::prelude::*;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 const MODEL: Model = Model::Linearizable;
 

@@ -2,7 +2,6 @@
 
 use super::one;
 use super::random::Random;
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::{Options, check};
 use crate::evidence::{Certificate, Refutation};
 use crate::history::{Function, History, HistoryBuilder, Operation, Outcome, Value};
@@ -12,6 +11,7 @@ use crate::spec::SpecKind::{self, Deque, OrderedSet};
 use crate::spec::named::{record_answer, record_call};
 use crate::verdict::Verdict;
 use tribunal_tiers::cases;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// A data type, and the calls to choose from.
 type Usage = (SpecKind, &'static [&'static str]);

@@ -2,7 +2,6 @@
 //! have a certificate.
 
 use super::random;
-use crate::certificate::verify::{Verification, VerifyOptions, verify};
 use crate::engine::total_order::search_alone;
 use crate::engine::total_order::strategy::violates;
 use crate::evidence::Certificate;
@@ -13,6 +12,7 @@ use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::testing::history;
 use std::fmt::Write;
+use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 /// Up to 40 operations on up to four values, in real order except for a few results.
 fn record(below: &mut dyn FnMut(u64) -> u64) -> History {

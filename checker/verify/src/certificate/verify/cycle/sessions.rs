@@ -8,9 +8,9 @@
 //!
 //! Reads-from leads from a write to a read that sees it. Program order leads on if a required guarantee says so: monotonic-writes
 //! from write to write, read-your-writes from write to read, monotonic-reads from read to read, and writes-follow-reads from read
-//! to write and from the read of a cas to its write. In the arbitration, the source of a cas is always before the cas, and an
-//! overwritten write is before the write that overwrites it. These two steps are not part of a path, because they say nothing
-//! about visible sets.
+//! to write and from the read of a cas to its write. In the arbitration, the source of a cas is always before the cas, a write
+//! is before the later writes of its process to its key, and an overwritten write is before the write that overwrites it. These
+//! steps are not part of a path, because they say nothing about visible sets.
 //!
 //! A walk that comes back to its first write shows a cycle of the arbitration. A path from a write to a read of its key's initial
 //! state contradicts that read.
@@ -112,7 +112,7 @@ impl Session<'_> {
                 || program && at.write && asked(Guarantees::READ_YOUR_WRITES)
                 || program && at.read && asked(Guarantees::MONOTONIC_READS));
         let write = writes
-            && (at.write && reads_from && arbitration
+            && (at.write && arbitration && (reads_from || program && facts.same_key(from, to))
                 || program && at.write && asked(Guarantees::MONOTONIC_WRITES)
                 || program && at.read && asked(Guarantees::WRITES_FOLLOW_READS)
                 || read && asked(Guarantees::WRITES_FOLLOW_READS));

@@ -53,11 +53,13 @@ pub(super) fn check(
     }
 
     let events = results.events;
+    let only_orders = misses(edges) == 0;
+    let is_own_step = |from, to| {
+        events.is_guaranteed(results.set, from, to) || only_orders && events.is_replaced_by(from, to)
+    };
     let returns = |&start: &u32| {
         let follow = |here: Vec<u32>, (edge, fact): (&Edge, &Option<Fact>)| {
-            let leads = |from, to| {
-                fact.map_or(events.is_guaranteed(results.set, from, to), |fact| fact.ends == (from, to))
-            };
+            let leads = |from, to| fact.map_or(is_own_step(from, to), |fact| fact.ends == (from, to));
             proof.step(&here, edge.to, &leads)
         };
         edges.iter().zip(&facts).fold(vec![start], follow).contains(&start)
@@ -67,7 +69,6 @@ pub(super) fn check(
     }
 
     let owners: Vec<u32> = facts.iter().flatten().filter_map(|fact| fact.owner).collect();
-    let only_orders = misses(edges) == 0;
     let is_one_order = owners.windows(2).all(|pair| match model {
         Model::Fifo | Model::Causal => events[pair[0]].process == events[pair[1]].process,
         Model::CausalWeak => only_orders && pair[0] == pair[1],

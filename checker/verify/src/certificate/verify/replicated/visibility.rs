@@ -4,7 +4,7 @@
 //! A pass over the history for each process and each order of updates. Without monotonic reads, one for each read.
 
 use super::state::State;
-use crate::certificate::verify::fault::{Fault, refuted};
+use crate::certificate::verify::fault::{Fault, SWAPS_OWN_WRITES, refuted};
 use crate::evidence::{UpdateOrder, Visibility};
 use crate::history::OpId;
 use crate::limits;
@@ -33,7 +33,7 @@ pub(super) fn check(
     let has_views = matches!(model, Model::Fifo | Model::Causal);
 
     let orders: Option<Vec<Order>> = orders.iter().map(|order| Order::of(events, order)).collect();
-    let (Some(orders), Some(graph)) = (orders, graph(events, guarantees(model), seen)) else {
+    let (Some(mut orders), Some(graph)) = (orders, graph(events, guarantees(model), seen)) else {
         return refuted("it takes an operation for an update or a read that is none");
     };
     let mut reads: Vec<u32> = orders.iter().flat_map(|order| order.reads.iter().copied()).collect();
@@ -57,7 +57,16 @@ pub(super) fn check(
     if has_views {
         return orders.iter().try_for_each(|order| view(events, model, order, &mut walks));
     }
+    pasts(events, guarantees(model), &orders, &mut walks[0])?;
+
+    // The one order must also give the reads if it keeps a process's updates of each element in program order.
+    let own = events.replacements(guarantees(model));
+    let Some(order) = orders.first_mut().filter(|_| !own.is_empty()) else { return Ok(()) };
+    for (earlier, later) in own {
+        order.edges.entry(later).or_default().push(earlier);
+    }
     pasts(events, guarantees(model), &orders, &mut walks[0])
+        .map_err(|_| Fault::Unverified(SWAPS_OWN_WRITES.into()))
 }
 
 impl Order {
