@@ -23,6 +23,7 @@ mod decide;
 mod explain;
 mod justify;
 mod overlap;
+mod pairing;
 mod pipeline;
 mod profile;
 mod qualify;
@@ -41,6 +42,7 @@ pub use decide::{error, fill, unfinished, unreported};
 #[cfg(feature = "formats")]
 pub use explain::attach_lines;
 pub use explain::{Violation, signs};
+pub use pairing::Unpaired;
 pub use pipeline::{Case, Detail, Pipeline, Question, Rule};
 pub use qualify::{coverage, reads, substance};
 pub use report::{HistoryReport, INLINE, carried_by_default};

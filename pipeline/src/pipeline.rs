@@ -60,6 +60,14 @@ impl Pipeline {
         }
     }
 
+    /// Whether the verdict of a model counts for the exit code of a history with this name.
+    pub(crate) fn asks_for(&self, name: &str, model: Model) -> bool {
+        match &self.question {
+            Question::Models(_) => self.models(name).contains(&model),
+            Question::Profile { required, .. } => required.contains(&model),
+        }
+    }
+
     pub(crate) fn rules_for(&self, name: &str) -> impl Iterator<Item = &Rule> {
         self.rules.iter().filter(move |rule| (rule.matches)(name))
     }

@@ -115,6 +115,9 @@ impl Pipeline {
                 outcomes[index].explanation = source.and_then(|source| source.explanation.clone());
             }
         }
+        for outcome in outcomes.iter_mut().filter(|outcome| required.contains(&outcome.model)) {
+            self.check_pair(outcome, case);
+        }
         remarks::add(&mut outcomes, case.history, required);
         outcomes
     }

@@ -66,6 +66,7 @@ impl Pipeline {
 
         self.explain(&mut outcome, case, i64::MAX - counted.left());
         self.justify(&mut outcome, case);
+        self.check_pair(&mut outcome, case);
         if self.detail != Detail::Verdicts
             && let Err(fault) = caught(|| self.survey(&mut outcome, case))
         {

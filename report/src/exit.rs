@@ -29,9 +29,10 @@ impl Exit {
                 Self::BadInput
             }
             ProblemKind::RunIncomplete => Self::Unknown,
-            ProblemKind::RunInconclusive | ProblemKind::TooFewOperations | ProblemKind::Vacuous => {
-                Self::Empty
-            }
+            ProblemKind::RunInconclusive
+            | ProblemKind::TooFewOperations
+            | ProblemKind::Vacuous
+            | ProblemKind::ViolatedPair => Self::Empty,
         }
     }
 }

@@ -42,6 +42,8 @@ pub enum ProblemKind {
     TooFewOperations,
     /// 4: no result in the history could have been wrong.
     Vacuous,
+    /// 4: a session guarantee and `monotonic-reads` each hold alone, but are violated together.
+    ViolatedPair,
 }
 
 impl ProblemKind {
@@ -61,6 +63,7 @@ impl ProblemKind {
             Self::RunInconclusive => "the run tested too little",
             Self::TooFewOperations => "a history has fewer operations than --require-ops",
             Self::Vacuous => "a history has no result to check, which --strict refuses",
+            Self::ViolatedPair => "a guarantee holds alone, but is violated together with monotonic-reads",
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::checker::engine::{
 use crate::{CallError, Limits, Model, OpId, Refutation, SequentialSpec, Verdict, Witness, check_calls};
 use tribunal_base::threads::on_large_stack;
 use tribunal_explain::make::{ExplainedCalls, explain_calls, explain_clash, printed};
+use tribunal_pipeline::Unpaired;
 
 fn plan<S: SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> CallPlan {
     let features = CallFeatures { crashes: &calls.crashes, levels: &calls.levels, versions: &calls.versions };
@@ -149,13 +150,13 @@ impl Trial {
                     && let Ok(told) = registers::judge(self, calls, spec, model)
                     && let Verdict::Violated(refutation) = &told.judgement.verdict =>
             {
-                return Err(told.violation(self, spec, calls, refutation));
+                return Err(told.violation(self, spec, calls, told.judgement.model, refutation));
             }
             (Verdict::Violated(refutation), None) => {
                 return Err(violated(calls, model, explain_calls(spec, model, calls, judged, refutation)));
             }
             (Verdict::Violated(refutation), Some(judged)) => {
-                return Err(judged.violation(self, spec, calls, refutation));
+                return Err(judged.violation(self, spec, calls, judged.judgement.model, refutation));
             }
             (Verdict::Unknown(unknown), _) if !self.allow_unknown => {
                 return Err(
@@ -166,17 +167,21 @@ impl Trial {
             (Verdict::Consistent(_), Some(judged)) => census.telling = Some(judged.telling()),
             _ => {}
         }
+
+        let must_tell = registers.as_ref().filter(|_| self.require.telling > 0 && !calls.is_empty());
+        if let Some(finding) = must_tell.and_then(|judged| judged.without_pair(self, spec, calls)) {
+            return Err(finding);
+        }
         let mut lacking = self.require.for_model(model).lacking(&census);
-        if let Some(judged) =
-            registers.as_ref().filter(|judged| judged.judgement.vacuous && !calls.is_empty())
-            && self.require.telling > 0
-        {
+        if let Some(judged) = must_tell.filter(|judged| judged.judgement.vacuous) {
             lacking.push(judged.nothing_to_judge().into());
         }
         if !lacking.is_empty() {
             return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
         }
-        let notes = registers.map_or(Vec::new(), |judged| judged.judgement.notes);
+
+        let mut notes = registers.map_or(Vec::new(), |judged| judged.judgement.notes);
+        notes.extend(Unpaired::of(model).map(Unpaired::advice));
         Ok(Passed { verdict, census, notes })
     }
 

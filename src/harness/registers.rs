@@ -5,18 +5,18 @@
 use super::calls::Calls;
 use super::finding::Finding;
 use super::message;
-use super::trial::Trial;
+use super::trial::{Failure, Trial};
 use crate::checker::engine::{built_in_history, register_history_after, register_kind};
 use crate::checker::history::MicroOp;
 use crate::checker::spec::replicated::as_operations;
 use crate::{
     CallError, Function, History, Judgement, Model, OpId, Outcome, Refutation, SequentialSpec, SpecKind,
-    Value,
+    Value, Verdict,
 };
 use std::borrow::Cow;
 use std::collections::HashSet;
 use tribunal_explain::make::{in_own_words, printed, settled};
-use tribunal_pipeline::{Task, Violation};
+use tribunal_pipeline::{Task, Unpaired, Violation};
 
 /// The calls as a history of a built-in type, and the engine's verdict on it.
 pub(super) struct Judged {
@@ -58,7 +58,7 @@ impl Judged {
         let task =
             Task { history: &history, model, spec: Some(kind), settle: trial.settle, wants_witness: true };
         let judgement = task.run(trial.limits.clone())?;
-        let kind = if model.is_replicated() { judgement.spec } else { kind };
+        let kind = if model.is_replicated() || model == Model::Eventual { judgement.spec } else { kind };
         let history = as_operations(&history, model).unwrap_or(history);
         Ok(Self { history, kind, judgement })
     }
@@ -69,9 +69,9 @@ impl Judged {
         trial: &Trial,
         spec: &S,
         calls: &Calls<S>,
+        model: Model,
         refutation: &Refutation,
     ) -> Finding {
-        let model = self.judgement.model;
         let violation =
             Violation { history: &self.history, model, spec: self.kind, settle: trial.settle, refutation };
         let explanation = violation.explain(&trial.limits);
@@ -80,6 +80,29 @@ impl Judged {
         let observes = |call: usize| spec.observes(&calls[call].op, None);
         let explanation = in_own_words(&printed(calls), &observes, &history, explanation);
         message::violation(calls, model, Some(history), explanation)
+    }
+
+    /// Why a pass of guarantees without monotonic reads proves too little, if it does.
+    pub(super) fn without_pair<S: SequentialSpec>(
+        &self,
+        trial: &Trial,
+        spec: &S,
+        calls: &Calls<S>,
+    ) -> Option<Finding> {
+        let Judgement { model, vacuous, verdict: Verdict::Consistent(_), .. } = self.judgement else {
+            return None;
+        };
+        let unpaired = Unpaired::of(model)?;
+        let mut message =
+            format!("the history is {model}, but that proves too little\n\n  {}\n", unpaired.advice());
+
+        let Some(refutation) = unpaired.refutation(&self.history, self.kind, &trial.limits) else {
+            // A set without reads is vacuous too, but there the test can do more.
+            return (vacuous && self.kind == SpecKind::Register).then(|| Failure::Vacuous { message }.into());
+        };
+        let found = self.violation(trial, spec, calls, unpaired.pair(), &refutation);
+        message += &format!("\n{}", found.failure);
+        Some(Finding { failure: Failure::Vacuous { message }, ..found })
     }
 
     /// Explains why the history has nothing that the model could check.

@@ -15,7 +15,7 @@ use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
 use tribunal_pipeline::substance::Substance;
-use tribunal_pipeline::{Case, reads};
+use tribunal_pipeline::{Case, Unpaired, reads};
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -131,7 +131,8 @@ impl Trial {
         match self.answer.as_ref().unwrap_or(&Ok(Standing::Fine)) {
             Ok(Standing::Fine) => {
                 let answer = Answer::Consistent(Witness::Omitted);
-                let outcome = self.outcome(stream);
+                let mut outcome = self.outcome(stream);
+                outcome.notes.extend(Unpaired::of(self.model).map(|unpaired| Note::Info(unpaired.advice())));
                 let vacuous = self.substance.is_lacking(outcome.spec, self.model);
                 Outcome { answer, vacuous, ..outcome }
             }

@@ -38,7 +38,8 @@ const SET: &str = "One choice of what each read saw, and one order of all writes
 
 pub(super) const MONOTONIC_READS: About = About {
     line: "a session never reads an older value than it has already read",
-    definition: "What was visible to a read is visible to the later reads of its process.",
+    definition: "What was visible to a read is visible to the later reads of its process. Of two writes of one process to \
+                 a key, the later one is newer.",
     source: SOURCE,
     cost: COST,
     holds: "textbook/monotonic-reads-a.hist",
@@ -58,7 +59,7 @@ pub(super) const MONOTONIC_WRITES: About = About {
 
 pub(super) const READ_YOUR_WRITES: About = About {
     line: "a session sees its own writes",
-    definition: "The writes of a process are visible to its later reads.",
+    definition: "The writes of a process are visible to its later reads. Of two of its writes to a key, the later one is newer.",
     source: SOURCE,
     cost: COST,
     holds: "textbook/read-your-writes-a.hist",
@@ -67,7 +68,9 @@ pub(super) const READ_YOUR_WRITES: About = About {
 
 pub(super) const WRITES_FOLLOW_READS: About = About {
     line: "a session's write takes effect everywhere after what the session had read",
-    definition: "What was visible to a read comes before the later writes of its process, and is visible wherever these are.",
+    definition: "What was visible to a read comes before the later writes of its process, and is visible wherever these \
+                 are. Each read may go to another replica, so record the logs of the replicas, or check it together with \
+                 monotonic-reads.",
     source: SOURCE,
     cost: COST,
     holds: "textbook/writes-follow-reads-a.hist",

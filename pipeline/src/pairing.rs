@@ -1,0 +1,111 @@
+//! Session guarantees that need `monotonic-reads` to show their violations.
+//!
+//! The usual test of monotonic writes, or of writes that follow reads, reads an effect and then misses its cause. Alone, these
+//! guarantees allow that, because the second read may have gone to another replica. So their pass names the pair to ask for. If
+//! the history violates that pair although its reads are monotonic, the test has most likely found its bug, and must not pass.
+
+use crate::caught;
+use crate::clocked::clocked;
+use crate::pipeline::{Case, Pipeline};
+use crate::supervisor::Task;
+use tribunal_checker::certificate::Refutation;
+use tribunal_checker::history::History;
+use tribunal_checker::limits::{Allowance, Limits, Meter, briefly, for_verdict_only};
+use tribunal_checker::model::{Guarantees, Model};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::verdict::Verdict;
+use tribunal_explain::notation::words;
+use tribunal_report::{Answer, Explanation, Kind, Note, Outcome, Problem, ProblemKind};
+
+/// Nobody has asked for the pair, so its check gets only so many looks of an [`Allowance`], and one more for each operation.
+const LOOKS: usize = 1 << 13;
+
+/// The bytes for its tables, and more for each operation.
+const MEMORY: (u64, u64) = (1 << 28, 1 << 11);
+
+/// Guarantees about writes that were asked for without monotonic reads.
+#[derive(Clone, Copy, Debug)]
+pub struct Unpaired(Guarantees);
+
+impl Unpaired {
+    /// `None` for all other models.
+    pub fn of(model: Model) -> Option<Self> {
+        let Model::Session(set) = model else { return None };
+        let is_about_writes =
+            set.contains(Guarantees::MONOTONIC_WRITES) || set.contains(Guarantees::WRITES_FOLLOW_READS);
+        (is_about_writes && !set.contains(Guarantees::MONOTONIC_READS)).then_some(Self(set))
+    }
+
+    /// The model to ask for.
+    pub fn pair(self) -> Model {
+        Model::Session(self.0 | Guarantees::MONOTONIC_READS)
+    }
+
+    /// The note of a pass.
+    pub fn advice(self) -> String {
+        format!(
+            "{} alone lets each read go to another replica; to test readers that stay on one, ask for {}",
+            self.0,
+            self.pair()
+        )
+    }
+
+    /// The refutation of the pair, if a short check finds one and monotonic reads hold.
+    pub fn refutation(self, history: &History, spec: SpecKind, limits: &Limits) -> Option<Refutation> {
+        let meter = Meter::start(limits);
+        let memory = limits.memory.unwrap_or(u64::MAX).min(MEMORY.0 + MEMORY.1 * history.len() as u64);
+        let verdict = |model: Model| {
+            let task = Task { history, model, spec: Some(spec), settle: 0, wants_witness: false };
+            let limits = Limits { memory: Some(memory), ..meter.rest_of(limits) };
+            let allowance = Allowance::new((LOOKS + history.len()) as i64);
+            allowance.during(|| briefly(|| task.run(limits))).ok().map(|judgement| judgement.verdict)
+        };
+
+        let alone = for_verdict_only(|| verdict(Model::Session(Guarantees::MONOTONIC_READS)))?;
+        match matches!(alone, Verdict::Consistent(_)).then(|| verdict(self.pair()))?? {
+            Verdict::Violated(refutation) => Some(refutation),
+            _ => None,
+        }
+    }
+}
+
+impl Pipeline {
+    /// Gives a pass of [`Unpaired`] guarantees its advice, and the counterexample of the pair as a problem.
+    pub(crate) fn check_pair(&self, outcome: &mut Outcome, case: Case<'_>) {
+        let (Some(unpaired), Some(spec), Kind::Consistent) =
+            (Unpaired::of(outcome.model), outcome.spec, outcome.answer.kind())
+        else {
+            return;
+        };
+        let pair = unpaired.pair();
+
+        // The logs of replicas show each guarantee by itself.
+        let has_logs = spec == SpecKind::Register && !case.history.logs().is_empty();
+        if has_logs || self.asks_for(case.name, pair) {
+            return;
+        }
+        outcome.notes.push(Note::Info(unpaired.advice()));
+
+        let (mut limits, _guard) = case.supervisor.begin();
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        let found = caught(|| unpaired.refutation(&clocked(case.history, pair, 0), spec, &limits));
+        let Ok(Some(refutation)) = found else { return };
+
+        let mut violation =
+            Outcome { answer: Answer::Violated(refutation), spec: Some(spec), ..self.outcome(case, pair) };
+        self.explain(&mut violation, case, 0);
+
+        let mut message = format!("the history violates {pair}, although monotonic-reads alone holds");
+        message.extend(violation.explanation.map(|explanation| counterexample(case.history, &explanation)));
+        outcome.problems.push(Problem::new(ProblemKind::ViolatedPair, message));
+    }
+}
+
+/// The lines that a problem quotes: what is wrong, and the operations that show it.
+fn counterexample(history: &History, explanation: &Explanation) -> String {
+    let operations = explanation.operations.iter().map(|&op| match history.place(op) {
+        Some(place) => format!("\n{place}: {}", words(history, op)),
+        None => format!("\noperation {op}: {}", words(history, op)),
+    });
+    format!("\n{}.{}", explanation.headline(), String::from_iter(operations))
+}
