@@ -269,19 +269,6 @@ pub(crate) fn model_parser() -> impl TypedValueParser<Value = Model> {
 #[derive(Clone)]
 struct ModelParser;
 
-/// Models from other sources whose names resemble the names of stronger models, and what to ask for instead.
-const ELSEWHERE: &[(&[&str], &str)] = &[
-    (
-        &["strict-serializable", "strict-serializability", "strong-serializable", "external-consistency"],
-        "ask for linearizable, which is the same for transactions: each is one operation (`txn`)",
-    ),
-    (
-        &["serializable", "serializability"],
-        "sequential is the nearest: it also keeps the order of each process, so what satisfies it is serializable, and what \
-         violates it need not be",
-    ),
-];
-
 impl ModelParser {
     fn names() -> impl Iterator<Item = &'static str> {
         Model::NAMED
@@ -298,13 +285,12 @@ impl TypedValueParser for ModelParser {
     type Value = Model;
 
     fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<Model, clap::Error> {
-        if let Some(model) = value.to_str().and_then(Model::from_name) {
-            return Ok(model);
-        }
-        let plain = value.to_string_lossy().to_lowercase().replace(['_', ' '], "-");
-        if let Some((_, advice)) = ELSEWHERE.iter().find(|(names, _)| names.contains(&plain.as_str())) {
-            let message = format!("{} is no model here; {advice}\n", value.to_string_lossy());
-            return Err(clap::Error::raw(ErrorKind::InvalidValue, message).with_cmd(command));
+        match value.to_string_lossy().parse::<Model>() {
+            Ok(model) => return Ok(model),
+            Err(error) if error.advice().is_some() => {
+                return Err(clap::Error::raw(ErrorKind::InvalidValue, format!("{error}\n")).with_cmd(command));
+            }
+            Err(_) => {}
         }
 
         let parsed = PossibleValuesParser::new(Self::names()).parse_ref(command, arg, value);

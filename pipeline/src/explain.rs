@@ -2,6 +2,7 @@
 
 mod extent;
 pub mod signs;
+pub(crate) mod unsupported;
 
 use crate::caught;
 use crate::clocked::clocked;

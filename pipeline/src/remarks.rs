@@ -1,6 +1,6 @@
 //! What follows the evidence: what a pass did not test, and the recording mistake that a violation looks like.
 
-use crate::explain::signs;
+use crate::explain::{signs, unsupported};
 use crate::qualify::{coverage, reads};
 use crate::{caught, clock_error};
 use tribunal_checker::history::History;
@@ -40,6 +40,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
                 _ => None,
             };
             settling
+                .or_else(|| unsupported::note(history, outcome.model, spec, &explanation.operations))
                 .map(Note::Info)
                 .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
         });

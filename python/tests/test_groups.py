@@ -9,6 +9,7 @@ import pytest
 
 import tribunal
 from test_check import STALE
+from tribunal._cluster import Columns, judged_here
 
 RUNS = pandas.DataFrame(
     [
@@ -171,3 +172,15 @@ def test_local_models_are_local():
         for model in local:
             apart = all(tribunal.check(part, model).verdict != "violated" for part in parts)
             assert (tribunal.check(history, model).verdict != "violated") == apart, (seed, model)
+
+
+def test_a_cluster_reports_a_violated_pair():
+    steps = [(0, "write", "x", 1), (0, "write", "x", 2), (0, "write", "y", 3)]
+    steps += [(1, "read", "y", 3), (1, "read", "x", 1)]
+    names = ("process", "f", "key", "value")
+    rows = [dict(zip(names, step), run=1, start=at, end=at) for at, step in enumerate(steps)]
+    table = pyarrow.Table.from_pylist(rows)
+
+    trial = judged_here(table, Columns.of(table.column_names, "run"), "monotonic-writes", {})
+    assert not trial
+    assert [problem.kind for problem in trial.problems] == ["violated-pair"]

@@ -58,7 +58,7 @@ impl Judged {
         let task =
             Task { history: &history, model, spec: Some(kind), settle: trial.settle, wants_witness: true };
         let judgement = task.run(trial.limits.clone())?;
-        let kind = if model.is_replicated() || model == Model::Eventual { judgement.spec } else { kind };
+        let kind = if model.takes_single_steps() { judgement.spec } else { kind };
         let history = as_operations(&history, model).unwrap_or(history);
         Ok(Self { history, kind, judgement })
     }

@@ -30,6 +30,7 @@ mod reports;
 mod schema;
 mod scripts;
 mod sentences;
+mod sessions;
 mod shards;
 mod show;
 mod shrink;

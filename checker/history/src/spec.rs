@@ -52,7 +52,7 @@ pub use cells::{Cells, CellsOp, CellsRet};
 pub use concern::has_result;
 pub use concern::{Concern, concerns, kept, object_of};
 #[doc(hidden)]
-pub use concern::{converges, judged_as};
+pub use concern::{converges, judged_as, not_of_type};
 #[doc(hidden)]
 pub use counter::{Counter, CounterOp, CounterRet};
 #[doc(hidden)]

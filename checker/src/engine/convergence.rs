@@ -1,17 +1,18 @@
 //! eventual, for data types other than registers: objects that promise only to converge.
 //!
 //! # Problem
-//! A replicated set, counter or register promises no order, only that every change reaches every replica in the end. Which
+//! A replicated set, list, counter or register promises no order, only that every change reaches every replica in the end. Which
 //! changes were lost? Which disappeared and came back, and for how long?
 //!
 //! # Definition
 //! An operation observes something (an element of a set, the sum of a counter). A process's last observation of it is *final* if
 //! it began `settle` after all operations that certainly changed it had ended. Final observations must show what the changes
-//! demand: see [`set`], [`counter`] and [`written`]. And no observation may show a change that had not begun by then.
+//! demand: see [`set`], [`list`], [`counter`] and [`written`]. And no observation may show a change that had not begun by then.
 //!
 //! Every rule is about single observations, so there is nothing to search.
 
 mod counter;
+mod list;
 mod set;
 mod written;
 
@@ -21,6 +22,7 @@ use crate::history::{Function, History, OpId, Outcome, ProcessId};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::sort;
+use crate::spec::replicated::Events;
 use crate::spec::{SpecError, SpecKind, kept};
 use crate::verdict::{Unknown, Verdict};
 use tribunal_base::sort::Sort;
@@ -71,6 +73,11 @@ pub(super) fn judge(history: &History, spec: SpecKind, options: &Options) -> Res
     let judged = match spec {
         SpecKind::Counter => counter::judge(history, options.settle, &meter, &mut found),
         SpecKind::Set => set::judge(history, options.settle, &meter, &mut found),
+        SpecKind::AppendList => {
+            let events =
+                Events::of(history, spec).map_err(|unfit| CheckError::of_events(Model::Eventual, unfit))?;
+            list::judge(history, &events, options.settle, &meter, &mut found)
+        }
         _ => written::judge(history, spec, options.settle, &meter, &mut found),
     };
     found.finals.sort_by_rank();

@@ -14,7 +14,7 @@ use super::error::CheckError;
 use crate::history::{HistoryError, OperationLevel, Outcome};
 use crate::model::Model;
 use crate::sort;
-use crate::spec::{SequentialSpec, replicated};
+use crate::spec::{SequentialSpec, converges, replicated};
 use thiserror::Error;
 
 /// What one client did and saw.
@@ -79,8 +79,9 @@ pub enum CallError {
     },
     /// The model is about registers, but the specification does not declare any.
     #[error(
-        "{model} is about registers, and this specification does not say which ones its calls read and write: tell \
-         by `SequentialSpec::registers` (or `Plain::registers`), or ask for strict, linearizable or sequential"
+        "{model} is about {}, and this specification does not say which registers its calls read and write: tell \
+         by `SequentialSpec::registers` (or `Plain::registers`), or ask for strict, linearizable or sequential",
+        if .model.takes_single_steps() { "registers, `Set` and `Counter`" } else { "registers" }
     )]
     NotOneView {
         /// The model.
@@ -173,7 +174,9 @@ impl CallPlan {
         model: Model,
     ) -> Self {
         let has_crashes = !features.crashes.is_empty();
-        if spec.built_in(&[]).is_some_and(|(kind, _)| replicated::applies(model, kind)) {
+        let has_own_rules =
+            |kind| replicated::applies(model, kind) || model == Model::Eventual && converges(kind);
+        if spec.built_in(&[]).is_some_and(|(kind, _)| has_own_rules(kind)) {
             return Self::BuiltIn;
         }
         if !model.is_one_view() || model == Model::BufferedDurableLinearizable && has_crashes {

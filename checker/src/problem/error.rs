@@ -4,7 +4,7 @@ use crate::history::OpId;
 use crate::isolation::NotTransactions;
 use crate::model::{Model, unfit};
 use crate::spec::replicated::Unfit;
-use crate::spec::{NotOneWriter, SpecError, SpecKind};
+use crate::spec::{NotOneWriter, SpecError, SpecKind, not_of_type};
 use thiserror::Error;
 
 /// Why a history cannot be checked against a model.
@@ -24,7 +24,7 @@ pub enum CheckError {
     )]
     NoInstants,
     /// The model is about registers, the history about something else.
-    #[error("{}", unfit::not_registers(.model, &.spec.with_article()))]
+    #[error("{}", not_of_type(*.model, *.spec))]
     NotRegisters {
         /// The model.
         model: Model,
@@ -33,7 +33,7 @@ pub enum CheckError {
     },
     /// The model is about transactions, the history about something else.
     #[error(
-        "{model} is about transactions that read and write registers or append to lists, but the history is of {}; ask for strict, linearizable or sequential",
+        "{model} is about transactions on registers, lists, sets and counters, but the history is of {}; ask for strict, linearizable or sequential",
         .spec.with_article()
     )]
     NotTransactions {
@@ -50,8 +50,9 @@ pub enum CheckError {
     },
     /// The model is about single operations, the history about transactions.
     #[error(
-        "{model} is about single operations, but the history is of transactions; ask for an isolation level, such as {}, SI (snapshot-isolation) or RC (read-committed)",
-        if .model.is_replicated() { "transactional-causal" } else { "strict-serializable" }
+        "{model} is about single operations{} transactions; ask for an isolation level, such as {}, SI (snapshot-isolation) or RC (read-committed)",
+        if .model.takes_single_steps() { " and transactions of one step on one key, but the history has other" } else { ", but the history is of" },
+        if .model.takes_single_steps() { "transactional-causal" } else { "strict-serializable" }
     )]
     NotOfTransactions {
         /// The model.

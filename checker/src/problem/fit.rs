@@ -26,9 +26,6 @@ pub(crate) fn data_type(
         return of_store(history, model, named);
     }
 
-    if let Some(operations) = replicated::as_operations(history, model) {
-        return of_operations(&operations, model, named.filter(|&spec| spec != SpecKind::MultiRegister));
-    }
     if lacks_times(history, model) {
         // Vector clocks can stand in for the times of registers.
         let has_clocks = matches!(clocks::counted(history, model), Some(Ok(_)));
@@ -37,6 +34,9 @@ pub(crate) fn data_type(
             true => Ok(SpecKind::Register),
             false => Err(CheckError::NoTimes { model }),
         };
+    }
+    if let Some(operations) = replicated::as_operations(history, model) {
+        return of_operations(&operations, model, named.filter(|&spec| spec != SpecKind::MultiRegister));
     }
     of_operations(history, model, named)
 }
@@ -61,14 +61,14 @@ fn of_operations(history: &History, model: Model, named: Option<SpecKind>) -> Re
     if spec == SpecKind::MultiRegister && (!model.is_one_view() || has_lists(history)) {
         return Err(CheckError::NotOfTransactions { model });
     }
-    if model.is_one_view() || model == Model::Eventual && converges(spec) {
+    if model.is_one_view() {
         return Ok(spec);
     }
 
-    if model.is_replicated() && history.has(Function::Txn) {
+    if model.takes_single_steps() && history.has(Function::Txn) {
         return Err(CheckError::NotOfTransactions { model });
     }
-    if replicated::applies(model, spec) {
+    if replicated::applies(model, spec) || model == Model::Eventual && converges(spec) {
         return has_elements(history, model, spec).map(|()| spec);
     }
 

@@ -46,7 +46,9 @@ use crate::isolation::{NotTransactions, level_of};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::{Model, unfit};
 use crate::spec::replicated::{Events, Unfit, applies as is_replicated, as_operations};
-use crate::spec::{NotOneWriter, Scope, SpecError, SpecKind, converges, infer, judged_as, kept, one_writer};
+use crate::spec::{
+    NotOneWriter, Scope, SpecError, SpecKind, converges, infer, judged_as, kept, not_of_type, one_writer,
+};
 use one_view::{buffered, levels, linearizable, sequential, strict};
 use registers::World;
 use stale::{delta_atomic, k_atomic, regular, safe};
@@ -108,7 +110,7 @@ pub enum NaiveError {
         model: Model,
     },
     /// The model is about registers, the history about something else.
-    #[error("{}", unfit::not_registers(.model, &.spec.with_article()))]
+    #[error("{}", not_of_type(*.model, *.spec))]
     NotRegisters {
         /// The model.
         model: Model,
@@ -216,6 +218,10 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
         }
         return Ok(NaiveVerdict::Violated);
     }
+    let of_unfit = |unfit| match unfit {
+        Unfit::Spec(error) => error.into(),
+        _ => NaiveError::NotRegisters { model, spec },
+    };
     let witness = match model {
         Model::BufferedDurableLinearizable => buffered::judge(history, spec, options, &meter)?,
         Model::Strict => one_view::judge(history, spec, &strict::before, options, &meter)?,
@@ -226,7 +232,7 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
         Model::Sequential => one_view::judge(history, spec, &sequential::before, options, &meter)?,
         Model::Eventual if converges(spec) => {
             fits(history.ops().filter(|&op| kept(history, spec, op)).count(), options)?;
-            let observed = eventual::converged::observe(history, spec, options.settle)?;
+            let observed = eventual::converged::observe(history, spec, options.settle).map_err(of_unfit)?;
             let holds = match spec {
                 SpecKind::LwwRegister | SpecKind::MvRegister => {
                     let limit = eventual::written::most();
@@ -239,10 +245,7 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
         }
         _ if is_replicated(model, spec) => {
             fits(history.ops().filter(|&op| kept(history, spec, op)).count(), options)?;
-            let events = Events::of(history, spec).map_err(|unfit| match unfit {
-                Unfit::Spec(error) => error.into(),
-                _ => NaiveError::NotRegisters { model, spec },
-            })?;
+            let events = Events::of(history, spec).map_err(of_unfit)?;
             replicated::holds(&events, model, &meter)?.then_some(Witness::Omitted)
         }
         _ if spec != SpecKind::Register => return Err(NaiveError::NotRegisters { model, spec }),

@@ -247,7 +247,7 @@ impl<'a> Checked<'a> {
             if sibling.spec == SpecKind::MvRegister && finding == Some(None) {
                 let message = format!(
                     "the verdict depends on the data type: the history is violated as a register (--spec register), but its \
-                     reads return several written values, like those of {}, for which {} has no verdict",
+                     reads return several written values, like those of {}, for which {} has no verdict; only eventual supports such siblings",
                     sibling.advice, self.model
                 );
                 return Err(Question { message, line: 0 });

@@ -1,7 +1,7 @@
 """The code that Spark and Dask share: how a table is split, what a worker does, and the result.
 
 The engine brings the rows of each group together with a shuffle. A worker gets some groups at a time, as Arrow. It returns a row
-for each group that is not consistent, and the number of the other groups.
+for each group that fails, and the number of the other groups.
 """
 
 from __future__ import annotations
@@ -200,12 +200,13 @@ class Judge(NamedTuple):
             yield from self.required.subtotals(judged).to_batches()
 
     def summary(self, judged: Any) -> Any:
-        """Keep a limited number of the groups that are not consistent, and count the others."""
+        """Keep a limited number of the groups that fail, and count the others."""
         import pyarrow
 
         verdicts = judged["verdict"].to_pylist()
-        worst = sorted(range(len(verdicts)), key=lambda row: _GRAVITY.index(verdicts[row]))[:SHOWN]
-        shown = [row for row in worst if verdicts[row] != "consistent"]
+        reasons = judged["reason"].to_pylist()
+        failing = [row for row, one in enumerate(verdicts) if one != "consistent" or _is_pair(reasons[row])]
+        shown = sorted(failing, key=lambda row: _GRAVITY.index(verdicts[row]))[:SHOWN]
         counts = dict.fromkeys(_GRAVITY, 0)
         for verdict in verdicts:
             counts[verdict] += 1
@@ -221,6 +222,11 @@ class Judge(NamedTuple):
         }
         nothing = [columns.get(field.name, pyarrow.nulls(len(rest), field.type)) for field in table.schema]
         return pyarrow.concat_tables([table, pyarrow.Table.from_arrays(nothing, schema=table.schema)])
+
+
+def _is_pair(reason: Optional[str]) -> bool:
+    """Whether the reason of a consistent group is the problem ``violated-pair``. A row has only its message."""
+    return reason is not None and reason.startswith("the history violates ")
 
 
 def refuse_mapping(options: Mapping[str, Any]) -> None:
@@ -278,6 +284,10 @@ class Trial:
         """The groups that were so large that they were checked alone, after the others, with their numbers of operations."""
         self.problems = list(required.problems(row for row in found if not row["groups"])) if required else []
         """Why consistent histories are no pass."""
+
+        for row in [row for row in self.groups if row["verdict"] == "consistent"]:
+            self.groups.remove(row)
+            self.problems.append(Problem("violated-pair", f"{_named(row, self.apart)}: {row['reason']}"))
 
     @property
     def verdict(self) -> str:

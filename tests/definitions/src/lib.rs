@@ -6,6 +6,7 @@
 pub mod differences;
 pub mod generate;
 pub mod levels;
+mod lists;
 pub mod logs;
 pub mod named;
 pub mod objects;
@@ -53,6 +54,7 @@ pub fn satisfies(history: &History, model: &str) -> Option<bool> {
         // The history needs at least one read through a cursor.
         _ if model.ends_with("cursor-stability") && !levels::has_cursors(history) => None,
         _ if history.spec == "transactions" => Some(levels::explains(history, model)),
+        "eventual" if history.spec == "append-list" => lists::converge(history),
         _ if ["set", "append-list", "counter"].contains(&history.spec.as_str()) => {
             replicated::explains(history, model)
         }

@@ -6,6 +6,7 @@ mod clock;
 mod locks;
 
 use crate::record::{History, Op, Outcome};
+use crate::replicated::GUARANTEES;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
@@ -33,6 +34,7 @@ struct Run {
 /// Whether a history of registers satisfies a model; `None` for models that have no definition here.
 #[must_use]
 pub fn explains(history: &History, model: &str) -> Option<bool> {
+    let are_guarantees = model.split('+').all(|part| GUARANTEES.contains(&part));
     let holds: fn(&Run) -> bool = match model {
         "fifo" => |run| run.processes().iter().all(|process| run.fifo(process, &run.program_order())),
         "processor" => Run::processor,
@@ -43,16 +45,11 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
         "causal" => |run| run.sources(&|run, from| run.causal(from)),
         "causal-weak" => |run| run.sources(&|run, from| run.causal_weak(from)),
         "causal-convergent" => |run| run.sources(&|run, from| run.causal_convergent(from)),
-        "monotonic-reads" => |run| run.sources(&|run, from| run.session(from, [true, false, false, false])),
-        "read-your-writes" => |run| run.sources(&|run, from| run.session(from, [false, true, false, false])),
-        "monotonic-writes" => |run| run.sources(&|run, from| run.session(from, [false, false, true, false])),
-        "writes-follow-reads" => {
-            |run| run.sources(&|run, from| run.session(from, [false, false, false, true]))
-        }
         "client-centric" => |run| run.sources(&|run, from| run.session(from, [true; 4])),
         "regular" => |run| run.sources(&|run, from| run.regular(from)),
         "safe" => |run| run.sources(&|run, from| run.safe(from)),
         "eventual" | "weak" | "release" | "entry" => |_| true,
+        _ if are_guarantees => |_| true,
         _ => return None,
     };
     if history.spec != "register" || ["regular", "safe"].contains(&model) && !clock::is_one_writers(history) {
@@ -71,6 +68,9 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
         match model {
             "eventual" => run.eventual(history),
             "weak" | "release" | "entry" => locks::explain(history, &run, model),
+            _ if are_guarantees => {
+                run.sources(&|run, from| run.session(from, GUARANTEES.map(|name| model.contains(name))))
+            }
             _ => holds(&run),
         }
     }))

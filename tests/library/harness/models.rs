@@ -79,6 +79,19 @@ fn weaker_models_tell_what_is_wrong_from_what_is_only_late() {
 }
 
 #[test]
+fn a_guarantee_that_cannot_fail_alone_names_its_pair() {
+    for (guarantee, shows_calls) in
+        [(Guarantees::WRITES_FOLLOW_READS, true), (Guarantees::MONOTONIC_WRITES, false)]
+    {
+        let failure = judge(&comment_first(), &Store::new(), Model::Session(guarantee));
+        let Err(Failure::Vacuous { message }) = failure else { panic!("{guarantee}: {failure:?}") };
+
+        assert!(message.contains(&format!("ask for monotonic-reads+{guarantee}")), "{message}");
+        assert!(!message.contains("do more") && message.contains("comment") == shows_calls, "{message}");
+    }
+}
+
+#[test]
 fn replicas_that_never_agree_are_not_eventually_consistent() {
     let apart = record([&[write("x", 1), read("x", 1)], &[write("x", 2), read("x", 2)]]).finish();
     snapshot("eventual.txt", &message(&apart, Model::Eventual));

@@ -85,6 +85,12 @@ impl Subject<'_> {
             OneStep::ThinAir if self.spec == SpecKind::Set && self.model == Model::Eventual => {
                 format!("{saw}, with an element that nobody had begun to add")
             }
+            OneStep::ThinAir if self.spec == SpecKind::AppendList && self.model == Model::Eventual => {
+                format!("{saw}, which the appends that had begun cannot produce")
+            }
+            OneStep::Repeated if self.spec == SpecKind::AppendList && self.model == Model::Eventual => {
+                format!("{saw}, which has an element more often than it had been appended")
+            }
             OneStep::ThinAir if self.has_replicas() => {
                 format!("{saw}, with a value that nobody had begun to write")
             }

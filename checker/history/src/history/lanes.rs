@@ -120,8 +120,9 @@ impl History {
     pub fn with_last_reads_of_clients(&self) -> Option<Self> {
         self.lanes().first()?;
         let is_read = |&op: &OpId| {
-            matches!(self.function(op), Function::Read | Function::Contains)
-                && self.outcome(op) == Outcome::Ok
+            let is_single_step = self.function(op) == Function::Txn && self.micros(op).len() == 1;
+            let function = if is_single_step { self.micro(op).function } else { self.function(op) };
+            matches!(function, Function::Read | Function::Contains) && self.outcome(op) == Outcome::Ok
         };
         let place = |op: OpId| (self.start(op), self.end(op), op);
         let mut reads: Vec<OpId> = self.ops().filter(is_read).collect();

@@ -241,7 +241,7 @@ impl Model {
             || self.is_recovery()
     }
 
-    /// Whether it requires one view of everything, and so applies to any data type. The others apply only to registers.
+    /// Whether it requires one view of everything, and so applies to any data type. The others apply to few.
     #[must_use]
     pub fn is_one_view(self) -> bool {
         matches!(self, Self::Strict | Self::Linearizable | Self::Sequential) || self.is_recovery()
@@ -288,6 +288,13 @@ impl Model {
             self,
             Self::Fifo | Self::Causal | Self::CausalWeak | Self::CausalConvergent | Self::Session(_)
         )
+    }
+
+    /// Whether it checks a transaction of one step as the operation of that step.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn takes_single_steps(self) -> bool {
+        self.is_replicated() || self == Self::Eventual
     }
 
     /// Whether it is about registers that one process alone writes: regular, safe.

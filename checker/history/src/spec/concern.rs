@@ -2,6 +2,7 @@
 
 use super::{Object, Scope, SpecKind};
 use crate::history::{Function, History, OpId, Outcome};
+use crate::model::Model;
 
 /// How a data type treats a function.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -42,7 +43,36 @@ fn may_be_ignored(kind: SpecKind, function: Function) -> bool {
 /// Whether the model eventual has rules of its own for a data type. It checks registers as the other weak models do.
 #[doc(hidden)]
 pub fn converges(kind: SpecKind) -> bool {
-    matches!(kind, SpecKind::Set | SpecKind::Counter | SpecKind::LwwRegister | SpecKind::MvRegister)
+    matches!(
+        kind,
+        SpecKind::Set
+            | SpecKind::AppendList
+            | SpecKind::Counter
+            | SpecKind::LwwRegister
+            | SpecKind::MvRegister
+    )
+}
+
+/// Says that a weak model does not apply to a data type, and which models do.
+#[doc(hidden)]
+pub fn not_of_type(model: Model, kind: SpecKind) -> String {
+    let types = match model {
+        Model::Eventual => "sets, lists, counters and registers, including lww-register and mv-register",
+        _ if model.is_replicated() => "sets, lists, counters and single-value registers",
+        _ if model.is_synchronised() => "registers and their locks",
+        _ => "registers",
+    };
+    let models = match kind {
+        SpecKind::MvRegister => "eventual",
+        _ if converges(kind) => {
+            "linearizable, sequential, a causal model, fifo, a session guarantee or eventual"
+        }
+        _ => "strict, linearizable or sequential",
+    };
+    format!(
+        "{model} applies only to {types}, but the history is of {}; ask for {models}",
+        kind.with_article()
+    )
 }
 
 /// The data type that a model checks histories of `kind` as. Only eventual can see that replicas hold copies of a register.

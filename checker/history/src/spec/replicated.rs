@@ -32,7 +32,7 @@ pub fn as_operations(history: &History, model: Model) -> Option<History> {
     let is_single = |op: OpId| {
         history.function(op) != Function::Txn || history.micros(op).len() == 1 && is_on_one_key(op)
     };
-    if !model.is_replicated()
+    if !model.takes_single_steps()
         || !history.has(Function::Txn)
         || history.is_picture()
         || !history.ops().all(is_single)
@@ -47,7 +47,8 @@ pub fn as_operations(history: &History, model: Model) -> Option<History> {
 
     // On registers, causal-convergent is also the name of an isolation level, which gives the same verdict.
     let has_registers = spec == SpecKind::Register && model != Model::CausalConvergent;
-    (has_registers || applies(model, spec)).then_some(operations)
+    let converges = model == Model::Eventual && super::converges(spec);
+    (has_registers || converges || applies(model, spec)).then_some(operations)
 }
 
 /// What an event does. Elements are numbered, and equal values in different keys are different elements.

@@ -6,6 +6,7 @@
 //! An `info` write that happened has not ended, so its key has no final read.
 
 pub(crate) mod converged;
+mod lists;
 pub(super) mod written;
 
 use super::orders::program;

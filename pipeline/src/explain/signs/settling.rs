@@ -4,12 +4,14 @@
 //! least twice as late, and the history must be consistent with the suggested time.
 
 use crate::clocked::clocked;
+use std::borrow::Cow;
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::engine::{Options, answer};
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::limits::briefly;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::replicated::as_operations;
 use tribunal_checker::verdict::Verdict;
 
 /// The most times that are tried, and the most operations that all tries have together.
@@ -20,6 +22,7 @@ const EFFORT: usize = 500_000;
 pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation) -> Option<String> {
     let tries = Some(TRIES.min(EFFORT / history.len().max(1))).filter(|&tries| tries > 0)?;
     let history = clocked(history, Model::Eventual, 1);
+    let history = as_operations(&history, Model::Eventual).map_or(history, Cow::Owned);
     let mut refutation = refutation.clone();
     let mut settle = 0;
     let mut limit = i64::MAX;

@@ -11,3 +11,4 @@ mod medium_logs;
 mod medium_transactions;
 mod procedures;
 mod replicated;
+mod sessions;

@@ -185,6 +185,29 @@ fn what_is_let_go_changes_no_answer() {
     }
 }
 
+/// Stale reads are rare here, so that many writes are dropped or set aside before one of them is read.
+#[test]
+fn a_clients_writes_keep_their_order_after_some_were_let_go() {
+    for model in
+        Guarantees::sets().filter(|set| !set.contains(Guarantees::MONOTONIC_WRITES)).map(Model::Session)
+    {
+        for seed in 0..cases::<u64>(20, 300) {
+            let mut stream = Stream::new(model, seed, 2 + seed as usize % 3, 2);
+            (stream.crashes, stream.sessions.eager) = (seed % 2 == 0, true);
+
+            let (mut accepted, mut step) = (stream.builder.clone(), Step::Fine);
+            while step == Step::Fine && stream.time < 200 {
+                accepted = stream.builder.clone();
+                stream.staleness = if stream.dice.roll(8) == 0 { 8 } else { 0 };
+                step = stream.event();
+            }
+
+            assert!(!is_violated(&accepted.finish().unwrap(), model), "{model}: a miss with seed {seed}");
+            assert!(step != Step::Violated || is_violated(&stream.prefix(), model), "{model}: seed {seed}");
+        }
+    }
+}
+
 #[test]
 #[ignore = "slow: checks a long stream"]
 fn a_long_stream_takes_little_and_old_values_are_known() {

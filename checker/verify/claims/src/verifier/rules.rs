@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use tribunal_history::evidence::OneStep;
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
 use tribunal_history::spec::SpecKind;
+use tribunal_history::spec::replicated::Events;
 
 impl Verifier<'_> {
     /// For a rule that the operation is known to break.
@@ -20,6 +21,8 @@ impl Verifier<'_> {
         let holds = match (rule.kind(), &rule.with[..]) {
             (Some(ThinAir | Torn | Repeated | WrongSum), with) => Some(with.is_empty()),
             (Some(Outdated), with) => Some(!with.is_empty()),
+            (Some(Lost), &[append]) if self.spec == SpecKind::AppendList => self.lacks_append(read, append),
+            (Some(Diverged), &[other]) if self.spec == SpecKind::AppendList => self.lists_differ(read, other),
             (Some(Lost), []) => self.lacks_initial(read),
             (Some(Lost), &[change]) => self.is_ignored(change, read, true),
             (Some(Returned), &[change]) => self.is_ignored(change, read, false),
@@ -73,6 +76,26 @@ impl Verifier<'_> {
         }
     }
 
+    /// Whether a final read has the element of a successful append less often than there are such appends.
+    fn lacks_append(&self, read: OpId, append: OpId) -> Option<bool> {
+        let events = Events::of(&self.history, self.spec).ok()?;
+        let (read, append) = (&events[events.read_of(read)?], &events[events.update_of(append)?]);
+        let (element, _) = append.change()?;
+
+        let appended =
+            events.of_element.of(element).iter().filter(|&&other| events[other].is_certain).count();
+        let found = read.found().iter().filter(|&&other| other == element).count();
+        Some(append.is_certain && append.key == read.key && found < appended)
+    }
+
+    /// Whether the `other` operation is a final read of the same list, with another result.
+    fn lists_differ(&self, read: OpId, other: OpId) -> Option<bool> {
+        let list = self.datum(other)?;
+        let is_read =
+            self.history.function(other) == Function::Read && self.beside(read).any(|op| op == other);
+        Some(is_read && self.is_final(other, &list) && self.datum(read)? != list)
+    }
+
     fn lacks_initial(&self, read: OpId) -> Option<bool> {
         let history = &*self.history;
         let Datum::List(initial) = history.values().get(history.initial(history.micro(read).key()?))? else {
@@ -114,24 +137,25 @@ impl Verifier<'_> {
         )
     }
 
+    /// Whether an observation of an element is the last of its process, and began after all changes had settled.
+    fn is_final(&self, read: OpId, element: &Datum) -> bool {
+        let history = &*self.history;
+        self.beside(read).all(|op| match history.function(op) {
+            Function::Read | Function::Contains => {
+                !self.in_program_order(read, op) || !self.looks_for(op, element)
+            }
+            _ => {
+                history.end(op).saturating_add(self.options.settle) < history.start(read)
+                    || self.spec == SpecKind::Set && self.datum(op).as_ref() != Some(element)
+            }
+        })
+    }
+
     /// Whether the `other` observation is a final one of an element on which the two differ.
     fn disagree(&self, read: OpId, other: OpId) -> Option<bool> {
-        let history = &*self.history;
-        let is_final = |element: &Datum| {
-            self.beside(read).all(|op| match history.function(op) {
-                Function::Read | Function::Contains => {
-                    !self.in_program_order(other, op) || !self.looks_for(op, element)
-                }
-                _ => {
-                    history.end(op).saturating_add(self.options.settle) < history.start(other)
-                        || self.spec == SpecKind::Set && self.datum(op).as_ref() != Some(element)
-                }
-            })
-        };
-
         let differing = &self.found(read)? ^ &self.found(other)?;
         let mut compared =
             differing.iter().filter(|one| self.looks_for(read, one) && self.looks_for(other, one));
-        Some(self.beside(read).any(|op| op == other) && compared.any(is_final))
+        Some(self.beside(read).any(|op| op == other) && compared.any(|element| self.is_final(other, element)))
     }
 }

@@ -1,10 +1,11 @@
-//! **eventual** for sets and counters: the rules are about single observations, so they are applied again, by the definition.
+//! **eventual** for sets, lists and counters: the rules are about single observations, so they are applied again, by the definition.
 
 use super::{Verification, VerifyError};
 use crate::evidence::{Certificate, Refutation, Witness};
 use crate::history::{History, OpId};
 use crate::naive::eventual::converged::observe;
 use crate::spec::SpecKind;
+use crate::spec::replicated::Unfit;
 
 /// Checks that the listed observations are the final ones and all are right, or that the named operation breaks the rule.
 pub(super) fn check(
@@ -13,7 +14,11 @@ pub(super) fn check(
     settle: i64,
     certificate: &Certificate,
 ) -> Result<Verification, VerifyError> {
-    let observed = observe(history, spec, settle)?;
+    let observed = match observe(history, spec, settle) {
+        Ok(observed) => observed,
+        Err(Unfit::Spec(error)) => return Err(error.into()),
+        Err(other) => return Ok(Verification::Unverified(other.to_string())),
+    };
     let refuted = |why: String| Ok(Verification::Refuted(why));
     match certificate {
         Certificate::Witness(Witness::FinalReads(listed)) => {

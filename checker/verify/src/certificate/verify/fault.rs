@@ -3,7 +3,7 @@
 use crate::limits::Stop;
 use crate::model::{Model, unfit};
 use crate::naive::NaiveError;
-use crate::spec::{NotOneWriter, SpecError, SpecKind};
+use crate::spec::{NotOneWriter, SpecError, SpecKind, not_of_type};
 use thiserror::Error;
 
 /// Why no certificate of the history can be checked.
@@ -17,7 +17,7 @@ pub enum VerifyError {
         model: Model,
     },
     /// The model is about registers, the history about something else.
-    #[error("{}", unfit::not_registers(.model, &.spec.with_article()))]
+    #[error("{}", not_of_type(*.model, *.spec))]
     NotRegisters {
         /// The model.
         model: Model,

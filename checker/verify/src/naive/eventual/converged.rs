@@ -13,20 +13,25 @@
 //! all positive ones begun by then. A final read is the sum of the initial number, all certain increments, and some of the
 //! increments of unknown outcome.
 //!
-//! **Registers** with copies on replicas have a file of their own: [`written`].
+//! **Registers** with copies on replicas have a file of their own: [`written`]. So do [`lists`].
 //!
 //! Each rule is written just as it reads. Nothing is enumerated, so the verifier uses this for histories of any length.
 
-use super::{Observed, written};
+use super::{Observed, lists, written};
 use crate::evidence::OneStep;
 use crate::history::{Datum, Function, History, KeyId, OpId, Outcome, ProcessId};
+use crate::spec::replicated::{Events, Unfit};
 use crate::spec::{
     Counter, CounterOp, CounterRet, Decoder, Object, RecordedSpec, Set, SpecError, SpecKind, kept,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Checks a history against the rules.
-pub(crate) fn observe(history: &History, spec: SpecKind, settle: i64) -> Result<Observed, SpecError> {
+pub(crate) fn observe(history: &History, spec: SpecKind, settle: i64) -> Result<Observed, Unfit> {
+    if spec == SpecKind::AppendList {
+        return Ok(lists::observe(history, &Events::of(history, spec)?, settle));
+    }
+
     let mut observed = Observed::default();
     let mut decoder = Decoder::new(history);
     for key in (0..history.key_count()).map(KeyId::from_index) {
