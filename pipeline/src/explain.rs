@@ -3,6 +3,7 @@
 mod counterexample;
 mod extent;
 pub mod signs;
+pub(crate) mod unsupported;
 
 use crate::caught;
 use crate::clocked::clocked;

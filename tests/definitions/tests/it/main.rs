@@ -12,3 +12,4 @@ mod medium_logs;
 mod medium_transactions;
 mod procedures;
 mod replicated;
+mod sessions;
