@@ -2,6 +2,7 @@
 
 mod agree;
 mod claims_of_logs;
+mod counterexamples;
 mod doors;
 mod hard;
 mod implied;
@@ -11,3 +12,4 @@ mod medium_logs;
 mod medium_transactions;
 mod procedures;
 mod replicated;
+mod sessions;

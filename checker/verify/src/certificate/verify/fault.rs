@@ -3,7 +3,7 @@
 use crate::limits::Stop;
 use crate::model::{Model, unfit};
 use crate::naive::NaiveError;
-use crate::spec::{NotOneWriter, SpecError, SpecKind};
+use crate::spec::{NotOneWriter, SpecError, SpecKind, not_of_type};
 use thiserror::Error;
 
 /// Why no certificate of the history can be checked.
@@ -17,7 +17,7 @@ pub enum VerifyError {
         model: Model,
     },
     /// The model is about registers, the history about something else.
-    #[error("{}", unfit::not_registers(.model, &.spec.with_article()))]
+    #[error("{}", not_of_type(*.model, *.spec))]
     NotRegisters {
         /// The model.
         model: Model,
@@ -34,6 +34,10 @@ pub enum VerifyError {
     #[error(transparent)]
     Naive(NaiveError),
 }
+
+/// Why a witness of session guarantees proves nothing, although releases up to 68887dfc accepted it. Its verdict may still be true.
+#[doc(hidden)]
+pub const SWAPS_OWN_WRITES: &str = "it does not keep a process's writes to one key in program order";
 
 /// A reason to end a check early.
 #[derive(Debug)]
