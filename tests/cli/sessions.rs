@@ -86,6 +86,18 @@ fn a_witness_that_swaps_a_clients_writes_is_verified_if_its_pass_is_true() {
 }
 
 #[test]
+fn a_stored_counterexample_that_is_no_longer_minimal_is_verified() {
+    let folder = folder(&[("h.jsonl", &history("a write x 1; a write x 2; a read x 1; a read x 2"))]);
+    let checked = run_in(folder.path(), &["check", "-m", "ryw", "--format", "jsonl", "h.jsonl"]);
+    let mut result = objects(&checked.out).remove(0);
+    result["explanation"]["claims"] = json!([{ "claim": "counterexample", "operations": [0, 1, 2, 3], "pending": [], "needed": [0, 1, 2, 3], "is_closed": true }]);
+
+    std::fs::write(folder.path().join("r.json"), result.to_string()).unwrap();
+    let ran = run_in(folder.path(), &["certify", "h.jsonl", "r.json"]);
+    assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+}
+
+#[test]
 fn a_refusal_or_a_doubtful_violation_leads_to_the_right_model() {
     let siblings = "a write x 1; b write x 2; c read x [1,2]";
     expect(siblings, "check -m causal --spec mv-register", 2, "ask for eventual");

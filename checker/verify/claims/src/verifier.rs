@@ -52,6 +52,8 @@ pub struct Verifier<'a> {
     recorded: &'a History,
     spec: SpecKind,
     options: VerifyOptions,
+    /// The claims may come from an earlier release.
+    is_stored: bool,
     transactions: OnceCell<Option<Transactions>>,
     /// The claims that later ones may rest on.
     counterexample: Option<Counterexample>,
@@ -76,11 +78,18 @@ impl<'a> Verifier<'a> {
             recorded,
             spec,
             options,
+            is_stored: false,
             transactions,
             counterexample: None,
             anomaly: None,
             suspects: Default::default(),
         }
+    }
+
+    /// For the claims of a stored result, which does not say which release made them.
+    #[must_use]
+    pub fn for_stored_claims(self) -> Self {
+        Self { is_stored: true, ..self }
     }
 
     /// The history as the isolation levels see it.

@@ -59,7 +59,7 @@ pub(super) fn verify(
     claims.sort_by_key(|(_, claim)| matches!(claim, Claim::Misfit { .. }));
 
     let history = settled(clocked(history, model, options.settle), model);
-    let mut verifier = Verifier::new(&history, model, spec, options);
+    let mut verifier = Verifier::new(&history, model, spec, options).for_stored_claims();
     for (which, claim) in &claims {
         match verifier.accept(claim) {
             Ok(()) => {}

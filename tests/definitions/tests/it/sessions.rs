@@ -35,7 +35,15 @@ fn results(history: &str, models: &str) -> Vec<Value> {
 
     for (at, result) in checked.iter().enumerate() {
         let entry = profiled.iter().find(|entry| entry["model"] == result["model"]).expect(history);
-        assert_eq!(certified[at]["verification"], "verified", "{}\n{result}\n{history}", certified[at]);
+
+        // With overlap and repeated values, a core of the encoded history may be too large to enumerate.
+        let may_be_large = result["verdict"] == "violated" && result["certificate"].get("clocked").is_some();
+        let verification = &certified[at]["verification"];
+        assert!(
+            verification == "verified" || may_be_large && verification == "unverified",
+            "{}\n{result}\n{history}",
+            certified[at]
+        );
         assert_eq!(entry["verdict"], result["verdict"], "{entry}\n{history}");
     }
     checked

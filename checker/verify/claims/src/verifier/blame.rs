@@ -89,7 +89,7 @@ impl Verifier<'_> {
         if let Some(part) = &self.counterexample {
             let counts = part.operations.contains(&op) && !part.pending.contains(&op);
             require(counts, "its result is not in the counterexample")?;
-            if self.repairs(part, op)? {
+            if self.repairs(part, op)? || self.had_more_orders(&part.operations) {
                 return Ok(());
             }
 

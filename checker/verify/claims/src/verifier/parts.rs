@@ -7,7 +7,7 @@ use crate::claim::objects::{Alteration, Counterexample, Legal, Scope};
 use std::borrow::Cow;
 use tribunal_history::evidence::{Certificate, Refutation, Witness};
 use tribunal_history::history::{Function, History, OpId, Outcome};
-use tribunal_history::model::Model;
+use tribunal_history::model::{Guarantees, Model};
 use tribunal_history::spec::{SpecKind, kept, object_of};
 use tribunal_verify::certificate::verify::verify;
 use tribunal_verify::naive::{NaiveOptions, NaiveVerdict, judge};
@@ -114,7 +114,8 @@ impl Verifier<'_> {
 
         for &op in needed {
             let part = self.history.subset(operations, &[&pending[..], &[op]].concat());
-            require(self.is_consistent(&part)?, "the others are violated without a needed operation")?;
+            let is_needed = self.is_consistent(&part)? || self.had_more_orders(operations);
+            require(is_needed, "the others are violated without a needed operation")?;
         }
         Ok(())
     }
@@ -135,7 +136,7 @@ impl Verifier<'_> {
                 let part =
                     self.counterexample.as_ref().ok_or_else(|| refuted("there is no counterexample"))?;
                 let is_legal = self.is_consistent(&alter(&part.operations, &part.pending)?)?;
-                require(is_legal, "that result is not legal either")
+                require(is_legal || self.had_more_orders(&part.operations), "that result is not legal either")
             }
             Scope::Prefix(order) => {
                 let (operations, pending) = prefix(&self.history, self.model, self.spec, *operation);
@@ -156,6 +157,25 @@ impl Verifier<'_> {
         unless_it_fails(history, |history| {
             certified(verify(history, self.model, self.spec, certificate, &self.options))
         })
+    }
+
+    /// Whether a stored claim about what repairs these operations may rest on a swap of two updates of one process to one key, which
+    /// releases up to 68887dfc allowed. Their counterexamples are still violated, but may no longer be minimal.
+    pub(super) fn had_more_orders(&self, operations: &[OpId]) -> bool {
+        use Function::{Add, Cas, Remove, Write};
+
+        let history = &*self.history;
+        let updates = operations
+            .iter()
+            .copied()
+            .filter(|&op| [Write, Cas, Add, Remove].contains(&history.function(op)));
+        let replaces = |first: OpId, second: OpId| {
+            self.in_program_order(first, second) && history.micro(first).key() == history.micro(second).key()
+        };
+
+        self.is_stored
+            && matches!(self.model, Model::Session(set) if !set.contains(Guarantees::MONOTONIC_WRITES))
+            && updates.clone().any(|first| updates.clone().any(|second| replaces(first, second)))
     }
 
     /// Decides a small part.

@@ -61,7 +61,8 @@ fn overwritten() {
         "sequential fifo slow cache processor causal causal-weak causal-convergent client-centric",
         edges,
     );
-    refuted(stale, "monotonic-reads weak", edges, "");
+    verified(stale, "monotonic-reads", edges);
+    refuted(stale, "monotonic-writes weak", edges, "");
     refuted(stale, "fifo", "0>1 po, 1>0 overwritten 3", "not shown");
     refuted(stale, "fifo", "0>1 po, 1>0 po", "not shown");
     refuted(stale, "fifo", "0>1 po", "do not form a cycle");

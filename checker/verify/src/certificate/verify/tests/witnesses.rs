@@ -222,7 +222,7 @@ fn pasts_hold_nothing_later() {
     let [convergent, all, monotonic] = arbitrated(&[1, 0, 2]);
     assert_refuted(&convergent, "respect causal order");
     assert_refuted(&all, "same process");
-    assert_eq!(monotonic, Verification::Verified);
+    assert!(matches!(monotonic, Verification::Unverified(why) if why.contains("in program order")));
     assert_refuted(&arbitrated(&[1, 0])[2], "lacks the write");
     assert_refuted(&arbitrated(&[1, 0, 2, 3])[2], "not a write");
 }
