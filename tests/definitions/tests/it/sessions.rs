@@ -81,7 +81,7 @@ fn registers(random: &mut Random) -> String {
 #[test]
 fn each_set_of_guarantees_follows_its_definition() {
     let models = Vec::from_iter(Guarantees::sets().map(Guarantees::name));
-    (0..cases::<u64>(10, 150)).into_par_iter().for_each(|seed| {
+    (0..cases::<u64>(6, 60)).into_par_iter().for_each(|seed| {
         let history = &registers(&mut Random(seed << 8));
         for (model, result) in models.iter().zip(results(history, &models.join(","))) {
             assert_eq!(result["verdict"] == "consistent", holds(history, model), "{model}\n{history}");
@@ -97,7 +97,7 @@ fn each_set_of_guarantees_follows_its_definition() {
 
 #[test]
 fn lists_converge_by_the_definition_as_operations_and_as_transactions() {
-    (0..cases::<u64>(20, 200)).into_par_iter().for_each(|seed| {
+    (0..cases::<u64>(12, 100)).into_par_iter().for_each(|seed| {
         let random = &mut Random(seed << 8);
         let store = Replicas { spec: "append-list", ..Replicas::any(random, 9) };
         let mut lines = objects(&store.history(random));

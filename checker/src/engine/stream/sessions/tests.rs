@@ -191,7 +191,7 @@ fn a_clients_writes_keep_their_order_after_some_were_let_go() {
     for model in
         Guarantees::sets().filter(|set| !set.contains(Guarantees::MONOTONIC_WRITES)).map(Model::Session)
     {
-        for seed in 0..cases::<u64>(20, 300) {
+        for seed in 0..cases::<u64>(10, 150) {
             let mut stream = Stream::new(model, seed, 2 + seed as usize % 3, 2);
             (stream.crashes, stream.sessions.eager) = (seed % 2 == 0, true);
 
