@@ -134,10 +134,12 @@ fn of_objects(subject: Subject<'_>, claims: &[Claim], base: Explanation) -> Expl
         orders.retain(|edge| [Some(edge.from), Some(edge.to)].contains(&wrong));
     }
 
+    let instead = wrong.map(|wrong| corrections::of(subject, claims, wrong, told.instead));
+    let unshown = instead.as_ref().and_then(|instead| corrections::unshown(subject, instead, shown));
     Explanation {
-        instead: wrong.map(|wrong| corrections::of(subject, claims, wrong, told.instead)),
+        instead,
         summary: told.summary,
-        details: told.details,
+        details: told.details.into_iter().chain(unshown).collect(),
         guilty: wrong.into_iter().collect(),
         orders,
         circle,

@@ -3,7 +3,7 @@
 use super::Violation;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::Options;
-use tribunal_checker::history::OpId;
+use tribunal_checker::history::{History, OpId};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::naive::NaiveOptions;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink_around};
@@ -53,6 +53,8 @@ pub(super) fn of_report(
         matches!(claim, Claim::Reason(_) | Claim::Forced(_) | Claim::Cases(_) | Claim::Rule(_))
     };
     let has_proof = explanation.claims.iter().any(is_proof);
+    // A search that ended at once leaves the whole history, which is no place to go on from.
+    let part = part.filter(|part| is_reduced(history, part));
     let is_minimal = part.is_some_and(|part| part.minimal);
 
     let (shown, cited) = (&explanation.operations, cited(&explanation.claims));
@@ -75,6 +77,11 @@ pub(super) fn of_report(
     let options =
         ShrinkOptions { check: Options { spec: Some(spec), settle, limits }, ..ShrinkOptions::default() };
     Some(shrink_around(history, model, spec, &start, kept, &options))
+        .filter(|shrunk| is_reduced(history, shrunk))
+}
+
+fn is_reduced(history: &History, part: &Shrunk) -> bool {
+    part.minimal || part.operations.len() < history.len()
 }
 
 fn core(operations: &[OpId], pending: &[OpId], stuck: Option<OpId>) -> Refutation {

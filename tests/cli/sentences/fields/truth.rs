@@ -67,6 +67,27 @@ pub(super) fn of(violation: &Violation, right: &Claim, forged: &Claim) -> Option
                 since.all(|other| other.key() != read.key() || other.function == Function::Read);
             earlier < step && is_unchanged && first.key() == read.key() && first.value != read.value
         }
+        // An earlier read of the newer value is a witness too, also where none is needed.
+        (
+            Claim::Reason(Reason { because: Because::Replaced { seen_by: None, .. }, .. }),
+            &Claim::Reason(Reason {
+                operation,
+                because: Because::Replaced { write, seen_by: Some(read), .. },
+            }),
+        ) => has_value_of(history, read, write) && before(violation, read, operation),
+        (
+            _,
+            &Claim::Reason(Reason {
+                operation,
+                because: Because::Reverted { source, write, old, new, seen, .. },
+            }),
+        ) => {
+            let pairs = [(operation, source), (old, source), (new, write), (seen, write)];
+            pairs.iter().all(|&(op, write)| has_value_of(history, op, write))
+                && (old == new || before(violation, old, new))
+                && before(violation, seen, operation)
+                && !violation.holds(&with_reads_of(history, &[operation, source, write, old, new, seen]))
+        }
         (Claim::Reason(right), Claim::Reason(forged)) => {
             let [right, forged] =
                 [right, forged].map(|one| [vec![one.operation], one.because.operations()].concat());
@@ -299,6 +320,12 @@ fn with_reads_of(history: &History, named: &[OpId]) -> History {
     let others = history.ops().filter(|op| !named.contains(op) && history.function(*op) != Function::Cas);
     let reads = others.flat_map(|op| At::each(history, op)).filter(|step| step.1.function == Function::Read);
     history.clone().without_results(reads.map(|(at, _)| (at.operation, at.step)))
+}
+
+/// Whether an operation read or wrote a value that `write` wrote.
+fn has_value_of(history: &History, op: OpId, write: OpId) -> bool {
+    let mut written = history.micros(write).filter(|step| step.function == Function::Write);
+    written.any(|put| history.micros(op).any(|step| (step.key(), step.value) == (put.key(), put.value)))
 }
 
 /// The proof names other operations of the same kinds, and their results violate the model too.

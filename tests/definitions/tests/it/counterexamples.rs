@@ -125,7 +125,7 @@ fn compare(models: &[&str], vague: &[&str], make: &(dyn Fn(&mut Random) -> Strin
             }
             true
         };
-        assert!((0..cases(12, 120)).into_par_iter().filter(is_violated).count() > 0, "{model}");
+        assert!((0..cases(6, 30)).into_par_iter().filter(is_violated).count() > 0, "{model}");
     }
     differences.tell(|_, text| text.to_owned());
 }

@@ -120,6 +120,7 @@ impl Case<'_> {
     fn replaced(&self, writes: &[(OpId, Value)], readers: &[OpId]) -> Option<Because> {
         let (history, reader) = (self.history, self.reader);
         let value = self.value;
+        let is_only_initial = self.initial && self.sources.iter().all(|&source| self.before(reader, source));
         let others = writes.iter().filter(|(_, other)| *other != value);
         let mut replacing: Vec<Replacing> = others
             .filter(|&&(op, _)| happened(history, op) && self.before(op, reader))
@@ -127,10 +128,14 @@ impl Case<'_> {
             .collect();
         for &read in readers.iter().filter(|&&read| happened(history, read) && self.before(read, reader)) {
             let Some(seen) = read_from(history, read, self.key) else { continue };
-            let mut of_it = writes.iter().filter(|&&(op, other)| other == seen && !self.before(reader, op));
-            let unique = of_it.next().filter(|_| of_it.next().is_none());
+            // Any write is newer than the initial value, so it does not matter which one the read saw.
+            let mut of_it = writes.iter().filter(|(_, other)| *other == seen);
+            let source = match is_only_initial {
+                true => of_it.find(|&&(write, _)| write != read && !self.before(read, write)),
+                false => of_it.next().filter(|_| of_it.next().is_none()),
+            };
             let initial = history.initial(self.key) == seen;
-            if let Some(&(write, _)) = unique.filter(|_| seen != value && !initial) {
+            if let Some(&(write, _)) = source.filter(|_| seen != value && !initial) {
                 replacing.push(Replacing { write, read: Some(read) });
             }
         }
@@ -141,8 +146,7 @@ impl Case<'_> {
             return None;
         }
         let past = |by: &&Replacing| {
-            (self.initial && self.sources.is_empty())
-                || self.sources.iter().any(|&source| self.before(source, by.write))
+            is_only_initial || self.sources.iter().any(|&source| self.before(source, by.write))
         };
         // Prefer the simplest, and among those the last.
         let last = |by: &&Replacing| (by.read.is_none(), history.start(by.write), by.write.0);

@@ -113,17 +113,9 @@ impl Scene<'_> {
             Some(cell.1)
         };
         let mut writers = rustc_hash::FxHashMap::<Value, Option<OpId>>::default();
-        // A read of a write that comes after it shows nothing, but earlier releases cite it if the value has no other write.
-        let (possible, later): (Vec<OpId>, Vec<OpId>) =
-            self.others.iter().partition(|&&op| self.is_possible(op));
-        for op in possible {
+        for &op in &self.others {
             if let Some(new) = self.supplied(op, key).filter(|&new| new != value) {
                 writers.entry(new).and_modify(|only| *only = None).or_insert(Some(op));
-            }
-        }
-        for op in later {
-            if let Some(new) = self.supplied(op, key).filter(|&new| new != value) {
-                writers.entry(new).or_insert(Some(op));
             }
         }
         let shown_by = |read: OpId| *writers.get(&seen(read)?)?;
@@ -139,7 +131,14 @@ impl Scene<'_> {
         let sources = self.sources(cell);
         let is_gone =
             |&source: &OpId| !self.is_possible(source) || replacing.iter().any(|&by| self.before(source, by));
-        let is_named_right = seen_by.map_or_else(|| is_earlier(write), |read| shown_by(read) == Some(write))
+        // Any write is newer than the initial value, so it does not matter which one a read saw.
+        let may_show = |read: OpId| {
+            seen(read).is_some_and(|new| self.supplied(write, key) == Some(new))
+                && read != write
+                && !self.before(read, write)
+        };
+        let is_shown = |read: OpId| shown_by(read) == Some(write) || source.is_none() && may_show(read);
+        let is_named_right = seen_by.map_or_else(|| is_earlier(write), is_shown)
             && source.map_or(self.at_first(cell) > 0, |source| {
                 sources.contains(&source) && self.before(source, write)
             });
