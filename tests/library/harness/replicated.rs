@@ -1,7 +1,7 @@
 //! The weak models with the typed specs of sets and counters.
 
 use tribunal::spec::{Counter, CounterOp, Set, SetOp};
-use tribunal::{Model, Recorder, Trial};
+use tribunal::{Failure, Model, Recorder, Trial};
 
 #[test]
 fn a_reply_that_is_seen_without_its_post_violates_causal_but_not_fifo() {
@@ -36,5 +36,20 @@ fn a_counter_may_lag_for_others_but_not_for_its_own_client() {
             Ok(_) => assert!(!is_own),
             Err(report) => assert!(is_own && report.to_string().contains("at least 3"), "{report}"),
         }
+    }
+}
+
+#[test]
+fn a_counter_must_converge() {
+    for last in [0, 3] {
+        let recorder = Recorder::<Counter>::default();
+        let [mut writer, mut reader] = [(); 2].map(|()| recorder.client());
+        let add = writer.invoke(CounterOp::Add { value: 3 });
+        reader.invoke(CounterOp::Read).ok(Some(0));
+        add.ok(None);
+        reader.invoke(CounterOp::Read).ok(Some(last));
+
+        let checked = Trial::new().check(&recorder.finish(), &Counter::new(), Model::Eventual);
+        assert!(matches!((last, &checked), (3, Ok(_)) | (0, Err(Failure::Violated { .. }))), "{checked:?}");
     }
 }

@@ -225,9 +225,7 @@ fn of_transactions(refutation: Refutation, register: &History, transactions: &[O
         // A cycle may use a cas only as a write. A core also needs the write that it read.
         _ if named.iter().any(|&op| register.function(op) == Function::Cas) => {
             match with_all_sources(register, SpecKind::Register, &Vec::from_iter(register.ops()), &named) {
-                Some(closed) => {
-                    Refutation::core(tribunal_base::sort::sorted(closed.into_iter(), |op| op), false)
-                }
+                Some(closed) => Refutation::core(tribunal_base::sort::sorted(closed, |op| op), false),
                 None => Refutation::core(named, true),
             }
         }
