@@ -35,12 +35,14 @@ fn any_order(order: &mut [usize], at: usize, before: &Relation, fits: &dyn Fn(&[
 fn holds(ops: &[Op], sources: &[Option<usize>], model: &str) -> bool {
     let all = || 0..ops.len();
     let is_session = !model.contains("al");
+    let happened = |a: usize, b: usize| {
+        a != b && ops[a].is_certain && (0..3).all(|p| ops[a].clock[p] <= ops[b].clock[p])
+    };
     let mut past: Relation = [[false; 6]; 6];
     for (a, b) in all().flat_map(|a| all().map(move |b| (a, b))) {
         let guarantee =
             [["mr", "wfr"], ["ryw", "mw"]][usize::from(ops[a].writes)][usize::from(ops[b].writes)];
-        let happened = a != b && ops[a].is_certain && (0..3).all(|p| ops[a].clock[p] <= ops[b].clock[p]);
-        past[a][b] = sources[b] == Some(a) || happened && (!is_session || model.contains(guarantee));
+        past[a][b] = sources[b] == Some(a) || happened(a, b) && (!is_session || model.contains(guarantee));
     }
     all().for_each(|k| all().for_each(|a| all().for_each(|b| past[a][b] |= past[a][k] && past[k][b])));
     let rival = |w: usize, r: usize| ops[w].writes && ops[w].key == ops[r].key;
@@ -64,7 +66,10 @@ fn holds(ops: &[Op], sources: &[Option<usize>], model: &str) -> bool {
                         .any(|w| rival(w, r) && past[w][r] && sources[r].is_none_or(|source| past[source][w]))
             }),
             _ => any_order(&mut all().filter(|&a| ops[a].writes).collect::<Vec<_>>(), 0, &past, &|order| {
-                all().all(|r| last(order, r, &|w| past[w][r]))
+                // Every guarantee keeps the order of two writes to one key.
+                let is_swapped =
+                    |at: usize| order[at..].iter().any(|&w| rival(w, order[at]) && happened(w, order[at]));
+                !(0..order.len()).any(is_swapped) && all().all(|r| last(order, r, &|w| past[w][r]))
             }),
         }
 }
