@@ -219,6 +219,23 @@ fn a_unit_in_one_name_does_not_speak_for_the_other_column() {
 }
 
 #[test]
+fn zeros_after_the_point_neither_convict_nor_acquit() {
+    for seed in 0..cases(12, 60) {
+        // The read overlaps the write if the starts are in milliseconds, and is stale if they are in seconds.
+        let random = &mut Rng::with_seed(seed);
+        let (write, gap, zeros) = (random.u32(1..5_000), random.u32(1..9), "0".repeat(random.usize(2..7)));
+        let (read, took) = (write + gap, gap + random.u32(1..200));
+        let history = format!(
+            "client,op,value,start,took_ms\na,write,1,{write}.{zeros},{took}\nb,read,null,{read}.{zeros},{took}\n"
+        );
+
+        let ran = run(&history, "", &["check"]);
+        let codes = Vec::from_iter(offered(&ran).iter().map(|entry| run(&history, entry, &["check"]).code));
+        assert_eq!((ran.code, codes), (2, vec![0, 1]), "{history}{}", said(&ran));
+    }
+}
+
+#[test]
 fn times_that_fit_no_reading_are_refused() {
     let two_days = Vec::from_iter((0..48).map(|hour| format!("{}:00", hour % 24)));
     for times in [

@@ -106,6 +106,11 @@ impl Column {
             || text.trim_start_matches('"').trim_start_matches(char::is_numeric).starts_with(".00")
     }
 
+    /// Whether neither its name nor its values say anything about its unit.
+    pub(super) fn is_bare(&self) -> bool {
+        self.unit.is_none() && self.epoch_unit().is_none() && !self.has_fractions()
+    }
+
     /// Its numbers without their fractions.
     pub(super) fn wholes(&self) -> impl Iterator<Item = i64> {
         self.cells.iter().map(|cell| cell.1.rank().0)

@@ -56,7 +56,16 @@ pub(super) fn give_unit(
 
     let anchor = anchor(length, instants);
     let Some((plain, others)) = readings(anchor, length, rows) else { return Ok(()) };
-    let rivals = rivals(plain, &others, |reading| Shape::of(anchor, length, reading, rows, mapping.overlap));
+    let shape = |reading| Shape::of(anchor, length, reading, rows, mapping.overlap);
+    let mut rivals = rivals(plain, &others, shape);
+
+    // Zeros after the point suggest seconds, but they do not rule out that both columns have one unit.
+    if rivals.is_empty() && anchor.is_bare() {
+        let alike = Reading { instant: plain.duration, ..plain };
+        let shapes = (alike != plain).then(|| shape(alike).zip(shape(plain))).flatten();
+        let is_rival = shapes.is_some_and(|(other, own)| other.is_serial && other.ordered != own.ordered);
+        rivals.extend(is_rival.then_some(alike));
+    }
     if !rivals.is_empty() {
         return Err(unclear(anchor, length, rivals.into_iter().chain([plain])));
     }
