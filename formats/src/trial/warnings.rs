@@ -24,19 +24,18 @@ impl Recording {
 /// A message of the reader about a history, without the hints that would repeat it or cause an error.
 #[must_use]
 pub fn with_tried_hints(history: &History, message: &str) -> String {
-    let Some((_, hints)) = Hint::offered(message) else { return message.into() };
-    let doubts = || history.doubts::<Doubts>().into_iter();
+    let Some(((_, hints), doubts)) = Hint::offered(message).zip(history.doubts::<Doubts>()) else {
+        return message.into();
+    };
+    let examples = doubts.examples_of(&hints);
+    let first = history.ops().next().map_or(0, |op| history.line(op));
 
-    let paths = || hints.iter().flat_map(|hint| hint.mapping.all_paths());
-    let examples = doubts().flat_map(|doubts| &doubts.examples);
-    let examples =
-        Vec::from_iter(examples.filter(|example| paths().any(|path| is_within(path, &example.name))));
-
-    Hint::sift(message, |Hint { mapping, .. }| {
-        let mut roles = doubts().flat_map(|doubts| &doubts.fields).flat_map(|doubt| &doubt.readings);
-        match roles.find(|role| role.mapping.inline() == mapping.inline()) {
-            Some(role) => is_readable(history, role),
-            None => !examples.iter().any(|example| is_futile(history, example, mapping)),
+    Hint::sift(message, |hint| {
+        let mut roles = doubts.fields.iter().flat_map(|doubt| &doubt.readings);
+        match (roles.find(|role| role.mapping.inline() == hint.mapping.inline()), doubts.records.get()) {
+            (Some(role), _) => is_readable(history, role),
+            (None, Some(records)) if examples.is_empty() => records.settles(hint, first),
+            _ => !examples.iter().any(|example| is_futile(history, example, &hint.mapping)),
         }
     })
 }

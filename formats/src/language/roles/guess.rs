@@ -38,6 +38,9 @@ pub(crate) struct Change {
 pub(crate) trait Replay: Debug + Send + Sync {
     /// The history that a user gets who adds these entries to the mapping.
     fn with(&self, hint: &Mapping) -> Option<History>;
+
+    /// Whether the records, which begin at that line, can be read with the hint of a warning, and do not get it again.
+    fn settles(&self, hint: &Hint, first: u64) -> bool;
 }
 
 impl Guess {

@@ -2,7 +2,7 @@
 
 use super::column::Column;
 use super::guess::{Guess, Replay};
-use crate::mapping::{Effect, Hint, Mapping, Place, Rule, Test};
+use crate::mapping::{Effect, Hint, Mapping, Place, Rule, Test, is_within};
 use crate::names::Member;
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -27,11 +27,21 @@ pub(crate) struct Doubts {
 }
 
 impl Doubts {
-    /// Whether some other reading cannot be made from the history.
-    pub(crate) fn needs_records(&self) -> bool {
+    /// Whether some other reading cannot be made from the history, or the hints of a note cannot be tried on it.
+    pub(crate) fn needs_records(&self, notes: &[String]) -> bool {
         let mut readings = self.fields.iter().flat_map(|doubt| &doubt.readings);
         self.guesses.iter().any(Guess::needs_records)
             || readings.any(|reading| reading.tried == Tried::ForTimes)
+            || notes
+                .iter()
+                .filter_map(|note| Hint::offered(note))
+                .any(|offer| self.examples_of(&offer.1).is_empty())
+    }
+
+    /// The examples of the fields that some hints name.
+    pub(crate) fn examples_of(&self, hints: &[Hint]) -> Vec<&Example> {
+        let paths = || hints.iter().flat_map(|hint| hint.mapping.all_paths());
+        self.examples.iter().filter(|example| paths().any(|path| is_within(path, &example.name))).collect()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::forms::{Form, Random, Record, text};
 use super::trials::{TABLES, check, in_turn, unknown_name};
+use super::{run, said};
 use serde_json::{Value, json};
 use tribunal::cli::Host;
 use tribunal::formats::{Mapping, ReadOptions, inspect};
@@ -301,5 +302,22 @@ fn a_commit_with_an_unknown_error_may_have_happened() {
             {"process": 1, "f": "begin"}, {"process": 1, "f": "read", "key": "x", "value": 4}, {"process": 1, "f": "commit"},
         ]);
         assert_verdict(&in_turn(&calls, &mut Random(1)), Form::Lines, "", is_faulty);
+    }
+}
+
+#[test]
+fn the_hint_of_a_warning_ends_that_warning() {
+    for text in [
+        "client,op,key,value,start,end\na,write,x,1,1,2\nb,create,x,2,3,4\na,read,x,1,5,6\n",
+        "client,txn,op,key,value,ttl\na,1,write,x,1,17\na,1,commit,,,\nb,2,read,x,1,\nb,2,commit,,,\n",
+    ] {
+        let check = |mapping: &str| run(text, mapping, &["check", "-m", "sequential"]);
+        let warning = said(&check(""));
+        let (_, offers) = warning.split_once("--mapping FILE, if ").expect(&warning);
+
+        for offer in offers.split("; if ") {
+            let followed = check(offer.split_once(": ").expect(offer).1);
+            assert!(followed.code < 2 && !said(&followed).contains("add to [read]"), "{}", said(&followed));
+        }
     }
 }

@@ -22,7 +22,8 @@ impl Draft<'_> {
 
         match &mut recording.history {
             Ok(history) => {
-                let doubts = history.doubts::<Doubts>().filter(|doubts| doubts.needs_records());
+                let doubts =
+                    history.doubts::<Doubts>().filter(|doubts| doubts.needs_records(&recording.notes));
                 if let Some((doubts, original)) = doubts.zip(original) {
                     doubts.records.get_or_init(|| Box::new(original));
                 }
