@@ -4,6 +4,7 @@ mod allowance;
 mod asked;
 mod guard;
 mod procedures;
+mod purpose;
 mod saved;
 mod scope;
 
@@ -17,6 +18,8 @@ pub use guard::in_time;
 pub use guard::{GRACE, watched};
 #[doc(hidden)]
 pub use procedures::{Asked, Procedures};
+#[doc(hidden)]
+pub use purpose::Purpose;
 #[doc(hidden)]
 pub use saved::Running;
 #[doc(hidden)]
@@ -129,6 +132,7 @@ pub struct Meter {
     /// The work that procedures have [reported](Self::spend), and how much they may do.
     work: (AtomicU64, u64),
     allowance: Option<Allowance>,
+    purpose: Purpose,
 }
 
 impl Meter {
@@ -144,6 +148,7 @@ impl Meter {
             saved: None,
             work: (AtomicU64::new(0), u64::MAX),
             allowance: scope::allowance(),
+            purpose: Purpose::FULL,
         }
     }
 
@@ -165,6 +170,7 @@ impl Meter {
             saved: self.saved.clone(),
             work: (AtomicU64::new(0), most),
             allowance: self.allowance.clone(),
+            purpose: self.purpose,
         }
     }
 
@@ -196,6 +202,18 @@ impl Meter {
         if let Some((_, own)) = &mut self.part {
             *own = number;
         }
+    }
+
+    /// The same meter for a check with another purpose.
+    #[doc(hidden)]
+    pub fn for_purpose(self, purpose: Purpose) -> Self {
+        Self { purpose, ..self }
+    }
+
+    /// What the caller needs of the check.
+    #[doc(hidden)]
+    pub fn purpose(&self) -> Purpose {
+        self.purpose
     }
 
     /// The same meter, with a place where long searches save their state.
