@@ -1,32 +1,35 @@
 //! The engine: it takes a history, a model and limits, and returns a verdict with its evidence.
 
 mod calls;
+mod causal;
 mod check;
-mod convergence;
+mod client_centric;
 mod dispatch;
+mod extensions;
 mod finding;
 mod heuristic;
 mod impossible;
-mod isolation;
 mod judgement;
 mod labelling;
+mod monitors;
 mod procedures;
 mod profile;
-mod protocols;
 mod reads_from;
+mod related;
+mod release;
 mod replicated;
 mod scope;
 mod solver;
-mod staleness;
 #[doc(hidden)]
 pub mod stream;
 #[cfg(test)]
 mod tests;
 mod total_order;
-mod versioned;
 mod violates;
 mod weaken;
 
+#[doc(hidden)]
+pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};
 #[doc(hidden)]
 pub use crate::problem::calls::built_in_history;
 #[doc(hidden)]
@@ -56,8 +59,6 @@ pub use procedures::{PROCEDURES, Procedure, procedure_named};
 #[doc(hidden)]
 pub use profile::profile_by;
 pub use profile::{Answer as ProfileAnswer, Entry, Profile, profile};
-#[doc(hidden)]
-pub use protocols::{TimestampFault, timestamp_fault};
 #[doc(inline)]
 pub use stream as online;
 #[doc(hidden)]

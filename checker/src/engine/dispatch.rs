@@ -1,7 +1,9 @@
 //! Follows a [`Plan`]: one `match` gives each task to its family of procedures.
 
+use super::extensions::{isolation, protocols, versioned};
 use super::judgement::{CheckError, Judgement, Options};
-use super::{convergence, isolation, protocols, reads_from, replicated, staleness, total_order, versioned};
+use super::related::{convergence, staleness};
+use super::{reads_from, replicated, total_order};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;

@@ -3,17 +3,14 @@
 pub(crate) mod assume;
 pub(crate) mod by_key;
 pub(crate) mod decide;
-mod eventual;
-mod lock_notes;
 mod nearly;
 pub(crate) mod saturation;
-mod session_logs;
 mod strategy;
 pub(crate) mod stronger;
-mod write_orders;
 
 use super::judgement::{CheckError, Judgement, Options};
 use super::scope::{Scope, fits};
+use crate::engine::release::lock_notes;
 use crate::history::History;
 use crate::limits::{Meter, SavedSearches};
 use crate::model::Model;

@@ -4,18 +4,17 @@
 //! says which procedure decides a part, within which budget, and why in this order. [`refutation`] builds a small core from a
 //! procedure's findings about a violation. This module combines the results of the parts.
 
-mod answer;
+pub(crate) mod answer;
 mod buffered;
-pub(crate) mod by_data_type;
 mod chain_search;
 mod compiled;
 mod factored;
 mod in_doubt;
-mod interval_search;
+pub(crate) mod interval_search;
 mod known_reads_from;
 mod levels;
 mod nearly;
-mod part;
+pub(crate) mod part;
 mod plain_search;
 mod refutation;
 mod registers;
@@ -44,9 +43,9 @@ use rustc_hash::FxHashMap;
 use strategy::Decided;
 use turns::Judged;
 
+pub(crate) use crate::engine::monitors::accepts;
 pub(crate) use crate::minimise::total_order::{Violation, refute};
 pub(crate) use buffered::{decide as decide_buffered, violates as violates_buffered};
-pub(crate) use by_data_type::accepts;
 pub(crate) use in_doubt::guess;
 pub(crate) use interval_search::context::Context;
 pub(crate) use interval_search::lost_values::Tokens;

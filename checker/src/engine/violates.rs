@@ -3,9 +3,9 @@
 use super::check::check;
 use super::judgement::Options;
 use super::reads_from::decide;
+use super::related::staleness;
 use super::scope::Scope;
 use super::solver;
-use super::staleness;
 use super::total_order;
 use crate::history::History;
 use crate::limits::{Meter, for_verdict_only};

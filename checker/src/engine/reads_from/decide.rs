@@ -2,9 +2,9 @@
 //! for less than one.
 //!
 //! # By model
-//! - *eventual* is one [scan](super::eventual); *regular* and *safe* are decided [write by
-//!   write](crate::engine::staleness).
-//! - The *client-centric guarantees* are read off the replicas' [logs](super::session_logs), if there are any.
+//! - *eventual* is one [scan](crate::engine::related::eventual); *regular* and *safe* are decided [write by
+//!   write](crate::engine::related::staleness).
+//! - The *client-centric guarantees* are read off the replicas' [logs](crate::engine::client_centric::logs), if there are any.
 //!
 //! # All others
 //! No order of any kind explains a value that nobody wrote. If there is no such value, the [table](super::strategy) selects the
@@ -30,15 +30,15 @@ use rustc_hash::FxHashSet;
 /// The limit that was reached.
 pub(crate) fn decide(scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     if scope.model == Model::Eventual {
-        return with_core(scope, super::eventual::decide(scope), meter);
+        return with_core(scope, crate::engine::related::eventual::decide(scope), meter);
     }
     if scope.model.is_one_writer() {
-        return Ok(crate::engine::staleness::decide_one_writer(scope));
+        return Ok(crate::engine::related::staleness::decide_one_writer(scope));
     }
     if let Model::Session(set) = scope.model
         && !scope.history.logs().is_empty()
     {
-        return Ok(super::session_logs::decide(scope, set));
+        return Ok(crate::engine::client_centric::logs::decide(scope, set));
     }
     let registers = scope.registers(meter)?;
     let mut finding = match registers.sources.thin_air.first() {

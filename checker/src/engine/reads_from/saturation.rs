@@ -1,37 +1,27 @@
 //! Polynomial algorithms for the models between strict and eventual, where reads-from is known.
 
-mod ancestors;
-mod arbiter;
-mod cache;
-mod causal_order;
-mod causal_past;
-mod clauses;
-mod explain;
-mod happens_before;
-mod levels;
-mod linear_extension;
-mod monotonic;
-mod processor;
-mod session;
-mod slow;
-pub(crate) mod synchronised;
-mod trace;
-mod views;
-pub(crate) mod windows;
+pub(crate) mod ancestors;
+pub(crate) mod arbiter;
+pub(crate) mod clauses;
+pub(crate) mod explain;
+pub(crate) mod happens_before;
 
+use crate::engine::causal::arbitration;
+use crate::engine::causal::views;
+use crate::engine::client_centric::monotonic;
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::limits::{Meter, Stop};
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::{Registers, Runs};
 
-pub(crate) use cache::cache;
+pub(crate) use crate::engine::causal::views::conflicts;
+pub(crate) use crate::engine::client_centric::session::{is_linear, session};
+pub(crate) use crate::engine::related::cache::cache;
+pub(crate) use crate::engine::related::processor::processor;
+pub(crate) use crate::engine::related::slow::slow;
+pub(crate) use crate::engine::release::sync_order::{happens_before, labelled, synchronised};
 pub(in crate::engine) use happens_before::HappensBefore;
-pub(crate) use processor::processor;
-pub(crate) use session::{is_linear, session};
-pub(crate) use slow::slow;
-pub(crate) use synchronised::{happens_before, labelled, synchronised};
-pub(crate) use views::conflicts;
 
 /// The result of the polynomial procedures if every source is known. `None` if they cannot decide.
 ///
@@ -46,9 +36,7 @@ pub(crate) fn decide(
     // Reads of a chain with a parent would have to know the parent's.
     let apart = plain || registers.chains.whole();
     match scope.model {
-        Model::CausalWeak | Model::CausalConvergent => {
-            causal_order::decide(scope, registers, meter).map(Some)
-        }
+        Model::CausalWeak | Model::CausalConvergent => arbitration::decide(scope, registers, meter).map(Some),
         Model::Causal | Model::Fifo if plain => views::decide(scope, registers, meter).map(Some),
         Model::Slow if plain => slow(scope, registers, &Runs::new(registers), meter).map(Some),
         Model::Cache => cache(registers, meter).map(Some),
@@ -69,7 +57,7 @@ fn guarantees(
     set: Guarantees,
     meter: &Meter,
 ) -> Result<Option<Finding>, Stop> {
-    let finding = causal_order::decide(scope, registers, meter)?;
+    let finding = arbitration::decide(scope, registers, meter)?;
     if set == Guarantees::ALL || finding.evidence.is_ok() {
         return Ok(Some(finding));
     }

@@ -4,8 +4,9 @@
 //! The rows of [`THEN`] see each piece. The complete [`solver`] comes last. It is exponential, and for some thousand operations at most.
 //! Each incomplete procedure has its own budget of steps, as a constant in its file.
 
-use super::{assume, by_key, saturation, stronger, write_orders};
+use super::{assume, by_key, saturation, stronger};
 use crate::engine::finding::Finding;
+use crate::engine::related::write_orders;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::limits::{Meter, Stop, applies, is_brief, search_by, try_ask};

@@ -206,7 +206,7 @@ fn clocks_agree_with_search() {
                     continue;
                 }
                 let Some(fast) =
-                    crate::engine::reads_from::saturation::synchronised(scope, &registers, &meter).unwrap()
+                    crate::engine::release::sync_order::synchronised(scope, &registers, &meter).unwrap()
                 else {
                     continue;
                 };

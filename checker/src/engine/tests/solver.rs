@@ -172,8 +172,13 @@ fn simulate(store: Store, random: &mut Random) -> History {
 fn by_timeline(scope: Scope<'_>, registers: &Registers) -> Option<Finding> {
     let meter = &Meter::unlimited();
     if matches!(scope.model, Model::Causal | Model::Fifo) && registers.cas == 0 {
-        return saturation::windows::decide(scope, registers, &Moments::new(scope.history, registers), meter)
-            .ok();
+        return crate::engine::causal::windows::decide(
+            scope,
+            registers,
+            &Moments::new(scope.history, registers),
+            meter,
+        )
+        .ok();
     }
     if scope.model != Model::Sequential {
         return saturation::decide(scope, registers, meter).unwrap();

@@ -7,15 +7,15 @@
 
 mod antichain;
 mod breadth;
-pub(super) mod config;
-pub(super) mod context;
+pub(crate) mod config;
+pub(crate) mod context;
 mod depth;
 mod in_flight;
 mod level;
-pub(super) mod lost_values;
+pub(crate) mod lost_values;
 mod mask;
 mod placement;
-pub(super) mod portfolio;
+pub(crate) mod portfolio;
 mod postponing;
 mod recent;
 mod refinement;
@@ -23,5 +23,5 @@ mod replay;
 mod returning;
 #[cfg(test)]
 mod tests;
-pub(super) mod trail;
-pub(super) mod usage;
+pub(crate) mod trail;
+pub(crate) mod usage;

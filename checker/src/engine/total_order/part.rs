@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 /// Operations that can be checked separately, with all that any procedure needs to know about them.
 #[derive(Clone, Copy)]
-pub(super) struct Part<'a> {
+pub(crate) struct Part<'a> {
     pub history: &'a History,
     pub kind: SpecKind,
     pub model: Model,
@@ -73,7 +73,7 @@ impl Part<'_> {
 }
 
 /// Whether no operation stands before an earlier one of its process.
-pub(super) fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool {
+pub(crate) fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool {
     let mut ahead: FxHashSet<OpId> = view.iter().filter_map(|op| after.get(op)).copied().collect();
     // Operations that are not in the view are ignored.
     let own: FxHashSet<OpId> = view.iter().copied().filter(|op| ahead.contains(op)).collect();
@@ -86,7 +86,7 @@ pub(super) fn keeps_order(view: &[OpId], after: &FxHashMap<OpId, OpId>) -> bool 
 
 /// The question about a part.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Ask {
+pub(crate) enum Ask {
     /// The answer with its evidence, at any cost within the limits.
     Verdict,
     /// The answer with its evidence, if each search needs at most about this many steps.

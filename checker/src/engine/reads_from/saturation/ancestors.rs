@@ -3,28 +3,28 @@
 use crate::problem::reads_from::{Step, Timeline};
 
 /// A search that does not visit a step twice until it is [reset](Self::reset).
-pub(super) struct Ancestors<'a> {
+pub(crate) struct Ancestors<'a> {
     timeline: &'a Timeline,
     /// By place: the round in which it was last visited.
     visited: Vec<u32>,
     round: u32,
     stack: Vec<u32>,
     /// How many steps have been visited.
-    pub(super) work: usize,
+    pub(crate) work: usize,
 }
 
 impl<'a> Ancestors<'a> {
-    pub(super) fn new(timeline: &'a Timeline) -> Self {
+    pub(crate) fn new(timeline: &'a Timeline) -> Self {
         Self { timeline, visited: vec![0; timeline.steps.len()], round: 1, stack: Vec::new(), work: 0 }
     }
 
-    pub(super) fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         self.round += 1;
     }
 
     /// Visits the steps before `start` whose places are at least `floor`. The search goes beyond a step if `visit` returns true.
     #[inline]
-    pub(super) fn search(&mut self, start: u32, floor: u32, mut visit: impl FnMut(u32, &Step) -> bool) {
+    pub(crate) fn search(&mut self, start: u32, floor: u32, mut visit: impl FnMut(u32, &Step) -> bool) {
         self.stack.push(start);
         while let Some(later) = self.stack.pop() {
             for place in self.timeline.step(later).predecessors() {
@@ -42,7 +42,7 @@ impl<'a> Ancestors<'a> {
     }
 
     /// The first of some ascending places that is not in the past of `later`.
-    pub(super) fn first_outside(&mut self, places: &[u32], later: u32) -> Option<u32> {
+    pub(crate) fn first_outside(&mut self, places: &[u32], later: u32) -> Option<u32> {
         let mut missing = places.len();
         self.reset();
         self.search(later, *places.first()?, |place, _| {
@@ -53,7 +53,7 @@ impl<'a> Ancestors<'a> {
     }
 
     /// Whether one step is in the past of another.
-    pub(super) fn precedes(&mut self, earlier: u32, later: u32) -> bool {
+    pub(crate) fn precedes(&mut self, earlier: u32, later: u32) -> bool {
         self.first_outside(&[earlier], later).is_none()
     }
 }

@@ -28,23 +28,23 @@ const BLOCK: u32 = if cfg!(test) { 8 } else { 1 << 13 };
 
 /// `from` comes before the version `to`, because it is in the past of `seen_by`: a reader of `to`, or `to` itself.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Edge {
-    pub(super) from: u32,
-    pub(super) to: u32,
-    pub(super) seen_by: u32,
+pub(crate) struct Edge {
+    pub(crate) from: u32,
+    pub(crate) to: u32,
+    pub(crate) seen_by: u32,
 }
 
 /// Pairs of places, each first one in the past of the second, that no arbitration allows together.
-pub(super) type Conflict = Vec<(u32, u32)>;
+pub(crate) type Conflict = Vec<(u32, u32)>;
 
 /// Which writes one arbitration orders.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Extent {
+pub(crate) enum Extent {
     AllKeys,
     EachKey,
 }
 
-pub(super) struct Arbiter<'a> {
+pub(crate) struct Arbiter<'a> {
     timeline: &'a Timeline,
     /// The edges that point backwards, by their targets. Those to initial values come last.
     backward: Vec<Edge>,
@@ -56,7 +56,7 @@ impl<'a> Arbiter<'a> {
     ///
     /// # Errors
     /// The limit that was reached. Each visited step is a unit of work.
-    pub(super) fn new(timeline: &'a Timeline, meter: &'a Meter) -> Result<Self, Stop> {
+    pub(crate) fn new(timeline: &'a Timeline, meter: &'a Meter) -> Result<Self, Stop> {
         let end = timeline.initial_versions().end;
         let block = |ancestors: &mut Ancestors<'_>, number: usize| {
             let start = number as u32 * BLOCK;
@@ -71,7 +71,7 @@ impl<'a> Arbiter<'a> {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(super) fn overwritten(&self) -> Result<Option<Conflict>, Stop> {
+    pub(crate) fn overwritten(&self) -> Result<Option<Conflict>, Stop> {
         let mut ancestors = Ancestors::new(self.timeline);
         for &Edge { from, to, seen_by } in &self.backward {
             if to >= self.timeline.len() {
@@ -89,7 +89,7 @@ impl<'a> Arbiter<'a> {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(super) fn order(&self, extent: Extent, most: usize) -> Result<Result<Vec<u32>, Vec<Conflict>>, Stop> {
+    pub(crate) fn order(&self, extent: Extent, most: usize) -> Result<Result<Vec<u32>, Vec<Conflict>>, Stop> {
         let timeline = self.timeline;
         let (mut backward, initial) =
             self.backward.split_at(self.backward.partition_point(|edge| edge.to < timeline.len()));

@@ -19,7 +19,7 @@ use tribunal_base::graph::order_or_cycles;
 use tribunal_base::sort::Sort;
 
 /// The first comes before the second.
-pub(super) type Pair = (u32, u32);
+pub(crate) type Pair = (u32, u32);
 
 /// How often turns are chosen anew where clauses seem to contradict one another.
 const ATTEMPTS: usize = 40;
@@ -29,18 +29,18 @@ const DEAREST: u32 = 40;
 
 /// A pair of a clause.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Literal {
+pub(crate) struct Literal {
     /// What it costs to turn it, at least 1: how far it is from what is likely.
-    pub(super) cost: i64,
+    pub(crate) cost: i64,
     /// The order that is in conflict with the others.
-    pub(super) holds: Pair,
+    pub(crate) holds: Pair,
     /// The order that is wished for instead.
-    pub(super) instead: Pair,
+    pub(crate) instead: Pair,
 }
 
 /// Clauses, and the turns that are wished for.
 #[derive(Default)]
-pub(super) struct Clauses {
+pub(crate) struct Clauses {
     all: Vec<Vec<Literal>>,
     known: FxHashSet<Vec<Pair>>,
     failures: FxHashMap<Pair, u32>,
@@ -54,7 +54,7 @@ impl Clauses {
     ///
     /// # Errors
     /// If a limit is reached.
-    pub(super) fn settle(
+    pub(crate) fn settle(
         &mut self,
         vertices: usize,
         forced: &[Pair],
@@ -95,7 +95,7 @@ impl Clauses {
     }
 
     /// One of these must be turned. False if there is none.
-    pub(super) fn add(&mut self, mut clause: Vec<Literal>) -> bool {
+    pub(crate) fn add(&mut self, mut clause: Vec<Literal>) -> bool {
         clause.sort_unstable();
         clause.dedup();
         if !self.known.insert(clause.iter().map(|literal| literal.holds).collect()) {
@@ -115,7 +115,7 @@ impl Clauses {
     }
 
     /// The same clauses with renumbered nodes.
-    pub(super) fn renamed(self, name: impl Fn(u32) -> u32) -> Self {
+    pub(crate) fn renamed(self, name: impl Fn(u32) -> u32) -> Self {
         let pair = |(a, b): Pair| (name(a), name(b));
         let literal =
             |Literal { cost, holds, instead }| Literal { cost, holds: pair(holds), instead: pair(instead) };
@@ -128,7 +128,7 @@ impl Clauses {
     }
 
     /// Adds what `others` has learnt.
-    pub(super) fn extend(&mut self, others: Self) {
+    pub(crate) fn extend(&mut self, others: Self) {
         for clause in others.all {
             self.add(clause);
         }

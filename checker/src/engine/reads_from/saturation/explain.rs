@@ -11,7 +11,7 @@ use crate::problem::reads_from::{Halt, Hop, Registers, Seen, UNKNOWN, short_path
 use rustc_hash::FxHashMap;
 
 /// Why a sweep that looked for something ended.
-pub(super) enum Early {
+pub(crate) enum Early {
     /// It has found it.
     Found,
     /// A limit.
@@ -30,7 +30,7 @@ impl From<Halt> for Early {
 }
 
 /// Turns a cycle of program order, reads-from and conflict edges into a refutation.
-pub(super) fn causal(
+pub(crate) fn causal(
     registers: &Registers,
     hops: &[Hop],
     method: &'static str,
@@ -55,7 +55,7 @@ pub(super) fn causal(
 }
 
 /// A read that reads from `source` and has `later` in its causal past.
-pub(super) fn reader(registers: &Registers, later: u32, source: u32, meter: &Meter) -> Result<u32, Stop> {
+pub(crate) fn reader(registers: &Registers, later: u32, source: u32, meter: &Meter) -> Result<u32, Stop> {
     Ok(readers(registers, &[(later, source)], meter)?.get(&(later, source)).copied().unwrap_or(source))
 }
 
@@ -85,12 +85,12 @@ fn readers(
 }
 
 /// The nodes from one to a later one in the causal order.
-pub(super) fn path(registers: &Registers, from: u32, to: u32) -> Vec<u32> {
+pub(crate) fn path(registers: &Registers, from: u32, to: u32) -> Vec<u32> {
     find_path(registers, from, to).unwrap_or_else(|| vec![from, to])
 }
 
 /// Like [`path`], where it is not known that there is one.
-pub(super) fn find_path(registers: &Registers, from: u32, to: u32) -> Option<Vec<u32>> {
+pub(crate) fn find_path(registers: &Registers, from: u32, to: u32) -> Option<Vec<u32>> {
     let sources = |node: u32, into: &mut Vec<u32>| {
         into.extend(Some(registers.source(node)).filter(|&source| source < UNKNOWN));
     };
@@ -98,7 +98,7 @@ pub(super) fn find_path(registers: &Registers, from: u32, to: u32) -> Option<Vec
 }
 
 /// The steps along a path of program order and reads-from.
-pub(super) fn steps(registers: &Registers, path: &[u32]) -> Vec<Edge> {
+pub(crate) fn steps(registers: &Registers, path: &[u32]) -> Vec<Edge> {
     let step = |pair: &[u32]| {
         let why = if registers.source(pair[1]) == pair[0] { Why::ReadsFrom } else { Why::ProgramOrder };
         Edge { from: registers.op(pair[0]), to: registers.op(pair[1]), why }
@@ -108,7 +108,7 @@ pub(super) fn steps(registers: &Registers, path: &[u32]) -> Vec<Edge> {
 
 /// From the first node of a path of program order and reads-from to what its last node reads from, or to its last node
 /// if that is a write.
-pub(super) fn rule(registers: &Registers, path: &[u32]) -> Vec<Edge> {
+pub(crate) fn rule(registers: &Registers, path: &[u32]) -> Vec<Edge> {
     let (Some(&from), Some(&read)) = (path.first(), path.last()) else { return Vec::new() };
     let source = registers.source(read);
     if source >= UNKNOWN {
@@ -119,7 +119,7 @@ pub(super) fn rule(registers: &Registers, path: &[u32]) -> Vec<Edge> {
 }
 
 /// The last node of a path reads the initial value, the first writes the key.
-pub(super) fn reads_initial(registers: &Registers, path: &[u32], method: &'static str) -> Finding {
+pub(crate) fn reads_initial(registers: &Registers, path: &[u32], method: &'static str) -> Finding {
     let mut edges = steps(registers, path);
     if let (Some(&write), Some(&read)) = (path.first(), path.last()) {
         let why = Why::Derived { rule: rules::READS_INITIAL, because: Vec::new() };
@@ -130,13 +130,13 @@ pub(super) fn reads_initial(registers: &Registers, path: &[u32], method: &'stati
 
 /// A write in a process's view, and the operation of the process that brought it there.
 #[derive(Clone, Copy)]
-pub(super) struct InView {
-    pub(super) write: u32,
-    pub(super) by: u32,
+pub(crate) struct InView {
+    pub(crate) write: u32,
+    pub(crate) by: u32,
 }
 
 /// A read goes back to `source`, which was already in the process's view when the view reached `now`.
-pub(super) fn going_back(
+pub(crate) fn going_back(
     registers: &Registers,
     source: InView,
     now: InView,

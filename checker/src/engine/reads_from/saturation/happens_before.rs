@@ -21,12 +21,12 @@ use rustc_hash::FxHashMap;
 
 /// What happens before each operation on a key: clocks of one counter a chain.
 pub(in crate::engine) struct HappensBefore {
-    pub(super) width: usize,
-    pub(super) rows: Vec<u32>,
+    pub(crate) width: usize,
+    pub(crate) rows: Vec<u32>,
     /// The clock of each node; row 0 is the empty one.
-    pub(super) row_of: Vec<u32>,
+    pub(crate) row_of: Vec<u32>,
     /// The operations on keys, each after all that happens before it.
-    pub(super) order: Vec<u32>,
+    pub(crate) order: Vec<u32>,
 }
 
 /// A clock in the making, and the row that holds it, if one does.
@@ -56,7 +56,7 @@ impl HappensBefore {
     ///
     /// # Errors
     /// If there is no room.
-    pub(super) fn new(
+    pub(crate) fn new(
         scope: Scope<'_>,
         registers: &Registers,
         syncs: &[u32],
@@ -98,12 +98,12 @@ impl HappensBefore {
 
     /// Whether one operation happens before another or is before it in its process.
     #[inline]
-    pub(super) fn holds(&self, chains: &Chains, a: u32, b: u32) -> bool {
+    pub(crate) fn holds(&self, chains: &Chains, a: u32, b: u32) -> bool {
         self.before(b)[chains.of(a)] > a || chains.ordered(a, b)
     }
 
     /// Gives the memory back.
-    pub(super) fn refund(self, meter: &Meter) {
+    pub(crate) fn refund(self, meter: &Meter) {
         meter.refund(self.rows.len() * size_of::<u32>());
     }
 }

@@ -5,13 +5,12 @@ use super::question::{Question, Violates};
 use super::shape::{Budget, FEW, WORK};
 use crate::engine::heuristic::{Operations, Sweep};
 use crate::engine::judgement::CheckError;
+use crate::engine::monitors;
 use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
 use crate::engine::total_order::compiled::Compiled;
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
-use crate::engine::total_order::{
-    self, by_data_type, chain_search, factored, known_reads_from, timed_chains,
-};
+use crate::engine::total_order::{self, chain_search, factored, known_reads_from, timed_chains};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, is_brief};
@@ -40,7 +39,7 @@ pub(super) fn thin_air(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 pub(super) fn ties(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let Part { kind, model, ops, after, .. } = *asked.part;
     Ok(confirmed(asked, u64::MAX, |decoder, meter| {
-        by_data_type::touching::decide(decoder, model, kind, ops, after, meter)
+        monitors::touching::decide(decoder, model, kind, ops, after, meter)
     }))
 }
 
@@ -54,7 +53,7 @@ pub(super) fn direct_briefly(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 
 fn direct_within(asked: &mut Question<'_, '_>, work: u64) -> Passes {
     let Part { kind, model, ops, after, .. } = *asked.part;
-    Ok(confirmed(asked, work, |decoder, meter| by_data_type::decide(decoder, model, kind, ops, after, meter)))
+    Ok(confirmed(asked, work, |decoder, meter| monitors::decide(decoder, model, kind, ops, after, meter)))
 }
 
 /// The answer of a direct procedure, if the memory allows to ask it and what it has assumed holds.
@@ -64,7 +63,7 @@ fn confirmed(
     decide: impl FnOnce(&mut Decoder<'_>, &Meter) -> Option<Answer>,
 ) -> Option<Answer> {
     let Part { history, kind, model, ops, after, meter } = *asked.part;
-    let bytes = ops.len() * by_data_type::BYTES;
+    let bytes = ops.len() * monitors::BYTES;
     // Some of these procedures search where values repeat. Whoever shrinks a violation asks often, and must learn what that cost.
     let length = ops.len() as u64;
     let most = match asked.shape.ask {

@@ -1,0 +1,156 @@
+//! fifo and causal (CM) where reads-from is known and there is no cas: every process's view as a [window] of one timeline.
+//! The cost does not grow with the number of processes that have ended.
+
+mod trace;
+mod window;
+
+use super::vector_clocks::{causal_cycle, reads_from, stale_initial};
+use crate::engine::finding::{Finding, MOST_ENTRIES};
+use crate::engine::reads_from::saturation::explain;
+use crate::engine::scope::Scope;
+use crate::evidence::{View, Witness};
+use crate::limits::{Charged, Meter, Stop};
+use crate::model::Model;
+use crate::problem::reads_from::{INITIAL, Kind, Moments, Registers, Timeline};
+use crate::sync;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use trace::trace;
+use window::Window;
+
+const METHOD: &str = "saturation";
+
+/// Views with more entries than this are written as windows.
+const MOST_IN_VIEWS: usize = if cfg!(test) { 1 << 7 } else { MOST_ENTRIES };
+
+/// Windows with more entries than this are omitted from a witness.
+const MOST_IN_WINDOWS: usize = 4 * MOST_ENTRIES;
+
+/// Decides the scope's model, which is fifo or causal.
+///
+/// # Errors
+/// The limit that was reached.
+pub(crate) fn decide(
+    scope: Scope<'_>,
+    registers: &Registers,
+    moments: &Moments,
+    meter: &Meter,
+) -> Result<Finding, Stop> {
+    let mut memory = Charged::new(meter);
+    memory.now(registers.len() * Timeline::BYTES)?;
+
+    let views = Views::new(scope, registers, moments);
+    if views.is_causal && !views.timeline.is_acyclic {
+        return causal_cycle(registers, meter);
+    }
+
+    let entries = AtomicUsize::new(0);
+    let build = |window: &mut Window<'_>, reader: usize| {
+        meter.check().map_err(Err)?;
+        if !window.has_view(views.reads(reader)) {
+            return Err(Ok(if scope.evidence { trace(registers, window) } else { Vec::new() }));
+        }
+
+        let length = window.placed.len();
+        let is_kept =
+            scope.wants_witness() && entries.fetch_add(length, Ordering::Relaxed) + length <= MOST_IN_WINDOWS;
+        Ok(is_kept.then(|| window.placed.iter().rev().copied().collect()))
+    };
+
+    Ok(match sync::try_map_with(views.readers.len(), || views.window(), build) {
+        Ok(windows) => {
+            let windows: Option<Vec<Vec<u32>>> = windows.into_iter().collect();
+            Finding::holds(windows.map_or(Witness::Omitted, |windows| views.witness(&windows)), METHOD)
+        }
+        Err(nodes) => views.refutation(&nodes?),
+    })
+}
+
+struct Views<'a> {
+    registers: &'a Registers,
+    timeline: Timeline,
+    is_causal: bool,
+    /// The chains that have reads.
+    readers: Vec<usize>,
+}
+
+impl<'a> Views<'a> {
+    fn new(scope: Scope<'_>, registers: &'a Registers, moments: &Moments) -> Self {
+        let chains = &registers.chains;
+        let reads = |&chain: &usize| chains.range(chain).any(|node| registers.kind(node) == Kind::Read);
+        Self {
+            registers,
+            timeline: Timeline::causal(registers, &moments.order()),
+            is_causal: scope.model == Model::Causal,
+            readers: (0..chains.len()).filter(reads).collect(),
+        }
+    }
+
+    fn window(&self) -> Window<'_> {
+        Window::new(&self.timeline, self.is_causal)
+    }
+
+    /// The places of a reader's reads.
+    fn reads(&self, reader: usize) -> impl Iterator<Item = u32> {
+        let nodes = self.registers.chains.range(self.readers[reader]);
+        nodes
+            .filter(|&node| self.registers.kind(node) == Kind::Read)
+            .map(|node| self.timeline.places[node as usize])
+    }
+
+    /// Whole views if they are short enough, and otherwise the timeline and its windows.
+    fn witness(&self, windows: &[Vec<u32>]) -> Witness {
+        let Self { registers, timeline, .. } = self;
+        let view = |reader: usize, places: &[u32]| View {
+            process: Some(registers.chains.process(self.readers[reader])),
+            key: None,
+            order: timeline.ops(registers, places),
+        };
+
+        let writes = registers.kind.iter().filter(|kind| kind.writes()).count();
+        if writes.saturating_mul(windows.len()) > MOST_IN_VIEWS {
+            return Witness::Windows {
+                order: timeline.steps.iter().map(|step| registers.op(step.node)).collect(),
+                views: sync::map_numbers(windows.len(), |reader| view(reader, &windows[reader])),
+                reads_from: reads_from(registers),
+            };
+        }
+
+        let writes: Vec<u32> =
+            (0..timeline.len()).filter(|&place| timeline.step(place).kind.writes()).collect();
+        let views = sync::map_numbers(windows.len(), |reader| {
+            let (window, own) = (&windows[reader], registers.chains.range(self.readers[reader]));
+            let is_member = |&&place: &&u32| {
+                timeline.step(place).kind.writes() || own.contains(&timeline.step(place).node)
+            };
+            let start = window.iter().copied().min().unwrap_or(0);
+
+            let mut places = writes[..writes.partition_point(|&write| write < start)].to_vec();
+            places.extend(window.iter().filter(is_member));
+            places.extend(&writes[writes.partition_point(|&write| write < start + window.len() as u32)..]);
+            view(reader, &places)
+        });
+        if self.is_causal {
+            Witness::Causal { views, reads_from: reads_from(registers) }
+        } else {
+            Witness::Views(views)
+        }
+    }
+
+    /// The evidence for a violation that follows from these nodes. A write before a read of the initial value is a path by itself.
+    fn refutation(&self, nodes: &[u32]) -> Finding {
+        let registers = self.registers;
+        let precedes = |write: u32, read: u32| {
+            registers.chains.ordered(write, read)
+                || self.is_causal && explain::find_path(registers, write, read).is_some()
+        };
+
+        for &read in nodes.iter().filter(|&&node| registers.source(node) == INITIAL) {
+            let is_rival =
+                |&&node: &&u32| registers.kind(node).writes() && registers.key(node) == registers.key(read);
+            if let Some(&write) = nodes.iter().filter(is_rival).find(|&&write| precedes(write, read)) {
+                return stale_initial(registers, read, write);
+            }
+        }
+        Finding::suspects(registers.ops(nodes), METHOD)
+    }
+}
