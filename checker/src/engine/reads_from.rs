@@ -5,8 +5,8 @@ pub(crate) mod by_key;
 pub(crate) mod decide;
 mod nearly;
 pub(crate) mod saturation;
-mod strategy;
 pub(crate) mod stronger;
+pub(crate) mod table;
 
 use super::judgement::{CheckError, Judgement, Options};
 use super::scope::{Scope, fits};

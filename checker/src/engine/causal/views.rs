@@ -20,7 +20,7 @@ use crate::sync;
 
 const METHOD: &str = "saturation";
 
-/// A step of a [window](super::windows) takes about as long as this many counters of a vector.
+/// A step of a [window](super::timeline) takes about as long as this many counters of a vector.
 const COUNTERS: usize = 4;
 
 /// Decides the scope's model, which is fifo or causal. For each operation, vectors take a counter for each chain, and windows take
@@ -32,7 +32,7 @@ pub(crate) fn decide(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> 
     if registers.chains.len() > 2 * COUNTERS {
         let moments = Moments::new(scope.history, registers);
         if registers.chains.len() > COUNTERS * moments.live_chains(registers) {
-            return super::windows::decide(scope, registers, &moments, meter);
+            return super::timeline::decide(scope, registers, &moments, meter);
         }
     }
 

@@ -7,13 +7,13 @@
 //! - The *client-centric guarantees* are read off the replicas' [logs](crate::engine::client_centric::logs), if there are any.
 //!
 //! # All others
-//! No order of any kind explains a value that nobody wrote. If there is no such value, the [table](super::strategy) selects the
+//! No order of any kind explains a value that nobody wrote. If there is no such value, the [table](super::table) selects the
 //! procedure.
 //!
 //! Procedures name the operations from which a violation follows. This module reduces them to a [small
 //! core](minimise::registers), once.
 
-use super::{saturation, strategy};
+use super::{saturation, table};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::evidence::{OneStep, Refutation, Witness};
@@ -43,7 +43,7 @@ pub(crate) fn decide(scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     let registers = scope.registers(meter)?;
     let mut finding = match registers.sources.thin_air.first() {
         Some(&read) => Finding::one_step(OneStep::ThinAir, registers.op(read), Vec::new(), "values"),
-        None => strategy::decide(scope, &registers, meter)?,
+        None => table::decide(scope, &registers, meter)?,
     };
     finding = certain(scope, &registers, finding);
     finding = with_core(scope, finding, meter)?;

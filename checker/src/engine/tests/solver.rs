@@ -172,7 +172,7 @@ fn simulate(store: Store, random: &mut Random) -> History {
 fn by_timeline(scope: Scope<'_>, registers: &Registers) -> Option<Finding> {
     let meter = &Meter::unlimited();
     if matches!(scope.model, Model::Causal | Model::Fifo) && registers.cas == 0 {
-        return crate::engine::causal::windows::decide(
+        return crate::engine::causal::timeline::decide(
             scope,
             registers,
             &Moments::new(scope.history, registers),
