@@ -47,20 +47,20 @@ pub use crate::problem::crashes::{Crashed, crashed};
 #[doc(hidden)]
 pub use calls::check_calls_within;
 pub use calls::{check_calls, check_calls_after};
-#[doc(hidden)]
-pub use check::resume;
 pub use check::{answer, applies, check};
+#[doc(hidden)]
+pub use check::{check_for, resume};
 pub use judgement::{CheckError, Judgement, Missing, Options};
 pub use labelling::Labelling;
 #[doc(hidden)]
 pub use procedures::RETIRED;
 #[doc(hidden)]
 pub use procedures::{PROCEDURES, Procedure, procedure_named};
-#[doc(hidden)]
-pub use profile::profile_by;
 pub use profile::{Answer as ProfileAnswer, Entry, Profile, profile};
+#[doc(hidden)]
+pub use profile::{is_aside, profile_by};
 #[doc(inline)]
 pub use stream as online;
 #[doc(hidden)]
 pub use violates::violates;
-pub(crate) use violates::{violates_at_length, violates_briefly};
+pub(crate) use violates::{violates_at_length, violates_briefly, violates_for};

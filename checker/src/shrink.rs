@@ -7,10 +7,10 @@ mod one_key;
 mod replicated;
 mod transactions;
 
-use crate::engine::{Judgement, Options, check};
+use crate::engine::{Judgement, Options, check_for};
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, OpId};
-use crate::limits::{self, Meter};
+use crate::limits::{self, Meter, Purpose};
 use crate::minimise::{Case, Reply, Run, Smallest};
 use crate::model::Model;
 use crate::problem::crashes::after_crashes;
@@ -135,9 +135,7 @@ pub fn shrink_around(
     let own = (history.clone(), refutation.clone(), kept.to_vec(), options.clone());
     let work = move || {
         let (history, refutation, kept, options) = &own;
-        limits::within(&options.check.limits, || {
-            limits::briefly(|| shrunk(history, model, spec, refutation, kept, options))
-        })
+        limits::within(&options.check.limits, || shrunk(history, model, spec, refutation, kept, options))
     };
     // If the limit was reached first, the smallest known part is the whole history.
     limits::in_time(limits, work).and_then(|done| done).unwrap_or_else(|_| Shrunk {
@@ -235,11 +233,11 @@ fn shrunk(
         // The report has its proof already, and this part may be as hard as the whole.
         return Shrunk::new(smallest, None);
     }
-    let judgement = check(&smallest.history, model, &left()).ok();
+    let judgement = check_for(Purpose::FULL.briefly(), &smallest.history, model, &left()).ok();
     if judgement.as_ref().is_some_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_))) {
         // Only the whole history shows that nobody made a version. The same may hold for what a call without effect says about a
         // crash.
-        let judgement = check(history, model, &left()).ok();
+        let judgement = check_for(Purpose::FULL.briefly(), history, model, &left()).ok();
         let operations = history.ops().collect();
         return Shrunk {
             operations,
@@ -255,7 +253,13 @@ fn shrunk(
 /// The part of one operation that is a violation by itself.
 fn alone(history: &History, op: OpId, model: Model, spec: SpecKind, options: &ShrinkOptions) -> Shrunk {
     let part = history.subset(&[op], &[]);
-    let judgement = check(&part, model, &Options { spec: Some(spec), ..options.check.clone() }).ok();
+    let judgement = check_for(
+        Purpose::FULL.briefly(),
+        &part,
+        model,
+        &Options { spec: Some(spec), ..options.check.clone() },
+    )
+    .ok();
     Shrunk { operations: vec![op], pending: Vec::new(), history: part, judgement, minimal: true }
 }
 

@@ -24,10 +24,10 @@ mod possible;
 pub use course::{Held, course};
 pub use part::{after_each, allowed};
 
-use crate::engine::{Options, answer, check};
+use crate::engine::{Options, check_for};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
-use crate::limits::{Meter, briefly};
+use crate::limits::{Meter, Purpose};
 use crate::model::Model;
 use crate::spec::{AnyState, Contents, Decoder, Object, Snapshot, SpecKind, has_result, kept, object_of};
 use crate::verdict::Verdict;
@@ -137,7 +137,7 @@ pub fn steps(
     if !matches!(model, Model::Strict | Model::Linearizable | Model::Sequential) || history.is_picture() {
         return None;
     }
-    briefly(|| up_to_misfit(history, model, spec, part, &sharing_the_time(options, spec)))
+    up_to_misfit(history, model, spec, part, &sharing_the_time(options, spec))
 }
 
 /// The options of the next check.
@@ -166,7 +166,7 @@ fn up_to_misfit(
             scene.pending = scene.ops.iter().copied().filter(overlaps).collect();
         }
         let others = scene.without_misfit();
-        match check(&others, model, &options()).ok()?.verdict {
+        match check_for(Purpose::FULL.briefly(), &others, model, &options()).ok()?.verdict {
             Verdict::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
             Verdict::Violated(refutation) => {
                 // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
@@ -224,7 +224,10 @@ fn first_wrong(
         // Results of one instant count one by one, or else the first would be blamed for all.
         let tied = answered[middle + 1..].iter().copied().take_while(|&op| end(op) == until);
         let open: Vec<OpId> = begun.iter().copied().filter(|&op| end(op) > until).chain(tied).collect();
-        match answer(&history.subset(&begun, &open), model, &options()).ok()?.verdict {
+        match check_for(Purpose::ANSWER.briefly(), &history.subset(&begun, &open), model, &options())
+            .ok()?
+            .verdict
+        {
             Verdict::Violated(_) => wrong = middle,
             Verdict::Consistent(_) => right = middle + 1,
             Verdict::Unknown(_) => return None,
@@ -301,7 +304,10 @@ impl<'a> Scene<'a> {
         let history = self.whole.subset(&self.ops, &self.pending);
         let own = |op: OpId| self.ops.binary_search(&op).map(OpId::from_index).ok();
         let misfit = own(self.misfit)?;
-        if !matches!(answer(&history, model, &options()).ok()?.verdict, Verdict::Violated(_)) {
+        if !matches!(
+            check_for(Purpose::ANSWER.briefly(), &history, model, &options()).ok()?.verdict,
+            Verdict::Violated(_)
+        ) {
             return None;
         }
         let order: Vec<OpId> = order.into_iter().map(|op| self.other(op)).collect();
@@ -333,7 +339,10 @@ impl<'a> Scene<'a> {
         };
         let telling = telling(&order, &states, behind, &fits);
         let judge = |instead: &History| {
-            Some(matches!(answer(instead, model, &options()).ok()?.verdict, Verdict::Consistent(_)))
+            Some(matches!(
+                check_for(Purpose::ANSWER.briefly(), instead, model, &options()).ok()?.verdict,
+                Verdict::Consistent(_)
+            ))
         };
         let is_exact = self
             .pending

@@ -1,10 +1,10 @@
 //! Clocks that differ: where a stated error applies, and how large an error would excuse a violation.
 
 use crate::clocked::{clocked, uses_times};
-use tribunal_checker::engine::{Options, answer};
+use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_checker::history::{History, NEVER};
-use tribunal_checker::limits::{Limits, for_verdict_only};
+use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
 use tribunal_report::Outcome;
@@ -77,7 +77,7 @@ pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<String> {
     let options = Options { spec: outcome.spec, settle: outcome.settle, limits };
     let holds = |part: &History, error: i64| {
         let part = part.clone().with_clock_error(error).widened();
-        match for_verdict_only(|| answer(&part, model, &options)).ok()?.verdict {
+        match check_for(Purpose::VERDICT, &part, model, &options).ok()?.verdict {
             Verdict::Unknown(_) => None,
             verdict => Some(matches!(verdict, Verdict::Consistent(_))),
         }

@@ -7,7 +7,7 @@ use crate::{caught, clock_error, overlap};
 use std::time::Instant;
 use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::Stop;
+use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecError;
 use tribunal_checker::verdict::Verdict;
@@ -26,7 +26,7 @@ impl Pipeline {
         }
 
         let begin = Instant::now();
-        let result = caught(|| self.judgement(case, model));
+        let result = caught(|| self.judgement(case, model, Purpose::FULL));
         let mut outcome = Outcome { elapsed: begin.elapsed(), ..self.outcome(case, model) };
 
         match result {
@@ -37,7 +37,12 @@ impl Pipeline {
         outcome
     }
 
-    pub(crate) fn judgement(&self, case: Case<'_>, model: Model) -> Result<Judgement, CheckError> {
+    pub(crate) fn judgement(
+        &self,
+        case: Case<'_>,
+        model: Model,
+        purpose: Purpose,
+    ) -> Result<Judgement, CheckError> {
         let history = &*clocked(case.history, model, self.settle(case.history));
         let wants_witness = self.wants_evidence(history);
         case.supervisor.decide(&Task {
@@ -45,7 +50,7 @@ impl Pipeline {
             model,
             spec: self.reader.spec(),
             settle: self.settle(case.history),
-            wants_witness,
+            purpose: Purpose { wants_witness, ..purpose },
         })
     }
 

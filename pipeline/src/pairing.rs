@@ -10,7 +10,7 @@ use crate::pipeline::{Case, Pipeline};
 use crate::supervisor::Task;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Allowance, Limits, Meter, briefly, for_verdict_only};
+use tribunal_checker::limits::{Allowance, Limits, Meter, Purpose};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
@@ -54,15 +54,15 @@ impl Unpaired {
     pub fn refutation(self, history: &History, spec: SpecKind, limits: &Limits) -> Option<Refutation> {
         let meter = Meter::start(limits);
         let memory = limits.memory.unwrap_or(u64::MAX).min(MEMORY.0 + MEMORY.1 * history.len() as u64);
-        let verdict = |model: Model| {
-            let task = Task { history, model, spec: Some(spec), settle: 0, wants_witness: false };
+        let verdict = |model: Model, purpose: Purpose| {
+            let task = Task { history, model, spec: Some(spec), settle: 0, purpose: purpose.briefly() };
             let limits = Limits { memory: Some(memory), ..meter.rest_of(limits) };
             let allowance = Allowance::new((LOOKS + history.len()) as i64);
-            allowance.during(|| briefly(|| task.run(limits))).ok().map(|judgement| judgement.verdict)
+            allowance.during(|| task.run(limits)).ok().map(|judgement| judgement.verdict)
         };
 
-        let alone = for_verdict_only(|| verdict(Model::Session(Guarantees::MONOTONIC_READS)))?;
-        match matches!(alone, Verdict::Consistent(_)).then(|| verdict(self.pair()))?? {
+        let alone = verdict(Model::Session(Guarantees::MONOTONIC_READS), Purpose::VERDICT)?;
+        match matches!(alone, Verdict::Consistent(_)).then(|| verdict(self.pair(), Purpose::ANSWER))?? {
             Verdict::Violated(refutation) => Some(refutation),
             _ => None,
         }

@@ -7,7 +7,7 @@ use crate::qualify::substance::without_pretence;
 use crate::remarks;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
-use tribunal_checker::limits::Allowance;
+use tribunal_checker::limits::{Allowance, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::verdict::Verdict;
@@ -24,7 +24,10 @@ impl Pipeline {
         let mut judged = |model| match model {
             Model::Strict if !has_instants => Err(CheckError::NoInstants),
             _ if refusal(case.history, model).is_some() => Err(CheckError::NoInstants),
-            _ => self.judgement(case, model),
+            _ if engine::is_aside(case.history, model, required, &options) => {
+                self.judgement(case, model, Purpose::FULL.briefly())
+            }
+            _ => self.judgement(case, model, Purpose::FULL),
         };
         let result = caught(|| engine::profile_by(case.history, required, &options, &mut judged));
         let failed = match result {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::engine::{self, CheckError, Judgement, Options};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Limits, Stop};
+use tribunal_checker::limits::{Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -50,7 +50,7 @@ pub struct Task<'a> {
     pub model: Model,
     pub spec: Option<SpecKind>,
     pub settle: i64,
-    pub wants_witness: bool,
+    pub purpose: Purpose,
 }
 
 impl Task<'_> {
@@ -61,7 +61,6 @@ impl Task<'_> {
     /// # Errors
     /// If the model or the data type does not apply.
     pub fn run(&self, limits: Limits) -> Result<Judgement, CheckError> {
-        let check = if self.wants_witness { engine::check } else { engine::answer };
-        check(self.history, self.model, &self.options(limits))
+        engine::check_for(self.purpose, self.history, self.model, &self.options(limits))
     }
 }

@@ -15,6 +15,7 @@ use crate::{
 };
 use std::borrow::Cow;
 use std::collections::HashSet;
+use tribunal_checker::limits::Purpose;
 use tribunal_explain::make::{in_own_words, printed, settled};
 use tribunal_pipeline::{Task, Unpaired, Violation};
 
@@ -56,7 +57,7 @@ pub(super) fn judge_built_in<S: SequentialSpec>(
 impl Judged {
     fn new(trial: &Trial, kind: SpecKind, history: History, model: Model) -> Result<Self, CallError> {
         let task =
-            Task { history: &history, model, spec: Some(kind), settle: trial.settle, wants_witness: true };
+            Task { history: &history, model, spec: Some(kind), settle: trial.settle, purpose: Purpose::FULL };
         let judgement = task.run(trial.limits.clone())?;
         let kind = if model.takes_single_steps() { judgement.spec } else { kind };
         let history = as_operations(&history, model).unwrap_or(history);

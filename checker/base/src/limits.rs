@@ -27,9 +27,7 @@ pub use saved::SavedSearches;
 #[doc(hidden)]
 pub use scope::apart;
 #[doc(hidden)]
-pub use scope::{
-    Here, ask, ask_at, ask_for, briefly, for_verdict_only, is_brief, wants_small_evidence, within,
-};
+pub use scope::{Here, ask, ask_at, ask_for, within};
 
 use std::fmt;
 use std::sync::Arc;

@@ -77,7 +77,7 @@ fn install(threads: Option<usize>, work: &mut (dyn FnMut() + Send)) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::{briefly, is_brief};
+    use crate::limits::{Procedures, is_left_out};
     use std::sync::mpsc::channel;
     use std::sync::{Barrier, OnceLock};
 
@@ -92,15 +92,15 @@ mod tests {
         pool.install(|| {
             let caller = std::thread::current().id();
             let work = || {
-                assert!(is_brief(), "the caller's own work keeps the context");
+                assert!(is_left_out("sweep"), "the caller's own work keeps the context");
                 both.wait();
                 if std::thread::current().id() != caller {
                     let (sender, receiver) = channel();
-                    pool.spawn(move || sender.send(is_brief()).unwrap());
+                    pool.spawn(move || sender.send(is_left_out("sweep")).unwrap());
                     leaked.set(receiver.recv().unwrap()).unwrap();
                 }
             };
-            briefly(|| share(&work));
+            Procedures::without(vec!["sweep".into()]).during(|| share(&work));
         });
         leaked.into_inner().unwrap()
     }

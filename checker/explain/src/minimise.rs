@@ -2,9 +2,9 @@
 
 use crate::subject::Subject;
 use tribunal_checker::certificate::{OneStep, Refutation};
-use tribunal_checker::engine::{Options, check, crashed};
+use tribunal_checker::engine::{Options, check_for, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
-use tribunal_checker::limits::{Limits, Meter, briefly};
+use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink, shrink_around};
 use tribunal_checker::spec::{SpecKind, replicated};
@@ -143,7 +143,8 @@ pub(crate) fn part_of_steps(subject: Subject<'_>, steps: &Steps, limits: &Limits
     pending.retain(|&op| history.micros(op).any(|micro| micro.function != Function::Write));
 
     let (prefix, options) = (history.subset(&steps.operations, &pending), bounded(subject, limits));
-    let Verdict::Violated(refutation) = briefly(|| check(&prefix, model, &options.check)).ok()?.verdict
+    let Verdict::Violated(refutation) =
+        check_for(Purpose::FULL.briefly(), &prefix, model, &options.check).ok()?.verdict
     else {
         return None;
     };

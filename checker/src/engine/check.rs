@@ -1,11 +1,11 @@
 //! The entry point of the engine: it takes a history, a model and options, and returns a verdict.
 
-use super::dispatch::{self, Saved};
+use super::dispatch::{self, Request};
 use super::judgement::{CheckError, Judgement, Options};
 use super::total_order;
 use crate::evidence::Witness;
 use crate::history::History;
-use crate::limits::{self, Meter, SavedSearches, ask_for_answer};
+use crate::limits::{self, Meter, Purpose, SavedSearches, ask_for_answer};
 use crate::model::Model;
 use crate::problem::plan::Plan;
 use crate::problem::{fit, ignored};
@@ -18,7 +18,7 @@ use std::sync::Arc;
 /// # Errors
 /// If it cannot be checked: the model needs times and there are none, or operations do not fit the data type.
 pub fn check(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
-    in_time(history, model, options, move |history, options| decide(history, model, options, None, true))
+    check_for(Purpose::FULL, history, model, options)
 }
 
 /// Like [`check`], for callers that need only the answer. For a consistent history it may return sooner, with
@@ -30,15 +30,32 @@ pub fn check(history: &History, model: Model, options: &Options) -> Result<Judge
 /// # Complexity
 /// O(n) if the values written to registers are small numbers, each written once.
 pub fn answer(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
-    in_time(history, model, options, move |history, options| decide_without_witness(history, model, options))
+    check_for(Purpose::ANSWER, history, model, options)
+}
+
+/// Like [`check`], with as much evidence and work as a purpose needs.
+///
+/// # Errors
+/// As [`check`].
+pub fn check_for(
+    purpose: Purpose,
+    history: &History,
+    model: Model,
+    options: &Options,
+) -> Result<Judgement, CheckError> {
+    let decide = if purpose.wants_witness { decide } else { decide_without_witness };
+    in_time(history, model, options, move |history, options| {
+        decide(history, model, Request { options, purpose, saved: None })
+    })
 }
 
 /// Tries the pass over the columns of registers, which makes no witness, before the whole check.
 fn decide_without_witness(
     history: &History,
     model: Model,
-    options: &Options,
+    request: Request<'_>,
 ) -> Result<Judgement, CheckError> {
+    let options = request.options;
     let may_be_registers = options.spec.is_none_or(|spec| spec == SpecKind::Register);
     let accepts = || total_order::accepts(history, &Meter::start(&options.limits)).then_some(());
 
@@ -50,7 +67,7 @@ fn decide_without_witness(
         let verdict = Verdict::Consistent(Witness::Omitted);
         return Ok(Judgement::new(model, SpecKind::Register, verdict, total_order::DIRECT));
     }
-    decide(history, model, options, None, false)
+    decide(history, model, request)
 }
 
 /// Like [`check`], but long searches continue from their state in `saved`. They store their state there when they reach a limit
@@ -68,7 +85,7 @@ pub fn resume(
 ) -> Result<Judgement, CheckError> {
     let saved = Arc::clone(saved);
     in_time(history, model, options, move |history, options| {
-        decide(history, model, options, Some(&saved), true)
+        decide(history, model, Request { options, purpose: Purpose::FULL, saved: Some(&saved) })
     })
 }
 
@@ -101,17 +118,10 @@ fn in_time(
 }
 
 /// Classifies the history, follows the plan, and says what the model did not look at.
-fn decide(
-    history: &History,
-    model: Model,
-    options: &Options,
-    saved: Saved<'_>,
-    wants_witness: bool,
-) -> Result<Judgement, CheckError> {
+fn decide(history: &History, model: Model, request: Request<'_>) -> Result<Judgement, CheckError> {
     let model = model.on(history);
-    let found = Plan::new(history, model, options.spec).and_then(|(plan, spec)| {
-        Ok(Judgement { model, spec, ..dispatch::follow(plan, options, saved, wants_witness)? })
-    });
+    let found = Plan::new(history, model, request.options.spec)
+        .and_then(|(plan, spec)| Ok(Judgement { model, spec, ..dispatch::follow(plan, request)? }));
 
     // A step of a user-defined type that failed makes any result meaningless.
     if let Some(fault) = history.custom_fault() {

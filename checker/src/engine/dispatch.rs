@@ -1,57 +1,102 @@
-//! Follows a [`Plan`]: one `match` gives each task to its family of procedures.
+//! Follows a [`Plan`]. One `match` on the model leads to the table of procedures that decides it.
 
 use super::extensions::{isolation, protocols, versioned};
 use super::judgement::{CheckError, Judgement, Options};
-use super::related::{convergence, staleness};
-use super::{reads_from, replicated, total_order};
+use super::reads_from::{self, Table};
+use super::related::{self, convergence, staleness};
+use super::scope::{Scope, fits};
+use super::{causal, client_centric, release, replicated, total_order};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;
-use crate::limits::{Meter, SavedSearches, Stop};
+use crate::limits::{Meter, Purpose, SavedSearches, Stop};
 use crate::model::{Guarantees, Model, clocks};
 use crate::problem::plan::{Family, Plan, Task};
-use crate::spec::SpecKind;
+use crate::spec::{self, SpecKind};
 use crate::verdict::{Unknown, Verdict};
 use std::sync::Arc;
-use tribunal_base::threads::in_pool;
+use tribunal_base::threads::{in_pool, join_for};
 
-/// Where long searches keep their state, if anywhere.
-pub(super) type Saved<'a> = Option<&'a Arc<SavedSearches>>;
+/// The procedures that decide a model on plain operations.
+pub(super) enum Route {
+    Linearizable,
+    Sequential,
+    Registers(&'static Table),
+    /// Sets, lists and counters under a weak model.
+    Replicated,
+    Convergence,
+    Staleness,
+}
+
+pub(super) fn route(model: Model, spec: SpecKind) -> Route {
+    match model {
+        Model::Linearizable | Model::Strict => Route::Linearizable,
+        Model::Sequential => Route::Sequential,
+        _ if spec::replicated::applies(model, spec) => Route::Replicated,
+        Model::Causal | Model::CausalWeak | Model::CausalConvergent | Model::Fifo => {
+            Route::Registers(&causal::TABLE)
+        }
+        Model::Session(_) => Route::Registers(&client_centric::TABLE),
+        Model::Release | Model::Entry | Model::Weak => Route::Registers(&release::TABLE),
+
+        Model::Processor | Model::Cache | Model::Slow => Route::Registers(&related::MEMORIES),
+        Model::Regular | Model::Safe => Route::Registers(&related::ONE_WRITER),
+        Model::Eventual if spec::converges(spec) => Route::Convergence,
+        Model::Eventual => Route::Registers(&related::EVENTUAL),
+        _ if model.is_stale_view() => Route::Staleness,
+        _ => unreachable!("the plan turns {model} into another model, or gives it to an extension"),
+    }
+}
+
+/// What the caller of a check wants.
+#[derive(Clone, Copy)]
+pub(super) struct Request<'a> {
+    pub(super) options: &'a Options,
+    pub(super) purpose: Purpose,
+    /// Where long searches keep their state, if anywhere.
+    pub(super) saved: Option<&'a Arc<SavedSearches>>,
+}
+
+impl Request<'_> {
+    fn meter(&self) -> Meter {
+        Meter::start(&self.options.limits).for_purpose(self.purpose)
+    }
+
+    fn unsaved(self) -> Self {
+        Self { saved: None, ..self }
+    }
+}
 
 /// The result of a plan, on the threads that the limits allow.
-pub(super) fn follow(
-    plan: Plan<'_>,
-    options: &Options,
-    saved: Saved<'_>,
-    wants_witness: bool,
-) -> Result<Judgement, CheckError> {
-    in_pool(options.limits.threads, || {
+pub(super) fn follow(plan: Plan<'_>, request: Request<'_>) -> Result<Judgement, CheckError> {
+    let with_witness = Request { purpose: Purpose { wants_witness: true, ..request.purpose }, ..request };
+
+    in_pool(request.options.limits.threads, || {
         let (mut judgement, task) = match plan {
-            Plan::Direct(task) => (solve_for(&task, options, saved, wants_witness)?, task),
-            Plan::Clocked(task) => (solve_with_clocks(&task, options, saved)?, task),
-            Plan::Supposed(task) => (solve_by_supposing(&task, options)?, task),
+            Plan::Direct(task) => (solve(&task, request)?, task),
+            Plan::Clocked(task) => (solve_with_clocks(&task, with_witness)?, task),
+            Plan::Supposed(task) => (solve_by_supposing(&task, with_witness)?, task),
         };
         judgement.notes.extend(task.notes);
         Ok(judgement)
     })
 }
 
-fn solve(task: &Task<'_>, options: &Options, saved: Saved<'_>) -> Result<Judgement, CheckError> {
-    solve_for(task, options, saved, true)
-}
-
-/// Without `wants_witness`, a pass may have [`Witness::Omitted`].
-fn solve_for(
-    task: &Task<'_>,
-    options: &Options,
-    saved: Saved<'_>,
-    wants_witness: bool,
-) -> Result<Judgement, CheckError> {
+fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError> {
     let &Task { ref history, model, spec, family, .. } = task;
-    let meter = Meter::start(&options.limits);
+    let (Request { options, saved, .. }, meter) = (request, request.meter());
     let of_verdict = |(verdict, method)| Judgement::new(model, spec, verdict, method);
 
     match family {
+        Family::Plain => match route(model, spec) {
+            Route::Linearizable | Route::Sequential => {
+                total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict)
+            }
+            Route::Registers(table) => solve_registers(table, task, options, &meter.saving(saved)),
+            Route::Replicated => replicated::judge(history, model, spec, options, &meter),
+            Route::Convergence => convergence::judge(history, spec, options),
+            Route::Staleness => staleness::judge(history, model, spec, options, &meter),
+        },
         Family::Protocol(promises, log) => protocols::judge(history, log, promises, spec, options),
         Family::Store(store) => versioned::judge(store, history, model, options),
         Family::Log(log) => Ok(versioned::judge_log(log, model, options)),
@@ -59,24 +104,54 @@ fn solve_for(
         Family::Buffered => total_order::decide_buffered(history, spec, &meter.saving(saved)).map(of_verdict),
         Family::Versioned => versioned::judge_counted(history, model, spec, &meter).map(of_verdict),
         Family::Levels => total_order::decide_plain(history, model, spec, &meter).map(of_verdict),
-        Family::Isolation(level) => isolation::judge(history, model, level, spec, options, saved),
-        Family::Convergence => convergence::judge(history, spec, options),
-        Family::Staleness => staleness::judge(history, model, spec, options),
-        Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved, wants_witness),
-        Family::Replicated => replicated::judge(history, model, spec, options, wants_witness),
-        Family::TotalOrder => total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict),
+        Family::Isolation(level) => isolation::judge(history, model, level, spec, options, saved, &meter),
     }
 }
 
+fn solve_registers(
+    table: &Table,
+    task: &Task<'_>,
+    options: &Options,
+    meter: &Meter,
+) -> Result<Judgement, CheckError> {
+    let &Task { ref history, model, spec, .. } = task;
+    fits(history)?;
+
+    let scope = Scope {
+        settle: options.settle,
+        witness: meter.purpose().wants_witness,
+        ..Scope::new(history, model)
+    };
+    let (decided, mut notes) = join_for(
+        history.len(),
+        || reads_from::decide(table, scope, meter),
+        || if model.is_synchronised() { release::notes(history, model) } else { Vec::new() },
+    );
+
+    Ok(match decided {
+        Ok(finding) => {
+            let verdict = finding.evidence.map_or_else(Verdict::Violated, Verdict::Consistent);
+            let judgement = Judgement::new(model, spec, verdict, finding.method);
+            notes.extend(finding.notes);
+            Judgement { vacuous: finding.vacuous, labelling: finding.labelling, notes, ..judgement }
+        }
+        Err(reason) => {
+            let progress = format!("{} operations, {} bytes of tables", history.len(), meter.spent());
+            let verdict = Verdict::Unknown(Unknown { reason, progress });
+            Judgement { notes, ..Judgement::new(model, spec, verdict, "search") }
+        }
+    })
+}
+
 /// Checks registers by an encoding of their vector clocks, or without them if they do not count.
-fn solve_with_clocks(plain: &Task<'_>, options: &Options, saved: Saved<'_>) -> Result<Judgement, CheckError> {
+fn solve_with_clocks(plain: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError> {
     let model = plain.model;
     let is_violated = |found: &Judgement| matches!(found.verdict, Verdict::Violated(_));
 
     // All four guarantees have a much smaller encoding than any single one.
     let first = if let Model::Session(_) = model { Model::Session(Guarantees::ALL) } else { model };
-    let Some(found) = solve_encoded(&plain.history, first, options, saved) else {
-        return solve(plain, options, saved);
+    let Some(found) = solve_encoded(&plain.history, first, request) else {
+        return solve(plain, request);
     };
     if !is_violated(&found) {
         return Ok(found);
@@ -84,21 +159,21 @@ fn solve_with_clocks(plain: &Task<'_>, options: &Options, saved: Saved<'_>) -> R
 
     // A violation that shows without the clocks is easier to understand. But one order of everything would need a search.
     if !model.is_one_view()
-        && let Some(found) = solve(plain, options, None).ok().filter(is_violated)
+        && let Some(found) = solve(plain, request.unsaved()).ok().filter(is_violated)
     {
         return Ok(found);
     }
     if first == model {
         return Ok(found);
     }
-    solve_encoded(&plain.history, model, options, saved).map_or_else(|| solve(plain, options, saved), Ok)
+    solve_encoded(&plain.history, model, request).map_or_else(|| solve(plain, request), Ok)
 }
 
 /// The result of the encoding for a model, with its evidence in terms of the history. `None` if the clocks do not count.
-fn solve_encoded(history: &History, model: Model, options: &Options, saved: Saved<'_>) -> Option<Judgement> {
+fn solve_encoded(history: &History, model: Model, request: Request<'_>) -> Option<Judgement> {
     let (encoded, encoded_model) = clocks::encode(history, model)?;
     let task = Task::new(&encoded, encoded_model, SpecKind::Register).ok()?;
-    let found = solve(&task, options, saved).ok()?;
+    let found = solve(&task, request).ok()?;
 
     let verdict = match found.verdict {
         Verdict::Consistent(witness) => {
@@ -111,9 +186,9 @@ fn solve_encoded(history: &History, model: Model, options: &Options, saved: Save
 }
 
 /// Checks transactions, some of which were ended by crashes. Isolation levels know no latest instants, so those are supposed.
-fn solve_by_supposing(task: &Task<'_>, options: &Options) -> Result<Judgement, CheckError> {
+fn solve_by_supposing(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError> {
     let &Task { ref history, model, spec, .. } = task;
-    let solve_supposed = |supposed: &History| solve(&Task::new(supposed, model, spec)?, options, None);
+    let solve_supposed = |supposed: &History| solve(&Task::new(supposed, model, spec)?, request.unsaved());
 
     // Give them unlimited time to take effect. If that is not consistent, no other choice is.
     let doubtful: Vec<OpId> = history.ops().filter(|&op| history.is_doubtful(op)).collect();
@@ -138,6 +213,6 @@ fn solve_by_supposing(task: &Task<'_>, options: &Options) -> Result<Judgement, C
             ..judgement
         });
     }
-    let (verdict, method) = total_order::decide_plain(history, model, spec, &Meter::start(&options.limits))?;
+    let (verdict, method) = total_order::decide_plain(history, model, spec, &request.meter())?;
     Ok(Judgement::new(model, spec, verdict, method))
 }

@@ -27,12 +27,17 @@ pub(crate) struct Finding {
 }
 
 impl Finding {
+    /// The same, as the result of the procedure with this name.
+    pub(crate) fn by(self, method: &'static str) -> Self {
+        Self { method, ..self }
+    }
+
     /// Consistent.
-    pub(crate) fn holds(witness: Witness, method: &'static str) -> Self {
+    pub(crate) fn holds(witness: Witness) -> Self {
         Self {
             evidence: Ok(witness),
             suspected: false,
-            method,
+            method: "search",
             vacuous: false,
             labelling: None,
             staleness: None,
@@ -41,26 +46,18 @@ impl Finding {
     }
 
     /// Violated.
-    pub(crate) fn broken(refutation: Refutation, method: &'static str) -> Self {
-        Self {
-            evidence: Err(refutation),
-            suspected: false,
-            method,
-            vacuous: false,
-            labelling: None,
-            staleness: None,
-            notes: Vec::new(),
-        }
+    pub(crate) fn broken(refutation: Refutation) -> Self {
+        Self { evidence: Err(refutation), ..Self::holds(Witness::Omitted) }
     }
 
     /// Violated, as follows from these operations and their sources. The procedures report only that.
     /// [`decide`](super::reads_from::decide) reduces it to a small core if evidence is needed.
-    pub(crate) fn suspects(operations: Vec<OpId>, method: &'static str) -> Self {
-        Self { suspected: true, ..Self::broken(Refutation::core(operations, true), method) }
+    pub(crate) fn suspects(operations: Vec<OpId>) -> Self {
+        Self { suspected: true, ..Self::broken(Refutation::core(operations, true)) }
     }
 
     /// A rule that one operation breaks by itself.
-    pub(crate) fn one_step(kind: OneStep, read: OpId, with: Vec<OpId>, method: &'static str) -> Self {
-        Self::broken(Refutation::OneStep { kind, read, with }, method)
+    pub(crate) fn one_step(kind: OneStep, read: OpId, with: Vec<OpId>) -> Self {
+        Self::broken(Refutation::OneStep { kind, read, with })
     }
 }

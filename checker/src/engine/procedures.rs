@@ -24,6 +24,12 @@ const fn search(name: &'static str, decides: &'static str) -> Procedure {
     Procedure { name, decides, needs: "time: hard histories take exponentially long", optional: false }
 }
 
+const fn scan(name: &'static str, decides: &'static str) -> Procedure {
+    Procedure { name, decides, needs: "nothing", optional: false }
+}
+
+const SOURCES: &str = "known sources of all reads";
+
 /// All procedures, in the order in which a check may reach them.
 pub const PROCEDURES: &[Procedure] = &[
     procedure(
@@ -160,7 +166,27 @@ pub const PROCEDURES: &[Procedure] = &[
         "a stronger model that is quick to check",
     ),
     procedure("nearly-linearizable", "the same, where a few reads were stale", "a linearizable rest"),
-    procedure("saturation", "weaker models, by the orders that are forced", "known sources of all reads"),
+    scan("logs", "session guarantees, by the logs of the replicas"),
+    scan("scan", "eventual, regular and safe, in one pass"),
+    procedure(
+        "saturation",
+        "weaker models of sets, lists and counters, by the orders that are forced; leaving it out also leaves out the next ten",
+        SOURCES,
+    ),
+    procedure("timeline", "causal and fifo, by reordering a window for each process", SOURCES),
+    procedure("session-graph", "one session guarantee, and some pairs", SOURCES),
+    procedure(
+        "arbitration",
+        "causal-weak, causal-convergent and client-centric, by ordering the writes",
+        SOURCES,
+    ),
+    procedure("vector-clocks", "the same, for short histories or very stale reads", SOURCES),
+    procedure("all-guarantees", "some session guarantees, of what has all four", SOURCES),
+    procedure("monotonic-graph", "monotonic reads together with other session guarantees", SOURCES),
+    procedure("sync-order", "release, entry and weak, by repairing an order of the lock operations", SOURCES),
+    procedure("cache-orders", "cache consistency, key by key", SOURCES),
+    procedure("slow-views", "slow consistency, for each process and key", SOURCES),
+    procedure("processor-views", "processor consistency, by repairing the orders of the writes", SOURCES),
     procedure(
         "write-orders",
         "processor consistency, by orders of the writes",

@@ -7,13 +7,13 @@
 //! A model that is hard for this history waits for the next round, which allows more steps. By then its verdict often follows
 //! from another one.
 
-use super::check::{applies, check};
+use super::check::{applies, check_for};
 use super::judgement::{CheckError, Judgement, Options};
 use super::weaken::weaken;
 use crate::evidence::Certificate;
 use crate::history::History;
 use crate::isolation::{has_transactions, level_of, meant_by};
-use crate::limits::{Allowance, briefly};
+use crate::limits::{Allowance, Purpose};
 use crate::model::{Guarantees, Model};
 use crate::problem::contains::Lattice;
 use crate::problem::crashes;
@@ -117,7 +117,19 @@ const GROWTH: i64 = 16;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub fn profile(history: &History, others: &[Model], options: &Options) -> Result<Profile, CheckError> {
-    profile_by(history, others, options, &mut |model| check(history, model, options))
+    profile_by(history, others, options, &mut |model| {
+        let is_brief = is_aside(history, model, others, options);
+        check_for(Purpose { is_brief, ..Purpose::FULL }, history, model, options)
+    })
+}
+
+/// Whether a profile should check a model only briefly. A hard counter is hard for nine weak models, so only those that were `asked`
+/// for get their whole budget.
+#[must_use]
+pub fn is_aside(history: &History, model: Model, asked: &[Model], options: &Options) -> bool {
+    model.is_replicated()
+        && !asked.contains(&model)
+        && applies(history, model, options).is_ok_and(|spec| replicated::applies(model, spec))
 }
 
 /// Like [`profile`], but `judge` checks each model, so the caller can give each one its own limits. It is asked up to three
@@ -148,14 +160,7 @@ pub fn profile_by(
         (history.is_protocol() && Model::promises(history).next().is_none()).then_some(Model::Linearizable);
     let rest = Model::promises(history).chain(others.iter().map(|model| model.on(history))).chain(nothing);
     let models = levels.chain(named).chain(recovery).chain(rest).collect();
-    // A hard counter is hard for nine weak models, so only those that were asked for get their whole budget.
-    let mut judge = |model: Model| {
-        let is_aside = model.is_replicated()
-            && !others.contains(&model)
-            && applies(history, model, options).is_ok_and(|spec| replicated::applies(model, spec));
-        if is_aside { briefly(|| judge(model)) } else { judge(model) }
-    };
-    let mut entries = in_rounds(history, models, (options, &lattice), &mut judge)?;
+    let mut entries = in_rounds(history, models, (options, &lattice), judge)?;
     let named = Model::NAMED.iter().chain(Model::RECOVERY).copied();
     let all: Vec<Model> = named.chain(Model::levels()).collect();
     let place = |model: Model| all.iter().position(|&named| model == named).unwrap_or(usize::MAX);
@@ -323,6 +328,7 @@ fn judge(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::engine::check;
     use crate::limits::Meter;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};

@@ -1,56 +1,116 @@
-//! Models of registers that are not one view of everything: from a question to a verdict.
+//! What the weaker models of registers share. They ask for several orders, and all begin with who read from whom.
+//!
+//! No order of any kind explains a value that nobody wrote. If there is no such value, the model's [`Table`] selects the procedure.
+//! That names the operations from which a violation follows, and this module reduces them to a [small core](minimise::registers).
 
 pub(crate) mod assume;
 pub(crate) mod by_key;
-pub(crate) mod decide;
 mod nearly;
+pub(crate) mod rows;
 pub(crate) mod saturation;
-pub(crate) mod stronger;
-pub(crate) mod table;
+mod stronger;
+mod table;
 
-use super::judgement::{CheckError, Judgement, Options};
-use super::scope::{Scope, fits};
-use crate::engine::release::lock_notes;
-use crate::history::History;
-use crate::limits::{Meter, SavedSearches};
-use crate::model::Model;
-use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
-use decide::decide;
-use std::sync::Arc;
+use super::finding::Finding;
+use super::scope::Scope;
+use crate::evidence::{OneStep, Refutation, Witness};
+use crate::history::{OpId, Outcome};
+use crate::limits::{Meter, Stop, search_by};
+use crate::minimise;
+use crate::model::{Guarantees, Model};
+use crate::problem::reads_from::Registers;
+use rustc_hash::FxHashSet;
 
-/// Checks a history of registers against a model that is not one view of everything.
+pub(crate) use table::{Found, Premise, Question, Row, Table};
+
+/// Checks a history of registers by the table of its model.
 ///
 /// # Errors
-/// If an operation does not fit.
-pub(crate) fn judge(
-    history: &History,
-    model: Model,
-    spec: SpecKind,
-    options: &Options,
-    saved: Option<&Arc<SavedSearches>>,
-    witness: bool,
-) -> Result<Judgement, CheckError> {
-    fits(history)?;
-    let meter = Meter::start(&options.limits).saving(saved);
-    let scope = Scope { settle: options.settle, witness, ..Scope::new(history, model) };
-    let notes = || if model.is_synchronised() { lock_notes::notes(history, model) } else { Vec::new() };
-    let (decided, notes) = tribunal_base::threads::join_for(history.len(), || decide(scope, &meter), notes);
-    Ok(match decided {
-        Ok(finding) => {
-            let labelling = finding.labelling;
-            let verdict = match finding.evidence {
-                Ok(witness) => Verdict::Consistent(witness),
-                Err(refutation) => Verdict::Violated(refutation),
-            };
-            let notes = notes.into_iter().chain(finding.notes).collect();
-            let judgement = Judgement::new(model, spec, verdict, finding.method);
-            Judgement { vacuous: finding.vacuous, labelling, notes, ..judgement }
+/// The limit that was reached.
+pub(crate) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
+    if let Some(finding) = (table.scan)(scope) {
+        return with_core(table, scope, finding, meter);
+    }
+
+    let registers = &scope.registers(meter)?;
+    let finding = match registers.sources.thin_air.first() {
+        Some(&read) => Finding::one_step(OneStep::ThinAir, registers.op(read), Vec::new()).by("values"),
+        None => Question { table, scope, registers, meter }.decide(table.rows)?,
+    };
+    let mut finding = with_core(table, scope, certain(scope, registers, finding), meter)?;
+
+    if let Ok(Witness::Synchronised { sync_order, .. }) = &finding.evidence
+        && scope.evidence
+        && finding.labelling.is_none()
+    {
+        finding.labelling = (table.label)(scope, registers, sync_order, meter)?;
+    }
+
+    // What clients observe never violates it. Only a cas, or a value that nobody wrote, can.
+    finding.vacuous |= scope.model == Model::Session(Guarantees::MONOTONIC_WRITES)
+        && registers.cas == 0
+        && finding.evidence.is_ok();
+    finding.notes.extend(registers.notes());
+    Ok(finding)
+}
+
+/// Runs the [scan](Table::scan) of a table under its name.
+pub(crate) fn scanned(name: &'static str, scan: impl FnOnce() -> Finding) -> Finding {
+    search_by(name, |_| true, scan).by(name)
+}
+
+/// A cas of unknown outcome does not show a violation by itself. The operations that read from it are needed to show that it
+/// happened.
+fn certain(scope: Scope<'_>, registers: &Registers, finding: Finding) -> Finding {
+    let Err(Refutation::OneStep { read, with, .. }) = &finding.evidence else { return finding };
+    if scope.history.outcome(*read) == Outcome::Ok {
+        return finding;
+    }
+    let mut met = vec![*read];
+    met.extend(with);
+    let mut node = registers.nodes().find(|&node| registers.op(node) == *read);
+    while let Some(cas) = node.filter(|&node| scope.history.outcome(registers.op(node)) == Outcome::Info) {
+        node = registers.nodes().find(|&other| registers.source(other) == cas);
+        match node.map(|reader| registers.op(reader)) {
+            Some(reader) if !met.contains(&reader) => met.push(reader),
+            _ => break,
         }
-        Err(reason) => {
-            let progress = format!("{} operations, {} bytes of tables", history.len(), meter.spent());
-            let verdict = Verdict::Unknown(Unknown { reason, progress });
-            Judgement { notes, ..Judgement::new(model, spec, verdict, "search") }
-        }
-    })
+    }
+    Finding::suspects(met).by(finding.method)
+}
+
+/// Makes a small core of the operations from which a violation follows, where evidence matters.
+///
+/// # Errors
+/// The limit that was reached.
+pub(crate) fn with_core(
+    table: &Table,
+    scope: Scope<'_>,
+    finding: Finding,
+    meter: &Meter,
+) -> Result<Finding, Stop> {
+    let Err(Refutation::Core { operations, .. }) = &finding.evidence else { return Ok(finding) };
+    if !finding.suspected || !scope.evidence {
+        return Ok(finding);
+    }
+    let kept: Vec<OpId> = scope.history.ops().filter(|&op| scope.keeps(op)).collect();
+    let meter = &meter.with_work(meter.worked() + crate::engine::solver::SHRINKING);
+    let violates = |part: &FxHashSet<OpId>| {
+        // A check passes over all operations of its history, so a small part is copied.
+        let holds = if scope.model != Model::Eventual && scope.history.len() > 64 * part.len() {
+            let history = &scope.history.subset(&Vec::from_iter(part.iter().copied()), &[]);
+            verdict(table, Scope { history, keep: Some(&history.ops().collect()), ..scope }, meter)
+        } else {
+            verdict(table, Scope { keep: Some(part), ..scope }, meter)
+        };
+        if holds == Err(Stop::Budget) { Ok(false) } else { Ok(!holds?) }
+    };
+    let refutation =
+        minimise::registers::core(scope.history, scope.model, &kept, operations, &violates, meter.purpose())?;
+    Ok(Finding { evidence: Err(refutation), suspected: false, ..finding })
+}
+
+/// Returns only whether the model holds.
+pub(crate) fn verdict(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<bool, Stop> {
+    Ok(decide(table, Scope { evidence: false, ..scope }, meter)?.evidence.is_ok())
 }

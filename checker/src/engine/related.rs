@@ -1,9 +1,62 @@
-//! The models that are related to the six of the core.
+//! The models beside the six of the core: processor, cache and slow, eventual, the bounds of staleness, and lost writes after crashes.
 
-pub(crate) mod cache;
-pub(crate) mod convergence;
-pub(crate) mod eventual;
-pub(crate) mod processor;
-pub(crate) mod slow;
-pub(crate) mod staleness;
-pub(crate) mod write_orders;
+mod cache;
+pub(super) mod convergence;
+mod eventual;
+mod processor;
+mod slow;
+pub(super) mod staleness;
+mod write_orders;
+
+use super::reads_from::Row::{ByKey, Guess, Known};
+use super::reads_from::rows::{self, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, WHOLE};
+use super::reads_from::{Found, Premise, Question, Table, scanned};
+use crate::model::Model;
+use crate::problem::reads_from::Runs;
+
+/// Processor, cache and slow.
+#[rustfmt::skip]
+pub(super) const MEMORIES: Table = Table {
+    rows: &[
+        Guess("stronger-model",  &[LONG, HARD, WHOLE, MAY_HOLD],               rows::stronger),
+        ByKey,
+        Known("cache-orders",    &[CACHE],                                     by_cache),
+        Known("slow-views",      &[SLOW, NO_CAS],                              by_slow),
+        Known("processor-views", &[PROCESSOR, NO_CAS],                         processor::decide),
+        Guess("write-orders",    &[REPEATED, LONG, PROCESSOR, WHOLE, CERTAIN], by_write_orders),
+        Guess("assumed-sources", &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD],   rows::assume_briefly),
+        Guess("solver-windows",  &[REPEATED, LARGE, WHOLE, CHECKABLE],         rows::solve_windows),
+        Guess("assumed-sources", &[REPEATED, LARGE, NO_CAS],                   rows::assume_patiently),
+    ],
+    ..Table::SOLVER
+};
+
+pub(super) const EVENTUAL: Table =
+    Table { scan: |scope| Some(scanned("scan", || eventual::decide(scope))), ..Table::SOLVER };
+
+/// Regular and safe.
+pub(super) const ONE_WRITER: Table =
+    Table { scan: |scope| Some(scanned("scan", || staleness::decide_one_writer(scope))), ..Table::SOLVER };
+
+const ANOTHER: &str = "the model is another one";
+const CACHE: Premise = Premise { holds: |asked| asked.scope.model == Model::Cache, otherwise: ANOTHER };
+const SLOW: Premise = Premise { holds: |asked| asked.scope.model == Model::Slow, otherwise: ANOTHER };
+const PROCESSOR: Premise =
+    Premise { holds: |asked| asked.scope.model == Model::Processor, otherwise: ANOTHER };
+
+const CERTAIN: Premise = Premise {
+    holds: |asked| !asked.scope.history.has_latest(),
+    otherwise: "a crash has cut off an operation",
+};
+
+fn by_cache(asked: Question<'_>) -> Found {
+    cache::cache(asked.registers, asked.meter).map(Some)
+}
+
+fn by_slow(asked: Question<'_>) -> Found {
+    slow::slow(asked.scope, asked.registers, &Runs::new(asked.registers), asked.meter).map(Some)
+}
+
+fn by_write_orders(asked: Question<'_>) -> Found {
+    write_orders::holds(asked.scope, asked.registers, asked.meter)
+}

@@ -1,4 +1,34 @@
 //! Release, entry and weak consistency.
+//!
+//! The synchronisation operations have one order, which extends program order and real time, and in which no conflicting holds of a
+//! lock overlap. It gives *happens-before*. The writes to each key have one order that extends happens-before and program order. A read
+//! returns no later write, and none that is overwritten by a write before the read, where either of these two orders counts.
+//!
+//! | model | what happens before what |
+//! | --- | --- |
+//! | weak | each synchronisation operation, before all later ones |
+//! | release | a release, before the later acquires of its lock |
+//! | entry | the same, but only for the keys that the lock guards |
 
-pub(crate) mod lock_notes;
-pub(crate) mod sync_order;
+mod lock_notes;
+mod sync_order;
+
+use super::reads_from::Row::{Guess, Known};
+use super::reads_from::Table;
+use super::reads_from::rows::{self, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, WHOLE};
+
+pub(super) use lock_notes::notes;
+
+#[rustfmt::skip]
+pub(super) const TABLE: Table = Table {
+    rows: &[
+        Guess("stronger-model",  &[LONG, REPEATED, WHOLE, MAY_HOLD],         rows::stronger),
+        // It passes if no order that it tries explains the reads, although none is ruled out.
+        Known("sync-order",      &[],                                        sync_order::decide),
+        Guess("assumed-sources", &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD], rows::assume_briefly),
+        Guess("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
+        Guess("assumed-sources", &[REPEATED, LARGE, NO_CAS],                 rows::assume_patiently),
+    ],
+    label: sync_order::labelled,
+    ..Table::SOLVER
+};

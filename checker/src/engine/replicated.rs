@@ -17,7 +17,7 @@ use super::solver::replicated::solve;
 use super::total_order;
 use crate::evidence::{ENUMERABLE, Refutation, Witness};
 use crate::history::{History, OpId};
-use crate::limits::{self, Allowance, Limits, Meter, Stop, ask_for_answer, search_by, try_ask};
+use crate::limits::{self, Allowance, Limits, Meter, Purpose, Stop, ask_for_answer, search_by, try_ask};
 use crate::minimise::replicated::{closed, smallest};
 use crate::model::Model;
 use crate::problem::replicated::ops;
@@ -45,9 +45,9 @@ pub(super) fn judge(
     model: Model,
     spec: SpecKind,
     options: &Options,
-    wants_witness: bool,
+    meter: &Meter,
 ) -> Result<Judgement, CheckError> {
-    let meter = &Meter::start(&options.limits);
+    let wants_witness = meter.purpose().wants_witness;
     let events = &Events::of(history, spec).map_err(|unfit| CheckError::of_events(model, unfit))?;
     let question = Question { history, events, model, wants_witness, limits: &options.limits, meter };
 
@@ -87,7 +87,7 @@ impl Question<'_> {
         if let Some(finding) =
             try_ask("saturation", || saturation::decide(events, model, wants_witness, meter))?
         {
-            return Ok(finding);
+            return Ok(finding.by("saturation"));
         }
 
         let mut suspects = Vec::new();
@@ -96,7 +96,7 @@ impl Question<'_> {
             witness = try_ask("assumed-sources", || self.guess(&mut suspects))?;
         }
         if let Some(witness) = witness.or_else(|| self.stronger(Model::Sequential)) {
-            return Ok(Finding::holds(witness, "search"));
+            return Ok(Finding::holds(witness));
         }
 
         search_by("search-of-views", Result::is_ok, || {
@@ -107,12 +107,12 @@ impl Question<'_> {
             }
 
             let work = match self.limits.timeout {
-                _ if limits::is_brief() => BRIEF_WORK,
+                _ if meter.purpose().is_brief => BRIEF_WORK,
                 Some(_) => u64::MAX,
                 None => WORK,
             };
             Ok(match solve(events, model, &meter.with_work(work))? {
-                Some(visibility) => Finding::holds(Witness::Visibility(visibility), "search"),
+                Some(visibility) => Finding::holds(Witness::Visibility(visibility)),
                 None => self.core(history.ops().filter(|&op| !events.of_op(op).is_empty()).collect()),
             })
         })
@@ -121,21 +121,20 @@ impl Question<'_> {
     /// The witness of a model of one order, if it is found quickly.
     fn stronger(&self, model: Model) -> Option<Witness> {
         let history = self.history;
-        if history.len() <= ENUMERABLE
-            || !crate::problem::plan::is_one_order(history, model, self.events.spec)
-        {
+        if history.len() <= ENUMERABLE || !crate::problem::plan::is_one_order(history, model) {
             return None;
         }
 
+        let purpose = Purpose { wants_small_evidence: false, ..self.meter.purpose() };
         let limits = self.meter.rest_of(self.limits);
-        let check = || total_order::decide(history, model, self.events.spec, &Meter::start(&limits));
+        let check = || {
+            total_order::decide(history, model, self.events.spec, &Meter::start(&limits).for_purpose(purpose))
+        };
         let allowance = Allowance::new((LOOKS + history.len() / OPERATIONS_PER_LOOK) as i64);
 
-        ask_for_answer("stronger-model", || {
-            match allowance.during(|| limits::within(&limits, || limits::for_verdict_only(check))) {
-                Ok(Ok((Verdict::Consistent(witness), _))) => Some(witness),
-                _ => None,
-            }
+        ask_for_answer("stronger-model", || match allowance.during(|| limits::within(&limits, check)) {
+            Ok(Ok((Verdict::Consistent(witness), _))) => Some(witness),
+            _ => None,
         })
     }
 
@@ -175,12 +174,13 @@ impl Question<'_> {
 
     /// The refutation by a violated part, which is made small.
     fn core(&self, mut part: Vec<OpId>) -> Finding {
-        if limits::wants_small_evidence() {
-            let meter = &self.meter.with_work(if limits::is_brief() { BRIEF_WORK } else { WORK / 4 });
+        if self.meter.purpose().wants_small_evidence {
+            let meter =
+                &self.meter.with_work(if self.meter.purpose().is_brief { BRIEF_WORK } else { WORK / 4 });
             part = smallest(self.events, &part, &mut |part| self.violates(part, meter));
         }
 
         let is_exhausted = part.len() > ENUMERABLE;
-        Finding::broken(Refutation::core(part, is_exhausted), "search")
+        Finding::broken(Refutation::core(part, is_exhausted))
     }
 }

@@ -21,12 +21,14 @@ pub(crate) struct Scope<'a> {
     pub(crate) evidence: bool,
     /// Whether the evidence matters also if the model holds.
     pub(crate) witness: bool,
+    /// The work of the solver until it first saves its state. The default takes some seconds.
+    pub(crate) first_epoch: u64,
 }
 
 impl<'a> Scope<'a> {
     /// All of a history.
     pub(crate) fn new(history: &'a History, model: Model) -> Self {
-        Self { history, model, keep: None, settle: 0, evidence: true, witness: true }
+        Self { history, model, keep: None, settle: 0, evidence: true, witness: true, first_epoch: 1 << 28 }
     }
 
     pub(crate) fn wants_witness(&self) -> bool {

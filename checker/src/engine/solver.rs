@@ -37,12 +37,10 @@ mod witness;
 use super::finding::Finding;
 use super::scope::Scope;
 use crate::evidence::Witness;
-use crate::limits::{Meter, Stop, wants_small_evidence};
+use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{Kind, Moments, NONE, Registers, UNKNOWN};
 use crate::sort;
 use encoding::{Encoding, Problem};
-
-const METHOD: &str = "search";
 
 /// The graphs of more operations than this would not fit.
 pub(super) const MOST_NODES: usize = 1 << 15;
@@ -83,15 +81,15 @@ pub(crate) fn decide(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> 
             (Some(found), _) => witness = found,
             (None, _) => {
                 let mut nodes = registers.nodes().collect();
-                if scope.evidence && wants_small_evidence() {
+                if scope.evidence && meter.purpose().wants_small_evidence {
                     // Whatever ends this, the nodes so far are violated.
                     _ = shrink(problem, &viewers, &mut nodes, &meter.with_work(own.worked() + SHRINKING));
                 }
-                return Ok(Finding::suspects(registers.ops(&nodes), METHOD));
+                return Ok(Finding::suspects(registers.ops(&nodes)));
             }
         }
     }
-    Ok(Finding::holds(witness, METHOD))
+    Ok(Finding::holds(witness))
 }
 
 /// The possible sources of a read: the most recent first, and those from the future last.

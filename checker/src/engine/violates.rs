@@ -1,14 +1,15 @@
 //! Whether a history is violated, without evidence: what a shrinker asks again and again.
 
-use super::check::check;
+use super::check::check_for;
+use super::dispatch::{Route, route};
 use super::judgement::Options;
-use super::reads_from::decide;
+use super::reads_from;
 use super::related::staleness;
 use super::scope::Scope;
 use super::solver;
 use super::total_order;
 use crate::history::History;
-use crate::limits::{Meter, for_verdict_only};
+use crate::limits::{Meter, Purpose};
 use crate::model::Model;
 use crate::problem::plan::{Family, Task};
 use crate::spec::SpecKind;
@@ -24,9 +25,20 @@ use tribunal_base::threads::in_pool;
 /// That of a verdict. No certificate is made.
 #[must_use]
 pub fn violates(history: &History, model: Model, spec: SpecKind, options: &Options) -> Option<bool> {
-    let meter = Meter::start(&options.limits);
+    violates_for(Purpose::VERDICT, history, model, spec, options)
+}
+
+/// Like [`violates`], with the work that a purpose allows.
+pub(crate) fn violates_for(
+    purpose: Purpose,
+    history: &History,
+    model: Model,
+    spec: SpecKind,
+    options: &Options,
+) -> Option<bool> {
+    let meter = Meter::start(&options.limits).for_purpose(purpose);
     let model = if model.is_stale_view() { model.on(history) } else { model };
-    let (is_violated, _) = violates_briefly(history, model, spec, options);
+    let (is_violated, _) = violates_briefly(history, model, spec, options, purpose);
 
     is_violated.or_else(|| violates_at_length(history, model, spec, options, &meter))
 }
@@ -37,6 +49,7 @@ pub(crate) fn violates_briefly(
     model: Model,
     spec: SpecKind,
     options: &Options,
+    purpose: Purpose,
 ) -> (Option<bool>, u64) {
     if history.first_impossible().is_some() {
         return (Some(true), 0);
@@ -45,21 +58,24 @@ pub(crate) fn violates_briefly(
         return (None, 0);
     };
     let history = &*history;
-    let meter = &Meter::start(&options.limits);
+    let meter = &Meter::start(&options.limits).for_purpose(purpose);
 
     in_pool(options.limits.threads, || match family {
-        Family::TotalOrder => total_order::violates(history, model, spec, meter),
         Family::Buffered => total_order::violates_buffered(history, spec, meter),
         Family::Levels => total_order::violates_levels(history, spec, meter),
-        Family::Staleness if spec == SpecKind::Register => (staleness::violates(history, model, meter), 0),
-        Family::ReadsFrom if spec == SpecKind::Register => {
-            let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
-            let holds = decide::verdict(scope, meter);
+        Family::Plain => match route(model, spec) {
+            Route::Linearizable | Route::Sequential => total_order::violates(history, model, spec, meter),
+            Route::Staleness if spec == SpecKind::Register => (staleness::violates(history, model, meter), 0),
+            Route::Registers(table) if spec == SpecKind::Register => {
+                let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
+                let holds = reads_from::verdict(table, scope, meter);
 
-            // Saturation counts its work too, but the shrinker has paid for that by the operation.
-            let searched = meter.worked().saturating_sub(solver::STEP * history.len() as u64);
-            (holds.ok().map(|holds| !holds), searched / solver::SHRINKING_STEP)
-        }
+                // Saturation counts its work too, but the shrinker has paid for that by the operation.
+                let searched = meter.worked().saturating_sub(solver::STEP * history.len() as u64);
+                (holds.ok().map(|holds| !holds), searched / solver::SHRINKING_STEP)
+            }
+            _ => (None, 0),
+        },
         // The other families have only a whole check.
         _ => (None, 0),
     })
@@ -75,7 +91,8 @@ pub(crate) fn violates_at_length(
 ) -> Option<bool> {
     meter.check().ok()?;
     let options = Options { spec: Some(spec), limits: meter.rest_of(&options.limits), ..options.clone() };
-    match for_verdict_only(|| check(history, model, &options)).ok()?.verdict {
+    let purpose = Purpose { is_brief: meter.purpose().is_brief, ..Purpose::VERDICT };
+    match check_for(purpose, history, model, &options).ok()?.verdict {
         Verdict::Violated(_) => Some(true),
         Verdict::Consistent(_) => Some(false),
         Verdict::Unknown(_) => None,

@@ -13,7 +13,7 @@
 use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, KeyId, LockId, MicroOp, OpId, ProcessId, Value};
-use crate::limits::{Stop, wants_small_evidence};
+use crate::limits::{Purpose, Stop};
 use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
@@ -34,13 +34,14 @@ pub(crate) fn core(
     operations: &[OpId],
     suspects: &[OpId],
     violates: Oracle<'_>,
+    purpose: Purpose,
 ) -> Result<Refutation, Stop> {
     let closure = Closure::new(history, model, operations);
     let mut set: FxHashSet<OpId> = suspects.iter().copied().collect();
     closure.close(&mut set);
     let mut operations: Vec<OpId> = set.iter().copied().collect();
     operations.sort_by_rank();
-    if operations.len() > SHRINKABLE || !wants_small_evidence() || !violates(&set)? {
+    if operations.len() > SHRINKABLE || !purpose.wants_small_evidence || !violates(&set)? {
         return Ok(Refutation::core(operations, true));
     }
     // The operations are sorted by id, so readers mostly come after the writes that they read from.

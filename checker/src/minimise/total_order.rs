@@ -23,7 +23,7 @@ mod sources;
 use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, OpId};
-use crate::limits::{Meter, wants_small_evidence};
+use crate::limits::Meter;
 use crate::model::Model;
 use crate::problem::leases::is_given;
 use crate::problem::prefixes::Prefix;
@@ -71,7 +71,7 @@ pub(crate) struct Violation<'a> {
 /// The refutation of a violated part, as small as the budget allows.
 pub(crate) fn refute(violation: Violation<'_>) -> Refutation {
     // A core in real time is always wanted, because the procedures of weaker models are guided by it.
-    if violation.model == Model::Sequential && !wants_small_evidence() {
+    if violation.model == Model::Sequential && !violation.meter.purpose().wants_small_evidence {
         return told(violation, None);
     }
 

@@ -7,7 +7,7 @@ use super::{levels, versions};
 use crate::history::History;
 use crate::isolation::{Level, declaring, level_of};
 use crate::model::{Model, clocks};
-use crate::spec::{SpecKind, as_register, converges, replicated};
+use crate::spec::{SpecKind, as_register, replicated};
 use std::borrow::Cow;
 use tribunal_protocols::Promises;
 use tribunal_versions::log::Log;
@@ -35,9 +35,11 @@ pub(crate) struct Task<'h> {
     pub(crate) notes: Vec<String>,
 }
 
-/// The families of procedures.
+/// What a recording has beside plain operations, if the model looks at it.
 #[derive(Clone, Copy)]
 pub(crate) enum Family<'h> {
+    /// Nothing: the model alone chooses the procedures.
+    Plain,
     /// Invariants of the log of a protocol, or without one of transactions with timestamps.
     Protocol(Promises, Option<&'h tribunal_protocols::Log>),
     /// A store whose responses carry revisions.
@@ -54,16 +56,6 @@ pub(crate) enum Family<'h> {
     Levels,
     /// An isolation level of transactions.
     Isolation(Level),
-    /// Eventual consistency of a data type that converges.
-    Convergence,
-    /// One order of registers whose reads may be stale.
-    Staleness,
-    /// Several orders of registers, by who read from whom.
-    ReadsFrom,
-    /// A weak model of sets, lists or counters, by which updates each read saw.
-    Replicated,
-    /// Linearizable, strict or sequential.
-    TotalOrder,
 }
 
 impl<'h> Plan<'h> {
@@ -105,11 +97,11 @@ impl<'h> Task<'h> {
     /// If the model asks when a crash came, and that was not recorded.
     pub(crate) fn new(history: &'h History, model: Model, spec: SpecKind) -> Result<Self, CheckError> {
         if let Some(operations) = replicated::as_operations(history, model) {
-            let family = family(&operations, model, spec);
+            let family = family(&operations, model);
             return Ok(Self { history: Cow::Owned(operations), model, spec, family, notes: Vec::new() });
         }
         if !model.is_recovery() {
-            let family = recorded_family(history, model).unwrap_or_else(|| family(history, model, spec));
+            let family = recorded_family(history, model).unwrap_or_else(|| family(history, model));
             let is_level = matches!(family, Family::Isolation(_));
             let history = if is_level { declaring(history, spec) } else { Cow::Borrowed(history) };
             return Ok(Self { history, model, spec, family, notes: Vec::new() });
@@ -123,7 +115,7 @@ impl<'h> Task<'h> {
         }
 
         let model = Model::Linearizable;
-        let family = family(&history, model, spec);
+        let family = family(&history, model);
         Ok(Self { history, model, spec, family, notes })
     }
 
@@ -135,8 +127,8 @@ impl<'h> Task<'h> {
 }
 
 /// Whether a model asks for one order of a history's operations, and for nothing else.
-pub(crate) fn is_one_order(history: &History, model: Model, spec: SpecKind) -> bool {
-    !lacks_times(history, model) && matches!(family(history, model, spec), Family::TotalOrder)
+pub(crate) fn is_one_order(history: &History, model: Model) -> bool {
+    model.is_one_view() && !lacks_times(history, model) && matches!(family(history, model), Family::Plain)
 }
 
 /// The family of a recording that is no list of clients' operations, or of a model that is about such recordings.
@@ -149,22 +141,14 @@ fn recorded_family(history: &History, model: Model) -> Option<Family<'_>> {
 }
 
 /// The family of clients' operations, under a model that is not about crashes.
-fn family(history: &History, model: Model, spec: SpecKind) -> Family<'static> {
+fn family(history: &History, model: Model) -> Family<'static> {
     if versions::are_judged(history, model) {
         Family::Versioned
     } else if levels::count(history, model) {
         Family::Levels
     } else if let Some(level) = level_of(history, model) {
         Family::Isolation(level)
-    } else if model == Model::Eventual && converges(spec) {
-        Family::Convergence
-    } else if model.is_stale_view() {
-        Family::Staleness
-    } else if model.is_one_view() {
-        Family::TotalOrder
-    } else if replicated::applies(model, spec) {
-        Family::Replicated
     } else {
-        Family::ReadsFrom
+        Family::Plain
     }
 }

@@ -6,7 +6,7 @@
 
 use crate::engine::{Options, violates_at_length, violates_briefly};
 use crate::history::History;
-use crate::limits::Meter;
+use crate::limits::{Meter, Purpose};
 use crate::minimise::Reply;
 use crate::model::Model;
 use crate::spec::SpecKind;
@@ -35,8 +35,8 @@ impl Questions {
 
     /// Whether a part is violated, as far as the effort that is left can tell.
     pub(super) fn ask(&mut self, part: &History, options: &Options, effort: u64) -> Reply {
-        let meter = Meter::start(&options.limits);
-        let (is_violated, steps) = violates_briefly(part, self.model, self.spec, options);
+        let meter = Meter::start(&options.limits).for_purpose(Purpose::VERDICT.briefly());
+        let (is_violated, steps) = violates_briefly(part, self.model, self.spec, options, meter.purpose());
         let cost = steps / STEPS;
         if is_violated == Some(true) {
             self.price.get_or_insert(OUT_OF_PROPORTION);

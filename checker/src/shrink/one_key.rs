@@ -4,9 +4,10 @@
 //! value that was read needs its writes. Seen as operations on one register, only a few transactions remain.
 
 use super::{ShrinkOptions, Shrunk};
-use crate::engine::{Options, violates};
+use crate::engine::{Options, violates_for};
 use crate::evidence::Refutation;
 use crate::history::{History, KeyId, MicroOp, OpId};
+use crate::limits::Purpose;
 use crate::model::Model;
 use crate::spec::{MultiRegister, Object, RecordedSpec, SpecKind};
 use std::collections::BTreeSet;
@@ -31,7 +32,7 @@ pub(super) fn shrink(
         let (Some(operations), Some(pending)) = (of_key(operations), of_key(pending)) else { continue };
         let check = Options { spec: Some(SpecKind::Register), ..options.check.clone() };
         let core = register.subset(&operations, &pending);
-        if violates(&core, model, SpecKind::Register, &check) != Some(true) {
+        if violates_for(Purpose::VERDICT.briefly(), &core, model, SpecKind::Register, &check) != Some(true) {
             continue;
         }
         let core =

@@ -1,10 +1,10 @@
 //! Shrinks a violation of a weak model on sets, lists or counters.
 
 use super::{ShrinkOptions, Shrunk};
-use crate::engine::{Options, check, violates_at_length};
+use crate::engine::{Options, check_for, violates_at_length};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
-use crate::limits::Meter;
+use crate::limits::{Meter, Purpose};
 use crate::minimise::replicated::smallest;
 use crate::model::Model;
 use crate::spec::SpecKind;
@@ -20,7 +20,7 @@ pub(super) fn shrink(
     options: &ShrinkOptions,
 ) -> Option<Shrunk> {
     let events = applies(model, spec).then(|| Events::of(history, spec).ok())??;
-    let meter = Meter::start(&options.check.limits);
+    let meter = Meter::start(&options.check.limits).for_purpose(Purpose::VERDICT.briefly());
     let (mut effort, mut minimal) = (options.effort, true);
 
     let operations = smallest(&events, &refutation.named(), &mut |part: &[OpId]| {
@@ -37,6 +37,7 @@ pub(super) fn shrink(
     // Without its updates, a part would be taken for one of registers.
     let part = history.subset(&operations, &[]).with_spec(spec.name());
     let options = Options { spec: Some(spec), ..options.check.clone() };
-    let judgement = kept.is_empty().then(|| check(&part, model, &options).ok()).flatten();
+    let judgement =
+        kept.is_empty().then(|| check_for(Purpose::FULL.briefly(), &part, model, &options).ok()).flatten();
     Some(Shrunk { operations, pending: Vec::new(), history: part, judgement, minimal })
 }

@@ -14,11 +14,11 @@
 //! times those of the verdict. When they are used up, the smallest part so far is the result.
 
 use super::{ShrinkOptions, Shrunk};
-use crate::engine::{Options, check};
+use crate::engine::{Options, check_for};
 use crate::evidence::Refutation;
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::isolation::{Level, Prepared, Proof, meant_by};
-use crate::limits::Meter;
+use crate::limits::{Meter, Purpose};
 use crate::minimise::delta::{self, Attempt};
 use crate::model::Model;
 use crate::problem::levels;
@@ -47,7 +47,13 @@ pub(super) fn shrink(
     let meter = Meter::start(&options.check.limits);
     let judge = |part: &History| {
         let limits = meter.rest_of(&options.check.limits);
-        check(part, model, &Options { spec: Some(spec), limits, ..options.check.clone() }).ok()
+        check_for(
+            Purpose::FULL.briefly(),
+            part,
+            model,
+            &Options { spec: Some(spec), limits, ..options.check.clone() },
+        )
+        .ok()
     };
     let needs = Needs::new(history);
     let named = match refutation {

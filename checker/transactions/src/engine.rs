@@ -49,7 +49,7 @@ use accesses::Accesses;
 use scene::Scene;
 use solve::rival::Rival;
 use std::sync::{Arc, OnceLock};
-use tribunal_base::limits::wants_small_evidence;
+use tribunal_base::limits::Purpose;
 use verdict::Budget;
 use witness::Replayed;
 
@@ -58,6 +58,7 @@ use witness::Replayed;
 pub struct Trial<'a> {
     history: &'a History,
     known: Arc<Known>,
+    purpose: Purpose,
 }
 
 /// Facts about a history that do not depend on the level. A [`Trial`] can continue from them.
@@ -89,13 +90,20 @@ impl<'a> Trial<'a> {
         let sources = Sources::of(history)?;
         let (accesses, ended) = (OnceLock::new(), OnceLock::new());
         let (replayed, supposed) = (OnceLock::new(), OnceLock::new());
-        Ok(Self { history, known: Arc::new(Known { sources, accesses, ended, replayed, supposed }) })
+        Ok(Self::resume(history, Arc::new(Known { sources, accesses, ended, replayed, supposed })))
     }
 
     /// Continues from the facts that [`known`](Self::known) returned for the same history.
     #[must_use]
     pub fn resume(history: &'a History, known: Arc<Known>) -> Self {
-        Self { history, known }
+        Self { history, known, purpose: Purpose::FULL }
+    }
+
+    /// The same trial for a caller that may need less evidence.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_purpose(self, purpose: Purpose) -> Self {
+        Self { purpose, ..self }
     }
 
     /// The facts found so far.
@@ -175,7 +183,7 @@ impl<'a> Trial<'a> {
         by: impl Fn(&Trial<'_>) -> (Verdict, u64),
     ) -> Verdict {
         let explain = |trial: &Trial<'_>| match by(trial) {
-            (Verdict::Violated(violation), work) if wants_small_evidence() => {
+            (Verdict::Violated(violation), work) if self.purpose.wants_small_evidence => {
                 Verdict::Violated(weakest::explained(trial, violation, work, limits))
             }
             (other, _) => other,

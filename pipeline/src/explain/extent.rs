@@ -13,7 +13,7 @@ use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{History, KeyId, OpId};
 use tribunal_checker::isolation::has_looks;
-use tribunal_checker::limits::{Limits, Meter, briefly, within};
+use tribunal_checker::limits::{Limits, Meter, Purpose, within};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
 use tribunal_checker::verdict::Verdict;
@@ -109,8 +109,8 @@ impl Survey {
 
         let part = part();
         let meter = Meter::start(&self.options.limits);
-        let verdict =
-            briefly(|| engine::answer(&part, self.model, &self.options)).map(|judgement| judgement.verdict);
+        let verdict = engine::check_for(Purpose::ANSWER.briefly(), &part, self.model, &self.options)
+            .map(|judgement| judgement.verdict);
         self.options.limits.timeout = meter.left();
         match verdict {
             Ok(Verdict::Violated(refutation)) => return Some((part, refutation)),

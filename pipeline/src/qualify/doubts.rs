@@ -19,7 +19,7 @@ use crate::pipeline::{Case, Pipeline};
 use crate::read::Reader;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{Datum, History};
-use tribunal_checker::limits::{Limits, for_verdict_only};
+use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
@@ -219,8 +219,13 @@ impl<'a> Checked<'a> {
         let check = || {
             let history = history()?.with_machines_of(self.history);
             let model = self.model.on(&history);
-            let judgement =
-                engine::answer(&clocked(&history, model, options.settle), model, &options).ok()?;
+            let judgement = engine::check_for(
+                Purpose::VERDICT,
+                &clocked(&history, model, options.settle),
+                model,
+                &options,
+            )
+            .ok()?;
             match judgement.verdict {
                 Verdict::Consistent(_)
                     if judgement.vacuous || proves_nothing(&history, Some(judgement.spec), model) =>
@@ -232,7 +237,7 @@ impl<'a> Checked<'a> {
                 Verdict::Unknown(_) => None,
             }
         };
-        caught(|| for_verdict_only(check)).ok().flatten()
+        caught(check).ok().flatten()
     }
 
     /// The data type, if neither the options nor the history name it.

@@ -15,6 +15,9 @@ impl Purpose {
     /// A verdict with all its evidence.
     pub const FULL: Self = Self { is_brief: false, wants_small_evidence: true, wants_witness: true };
 
+    /// A verdict, with evidence only for a violation.
+    pub const ANSWER: Self = Self { wants_witness: false, ..Self::FULL };
+
     /// A verdict whose evidence nobody reads.
     pub const VERDICT: Self = Self { is_brief: false, wants_small_evidence: false, wants_witness: false };
 

@@ -19,7 +19,7 @@ const LATER: Duration = Duration::from_millis(250);
 
 thread_local! {
     static HERE: RefCell<Here> = const {
-        RefCell::new(Here { scope: None, procedures: None, is_brief: false, is_verdict_only: false, allowance: None })
+        RefCell::new(Here { scope: None, procedures: None, allowance: None })
     };
 }
 
@@ -50,8 +50,6 @@ impl Scope {
 pub struct Here {
     scope: Option<Arc<Scope>>,
     procedures: Option<Arc<Procedures>>,
-    is_brief: bool,
-    is_verdict_only: bool,
     allowance: Option<Allowance>,
 }
 
@@ -123,33 +121,6 @@ pub fn within<T>(limits: &Limits, work: impl FnOnce() -> T) -> Result<T, Stop> {
         Ok(ended) => ended.0,
         Err(panic) => resume_unwind(panic),
     })
-}
-
-/// Runs checks that only explain a verdict. There are many of them, and none is essential, so the procedures of the data types get
-/// little work.
-#[doc(hidden)]
-pub fn briefly<T>(work: impl FnOnce() -> T) -> T {
-    let _entered = Here { is_brief: true, ..Here::new() }.enter();
-    work()
-}
-
-/// Whether this thread works [`briefly`].
-#[doc(hidden)]
-pub fn is_brief() -> bool {
-    HERE.with_borrow(|here| here.is_brief)
-}
-
-/// Runs checks whose refutations nobody reads. These need not be minimised, which often costs more than the verdict.
-#[doc(hidden)]
-pub fn for_verdict_only<T>(work: impl FnOnce() -> T) -> T {
-    let _entered = Here { is_verdict_only: true, ..Here::new() }.enter();
-    work()
-}
-
-/// False while this thread works [for a verdict only](for_verdict_only).
-#[doc(hidden)]
-pub fn wants_small_evidence() -> bool {
-    HERE.with_borrow(|here| !here.is_verdict_only)
 }
 
 /// Runs work that is unrelated to this thread's current work, so that the limits of one do not stop the other. This is needed

@@ -8,9 +8,9 @@ use crate::notation::{found, who, words};
 use crate::subject::SHOWN;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
-use tribunal_checker::engine::{Options, check};
+use tribunal_checker::engine::{Options, check, check_for};
 use tribunal_checker::history::{Datum, Function, OpId};
-use tribunal_checker::limits::{Limits, Meter, for_verdict_only};
+use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::verdict::Verdict;
 use tribunal_claims::{Because, Claim, Reason, Stay, Verifier};
 use tribunal_corpus::{Generate, Values, Violation, generate};
@@ -238,12 +238,12 @@ fn a_verdict_alone_is_not_minimised() {
     let (model, violation) = (Model::Sequential, Some(Violation::StaleRead));
     let plan = Generate { model, violation, operations: 60, ..Generate::new(SpecKind::Register) };
     let history = generate(&plan).unwrap().history;
-    let size = || match check(&history, model, &Options::default()).unwrap().verdict {
+    let size = |purpose| match check_for(purpose, &history, model, &Options::default()).unwrap().verdict {
         Verdict::Violated(Refutation::Core { operations, .. }) => operations.len(),
         other => panic!("{other:?}"),
     };
 
-    assert!(for_verdict_only(size) > size());
+    assert!(size(Purpose::VERDICT) > size(Purpose::FULL));
 }
 
 #[test]

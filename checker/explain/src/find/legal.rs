@@ -3,9 +3,9 @@
 use super::Claims;
 use crate::subject::{FEW, Subject};
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::engine::{Options, check};
+use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
-use tribunal_checker::limits::{Limits, briefly, for_verdict_only};
+use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::spec::{Snapshot, SpecKind};
 use tribunal_checker::steps::Steps;
 use tribunal_checker::verdict::Verdict;
@@ -102,7 +102,8 @@ pub(super) fn witness(subject: Subject<'_>, part: &History, claims: &Claims<'_>)
         Limits { memory: Some(limits.memory.map_or(TABLES, |most| most.min(TABLES))), ..limits.clone() };
     let options = Options { spec: Some(subject.spec), settle: claims.verifier.options().settle, limits };
 
-    match briefly(|| for_verdict_only(|| check(&afresh(part), subject.model, &options))).ok()?.verdict {
+    let purpose = Purpose { wants_witness: true, ..Purpose::VERDICT.briefly() };
+    match check_for(purpose, &afresh(part), subject.model, &options).ok()?.verdict {
         Verdict::Consistent(witness) => Some(witness),
         _ => None,
     }

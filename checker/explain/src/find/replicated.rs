@@ -5,9 +5,9 @@ use crate::minimise::Smallest;
 use crate::subject::{ENUMERATED, FEW, SHOWN, Subject};
 use std::cmp::Reverse;
 use tribunal_checker::certificate::{Branch, Edge, Refutation, Why, rules};
-use tribunal_checker::engine::{Options, answer};
+use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::OpId;
-use tribunal_checker::limits::{briefly, for_verdict_only};
+use tribunal_checker::limits::Purpose;
 use tribunal_checker::minimise::closed;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::shrink::Shrunk;
@@ -124,7 +124,7 @@ pub(crate) fn neighbours(
     };
     let options = Options { spec: Some(spec), limits: smallest.limits.clone(), ..Options::default() };
     let holds = |&other: &Model| {
-        let judged = || briefly(|| for_verdict_only(|| answer(history, other, &options)));
+        let judged = || check_for(Purpose::VERDICT.briefly(), history, other, &options);
         other != model && judged().is_ok_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_)))
     };
     if !is_about_order || !holds(&Model::CausalWeak) {

@@ -4,74 +4,72 @@
 //! as [vector clocks](super::vector_clocks) would. The clocks also derive the cycle of a violation from the few operations that the
 //! arbiter names.
 
-use super::vector_clocks::{self, causal_cycle, reads_from};
+use super::vector_clocks::{self, causal_cycle};
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::arbiter::{Arbiter, Conflict, Extent};
-use crate::engine::reads_from::saturation::explain;
-use crate::engine::scope::Scope;
+use crate::engine::reads_from::saturation::explain::{self, reads_from};
+use crate::engine::reads_from::{Found, Question};
 use crate::evidence::Witness;
 use crate::limits::{Charged, Meter, Stop};
 use crate::model::Model;
-use crate::problem::reads_from::{Moments, Parts, Registers, Runs, Timeline};
+use crate::problem::reads_from::{Moments, Parts, Timeline};
 
-const METHOD: &str = "saturation";
+enum Arbitration {
+    Exists(Witness),
+    Conflict(Conflict),
+}
 
-/// Clocks with so few counters in all take less time than a timeline.
-const FEW_COUNTERS: usize = if cfg!(test) { 4 } else { 1 << 12 };
-
-/// Decides causal-weak if that is the scope's model, and otherwise causal-convergent.
-///
-/// # Errors
-/// The limit that was reached.
-pub(crate) fn decide(scope: Scope<'_>, registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
-    let by_clocks = |registers: &Registers| match scope.model {
-        Model::CausalWeak => vector_clocks::weak(registers, &mut Runs::new(registers), meter),
-        _ => vector_clocks::convergent(registers, &mut Runs::new(registers), meter),
-    };
-    let counters = registers.len().saturating_mul(registers.chains.len());
-    if counters <= FEW_COUNTERS {
-        return by_clocks(registers);
-    }
-
+/// Decides causal-weak if that is the model, and otherwise causal-convergent.
+pub(crate) fn decide(asked: Question<'_>) -> Found {
+    let Question { table, scope, registers, meter } = asked;
     let mut memory = Charged::new(meter);
     memory.now(registers.len() * Timeline::BYTES)?;
+
     let timeline = Timeline::causal(registers, &Moments::new(scope.history, registers).order());
     if !timeline.is_acyclic {
-        return causal_cycle(registers, meter);
+        return causal_cycle(registers, meter).map(Some);
     }
 
-    let conflict = match arbitrate(scope, registers, &timeline, &meter.with_work(2 * counters as u64)) {
-        Ok(Ok(witness)) => return Ok(Finding::holds(witness, METHOD)),
-        Ok(Err(conflict)) => conflict,
-        Err(Stop::Budget) => return by_clocks(registers),
+    let work = table.budgets.work_per_counter * vector_clocks::counters(registers) as u64;
+    let conflict = match arbitrate(asked, &timeline, &meter.with_work(work)) {
+        Ok(Arbitration::Exists(witness)) => return Ok(Some(Finding::holds(witness))),
+        Ok(Arbitration::Conflict(conflict)) => conflict,
+        Err(Stop::Budget) => return Ok(None),
         Err(stop) => return Err(stop),
     };
 
     let path = |(from, to)| explain::path(registers, timeline.step(from).node, timeline.step(to).node);
     let nodes = registers.with_their_sources(conflict.into_iter().flat_map(path).collect());
-    let finding = by_clocks(&Parts::new(registers, registers.sources.all()).take(&nodes))?;
-    assert!(finding.evidence.is_err(), "the paths of a conflict are violated by themselves");
-    Ok(finding)
+    let part = Parts::new(registers, registers.sources.all()).take(&nodes);
+
+    let found = vector_clocks::decide(Question { registers: &part, ..asked })?;
+    assert!(
+        found.as_ref().is_some_and(|found| found.evidence.is_err()),
+        "the paths of a conflict are violated by themselves"
+    );
+    Ok(found)
 }
 
-fn arbitrate(
-    scope: Scope<'_>,
-    registers: &Registers,
-    timeline: &Timeline,
-    meter: &Meter,
-) -> Result<Result<Witness, Conflict>, Stop> {
+fn arbitrate(asked: Question<'_>, timeline: &Timeline, meter: &Meter) -> Result<Arbitration, Stop> {
+    let Question { scope, registers, .. } = asked;
     let arbiter = Arbiter::new(timeline, meter)?;
+
     if scope.model == Model::CausalWeak {
-        return Ok(arbiter.overwritten()?.map_or_else(|| Ok(Witness::ReadsFrom(reads_from(registers))), Err));
+        return Ok(match arbiter.overwritten()? {
+            Some(conflict) => Arbitration::Conflict(conflict),
+            None => Arbitration::Exists(Witness::ReadsFrom(reads_from(registers))),
+        });
     }
 
     Ok(match arbiter.order(Extent::AllKeys, 1)? {
-        Ok(_) if !scope.wants_witness() => Ok(Witness::Omitted),
-        Ok(writes) => Ok(Witness::Arbitrated {
+        Ok(_) if !scope.wants_witness() => Arbitration::Exists(Witness::Omitted),
+        Ok(writes) => Arbitration::Exists(Witness::Arbitrated {
             reads_from: reads_from(registers),
             arbitration: timeline.ops(registers, &writes),
         }),
         // A single overwritten read is the easiest violation to follow.
-        Err(mut conflicts) => Err(arbiter.overwritten()?.unwrap_or_else(|| conflicts.swap_remove(0))),
+        Err(mut conflicts) => {
+            Arbitration::Conflict(arbiter.overwritten()?.unwrap_or_else(|| conflicts.swap_remove(0)))
+        }
     })
 }

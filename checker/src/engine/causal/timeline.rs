@@ -4,89 +4,115 @@
 mod trace;
 mod window;
 
-use super::vector_clocks::{causal_cycle, reads_from, stale_initial};
+use super::vector_clocks::causal_cycle;
 use crate::engine::finding::{Finding, MOST_ENTRIES};
-use crate::engine::reads_from::saturation::explain;
+use crate::engine::reads_from::saturation::explain::{self, reads_from, stale_initial};
+use crate::engine::reads_from::{Found, Question};
 use crate::engine::scope::Scope;
 use crate::evidence::{View, Witness};
-use crate::limits::{Charged, Meter, Stop};
+use crate::limits::{Charged, Stop};
 use crate::model::Model;
 use crate::problem::reads_from::{INITIAL, Kind, Moments, Registers, Timeline};
 use crate::sync;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use trace::trace;
-use window::Window;
-
-const METHOD: &str = "saturation";
-
-/// Views with more entries than this are written as windows.
-const MOST_IN_VIEWS: usize = if cfg!(test) { 1 << 7 } else { MOST_ENTRIES };
+use window::{Link, Window, links};
 
 /// Windows with more entries than this are omitted from a witness.
 const MOST_IN_WINDOWS: usize = 4 * MOST_ENTRIES;
 
 /// Decides the scope's model, which is fifo or causal.
-///
-/// # Errors
-/// The limit that was reached.
-pub(crate) fn decide(
-    scope: Scope<'_>,
-    registers: &Registers,
-    moments: &Moments,
-    meter: &Meter,
-) -> Result<Finding, Stop> {
+pub(crate) fn decide(Question { table, scope, registers, meter }: Question<'_>) -> Found {
     let mut memory = Charged::new(meter);
     memory.now(registers.len() * Timeline::BYTES)?;
 
-    let views = Views::new(scope, registers, moments);
+    let views = Views::new(scope, registers);
     if views.is_causal && !views.timeline.is_acyclic {
-        return causal_cycle(registers, meter);
+        return causal_cycle(registers, meter).map(Some);
     }
 
     let entries = AtomicUsize::new(0);
-    let build = |window: &mut Window<'_>, reader: usize| {
-        meter.check().map_err(Err)?;
-        if !window.has_view(views.reads(reader)) {
-            return Err(Ok(if scope.evidence { trace(registers, window) } else { Vec::new() }));
-        }
+    let built = sync::try_map_with(
+        views.readers.len(),
+        || views.window(),
+        |window, reader| {
+            meter.check().map_err(Failure::Stopped)?;
+            if !window.has_view(views.reads(reader)) {
+                return Err(Failure::NoView(if scope.evidence {
+                    trace(registers, window)
+                } else {
+                    Vec::new()
+                }));
+            }
 
-        let length = window.placed.len();
-        let is_kept =
-            scope.wants_witness() && entries.fetch_add(length, Ordering::Relaxed) + length <= MOST_IN_WINDOWS;
-        Ok(is_kept.then(|| window.placed.iter().rev().copied().collect()))
+            let length = window.placed().len();
+            let is_kept = scope.wants_witness()
+                && entries.fetch_add(length, Ordering::Relaxed) + length <= MOST_IN_WINDOWS;
+            Ok(is_kept.then(|| window.placed().iter().rev().copied().collect()))
+        },
+    );
+
+    let windows: Option<Vec<Vec<u32>>> = match built {
+        Ok(windows) => windows.into_iter().collect(),
+        Err(Failure::NoView(nodes)) => return Ok(Some(views.refutation(&nodes))),
+        Err(Failure::Stopped(stop)) => return Err(stop),
     };
+    let witness = windows.map(|windows| views.witness(&windows, table.budgets.most_in_views));
+    Ok(Some(Finding::holds(witness.unwrap_or(Witness::Omitted))))
+}
 
-    Ok(match sync::try_map_with(views.readers.len(), || views.window(), build) {
-        Ok(windows) => {
-            let windows: Option<Vec<Vec<u32>>> = windows.into_iter().collect();
-            Finding::holds(windows.map_or(Witness::Omitted, |windows| views.witness(&windows)), METHOD)
-        }
-        Err(nodes) => views.refutation(&nodes?),
-    })
+/// For each process without a view, the nodes from which that follows. There are none if the causal order has a cycle.
+pub(super) fn conflicts(
+    Question { scope, registers, meter, .. }: Question<'_>,
+) -> Result<Vec<Vec<u32>>, Stop> {
+    let views = Views::new(scope, registers);
+    if views.is_causal && !views.timeline.is_acyclic {
+        return Ok(Vec::new());
+    }
+
+    let found = sync::try_map_with(
+        views.readers.len(),
+        || views.window(),
+        |window, reader| {
+            meter.check().map(|()| (!window.has_view(views.reads(reader))).then(|| trace(registers, window)))
+        },
+    );
+    Ok(found?.into_iter().flatten().collect())
+}
+
+enum Failure {
+    /// It follows from these nodes.
+    NoView(Vec<u32>),
+    Stopped(Stop),
 }
 
 struct Views<'a> {
     registers: &'a Registers,
     timeline: Timeline,
+    links: Vec<Link>,
     is_causal: bool,
     /// The chains that have reads.
     readers: Vec<usize>,
 }
 
 impl<'a> Views<'a> {
-    fn new(scope: Scope<'_>, registers: &'a Registers, moments: &Moments) -> Self {
+    fn new(scope: Scope<'_>, registers: &'a Registers) -> Self {
         let chains = &registers.chains;
         let reads = |&chain: &usize| chains.range(chain).any(|node| registers.kind(node) == Kind::Read);
+        let timeline = Timeline::causal(registers, &Moments::new(scope.history, registers).order());
+        let is_causal = scope.model == Model::Causal;
+
         Self {
             registers,
-            timeline: Timeline::causal(registers, &moments.order()),
-            is_causal: scope.model == Model::Causal,
+            links: links(&timeline, is_causal),
+            timeline,
+            is_causal,
             readers: (0..chains.len()).filter(reads).collect(),
         }
     }
 
     fn window(&self) -> Window<'_> {
-        Window::new(&self.timeline, self.is_causal)
+        Window::new(&self.timeline, &self.links, self.is_causal)
     }
 
     /// The places of a reader's reads.
@@ -98,7 +124,7 @@ impl<'a> Views<'a> {
     }
 
     /// Whole views if they are short enough, and otherwise the timeline and its windows.
-    fn witness(&self, windows: &[Vec<u32>]) -> Witness {
+    fn witness(&self, windows: &[Vec<u32>], most_entries: usize) -> Witness {
         let Self { registers, timeline, .. } = self;
         let view = |reader: usize, places: &[u32]| View {
             process: Some(registers.chains.process(self.readers[reader])),
@@ -107,7 +133,7 @@ impl<'a> Views<'a> {
         };
 
         let writes = registers.kind.iter().filter(|kind| kind.writes()).count();
-        if writes.saturating_mul(windows.len()) > MOST_IN_VIEWS {
+        if writes.saturating_mul(windows.len()) > most_entries {
             return Witness::Windows {
                 order: timeline.steps.iter().map(|step| registers.op(step.node)).collect(),
                 views: sync::map_numbers(windows.len(), |reader| view(reader, &windows[reader])),
@@ -151,6 +177,6 @@ impl<'a> Views<'a> {
                 return stale_initial(registers, read, write);
             }
         }
-        Finding::suspects(registers.ops(nodes), METHOD)
+        Finding::suspects(registers.ops(nodes))
     }
 }

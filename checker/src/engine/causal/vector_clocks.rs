@@ -25,14 +25,14 @@
 //! and the conflict edges that co does not imply.
 
 use crate::engine::finding::Finding;
-use crate::engine::reads_from::saturation::explain::{self, Early};
+use crate::engine::reads_from::saturation::explain::{self, Early, reads_from, stale_initial};
+use crate::engine::reads_from::{Found, Question};
 use crate::evidence::{OneStep, Refutation, Witness};
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
+use crate::model::Model;
 use crate::problem::reads_from::{Halt, Registers, Runs, Seen, Stuck, UNKNOWN, short_cycle, sweep, walk};
 use tribunal_base::csr::Csr;
-
-const METHOD: &str = "saturation";
 
 /// How a sweep can end without an answer to the question it was asked.
 enum End {
@@ -52,11 +52,22 @@ impl From<Finding> for End {
     }
 }
 
+/// Decides causal-weak if that is the model, and otherwise causal-convergent.
+pub(crate) fn decide(Question { scope, registers, meter, .. }: Question<'_>) -> Found {
+    let decide = if scope.model == Model::CausalWeak { weak } else { convergent };
+    decide(registers, &mut Runs::new(registers), meter).map(Some)
+}
+
+/// How many counters the clocks of all operations have.
+pub(super) fn counters(registers: &Registers) -> usize {
+    registers.len().saturating_mul(registers.chains.len())
+}
+
 /// causal-convergent. Every source must be known.
-pub(crate) fn convergent(registers: &Registers, runs: &mut Runs, meter: &Meter) -> Result<Finding, Stop> {
+fn convergent(registers: &Registers, runs: &mut Runs, meter: &Meter) -> Result<Finding, Stop> {
     match arbitrate(registers, runs, meter)? {
         Ok(arbitration) => {
-            Ok(Finding::holds(Witness::Arbitrated { reads_from: reads_from(registers), arbitration }, METHOD))
+            Ok(Finding::holds(Witness::Arbitrated { reads_from: reads_from(registers), arbitration }))
         }
         Err(Failure::Found(finding)) => Ok(*finding),
         Err(Failure::Cycle { stuck, edges }) => {
@@ -65,20 +76,20 @@ pub(crate) fn convergent(registers: &Registers, runs: &mut Runs, meter: &Meter) 
                 into.extend_from_slice(incoming.of(node));
                 into.extend(Some(registers.source(node)).filter(|&source| source < UNKNOWN));
             });
-            explain::causal(registers, &hops, METHOD, meter)
+            explain::causal(registers, &hops, meter)
         }
     }
 }
 
 /// causal-weak. Every source must be known.
-pub(crate) fn weak(registers: &Registers, runs: &mut Runs, meter: &Meter) -> Result<Finding, Stop> {
+fn weak(registers: &Registers, runs: &mut Runs, meter: &Meter) -> Result<Finding, Stop> {
     let edges = match arbitrate(registers, runs, meter)? {
         Ok(_) => Vec::new(),
         Err(Failure::Found(finding)) => return Ok(*finding),
         Err(Failure::Cycle { edges, .. }) => edges,
     };
     match overwritten(registers, &edges, meter)? {
-        None => Ok(Finding::holds(Witness::ReadsFrom(reads_from(registers)), METHOD)),
+        None => Ok(Finding::holds(Witness::ReadsFrom(reads_from(registers)))),
         Some((later, source)) => {
             let read = explain::reader(registers, later, source, meter)?;
             Ok(stale_read(registers, read, source, later))
@@ -211,36 +222,16 @@ pub(crate) fn causal_cycle(registers: &Registers, meter: &Meter) -> Result<Findi
     );
     let stuck: Stuck = walked.expect_err("the causal order has a cycle");
     let hops = short_cycle(&registers.chains, &stuck, |node, into| into.extend(source(node)));
-    explain::causal(registers, &hops, METHOD, meter)
-}
-
-/// The evidence against a read of the initial value that has a write in its causal past.
-pub(crate) fn stale_initial(registers: &Registers, read: u32, write: u32) -> Finding {
-    if registers.chains.ordered(write, read) {
-        let with = vec![registers.op(write)];
-        return Finding::one_step(OneStep::StaleInitial, registers.op(read), with, METHOD);
-    }
-    explain::reads_initial(registers, &explain::path(registers, write, read), METHOD)
+    explain::causal(registers, &hops, meter)
 }
 
 /// The evidence against a read of a write that a later one in the read's past has overwritten.
 fn stale_read(registers: &Registers, read: u32, source: u32, later: u32) -> Finding {
     if registers.chains.ordered(source, later) && registers.chains.ordered(later, read) {
         let with = vec![registers.op(source), registers.op(later)];
-        return Finding::one_step(OneStep::StaleRead, registers.op(read), with, METHOD);
+        return Finding::one_step(OneStep::StaleRead, registers.op(read), with);
     }
     let mut edges = explain::steps(registers, &explain::path(registers, source, later));
     edges.extend(explain::rule(registers, &explain::path(registers, later, read)));
-    Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, METHOD)
-}
-
-/// What every read and cas reads from, in node order.
-pub(crate) fn reads_from(registers: &Registers) -> Vec<(OpId, Option<OpId>)> {
-    let reads = registers.nodes().filter(|&node| registers.kind(node).reads());
-    reads
-        .map(|node| {
-            let source = registers.source(node);
-            (registers.op(node), (source < UNKNOWN).then(|| registers.op(source)))
-        })
-        .collect()
+    Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() })
 }

@@ -24,7 +24,6 @@ use crate::history::{History, KeyId, OpId, Outcome, ProcessId, ReplicaId};
 use crate::model::Guarantees;
 use rustc_hash::FxHashMap;
 
-const METHOD: &str = "logs";
 /// The place of a write that a log does not name.
 const MISSING: usize = usize::MAX;
 
@@ -36,7 +35,7 @@ pub(crate) fn decide(scope: Scope<'_>, set: Guarantees) -> Finding {
             return *finding;
         }
     }
-    Finding::holds(Witness::Logs, METHOD)
+    Finding::holds(Witness::Logs)
 }
 
 /// A successful cas, or a read whose result is known.
@@ -119,9 +118,8 @@ impl<'a> Logs<'a> {
         let none = || vec![None; self.logs.len()];
         let (mut written_before, mut read_before, mut depended): (Needs, Needs, Vec<OpId>) =
             (none(), none(), Vec::new());
-        let missing = |op: OpId, with: Vec<OpId>| {
-            Err(Box::new(Finding::one_step(OneStep::MissingWrite, op, with, METHOD)))
-        };
+        let missing =
+            |op: OpId, with: Vec<OpId>| Err(Box::new(Finding::one_step(OneStep::MissingWrite, op, with)));
         for &op in history.program_order(process) {
             if is_read(history, op) {
                 let Some(replica) = history.replica(op).map(ReplicaId::index) else { continue };

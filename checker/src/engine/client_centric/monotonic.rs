@@ -12,7 +12,7 @@
 //!
 //! Complexity: O(np) for n operations of p processes.
 
-use super::session::{METHOD, arbitrated, reasons};
+use super::session::{arbitrated, reasons};
 use crate::engine::finding::Finding;
 use crate::limits::{Charged, Meter, Stop};
 use crate::model::Guarantees;
@@ -180,6 +180,6 @@ impl<'a> Orders<'a> {
         let mut nodes: Vec<u32> = runs.map(|run| run[0] % len).collect();
         nodes.sort_by_rank();
         nodes.dedup();
-        Finding::suspects(self.registers.ops(&nodes), METHOD)
+        Finding::suspects(self.registers.ops(&nodes))
     }
 }

@@ -25,8 +25,8 @@
 //!
 //! Complexity: linear.
 
-use crate::engine::causal::vector_clocks::reads_from;
 use crate::engine::finding::Finding;
+use crate::engine::reads_from::saturation::explain::reads_from;
 use crate::evidence::Witness;
 use crate::limits::{Meter, Stop};
 use crate::model::Guarantees;
@@ -34,8 +34,6 @@ use crate::problem::reads_from::{NONE, Registers, UNKNOWN};
 use rustc_hash::FxHashMap;
 use tribunal_base::graph::order_or_cycle;
 use tribunal_base::sort::Sort;
-
-pub(super) const METHOD: &str = "saturation";
 
 /// Whether [`session`] decides the set.
 pub(crate) fn is_linear(set: Guarantees) -> bool {
@@ -64,14 +62,14 @@ pub(crate) fn session(registers: &Registers, set: Guarantees, meter: &Meter) -> 
         },
     };
     meter.refund(registers.len() * 40);
-    Ok(Finding::suspects(registers.ops(&nodes), METHOD))
+    Ok(Finding::suspects(registers.ops(&nodes)))
 }
 
 /// The pass whose arbitration is the writes of a topological order.
 pub(super) fn arbitrated(registers: &Registers, mut order: Vec<u32>) -> Finding {
     order.retain(|&node| (node as usize) < registers.len() && registers.kind(node).writes());
     let arbitration = registers.ops(&order);
-    Finding::holds(Witness::Arbitrated { reads_from: reads_from(registers), arbitration }, METHOD)
+    Finding::holds(Witness::Arbitrated { reads_from: reads_from(registers), arbitration })
 }
 
 /// Each node of a cycle, with the read that forces its edge to the next node, or [`NONE`].

@@ -28,33 +28,33 @@ pub(crate) fn judge(
     spec: SpecKind,
     options: &Options,
     saved: Option<&Arc<SavedSearches>>,
+    meter: &Meter,
 ) -> Result<Judgement, CheckError> {
-    let meter = Meter::start(&options.limits);
     let by_rows = |work| {
         let has_answer = |found: &Result<(Bridge, Found), _>| !matches!(found, Ok((_, Found::Unknown(_))));
-        search_by("search-of-transactions", has_answer, || counts::judge(history, level, &meter, work))
+        search_by("search-of-transactions", has_answer, || counts::judge(history, level, meter, work))
     };
     let is_counted = has_counts(history);
     if is_counted && (!counts_fit(history, level) || Prepared::of(history).is_err()) {
         let (bridge, found) = by_rows(options.limits.timeout.is_none().then_some(GUESSES))?;
-        return Ok(judgement(history, model, spec, &bridge, found, &meter));
+        return Ok(judgement(history, model, spec, &bridge, found, meter));
     }
     let ready = Prepared::of(history)?;
     let bridge = &ready.bridge;
     let running = saved.map(|searches| (Running::begin(searches, name(history, model, spec)), &**searches));
-    let memory = &Search { running, meter: &meter, held: AtomicUsize::new(0) };
-    let (trial, has_timeout) = (&ready.trial(), options.limits.timeout.is_some());
-    let found =
-        strategy::decide(&Question { history, bridge, trial, level, has_timeout, memory, meter: &meter });
+    let memory = &Search { running, meter, held: AtomicUsize::new(0) };
+    let (trial, has_timeout) =
+        (&ready.trial().for_purpose(meter.purpose()), options.limits.timeout.is_some());
+    let found = strategy::decide(&Question { history, bridge, trial, level, has_timeout, memory, meter });
     // A counter does not tell which count is wrong.
     let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }) || one.key.is_some_and(|key| is_count(history, key)));
     if is_counted
         && is_vague
         && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(GUESSES / 16))
     {
-        return Ok(judgement(history, model, spec, &bridge, found, &meter));
+        return Ok(judgement(history, model, spec, &bridge, found, meter));
     }
-    Ok(judgement(history, model, spec, bridge, found, &meter))
+    Ok(judgement(history, model, spec, bridge, found, meter))
 }
 
 /// The judgement of what was found, in the ids of the history.

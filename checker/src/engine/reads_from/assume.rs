@@ -25,7 +25,8 @@ mod learnt;
 mod nogoods;
 mod order;
 
-use super::saturation;
+use super::saturation::happens_before::{HappensBefore, nodes_of};
+use super::table::{Found, Question, Table};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::evidence::Witness;
@@ -41,8 +42,6 @@ use rustc_hash::FxHashMap;
 use std::ops::ControlFlow;
 use tribunal_base::sort::Sort;
 
-const METHOD: &str = "search";
-
 /// The maximum number of counters kept for the clocks.
 const ROOM: usize = 1 << 28;
 
@@ -53,12 +52,8 @@ const SHRINKABLE: usize = 100;
 ///
 /// # Errors
 /// The limit that was reached.
-pub(crate) fn decide(
-    scope: Scope<'_>,
-    registers: &Registers,
-    patience: u32,
-    meter: &Meter,
-) -> Result<Option<Finding>, Stop> {
+pub(crate) fn decide(asked: Question<'_>, patience: u32) -> Found {
+    let Question { scope, registers, meter, .. } = asked;
     let width = registers.chains.len();
     if width.saturating_mul(width.max(registers.len())) > ROOM {
         return Ok(None);
@@ -73,17 +68,18 @@ pub(crate) fn decide(
             match sweep.run(&known, None, meter)? {
                 Ok(found) if found == known => break,
                 Ok(found) => known = found,
-                Err(read) => return Ok(Some(Finding::suspects(vec![registers.op(read)], METHOD))),
+                Err(read) => return Ok(Some(Finding::suspects(vec![registers.op(read)]))),
             }
         }
     }
     let open = sweep.order.iter().copied().filter(|&node| known[node as usize] == UNKNOWN).collect();
-    let assuming = Assuming::new(scope, registers, (known, open), patience, meter);
+    let assuming = Assuming::new(asked, (known, open), patience);
     if scope.model.is_synchronised() {
         // The other reads show in which order the processes synchronised.
         match assuming.without_open()? {
             Some(Finding { evidence: Ok(Witness::Synchronised { sync_order, .. }), .. }) => {
-                sweep.before = Some(saturation::happens_before(scope, registers, &sync_order, meter)?);
+                sweep.before =
+                    Some(HappensBefore::new(scope, registers, &nodes_of(registers, &sync_order), meter)?);
             }
             finding => return Ok(finding.filter(|finding| finding.evidence.is_err())),
         }
@@ -104,6 +100,7 @@ fn manner(model: Model) -> (Knows, Knows, Agree) {
 }
 
 struct Assuming<'a> {
+    table: &'a Table,
     scope: Scope<'a>,
     registers: &'a Registers,
     /// What each node reads from, where that is certain.
@@ -118,16 +115,11 @@ struct Assuming<'a> {
 }
 
 impl<'a> Assuming<'a> {
-    fn new(
-        scope: Scope<'a>,
-        registers: &'a Registers,
-        (known, open): (Vec<u32>, Vec<u32>),
-        patience: u32,
-        meter: &'a Meter,
-    ) -> Self {
+    fn new(asked: Question<'a>, (known, open): (Vec<u32>, Vec<u32>), patience: u32) -> Self {
+        let Question { table, scope, registers, meter } = asked;
         let places = open.iter().copied().zip(0..).collect();
         let node_of = registers.nodes().map(|node| (registers.op(node), node)).collect();
-        Self { scope, registers, known, open, places, node_of, patience, meter }
+        Self { table, scope, registers, known, open, places, node_of, patience, meter }
     }
 
     fn decide(&self, sweep: &Sweep<'_>) -> Result<Option<Finding>, Stop> {
@@ -174,22 +166,22 @@ impl<'a> Assuming<'a> {
             return Ok(ControlFlow::Break(None));
         };
         let assumed = registers.with_sources(sources.clone());
-        let refutation = match saturation::decide(naming, &assumed, meter)? {
+        let refutation = match self.saturate(naming, &assumed)? {
             None => return Ok(ControlFlow::Break(None)),
             Some(Finding { evidence: Err(refutation), .. }) => refutation,
-            Some(finding) => return Ok(ControlFlow::Break(Some(Finding { method: METHOD, ..finding }))),
+            Some(finding) => return Ok(ControlFlow::Break(Some(finding))),
         };
         if *rounds == 0
             && let Some(finding) = self.without_open()?.filter(|finding| finding.evidence.is_err())
         {
             return Ok(ControlFlow::Break(Some(finding)));
         }
-        let mut conflicts = match scope.model {
-            Model::Causal | Model::Fifo => {
-                saturation::conflicts(&assumed, scope.model == Model::Causal, meter)?
-            }
-            _ => Vec::new(),
-        };
+        let mut conflicts = (self.table.conflicts)(Question {
+            table: self.table,
+            scope: naming,
+            registers: &assumed,
+            meter,
+        })?;
         if conflicts.is_empty() {
             let named = refutation.named();
             conflicts.push(named.iter().filter_map(|op| self.node_of.get(op).copied()).collect());
@@ -209,7 +201,7 @@ impl<'a> Assuming<'a> {
             if !nogoods.learn(blamed, source, choices) {
                 met.sort_by_rank();
                 met.dedup();
-                return Ok(ControlFlow::Break(Some(Finding::suspects(std::mem::take(met), METHOD))));
+                return Ok(ControlFlow::Break(Some(Finding::suspects(std::mem::take(met)))));
             }
         }
         if !learned || *rounds >= self.patience {
@@ -220,13 +212,17 @@ impl<'a> Assuming<'a> {
         Ok(ControlFlow::Continue(()))
     }
 
+    fn saturate(&self, scope: Scope<'_>, registers: &Registers) -> Found {
+        Question { table: self.table, scope, registers, meter: self.meter }.saturate(self.table.rows)
+    }
+
     /// Checks only the reads whose values identify their sources.
     fn without_open(&self) -> Result<Option<Finding>, Stop> {
         let registers = self.registers;
         let sources: Vec<u32> = registers.nodes().map(|node| registers.source(node)).collect();
         let nodes: Vec<u32> = registers.nodes().filter(|&node| sources[node as usize] != UNKNOWN).collect();
         let part = Parts::new(registers, &sources).take(&nodes);
-        saturation::decide(Scope { witness: true, ..self.scope }, &part, self.meter)
+        self.saturate(Scope { witness: true, ..self.scope }, &part)
     }
 
     /// Reduces these nodes and their sources to as few as possible that violate the model by themselves. `None` if they do not
@@ -241,7 +237,7 @@ impl<'a> Assuming<'a> {
         let mut parts = Parts::new(self.registers, sources);
         let mut violated = |nodes: &[u32]| -> Result<bool, Stop> {
             let part = parts.take(nodes);
-            let finding = saturation::decide(Scope { evidence: false, ..self.scope }, &part, self.meter)?;
+            let finding = self.saturate(Scope { evidence: false, ..self.scope }, &part)?;
             Ok(finding.is_some_and(|finding| finding.evidence.is_err()))
         };
         if !violated(&nodes)? {

@@ -9,7 +9,7 @@
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::evidence::Witness;
-use crate::limits::{Meter, Stop};
+use crate::limits::Stop;
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::{Kind, Parts, Registers};
 use crate::sort;
@@ -25,18 +25,13 @@ pub(crate) fn is_local(model: Model) -> bool {
 }
 
 /// A function that checks registers without splitting them.
-type Alone = fn(Scope<'_>, &Registers, &Meter) -> Result<Finding, Stop>;
+type Alone<'a> = &'a (dyn Fn(&Registers) -> Result<Finding, Stop> + Sync);
 
 /// Checks registers against a model that checks each key by itself.
 ///
 /// # Errors
 /// The limit that was reached.
-pub(crate) fn decide(
-    scope: Scope<'_>,
-    registers: &Registers,
-    meter: &Meter,
-    alone: Alone,
-) -> Result<Finding, Stop> {
+pub(crate) fn decide(scope: Scope<'_>, registers: &Registers, alone: Alone<'_>) -> Result<Finding, Stop> {
     let mut hard = vec![false; registers.keys];
     for node in registers.nodes() {
         let cas = registers.kind(node) == Kind::Cas && scope.model != Model::Cache;
@@ -46,18 +41,18 @@ pub(crate) fn decide(
     let is_hard = |node: &u32| hard[registers.key(*node) as usize];
     let (mut apart, easy): (Vec<u32>, Vec<u32>) = registers.nodes().partition(is_hard);
     if apart.is_empty() {
-        return alone(scope, registers, meter);
+        return alone(registers);
     }
     sort::by_key(&mut apart, |node| registers.key(node));
     let sources: Vec<u32> = registers.nodes().map(|node| registers.source(node)).collect();
     let mut parts = Parts::new(registers, &sources);
-    let mut finding = alone(scope, &parts.take(&easy), meter)?;
+    let mut finding = alone(&parts.take(&easy))?;
     if finding.evidence.is_err() {
         return Ok(finding);
     }
     let keys = apart.chunk_by(|&a, &b| registers.key(a) == registers.key(b));
     let keys: Vec<Registers> = keys.map(|nodes| parts.take(nodes)).collect();
-    let judged: Vec<Finding> = sync::try_map(keys.len(), |key| alone(scope, &keys[key], meter))?;
+    let judged: Vec<Finding> = sync::try_map(keys.len(), |key| alone(&keys[key]))?;
     for of_key in judged {
         finding.method = of_key.method;
         finding.suspected = of_key.suspected;

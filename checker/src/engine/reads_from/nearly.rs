@@ -34,8 +34,6 @@ use crate::model::Model;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 
-const METHOD: &str = "search";
-
 /// The maximum number of counters.
 const ROOM: usize = 1 << 26;
 
@@ -68,7 +66,7 @@ pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, 
             Some(views) => weaken(history, &Witness::Views(views), Model::Processor, model),
         },
     };
-    Ok(witness.map(|witness| Finding::holds(witness, METHOD)))
+    Ok(witness.map(|witness| Finding::holds(witness)))
 }
 
 /// A write or read of a process, and how many writes to each key the process knew then.

@@ -16,24 +16,21 @@
 //! # Complexity
 //! O(n log n), and the budget.
 
+use super::table::{Found, Question};
 use crate::engine::finding::Finding;
-use crate::engine::scope::Scope;
 use crate::engine::total_order;
 use crate::engine::weaken::weaken;
 use crate::evidence::Witness;
-use crate::limits::{Meter, Stop, try_ask};
+use crate::limits::try_ask;
 use crate::model::Model;
 use crate::problem::contains::Lattice;
-use crate::problem::reads_from::Registers;
 use crate::spec::SpecKind;
-
-const METHOD: &str = "search";
 
 /// Finds that a history satisfies the model, if a quick check shows that it satisfies a stronger one.
 ///
 /// # Errors
 /// The limit that was reached.
-pub(crate) fn holds(scope: Scope<'_>, _: &Registers, meter: &Meter) -> Result<Option<Finding>, Stop> {
+pub(crate) fn holds(Question { scope, meter, .. }: Question<'_>) -> Found {
     let (history, kind) = (scope.history, SpecKind::Register);
     let lattice = Lattice::of(history);
     for model in [Model::Linearizable, Model::Sequential] {
@@ -47,7 +44,7 @@ pub(crate) fn holds(scope: Scope<'_>, _: &Registers, meter: &Meter) -> Result<Op
                 Some(Witness::Omitted)
             }
         {
-            return Ok(Some(Finding::holds(witness, METHOD)));
+            return Ok(Some(Finding::holds(witness)));
         }
         meter.check()?;
         if model == Model::Linearizable

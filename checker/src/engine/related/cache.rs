@@ -27,8 +27,6 @@ use crate::problem::reads_from::{INITIAL, NONE, Registers, UNKNOWN};
 use tribunal_base::csr::Csr;
 use tribunal_base::graph::order_or_cycle;
 
-const METHOD: &str = "saturation";
-
 /// cache. Every source must be known.
 pub(crate) fn cache(registers: &Registers, meter: &Meter) -> Result<Finding, Stop> {
     let blocks = match Blocks::new(registers) {
@@ -41,7 +39,7 @@ pub(crate) fn cache(registers: &Registers, meter: &Meter) -> Result<Finding, Sto
         Err(broken) => return Ok(refute(registers, broken)),
     };
     meter.check()?;
-    Ok(Finding::holds(Witness::Views(blocks.views(registers, &order)), METHOD))
+    Ok(Finding::holds(Witness::Views(blocks.views(registers, &order))))
 }
 
 /// Why there is no view.
@@ -227,15 +225,15 @@ fn refute(registers: &Registers, broken: Broken) -> Finding {
         Broken::Initial { before, read }
             if registers.kind(before).writes() && registers.source(read) == INITIAL =>
         {
-            Finding::one_step(OneStep::StaleInitial, registers.op(read), vec![registers.op(before)], METHOD)
+            Finding::one_step(OneStep::StaleInitial, registers.op(read), vec![registers.op(before)])
         }
         Broken::Initial { before, read } if !with_cas => {
             let path = [registers.source(before), before, read];
-            explain::reads_initial(registers, &path, METHOD)
+            explain::reads_initial(registers, &path)
         }
         Broken::Inside { before, after } if !with_cas => {
             let edges = explain::steps(registers, &[before, after, before]);
-            Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, METHOD)
+            Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() })
         }
         Broken::Cycle(pairs) if !with_cas => {
             let edges = pairs.iter().flat_map(|&(before, after)| {
@@ -244,15 +242,15 @@ fn refute(registers: &Registers, broken: Broken) -> Finding {
                 path.extend([before, after]);
                 explain::rule(registers, &path)
             });
-            Finding::broken(Refutation::Cycle { edges: edges.collect(), lemmas: Vec::new() }, METHOD)
+            Finding::broken(Refutation::Cycle { edges: edges.collect(), lemmas: Vec::new() })
         }
-        Broken::Cas(nodes) => Finding::suspects(registers.ops(&nodes), METHOD),
+        Broken::Cas(nodes) => Finding::suspects(registers.ops(&nodes)),
         Broken::Initial { before, read: after } | Broken::Inside { before, after } => {
-            Finding::suspects(registers.ops(&[before, after]), METHOD)
+            Finding::suspects(registers.ops(&[before, after]))
         }
         Broken::Cycle(pairs) => {
             let nodes: Vec<u32> = pairs.iter().flat_map(|&(before, after)| [before, after]).collect();
-            Finding::suspects(registers.ops(&nodes), METHOD)
+            Finding::suspects(registers.ops(&nodes))
         }
     }
 }

@@ -25,8 +25,6 @@ use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
-const METHOD: &str = "scan";
-
 /// Checks a history with times.
 pub(crate) fn decide(scope: Scope<'_>) -> Finding {
     let history = scope.history;
@@ -37,9 +35,9 @@ pub(crate) fn decide(scope: Scope<'_>) -> Finding {
         // Only an `info` cas that cannot have happened writes the value. The key's operations are needed to show that.
         let by_cas = ops.iter().any(|&op| op != read && writes(history, op) && same_value(history, op, read));
         return if by_cas {
-            Finding::suspects(vec![read], METHOD)
+            Finding::suspects(vec![read])
         } else {
-            Finding::one_step(OneStep::ThinAir, read, Vec::new(), METHOD)
+            Finding::one_step(OneStep::ThinAir, read, Vec::new())
         };
     }
     let settled = settled(scope, &possible);
@@ -50,17 +48,17 @@ pub(crate) fn decide(scope: Scope<'_>) -> Finding {
         let Some(key) = micro.key() else { continue };
         match first[key.index()] {
             Some(other) if history.micro(other).value != micro.value => {
-                return Finding::one_step(OneStep::Diverged, read, vec![other], METHOD);
+                return Finding::one_step(OneStep::Diverged, read, vec![other]);
             }
             _ => first[key.index()] = Some(read),
         }
         let wrote = matches!(settled[key.index()], Settled::After(_));
         if wrote && !values.contains_key(&(key, micro.value)) {
-            return Finding::one_step(OneStep::Diverged, read, Vec::new(), METHOD);
+            return Finding::one_step(OneStep::Diverged, read, Vec::new());
         }
     }
     let vacuous = finals.is_empty();
-    Finding { vacuous, ..Finding::holds(Witness::FinalReads(finals), METHOD) }
+    Finding { vacuous, ..Finding::holds(Witness::FinalReads(finals)) }
 }
 
 /// Whether a write writes what a read reads.

@@ -19,8 +19,10 @@ mod slices;
 mod views;
 
 use super::cache::cache;
+use crate::engine::causal::timeline;
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::clauses::{Clauses, Literal, Pair};
+use crate::engine::reads_from::{Found, Question};
 use crate::engine::scope::Scope;
 use crate::evidence::{View, Witness};
 use crate::limits::{Meter, Stop};
@@ -33,8 +35,6 @@ use tribunal_base::csr::Csr;
 use tribunal_base::sort::Sort;
 use views::Shared;
 
-const METHOD: &str = "saturation";
-
 /// How many attempts in a row without fewer conflicts than the best.
 const PATIENCE: usize = 24;
 
@@ -42,26 +42,25 @@ const PATIENCE: usize = 24;
 const SLICE: Slice = Slice { length: 1 << 14, margin: 1 << 11 };
 
 /// A verdict of processor, if one is found. Every source must be known, and no node a cas.
-pub(crate) fn processor(
-    scope: Scope<'_>,
-    registers: &Registers,
-    meter: &Meter,
-) -> Result<Option<Finding>, Stop> {
+pub(super) fn decide(asked: Question<'_>) -> Found {
+    let Question { scope, registers, meter, .. } = asked;
     if !registers.chains.whole() {
         return Ok(None);
     }
     let cached = cache(registers, meter)?;
     if let Err(refutation) = cached.evidence {
-        return Ok(Some(Finding::suspects(refutation.named(), METHOD)));
+        return Ok(Some(Finding::suspects(refutation.named())));
     }
     let fifo = Scope { model: Model::Fifo, witness: false, ..scope };
-    if let Err(refutation) = crate::engine::causal::views::decide(fifo, registers, meter)?.evidence {
-        return Ok(Some(Finding::suspects(refutation.named(), METHOD)));
+    if let Some(Finding { evidence: Err(refutation), .. }) =
+        timeline::decide(Question { scope: fifo, ..asked })?
+    {
+        return Ok(Some(Finding::suspects(refutation.named())));
     }
     let moments = Moments::new(scope.history, registers);
     let mut clauses = slices::clauses(scope, registers, moments.as_slice(), SLICE, meter)?;
     let views = mend(scope, registers, moments.as_slice(), &mut clauses, meter)?;
-    Ok(views.map(|views| Finding::holds(views.map_or(Witness::Omitted, Witness::Views), METHOD)))
+    Ok(views.map(|views| Finding::holds(views.map_or(Witness::Omitted, Witness::Views))))
 }
 
 /// Tries orders of the writes, and repairs them. Returns the views, if an order is found and they are not too long. Conflicts are

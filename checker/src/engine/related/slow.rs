@@ -29,8 +29,6 @@ use crate::problem::reads_from::{Chains, INITIAL, Kind, NONE, Registers, Runs};
 use crate::sort;
 use tribunal_base::sort::Sort;
 
-const METHOD: &str = "saturation";
-
 /// slow. Every source must be known, and no node a cas.
 pub(crate) fn slow(
     scope: Scope<'_>,
@@ -63,7 +61,7 @@ pub(crate) fn slow(
             }
         }
     }
-    Ok(Finding::holds(views.map_or(Witness::Omitted, Witness::Views), METHOD))
+    Ok(Finding::holds(views.map_or(Witness::Omitted, Witness::Views)))
 }
 
 /// A read that goes back.
@@ -204,21 +202,19 @@ impl<'a> Scan<'a> {
 fn refute(registers: &Registers, back: Back) -> Finding {
     let op = |node: u32| registers.op(node);
     match back {
-        Back::Initial { read, write, by } if write == by => {
-            crate::engine::causal::vector_clocks::stale_initial(registers, read, write)
-        }
-        Back::Initial { read, write, by } => explain::reads_initial(registers, &[write, by, read], METHOD),
+        Back::Initial { read, write, by } if write == by => explain::stale_initial(registers, read, write),
+        Back::Initial { read, write, by } => explain::reads_initial(registers, &[write, by, read]),
         Back::Future { read } => {
             let source = registers.source(read);
             let edges = vec![
                 Edge { from: op(read), to: op(source), why: Why::ProgramOrder },
                 Edge { from: op(source), to: op(read), why: Why::ReadsFrom },
             ];
-            Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, METHOD)
+            Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() })
         }
         Back::Older { read, by, now } => {
             let source = InView { write: registers.source(read), by };
-            explain::going_back(registers, source, now, read, METHOD)
+            explain::going_back(registers, source, now, read)
         }
     }
 }

@@ -56,10 +56,10 @@ pub(crate) fn judge(
     model: Model,
     spec: SpecKind,
     options: &Options,
+    meter: &Meter,
 ) -> Result<Judgement, CheckError> {
     fits(history)?;
-    let meter = Meter::start(&options.limits);
-    let question = Question { history, meter: &meter, limits: &options.limits, evidence: true };
+    let question = Question { history, meter, limits: &options.limits, evidence: true };
     let (found, method) = answer(question, model);
     let (verdict, staleness) = match found {
         Ok(Ok((witness, least))) => (Verdict::Consistent(witness), Some(least)),

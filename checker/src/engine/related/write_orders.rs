@@ -34,8 +34,6 @@ use crate::problem::reads_from::Registers;
 use crate::sort;
 use replay::{Replay, Write};
 
-const METHOD: &str = "search";
-
 /// The number of writes that all replays together may learn.
 const STEPS: usize = 30_000_000;
 /// How far from the place where a read failed the writes of its value are looked for.
@@ -57,7 +55,7 @@ pub(crate) fn holds(scope: Scope<'_>, _: &Registers, meter: &Meter) -> Result<Op
         return Ok(None);
     }
     let witness = if scope.evidence { orders.views() } else { None };
-    Ok(Some(Finding::holds(witness.map_or(Witness::Omitted, Witness::Views), METHOD)))
+    Ok(Some(Finding::holds(witness.map_or(Witness::Omitted, Witness::Views))))
 }
 
 /// What a process does.

@@ -37,9 +37,10 @@ mod locks;
 mod repair;
 mod syncs;
 
-pub(crate) use labelled::{happens_before, labelled};
+pub(crate) use labelled::labelled;
 
 use crate::engine::finding::Finding;
+use crate::engine::reads_from::{Found, Question};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::history::OpId;
@@ -53,18 +54,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use syncs::Syncs;
 use tribunal_base::csr::Csr;
 
-const METHOD: &str = "clocks";
-
 /// When a round finds at most one new order per this many known ones, an order is built and tried.
 const LITTLE: usize = 8;
 
 /// A verdict of weak, release or entry, if one good order of the synchronisation operations gives a witness or none can.
 /// Every source must be known.
-pub(crate) fn synchronised(
-    scope: Scope<'_>,
-    registers: &Registers,
-    meter: &Meter,
-) -> Result<Option<Finding>, Stop> {
+pub(super) fn decide(Question { scope, registers, meter, .. }: Question<'_>) -> Found {
     let moments = &Moments::new(scope.history, registers);
     let likely = &moments.order();
 
@@ -211,6 +206,6 @@ impl Saturation<'_> {
 
     fn violated(&self, contradiction: Contradiction, edges: &[Edge]) -> Result<Finding, Stop> {
         let nodes = if self.scope.evidence { explain(self, contradiction, edges)? } else { Vec::new() };
-        Ok(Finding::suspects(self.registers.ops(&nodes), METHOD))
+        Ok(Finding::suspects(self.registers.ops(&nodes)))
     }
 }

@@ -9,7 +9,7 @@ mod world;
 
 use super::sums::Sums;
 use crate::evidence::{UpdateOrder, Visibility};
-use crate::limits::{Charged, Meter, Stop, is_brief};
+use crate::limits::{Charged, Meter, Stop};
 use crate::model::{Guarantees, Model};
 use crate::problem::replicated::{ops, pairs};
 use crate::sort;
@@ -57,7 +57,7 @@ pub(super) fn witness(events: &Events, model: Model, meter: &Meter) -> Result<Re
             continue;
         }
 
-        let (fixed, each) = if is_brief() { BRIEF_WORK } else { WORK };
+        let (fixed, each) = if meter.purpose().is_brief { BRIEF_WORK } else { WORK };
         let own = &meter.with_work(fixed + each * events.all.len() as u64);
         let mut replay = Replay::new(World::new(events, model, sums));
         match replay.run(own) {

@@ -102,6 +102,6 @@ pub(super) fn impossible(events: &Events) -> Option<Finding> {
         });
 
         let kind = is_unexplained.then_some(OneStep::ThinAir).or(is_repeated.then_some(OneStep::Repeated))?;
-        Some(Finding::one_step(kind, events[read].op, Vec::new(), "values"))
+        Some(Finding::one_step(kind, events[read].op, Vec::new()).by("values"))
     })
 }

@@ -29,7 +29,7 @@ mod proof;
 use super::results::Sources;
 use crate::engine::finding::{Finding, MOST_ENTRIES};
 use crate::evidence::{UpdateOrder, Visibility, Witness};
-use crate::limits::{Charged, Meter, Stop, is_brief};
+use crate::limits::{Charged, Meter, Stop};
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::{NONE, UNKNOWN};
 use crate::problem::replicated::{Program, ops, pairs};
@@ -41,8 +41,6 @@ use proof::{Conflict, Flaw};
 use rustc_hash::FxHashSet;
 use tribunal_base::csr::Csr;
 use tribunal_base::threads;
-
-const METHOD: &str = "saturation";
 
 /// The work for each event, where saturation can only refute, or is slow and only one of many checks.
 const REFUTING: u64 = 1 << 11;
@@ -73,19 +71,19 @@ pub(super) fn decide(
     }
 
     let is_open = sources.leave_a_choice();
-    let is_bounded = is_open || is_quadratic && is_brief();
+    let is_bounded = is_open || is_quadratic && meter.purpose().is_brief;
     let own = &meter.with_work(if is_bounded { REFUTING * events.all.len() as u64 } else { u64::MAX });
     let program = &Program::new(events, set);
     let mut saturation = Saturation::new(events, model, sources, program, own);
 
     Ok(match saturation.run() {
         Ok(_) if is_open => None,
-        Ok(groups) if wants_witness => Some(Finding::holds(saturation.witness(&groups), METHOD)),
-        Ok(_) => Some(Finding::holds(Witness::Omitted, METHOD)),
+        Ok(groups) if wants_witness => Some(Finding::holds(saturation.witness(&groups))),
+        Ok(_) => Some(Finding::holds(Witness::Omitted)),
         Err(End::Conflict(_)) if saturation.has_guessed => None,
         Err(End::Conflict(mut conflict)) => {
             conflict.links.splice(0..0, saturation.derived);
-            Some(Finding::broken(proof::of(events, model, sources, program, &conflict), METHOD))
+            Some(Finding::broken(proof::of(events, model, sources, program, &conflict)))
         }
         Err(End::Stop(Stop::Budget)) if own.work_left() == 0 => None,
         Err(End::Stop(stop)) => return Err(stop),

@@ -135,7 +135,7 @@ impl Sums {
                 true => Some(earlier.filter(|earlier| !follows(earlier))?.0),
                 false => None,
             };
-            Some(Finding::one_step(OneStep::WrongSum, event.op, ops(events, with), "saturation"))
+            Some(Finding::one_step(OneStep::WrongSum, event.op, ops(events, with)).by("saturation"))
         })
     }
 }

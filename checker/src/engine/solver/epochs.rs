@@ -9,9 +9,6 @@ use crate::evidence::Witness;
 use crate::history::Mixer;
 use crate::limits::{Meter, Running, Stop};
 
-/// The work of the first epoch: some seconds.
-const FIRST: u64 = if cfg!(test) { 1 << 11 } else { 1 << 28 };
-
 /// A witness, or `None` if the model is violated.
 ///
 /// # Errors
@@ -27,7 +24,7 @@ pub(super) fn solve(problem: Problem<'_>, viewers: &[usize], meter: &Meter) -> R
     meter.spend(done as usize)?;
 
     loop {
-        let epoch = &meter.with_work((FIRST + done / 2).min(meter.work_left()));
+        let epoch = &meter.with_work((problem.scope.first_epoch + done / 2).min(meter.work_left()));
         let solved = Encoding::new(problem, viewers, false, epoch).and_then(|mut encoding| {
             encoding.formula.resume(&journal);
             let solved = encoding.solve(&[]);

@@ -25,9 +25,9 @@
 
 use super::status::Violation;
 use super::written::written;
-use crate::engine::{CheckError, Options, check, violates_briefly};
+use crate::engine::{CheckError, Options, check_for, violates_briefly};
 use crate::history::{Function, History, KeyId, NEVER, OpId, Outcome, Value};
-use crate::limits::{Meter, Stop, for_verdict_only};
+use crate::limits::{Meter, Purpose, Stop};
 use crate::model::Model;
 use crate::spec::{SpecKind, one_writer};
 use crate::verdict::Verdict;
@@ -220,13 +220,15 @@ impl Recheck {
             one_writer(history)?;
         }
         let meter = Meter::start(&self.options.limits);
-        if let (Some(violated), _) = violates_briefly(history, self.model, self.spec, &self.options) {
+        if let (Some(violated), _) =
+            violates_briefly(history, self.model, self.spec, &self.options, Purpose::VERDICT)
+        {
             return Ok(Ok(violated));
         }
 
         let limits = meter.rest_of(&self.options.limits);
         let options = Options { spec: Some(self.spec), limits, ..self.options.clone() };
-        Ok(match for_verdict_only(|| check(history, self.model, &options))?.verdict {
+        Ok(match check_for(Purpose::VERDICT, history, self.model, &options)?.verdict {
             Verdict::Consistent(_) => Ok(false),
             Verdict::Violated(_) => Ok(true),
             Verdict::Unknown(unknown) => Err(unknown.reason),

@@ -1,6 +1,7 @@
 //! The polynomial algorithms, the search and the definitions must agree.
 
-use crate::engine::reads_from::decide::{decide, with_core};
+use crate::engine::dispatch::{Route, route};
+use crate::engine::reads_from::{Question, Table, assume, decide, rows, with_core};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::engine::{CheckError, Labelling, Options, check};
@@ -121,6 +122,16 @@ pub(super) fn models() -> Vec<Model> {
     plain.chain(Guarantees::sets().map(Model::Session)).collect()
 }
 
+/// The table of a model, with budgets under which short histories reach the procedures for long ones.
+pub(super) fn table(model: Model) -> Table {
+    let Route::Registers(&(mut table)) = route(model, SpecKind::Register) else {
+        panic!("{model} has no such table")
+    };
+    table.budgets.few_counters = 4;
+    table.budgets.most_in_views = 1 << 7;
+    table
+}
+
 pub(super) fn show(history: &History) -> String {
     let mut text = String::new();
     for op in history.ops() {
@@ -168,12 +179,12 @@ fn saturation_agrees_with_search() {
                 if !registers.sources.thin_air.is_empty() || !registers.sources.open.is_empty() {
                     continue;
                 }
-                let fast = decide(scope, &meter).unwrap();
+                let fast = decide(&table(model), scope, &meter).unwrap();
                 let slow = solver::decide(scope, &registers, &meter).unwrap();
                 let message = format!("{model}: {fast:?} {slow:?}\n{}", show(&history));
                 assert_eq!(fast.evidence.is_ok(), slow.evidence.is_ok(), "{message}");
                 // With evidence nothing must go wrong either.
-                let full = decide(Scope::new(&history, model), &meter).unwrap();
+                let full = decide(&table(model), Scope::new(&history, model), &meter).unwrap();
                 assert_eq!(fast.evidence.is_ok(), full.evidence.is_ok(), "{message}");
             }
         }
@@ -205,14 +216,13 @@ fn clocks_agree_with_search() {
                 if !registers.sources.thin_air.is_empty() || !registers.sources.open.is_empty() {
                     continue;
                 }
-                let Some(fast) =
-                    crate::engine::release::sync_order::synchronised(scope, &registers, &meter).unwrap()
-                else {
+                let asked = Question { table: &table(model), scope, registers: &registers, meter: &meter };
+                let Some(fast) = asked.saturate(asked.table.rows).unwrap() else {
                     continue;
                 };
                 let quiet = Scope { evidence: false, ..scope };
                 let slow = solver::decide(quiet, &registers, &meter).unwrap();
-                let fast = with_core(scope, fast, &meter).unwrap();
+                let fast = with_core(&table(model), scope, fast, &meter).unwrap();
                 let message = format!("{model}: {fast:?}\n{}", show(&history));
                 assert_eq!(fast.evidence.is_ok(), slow.evidence.is_ok(), "{message}");
                 decided[usize::from(fast.evidence.is_ok())] += 1;
@@ -244,7 +254,8 @@ proptest! {
     fn stronger_models_settle_weaker_ones(history in registers(Registers { syncs: true, ..Registers::default() })) {
         for model in judged() {
             let (scope, meter) = (Scope::new(&history, model), &Meter::unlimited());
-            let found = crate::engine::reads_from::stronger::holds(scope, &scope.registers(meter).expect("no limits"), meter);
+            let registers = &scope.registers(meter).expect("no limits");
+            let found = rows::stronger(Question { table: &table(model), scope, registers, meter });
             let Some(finding) = found.expect("there is no limit") else { continue };
             let naive = judge(&history, model, &NaiveOptions::default());
             prop_assert!(naive.expect("a verdict").is_consistent(), "{model}\n{}", show(&history));
@@ -273,12 +284,11 @@ fn assumptions_agree_with_the_definition() {
                 if !registers.sources.thin_air.is_empty() || registers.sources.open.is_empty() || apart {
                     continue;
                 }
-                let Some(found) =
-                    crate::engine::reads_from::assume::decide(scope, &registers, 200, &meter).unwrap()
-                else {
+                let asked = Question { table: &table(model), scope, registers: &registers, meter: &meter };
+                let Some(found) = assume::decide(asked, 200).unwrap() else {
                     continue;
                 };
-                let found = with_core(scope, found, &meter).unwrap();
+                let found = with_core(&table(model), scope, found, &meter).unwrap();
                 let message = format!("{model}: {found:?}\n{}", show(&history));
                 let naive = judge(&history, model, &NaiveOptions::default()).expect("a verdict");
                 assert_eq!(naive.is_consistent(), found.evidence.is_ok(), "{message}");
@@ -324,6 +334,18 @@ fn agrees(history: &History, model: Model) -> Option<bool> {
     };
     let consistent = matches!(certificate, Certificate::Witness(_));
     assert_eq!(naive.is_consistent(), consistent, "{model}: {certificate:?}\n{}", show(history));
+
+    let scope = Scope { first_epoch: 1 << 11, ..Scope::new(history, model) };
+    let small = decide(&table(model), scope, &Meter::unlimited()).expect("no limits").evidence;
+    assert_eq!(small.is_ok(), consistent, "{model} with small budgets\n{}", show(history));
+    let small = small.map_or_else(Certificate::Refutation, Certificate::Witness);
+    let verified = verify(history, model, SpecKind::Register, &small, &VerifyOptions::default());
+    assert!(
+        !matches!(verified, Ok(Verification::Refuted(_)) | Err(_)),
+        "{model}: {verified:?}\n{}",
+        show(history)
+    );
+
     let verification = verify(history, model, SpecKind::Register, &certificate, &VerifyOptions::default());
     match verification.expect("a judged history can be verified") {
         Verification::Refuted(why) => panic!("{model}: {why}\n{certificate:?}\n{}", show(history)),

@@ -1,8 +1,8 @@
 //! The solver alone against the definitions, and the procedures that follow a timeline against the solver.
 
-use super::agreement::{Random, Recipe, models, random, show};
+use super::agreement::{Random, Recipe, models, random, show, table};
 use crate::engine::finding::Finding;
-use crate::engine::reads_from::saturation;
+use crate::engine::reads_from::Question;
 use crate::engine::scope::Scope;
 use crate::engine::total_order::schedule;
 use crate::engine::{Options, check, solver};
@@ -11,7 +11,7 @@ use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, 
 use crate::limits::{Limits, Meter};
 use crate::model::{Guarantees, Model};
 use crate::naive::{NaiveOptions, judge};
-use crate::problem::reads_from::{Moments, Parts, Registers};
+use crate::problem::reads_from::{Parts, Registers};
 use crate::spec::SpecKind;
 use crate::testing;
 use crate::verdict::Verdict;
@@ -43,7 +43,7 @@ fn holds_by_definition(history: &History, model: Model) -> bool {
 
 /// Compares the solver with the definition, also on the operations that it blames. Returns the verdict.
 fn solves(history: &History, model: Model) -> bool {
-    let (scope, meter) = (Scope::new(history, model), &Meter::unlimited());
+    let (scope, meter) = (Scope { first_epoch: 1 << 11, ..Scope::new(history, model) }, &Meter::unlimited());
     let evidence = solver::decide(scope, &scope.registers(meter).unwrap(), meter).unwrap().evidence;
     let (holds, message) = (evidence.is_ok(), format!("{model}: {evidence:?}\n{}", show(history)));
     assert_eq!(holds, holds_by_definition(history, model), "{message}");
@@ -171,22 +171,14 @@ fn simulate(store: Store, random: &mut Random) -> History {
 /// The finding of the procedure for known sources, if it has one.
 fn by_timeline(scope: Scope<'_>, registers: &Registers) -> Option<Finding> {
     let meter = &Meter::unlimited();
-    if matches!(scope.model, Model::Causal | Model::Fifo) && registers.cas == 0 {
-        return crate::engine::causal::timeline::decide(
-            scope,
-            registers,
-            &Moments::new(scope.history, registers),
-            meter,
-        )
-        .ok();
-    }
     if scope.model != Model::Sequential {
-        return saturation::decide(scope, registers, meter).unwrap();
+        let table = &table(scope.model);
+        return Question { table, scope, registers, meter }.saturate(table.rows).unwrap();
     }
 
     Some(match schedule::decide(scope.history, registers, meter).ok()? {
-        Ok(order) => Finding::holds(Witness::View(order), "search"),
-        Err(culprits) => Finding::suspects(culprits, "search"),
+        Ok(order) => Finding::holds(Witness::View(order)),
+        Err(culprits) => Finding::suspects(culprits),
     })
 }
 
@@ -267,6 +259,16 @@ fn memory_does_not_grow_with_the_names_of_clients() {
             verdict => panic!("{model}: {verdict:?}"),
         }
     }
+}
+
+/// Sources are looked up, and writes are arbitrated, in blocks of some thousand operations.
+#[test]
+fn a_history_of_several_blocks_gets_its_witness() {
+    let history = simulate(Store { operations: 20_000, ..CORRECT }, &mut Random(0x8EBC_6AF0_9C88_C6E3));
+    let judgement = check(&history, Model::CausalConvergent, &Options::default()).unwrap();
+
+    let Verdict::Consistent(witness) = judgement.verdict else { panic!("{judgement:?}") };
+    assert!(judgement.method == "arbitration" && is_verified(&history, judgement.model, witness));
 }
 
 #[test]

@@ -44,8 +44,6 @@ pub(crate) struct Seen<'a> {
     /// The write that it reads from, and that write's past (for the write's own chain: at most that write); `None` if there is
     /// none.
     pub(crate) source: Option<(u32, &'a [u32])>,
-    /// Whether the chain knows more than at its last node, besides that node.
-    pub(crate) learned: bool,
 }
 
 /// Rows of one width, with the free ones reused.
@@ -205,15 +203,13 @@ impl<'a, E, V: FnMut(Seen<'_>) -> Result<(), E>> Sweep<'a, V> {
         let width = self.chains.len();
         let source = self.registers.source(node);
         let clock = &mut self.clocks[chain * width..(chain + 1) * width];
-        let mut learned = node == self.chains.range(chain).start;
         if source >= UNKNOWN {
-            return (self.visit)(Seen { node, past: clock, source: None, learned }).map_err(Inner::Visit);
+            return (self.visit)(Seen { node, past: clock, source: None }).map_err(Inner::Visit);
         }
         let row = self.row_of[source as usize];
         let then = self.pool.get(row);
         let from = self.chains.of(source);
         if clock[from] <= source {
-            learned = true;
             for (now, &then) in clock.iter_mut().zip(then) {
                 *now = (*now).max(then);
             }
@@ -222,8 +218,7 @@ impl<'a, E, V: FnMut(Seen<'_>) -> Result<(), E>> Sweep<'a, V> {
             release(&mut self.users, &mut self.pool, stale);
         }
         let then = self.pool.get(row);
-        (self.visit)(Seen { node, past: clock, source: Some((source, then)), learned })
-            .map_err(Inner::Visit)?;
+        (self.visit)(Seen { node, past: clock, source: Some((source, then)) }).map_err(Inner::Visit)?;
         self.forget(source, row);
         Ok(())
     }

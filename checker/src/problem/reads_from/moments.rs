@@ -47,20 +47,6 @@ impl Moments {
         threads::order_of(&self.0)
     }
 
-    /// How many chains have begun and not ended, on average.
-    pub(crate) fn live_chains(&self, registers: &Registers) -> usize {
-        let chains = &registers.chains;
-        let span = |first: i64, last: i64| u128::from(last.abs_diff(first)) + 1;
-        let (mut first, mut last, mut lives) = (i64::MAX, i64::MIN, 0);
-
-        for range in (0..chains.len()).map(|chain| chains.range(chain)) {
-            let (start, end) = (self.of(range.start), self.of(range.end - 1));
-            (first, last) = (first.min(start), last.max(end));
-            lives += span(start, end);
-        }
-        lives.div_ceil(span(first, last)) as usize
-    }
-
     /// Whether reads return the future about as much as the past. A sample is enough to tell.
     fn are_misleading(&self, registers: &Registers) -> bool {
         let (mut ahead, mut behind) = (0, 0);

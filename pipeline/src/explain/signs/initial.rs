@@ -6,9 +6,9 @@
 use crate::clocked::clocked;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
-use tribunal_checker::engine::{Options, check};
+use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
-use tribunal_checker::limits::{Limits, for_verdict_only};
+use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
@@ -64,7 +64,7 @@ fn quoted(value: &Datum) -> String {
 pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let options = Options { spec: Some(spec), limits, ..Options::default() };
-    let holds = for_verdict_only(|| check(&clocked(history, model, 0), model, &options))
+    let holds = check_for(Purpose::VERDICT, &clocked(history, model, 0), model, &options)
         .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)));
 
     #[cfg(feature = "formats")]

@@ -6,9 +6,9 @@
 use crate::clocked::clocked;
 use std::borrow::Cow;
 use tribunal_checker::certificate::{OneStep, Refutation};
-use tribunal_checker::engine::{Options, answer};
+use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
-use tribunal_checker::limits::briefly;
+use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::replicated::as_operations;
@@ -33,7 +33,7 @@ pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation)
         settle = early.checked_mul(2).filter(|&longer| settle < longer && longer < limit)?;
 
         let options = Options { spec: Some(spec), settle, ..Options::default() };
-        match briefly(|| answer(&history, Model::Eventual, &options)).ok()?.verdict {
+        match check_for(Purpose::ANSWER.briefly(), &history, Model::Eventual, &options).ok()?.verdict {
             Verdict::Consistent(_) => {
                 let settle = history.duration(settle).replace(' ', "");
                 return Some(format!(

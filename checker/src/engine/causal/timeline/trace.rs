@@ -4,14 +4,15 @@
 //! holds its key. These waits lead to a cycle, or to an initial value. A wait for a source is justified because the step precedes
 //! the holding read: the successors that freed the step lead to that read or to an earlier one.
 
-use super::window::{Slot, Window};
+use super::window::Window;
 use crate::engine::reads_from::saturation::explain;
 use crate::problem::reads_from::{NONE, Registers};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The nodes from which it follows that the window's process has no view, each read with its source.
 pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
-    let mut trace = Trace { registers, window, nodes: Vec::new(), held: Vec::new() };
+    let holders = window.waits.iter().map(|wait| (wait.place, wait.held_by)).collect();
+    let mut trace = Trace { registers, window, holders, nodes: Vec::new(), held: Vec::new() };
     trace.follow(&trace.deadlock());
 
     let mut justified = FxHashSet::default();
@@ -20,13 +21,13 @@ pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
             continue;
         }
 
-        trace.meet(trace.slot(place).held_by);
+        trace.meet(trace.holders[&place]);
         if !trace.is_own(place) {
             let next = |&later: &u32| {
-                (!trace.is_own(later)).then(|| trace.source_or(later, trace.slot(later).freed_by))
+                (!trace.is_own(later)).then(|| trace.source_or(later, window.slot(later).freed_by))
             };
             let path: Vec<u32> = std::iter::once(place)
-                .chain(std::iter::successors(Some(trace.slot(place).freed_by), next))
+                .chain(std::iter::successors(Some(window.slot(place).freed_by), next))
                 .collect();
             trace.follow(&path);
         }
@@ -37,6 +38,8 @@ pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
 struct Trace<'a> {
     registers: &'a Registers,
     window: &'a Window<'a>,
+    /// For each step that had to wait, the read that held its key.
+    holders: FxHashMap<u32, u32>,
     nodes: Vec<u32>,
     /// Steps whose wait for a source must still be justified.
     held: Vec<u32>,
@@ -45,10 +48,6 @@ struct Trace<'a> {
 impl Trace<'_> {
     fn index(&self, place: u32) -> usize {
         (place - self.window.range.start) as usize
-    }
-
-    fn slot(&self, place: u32) -> Slot {
-        self.window.slots[self.index(place)]
     }
 
     fn is_own(&self, place: u32) -> bool {
@@ -61,17 +60,14 @@ impl Trace<'_> {
 
     /// The version for which a step had to wait, or else `successor`.
     fn source_or(&self, place: u32, successor: u32) -> u32 {
-        match self.slot(place).held_by {
-            NONE => successor,
-            read => self.window.timeline.step(read).source,
-        }
+        self.holders.get(&place).map_or(successor, |&read| self.window.timeline.step(read).source)
     }
 
     /// Steps of which each waits for the next. The last is the first again, or an initial value.
     fn deadlock(&self) -> Vec<u32> {
         let window = self.window;
         let mut is_left = vec![true; window.range.len()];
-        for &place in &window.placed {
+        for &place in window.placed() {
             is_left[self.index(place)] = false;
         }
 

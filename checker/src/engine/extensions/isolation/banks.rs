@@ -113,7 +113,7 @@ impl Banks<'_> {
         let guessed = heuristic::order_of_transactions(bank, level, steps, meter);
         match guessed.and_then(|order| trial.witness_of(level, order)) {
             Some(witness) => Verdict::Consistent(witness),
-            None => trial.judge(
+            None => trial.for_purpose(meter.purpose()).judge(
                 level,
                 Limits { work: Some(steps), stop: Some(&|| meter.check().is_err()), memory: None },
             ),

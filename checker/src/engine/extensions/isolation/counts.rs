@@ -74,7 +74,7 @@ pub(super) fn judge(
     active.iter().for_each(|&count| search.force(count));
     let found = match (0..rows.counts.len()).find(|&count| !search.may_add_up(count)) {
         Some(impossible) => Ok(Err(vec![impossible])),
-        None => match trial.judge(level, limits) {
+        None => match trial.for_purpose(meter.purpose()).judge(level, limits) {
             Verdict::Consistent(_) => search.all(active),
             verdict => Ok(Ok(verdict)),
         },

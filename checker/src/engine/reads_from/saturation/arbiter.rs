@@ -24,7 +24,7 @@ use crate::{sort, sync};
 use std::ops::Range;
 
 /// The versions that one thread takes at a time.
-const BLOCK: u32 = if cfg!(test) { 8 } else { 1 << 13 };
+const BLOCK: u32 = 1 << 13;
 
 /// `from` comes before the version `to`, because it is in the past of `seen_by`: a reader of `to`, or `to` itself.
 #[derive(Clone, Copy, Debug)]

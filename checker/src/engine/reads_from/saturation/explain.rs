@@ -5,7 +5,8 @@
 //! violation is known.
 
 use crate::engine::finding::Finding;
-use crate::evidence::{Edge, Refutation, Why, rules};
+use crate::evidence::{Edge, OneStep, Refutation, Why, rules};
+use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{Halt, Hop, Registers, Seen, UNKNOWN, short_path, sweep};
 use rustc_hash::FxHashMap;
@@ -30,12 +31,7 @@ impl From<Halt> for Early {
 }
 
 /// Turns a cycle of program order, reads-from and conflict edges into a refutation.
-pub(crate) fn causal(
-    registers: &Registers,
-    hops: &[Hop],
-    method: &'static str,
-    meter: &Meter,
-) -> Result<Finding, Stop> {
+pub(crate) fn causal(registers: &Registers, hops: &[Hop], meter: &Meter) -> Result<Finding, Stop> {
     let is_conflict = |hop: &&Hop| !hop.program_order && registers.source(hop.to) != hop.from;
     let pairs: Vec<_> = hops.iter().filter(is_conflict).map(|hop| (hop.from, hop.to)).collect();
     let readers = readers(registers, &pairs, meter)?;
@@ -51,7 +47,7 @@ pub(crate) fn causal(
         };
         edges.push(Edge { from: registers.op(hop.from), to: registers.op(hop.to), why });
     }
-    Ok(Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, method))
+    Ok(Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }))
 }
 
 /// A read that reads from `source` and has `later` in its causal past.
@@ -119,13 +115,13 @@ pub(crate) fn rule(registers: &Registers, path: &[u32]) -> Vec<Edge> {
 }
 
 /// The last node of a path reads the initial value, the first writes the key.
-pub(crate) fn reads_initial(registers: &Registers, path: &[u32], method: &'static str) -> Finding {
+pub(crate) fn reads_initial(registers: &Registers, path: &[u32]) -> Finding {
     let mut edges = steps(registers, path);
     if let (Some(&write), Some(&read)) = (path.first(), path.last()) {
         let why = Why::Derived { rule: rules::READS_INITIAL, because: Vec::new() };
         edges.push(Edge { from: registers.op(read), to: registers.op(write), why });
     }
-    Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, method)
+    Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() })
 }
 
 /// A write in a process's view, and the operation of the process that brought it there.
@@ -136,13 +132,7 @@ pub(crate) struct InView {
 }
 
 /// A read goes back to `source`, which was already in the process's view when the view reached `now`.
-pub(crate) fn going_back(
-    registers: &Registers,
-    source: InView,
-    now: InView,
-    read: u32,
-    method: &'static str,
-) -> Finding {
+pub(crate) fn going_back(registers: &Registers, source: InView, now: InView, read: u32) -> Finding {
     let way = |nodes: &[u32]| {
         let mut path = nodes.to_vec();
         path.dedup();
@@ -151,5 +141,25 @@ pub(crate) fn going_back(
     let taken = Some(registers.source(source.by)).filter(|&taken| taken < UNKNOWN).unwrap_or(source.by);
     let mut edges = rule(registers, &way(&[source.write, taken, source.by, now.by]));
     edges.extend(rule(registers, &way(&[now.write, now.by, read])));
-    Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() }, method)
+    Finding::broken(Refutation::Cycle { edges, lemmas: Vec::new() })
+}
+
+/// The evidence against a read of the initial value that has a write in its causal past.
+pub(crate) fn stale_initial(registers: &Registers, read: u32, write: u32) -> Finding {
+    if registers.chains.ordered(write, read) {
+        let with = vec![registers.op(write)];
+        return Finding::one_step(OneStep::StaleInitial, registers.op(read), with);
+    }
+    reads_initial(registers, &path(registers, write, read))
+}
+
+/// What every read and cas reads from, in node order.
+pub(crate) fn reads_from(registers: &Registers) -> Vec<(OpId, Option<OpId>)> {
+    let reads = registers.nodes().filter(|&node| registers.kind(node).reads());
+    reads
+        .map(|node| {
+            let source = registers.source(node);
+            (registers.op(node), (source < UNKNOWN).then(|| registers.op(source)))
+        })
+        .collect()
 }

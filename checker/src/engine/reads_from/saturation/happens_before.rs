@@ -15,6 +15,7 @@
 //! at most one for each acquiring operation.
 
 use crate::engine::scope::Scope;
+use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{Chains, Kind, NONE, Registers, Role, clocks_of_keys, role};
 use rustc_hash::FxHashMap;
@@ -192,4 +193,11 @@ fn join(into: &mut [u32], from: &[u32]) -> bool {
         *into = (*into).max(from);
     }
     grew
+}
+
+/// The nodes of some synchronisation operations.
+pub(crate) fn nodes_of(registers: &Registers, sync_order: &[OpId]) -> Vec<u32> {
+    let syncs = registers.nodes().filter(|&node| registers.kind(node) == Kind::Sync);
+    let node_of: FxHashMap<OpId, u32> = syncs.map(|node| (registers.op(node), node)).collect();
+    sync_order.iter().filter_map(|op| node_of.get(op).copied()).collect()
 }

@@ -29,8 +29,6 @@ use crate::model::Model;
 use crate::sort;
 use rustc_hash::FxHashMap;
 
-const METHOD: &str = "scan";
-
 /// The writes to a key, in program order.
 #[derive(Default)]
 struct Writes {
@@ -75,13 +73,13 @@ pub(crate) fn decide(scope: Scope<'_>) -> Finding {
                 let own = own.get(&key).copied().unwrap_or(0);
                 match book.source(scope.model, op, place, key, own) {
                     Ok(source) => reads_from.push((op, source)),
-                    Err((kind, with)) => return Finding::one_step(kind, op, with, METHOD),
+                    Err((kind, with)) => return Finding::one_step(kind, op, with),
                 }
             }
         }
     }
     sort::by_key(&mut reads_from, |(read, _)| read);
-    let mut finding = Finding::holds(Witness::ReadsFrom(reads_from), METHOD);
+    let mut finding = Finding::holds(Witness::ReadsFrom(reads_from));
     finding.notes = match set_aside {
         0 => Vec::new(),
         1 => vec!["1 mismatched cas was set aside: regular and safe are about reads and writes".into()],

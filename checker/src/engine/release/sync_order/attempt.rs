@@ -1,10 +1,10 @@
 //! What one order of the synchronisation operations means for the reads: a witness, or conflicts.
 
-use super::{METHOD, handovers, labelled};
-use crate::engine::causal::vector_clocks::reads_from;
+use super::{handovers, labelled};
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::ancestors::Ancestors;
 use crate::engine::reads_from::saturation::arbiter::{Arbiter, Conflict, Extent};
+use crate::engine::reads_from::saturation::explain::reads_from;
 use crate::engine::scope::Scope;
 use crate::evidence::Witness;
 use crate::limits::{Charged, Meter, Stop};
@@ -42,7 +42,7 @@ pub(super) fn attempt(
             };
             let labelling =
                 scope.evidence.then(|| labelled::label(registers, timeline, meter)).transpose()?;
-            return Ok(Ok(Finding { labelling, ..Finding::holds(witness, METHOD) }));
+            return Ok(Ok(Finding { labelling, ..Finding::holds(witness) }));
         }
         Ok(_) => {}
         Err(more) => conflicts.extend(more),

@@ -3,12 +3,11 @@
 use super::handovers;
 use crate::engine::labelling::Labelling;
 use crate::engine::reads_from::saturation::ancestors::Ancestors;
-use crate::engine::reads_from::saturation::happens_before::HappensBefore;
+use crate::engine::reads_from::saturation::happens_before::nodes_of;
 use crate::engine::scope::Scope;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{Kind, Moments, Registers, Timeline};
-use rustc_hash::FxHashMap;
 
 /// Whether a history is properly labelled by this order of its synchronisation operations. `None` if operations of unknown
 /// outcome make that hard to decide.
@@ -27,25 +26,6 @@ pub(crate) fn labelled(
     let likely = Moments::new(scope.history, registers).order();
     let timeline = handovers::timeline(scope, registers, &likely, &nodes_of(registers, sync_order));
     label(registers, &timeline, meter).map(Some)
-}
-
-/// What happens before what by an order of the synchronisation operations.
-///
-/// # Errors
-/// If there is no room.
-pub(crate) fn happens_before(
-    scope: Scope<'_>,
-    registers: &Registers,
-    sync_order: &[OpId],
-    meter: &Meter,
-) -> Result<HappensBefore, Stop> {
-    HappensBefore::new(scope, registers, &nodes_of(registers, sync_order), meter)
-}
-
-fn nodes_of(registers: &Registers, sync_order: &[OpId]) -> Vec<u32> {
-    let syncs = registers.nodes().filter(|&node| registers.kind(node) == Kind::Sync);
-    let node_of: FxHashMap<OpId, u32> = syncs.map(|node| (registers.op(node), node)).collect();
-    sync_order.iter().filter_map(|op| node_of.get(op).copied()).collect()
 }
 
 /// Whether the history is properly labelled: of any two operations on one key, one of them a write, one happens before the other.

@@ -14,12 +14,12 @@
 //!
 //! Complexity: for each order that is tried, O(n log n) time and one [attempt].
 
+use super::Saturation;
 use super::attempt::attempt;
 use super::build;
 use super::constraints::whole_holds;
 use super::forced::{Edge, graph};
 use super::syncs::last_below;
-use super::{METHOD, Saturation};
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::arbiter::Conflict;
 use crate::engine::reads_from::saturation::clauses::{Clauses, Literal};
@@ -82,7 +82,7 @@ impl Saturation<'_> {
                 let found: Vec<_> = pairs.iter().map(|&(a, b)| self.links(&order, &place, a, b)).collect();
                 let links: Vec<Link> = found.iter().flatten().flatten().copied().collect();
                 if !clauses.add(self.clause(&links)) && found.iter().all(Option::is_some) {
-                    return Ok(Some(Finding::suspects(registers.ops(&self.nodes(&pairs, &links)), METHOD)));
+                    return Ok(Some(Finding::suspects(registers.ops(&self.nodes(&pairs, &links)))));
                 }
             }
         }
@@ -94,7 +94,7 @@ impl Saturation<'_> {
         let Self { scope, registers, likely, meter, .. } = *self;
         let conflicts = attempt(Scope { evidence: false, ..scope }, registers, likely, &[], meter)?.err();
         let nodes = conflicts.iter().flatten().map(|pairs| self.nodes(pairs, &[]));
-        Ok(nodes.min_by_key(Vec::len).map(|nodes| Finding::suspects(registers.ops(&nodes), METHOD)))
+        Ok(nodes.min_by_key(Vec::len).map(|nodes| Finding::suspects(registers.ops(&nodes))))
     }
 
     /// The links by which one operation on a key happens before another; none within a process. `None` if there are too many to

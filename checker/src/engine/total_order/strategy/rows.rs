@@ -13,7 +13,7 @@ use crate::engine::total_order::part::{Ask, Part, keeps_order};
 use crate::engine::total_order::{self, chain_search, factored, known_reads_from, timed_chains};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop, is_brief};
+use crate::limits::{Meter, Stop};
 use crate::minimise::total_order::{Oracle, Violation, refute, refute_suffix, with_longest};
 use crate::model::Model;
 use crate::problem::levels;
@@ -67,7 +67,7 @@ fn confirmed(
     // Some of these procedures search where values repeat. Whoever shrinks a violation asks often, and must learn what that cost.
     let length = ops.len() as u64;
     let most = match asked.shape.ask {
-        _ if is_brief() => STEP * (2 * FEW + 32 * length),
+        _ if asked.part.meter.purpose().is_brief => STEP * (2 * FEW + 32 * length),
         Ask::Existence => STEP * (2 * FEW + 32 * length),
         Ask::Within(steps) => steps.saturating_mul(8 * STEP).saturating_add(STEP * 32 * length),
         Ask::View => STEP * (8 * FEW + 256 * length),

@@ -9,7 +9,7 @@ use std::hash::BuildHasher;
 use tribunal_base::threads;
 
 /// The rows that one thread takes at a time. There is also one table for this many rows, so that it fits into a cache.
-const BLOCK: usize = if cfg!(test) { 4 } else { 1 << 14 };
+const BLOCK: usize = 1 << 14;
 
 /// The source of every row that reads. Removes the `info` writes that nothing may have read.
 pub(in crate::problem::reads_from) fn resolve(history: &History, draft: &mut Draft) -> Sources {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::engine::{self, CheckError, Judgement};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Limits, Stop, for_verdict_only};
+use tribunal_checker::limits::{Limits, Purpose, Stop};
 use tribunal_checker::verdict::Verdict;
 use tribunal_pipeline::{Guard, Supervisor, Task};
 
@@ -75,9 +75,13 @@ impl Supervisor for Supervised<'_> {
 
         let searches = judge.earlier.as_ref().and_then(|earlier| earlier.searches.of(name));
         let mut judgement = judge.procedures.during(procedures.as_ref(), || match &searches {
-            Some(searches) => engine::resume(task.history, task.model, &task.options(limits), searches),
-            None if judge.shows_only_verdicts() => for_verdict_only(|| task.run(limits)),
-            None => task.run(limits),
+            Some(searches) if !task.purpose.is_brief => {
+                engine::resume(task.history, task.model, &task.options(limits), searches)
+            }
+            None if judge.shows_only_verdicts() => {
+                Task { purpose: Purpose { wants_small_evidence: false, ..task.purpose }, ..*task }.run(limits)
+            }
+            _ => task.run(limits),
         })?;
 
         // The engine sees only a flag, and the watchdog knows why it was raised.
