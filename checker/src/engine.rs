@@ -11,6 +11,7 @@ mod heuristic;
 mod impossible;
 mod judgement;
 mod labelling;
+mod linearizable;
 mod monitors;
 mod procedures;
 mod profile;
@@ -19,6 +20,7 @@ mod related;
 mod release;
 mod replicated;
 mod scope;
+mod sequential;
 mod solver;
 #[doc(hidden)]
 pub mod stream;

@@ -1,6 +1,7 @@
 //! Histories of user-defined types: calls with typed operations and results, checked against a typed specification.
 
 mod hinted;
+pub(crate) mod typed;
 
 use super::check::check;
 use super::judgement::Options;

@@ -1,5 +1,6 @@
 //! The models that are related to the six of the core.
 
+pub(crate) mod buffered;
 pub(crate) mod cache;
 pub(crate) mod convergence;
 pub(crate) mod eventual;

@@ -5,29 +5,22 @@
 //! procedure's findings about a violation. This module combines the results of the parts.
 
 pub(crate) mod answer;
-mod buffered;
-mod chain_search;
-mod compiled;
-mod factored;
-mod in_doubt;
+pub(crate) mod chain_search;
 pub(crate) mod interval_search;
-mod known_reads_from;
-mod levels;
-mod nearly;
+pub(crate) mod known_reads_from;
 pub(crate) mod part;
-mod plain_search;
-mod refutation;
-mod registers;
-mod saving;
-pub(super) mod schedule;
-mod strategy;
-mod thin_air;
-mod timed_chains;
-mod turns;
-mod typed;
-mod windows;
+pub(crate) mod plain_search;
+pub(crate) mod saving;
+pub(crate) mod thin_air;
 
 use super::judgement::CheckError;
+use crate::engine::linearizable::compiled;
+use crate::engine::linearizable::in_doubt;
+use crate::engine::linearizable::levels;
+use crate::engine::linearizable::strategy;
+use crate::engine::linearizable::strategy::Decided;
+use crate::engine::linearizable::turns;
+use crate::engine::linearizable::turns::Judged;
 use crate::evidence::{View, Witness};
 use crate::history::{History, MicroOp, OpId};
 use crate::limits::Meter;
@@ -40,23 +33,23 @@ use crate::verdict::{Unknown, Verdict};
 use answer::Answer;
 use part::{Ask, Part};
 use rustc_hash::FxHashMap;
-use strategy::Decided;
-use turns::Judged;
 
+pub(crate) use crate::engine::calls::typed::{TypedProblem, decide as decide_typed};
+pub(crate) use crate::engine::extensions::versioned::search::{
+    METHOD as VERSIONS, Versioned, decide as decide_versions,
+};
+pub(crate) use crate::engine::linearizable::in_doubt::guess;
+pub(crate) use crate::engine::linearizable::levels::violates as violates_levels;
+pub(crate) use crate::engine::linearizable::nearly::order as nearly;
+pub(crate) use crate::engine::linearizable::strategy::{DIRECT, SEARCH};
+pub(crate) use crate::engine::linearizable::turns::in_time;
 pub(crate) use crate::engine::monitors::accepts;
+pub(crate) use crate::engine::related::buffered::{decide as decide_buffered, violates as violates_buffered};
 pub(crate) use crate::minimise::total_order::{Violation, refute};
-pub(crate) use buffered::{decide as decide_buffered, violates as violates_buffered};
-pub(crate) use in_doubt::guess;
 pub(crate) use interval_search::context::Context;
 pub(crate) use interval_search::lost_values::Tokens;
 pub(crate) use interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, exists, search};
-pub(crate) use levels::versions::{METHOD as VERSIONS, Versioned, decide as decide_versions};
-pub(crate) use levels::violates as violates_levels;
-pub(crate) use nearly::order as nearly;
 pub(crate) use saving::{Reader, Writer};
-pub(crate) use strategy::{DIRECT, SEARCH};
-pub(crate) use turns::in_time;
-pub(crate) use typed::{TypedProblem, decide as decide_typed};
 
 /// Decides strict, linearizable or sequential. Also returns the name of the procedure that decided.
 ///
@@ -91,7 +84,7 @@ pub(crate) fn decide_plain(
 }
 
 /// Whether a history violates linearizable; `None` if a few steps do not decide it.
-fn violates_plainly(history: &History, kind: SpecKind, meter: &Meter) -> Option<bool> {
+pub(crate) fn violates_plainly(history: &History, kind: SpecKind, meter: &Meter) -> Option<bool> {
     match crate::problem::levels::count(history, Model::Linearizable) {
         true => levels::violates(history, kind, meter).0,
         false => violates(history, Model::Linearizable, kind, meter).0,
@@ -99,7 +92,7 @@ fn violates_plainly(history: &History, kind: SpecKind, meter: &Meter) -> Option<
 }
 
 /// Decides the model without special handling of operations that a crash ended.
-fn decide_known(
+pub(crate) fn decide_known(
     history: &History,
     model: Model,
     kind: SpecKind,
@@ -162,7 +155,7 @@ pub(crate) fn find(history: &History, model: Model, kind: SpecKind, meter: &Mete
 }
 
 /// Looks for a witness without special handling of operations that a crash ended.
-fn find_known(history: &History, model: Model, kind: SpecKind, meter: &Meter) -> Option<Witness> {
+pub(crate) fn find_known(history: &History, model: Model, kind: SpecKind, meter: &Meter) -> Option<Witness> {
     if model == Model::Sequential {
         let (mut view, after) = (Vec::new(), &FxHashMap::default());
         for ops in chain_search::problem::components(history, kind) {

@@ -1,6 +1,8 @@
 //! Answers that carry versions. Stores that number their changes have their own crate, which checks them along these numbers. For
 //! other types the versions settle the order before any search.
 
+pub(crate) mod search;
+
 use crate::engine::judgement::{CheckError, Judgement, Options};
 use crate::engine::total_order::{self, Versioned};
 use crate::evidence::{Refutation, Witness};

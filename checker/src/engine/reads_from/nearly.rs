@@ -2,7 +2,7 @@
 //!
 //! # Problem
 //! A history has one stale read. Is it causal, or processor consistent? If values repeat, that is hard to decide, although [one
-//! order](crate::engine::total_order::nearly) explains nearly all of the history.
+//! order](crate::engine::linearizable::nearly) explains nearly all of the history.
 //!
 //! # Algorithm
 //! The operations are replayed in that order. Each process knows a prefix of the writes to each key, and reads the last write of

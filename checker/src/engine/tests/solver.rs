@@ -4,7 +4,7 @@ use super::agreement::{Random, Recipe, models, random, show};
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation;
 use crate::engine::scope::Scope;
-use crate::engine::total_order::schedule;
+use crate::engine::sequential::schedule;
 use crate::engine::{Options, check, solver};
 use crate::evidence::{Certificate, View, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};

@@ -36,7 +36,7 @@ pub(crate) struct DeadEnd {
     pub longest: Vec<OpId>,
 }
 
-/// A procedure's findings about a violation. [`refute`](super::refutation::refute) turns them into evidence.
+/// A procedure's findings about a violation. [`refute`](crate::engine::linearizable::refutation::refute) turns them into evidence.
 #[derive(Debug)]
 pub(crate) enum Clue {
     /// Evidence that is ready.

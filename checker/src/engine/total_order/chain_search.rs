@@ -4,9 +4,9 @@
 //! often a contradiction among them). [`search`] looks for a view over frontiers, which have one index per process.
 
 mod frontier;
-pub(super) mod order;
-pub(super) mod problem;
-pub(super) mod search;
+pub(crate) mod order;
+pub(crate) mod problem;
+pub(crate) mod search;
 mod values;
 
 use super::answer::{Answer, DeadEnd};
@@ -22,7 +22,7 @@ use problem::Component;
 ///
 /// # Errors
 /// If the history does not fit the data type. The inner error is the limit that was reached before the search began.
-pub(super) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
+pub(crate) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
     let Part { history, kind, ops, meter, .. } = *part;
     let mut actions = actions(kind);
     let component = Component::new(history, kind, ops, &mut *actions)?;

@@ -31,7 +31,7 @@ use sources::Sources;
 /// Looks for a view that respects real time in at most `budget` choices; `None` means that another search must decide.
 ///
 /// If a few reads have several possible sources, a view without them shows the likely source, and the next round assumes it.
-pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
+pub(crate) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, model, ops, after, .. } = *part;
     let bytes = ops.len() * BYTES;
     let known = if part.meter.charge(bytes).is_ok() {
@@ -65,7 +65,7 @@ pub(super) fn by_time(part: &Part<'_>, budget: u64) -> Option<Result<Answer<Dead
 }
 
 /// Looks for a view that respects program order in at most `budget` choices; `None` means that another search must decide.
-pub(super) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
+pub(crate) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, ops, .. } = *part;
     let problem = || Some(chains::by_process(history, &sources(history, kind, ops, None)?));
     match solve(part, "known", problem, budget).transpose() {
@@ -79,7 +79,7 @@ pub(super) fn by_process(part: &Part<'_>, budget: u64) -> Option<Result<Answer<D
 
 /// Looks for a view that respects the level of each operation, in at most `budget` choices; `None` means that another search must
 /// decide.
-pub(super) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
+pub(crate) fn by_level(part: &Part<'_>, budget: u64) -> Option<Result<Answer<DeadEnd>, Stop>> {
     let Part { history, kind, ops, .. } = *part;
     let mut loose = Vec::new();
     let problem = || {

@@ -22,7 +22,7 @@ pub(crate) struct Part<'a> {
 
 impl Part<'_> {
     /// Whether an operation may have taken effect by an instant, or not at all. Only the complete search handles such operations.
-    pub(super) fn is_in_doubt(&self) -> bool {
+    pub(crate) fn is_in_doubt(&self) -> bool {
         self.history.has_latest() && self.ops.iter().any(|&op| self.history.is_doubtful(op))
     }
 
@@ -30,7 +30,7 @@ impl Part<'_> {
     ///
     /// # Errors
     /// The errors of `action`, which numbers the action of an operation.
-    pub(super) fn problem(
+    pub(crate) fn problem(
         &self,
         action: &mut dyn FnMut(OpId) -> Result<u32, SpecError>,
     ) -> Result<Problem, SpecError> {
@@ -48,13 +48,13 @@ impl Part<'_> {
     }
 
     /// The part in the form that the incomplete procedures take.
-    pub(super) fn operations(&self) -> Operations<'_> {
+    pub(crate) fn operations(&self) -> Operations<'_> {
         Operations { history: self.history, kind: self.kind, ops: self.ops, meter: self.meter }
     }
 
     /// A number that identifies a search of this part. It is the same in every run, and almost never the same for another search.
     /// `procedure` and `more` say which search it is.
-    pub(super) fn name(&self, procedure: &str, more: &[i64]) -> u128 {
+    pub(crate) fn name(&self, procedure: &str, more: &[i64]) -> u128 {
         let mut mixer = Mixer::new();
         let whole = self.history.fingerprint();
         mixer.add_bytes(&whole.to_le_bytes());
@@ -99,7 +99,7 @@ pub(crate) enum Ask {
 
 impl Ask {
     /// Whether the evidence for the answer is wanted.
-    pub(super) fn wants_evidence(self) -> bool {
+    pub(crate) fn wants_evidence(self) -> bool {
         matches!(self, Self::Verdict | Self::Within(_))
     }
 }

@@ -6,7 +6,7 @@
 //!
 //! # Algorithm
 //! Depth first, try each operation that may come next, in the order of the invocations. Remember each set of placed operations
-//! with its state, and enter none twice. [`turns`](super::turns) asks this search once, when every other procedure has had a short
+//! with its state, and enter none twice. [`turns`](crate::engine::linearizable::turns) asks this search once, when every other procedure has had a short
 //! turn.
 //!
 //! # Why it is correct
@@ -41,12 +41,12 @@ const LOOKS: usize = 32;
 
 /// Whether a part of this type and length gets the search. The steps of a user's type may be very slow, and nothing runs before the
 /// complete search there.
-pub(super) fn applies(kind: SpecKind, length: usize) -> bool {
+pub(crate) fn applies(kind: SpecKind, length: usize) -> bool {
     length <= LONGEST && kind != SpecKind::Custom
 }
 
 /// The answer for a part, if the steps are enough.
-pub(super) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Option<Answer> {
+pub(crate) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Option<Answer> {
     let is_known = match part.model {
         Model::Linearizable | Model::Strict => !part.is_in_doubt(),
         // Program order does not tie the end of a lease to its beginning.

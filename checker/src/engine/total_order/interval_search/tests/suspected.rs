@@ -2,8 +2,8 @@
 //! have a certificate.
 
 use super::random;
+use crate::engine::linearizable::strategy::violates;
 use crate::engine::total_order::search_alone;
-use crate::engine::total_order::strategy::violates;
 use crate::evidence::Certificate;
 use crate::history::{Function, History, OpId};
 use crate::limits::Meter;

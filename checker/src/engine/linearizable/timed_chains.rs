@@ -1,16 +1,16 @@
 //! A search over how far each chain has come, within real time. It serves levels, versions, latest moments and coarse clocks.
 //!
 //! The predecessors of each operation are closed under the order of the chains, so they are a vector with one counter per chain.
-//! The search of [`sequential`](super::chain_search) uses these vectors like the ones that it derives itself.
+//! The search of [`sequential`](crate::engine::total_order::chain_search) uses these vectors like the ones that it derives itself.
 //!
 //! # Complexity
 //! That of the search, plus O(n · k · log n) to prepare it, for k chains.
 
-use super::answer::{Answer, DeadEnd};
-use super::chain_search::order::Order;
-use super::chain_search::problem::Component;
-use super::chain_search::search;
-use super::part::Part;
+use crate::engine::total_order::answer::{Answer, DeadEnd};
+use crate::engine::total_order::chain_search::order::Order;
+use crate::engine::total_order::chain_search::problem::Component;
+use crate::engine::total_order::chain_search::search;
+use crate::engine::total_order::part::Part;
 use crate::history::OpId;
 use crate::limits::Stop;
 use crate::problem::chains::Chains;
@@ -26,7 +26,7 @@ const ROOM: usize = 1 << 28;
 ///
 /// # Errors
 /// If the history does not fit the data type. The inner error is the limit that was reached before the search began.
-pub(super) fn interleave(
+pub(crate) fn interleave(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
     budget: u64,

@@ -1,6 +1,6 @@
 //! What the tables know about a part, whether it comes from a recorded history or from typed calls, and the budgets that follow.
 
-use crate::engine::total_order::factored;
+use crate::engine::linearizable::factored;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::history::{OpId, Outcome};
 use crate::model::Model;
@@ -8,13 +8,13 @@ use crate::problem::leases::end_by_themselves;
 use crate::spec::{SpecKind, object_of};
 
 /// Steps of a search for callers that have another question to ask.
-pub(in crate::engine::total_order) const FEW: u64 = 20_000;
+pub(crate) const FEW: u64 = 20_000;
 /// A step of a complete search takes about as long as so much work of the incomplete ones.
 pub(super) const WORK: u64 = 256;
 
 /// The facts that premises and budgets depend on.
 #[derive(Clone, Copy)]
-pub(in crate::engine::total_order) struct Shape {
+pub(crate) struct Shape {
     pub kind: SpecKind,
     pub model: Model,
     pub ask: Ask,
@@ -65,12 +65,7 @@ pub(super) enum Budget {
 
 impl Shape {
     /// A part that has none of the special features.
-    pub(in crate::engine::total_order) fn plain(
-        kind: SpecKind,
-        model: Model,
-        ask: Ask,
-        length: usize,
-    ) -> Self {
+    pub(crate) fn plain(kind: SpecKind, model: Model, ask: Ask, length: usize) -> Self {
         Self {
             kind,
             model,

@@ -1,16 +1,18 @@
 //! One view of typed calls: the same problems and searches, without a history.
 
-use super::answer::{Answer, DeadEnd};
-use super::chain_search::order;
-use super::chain_search::problem::Component;
-use super::chain_search::search as frontier;
-use super::factored;
-use super::interval_search::context::Context;
-use super::interval_search::lost_values::Tokens;
-use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, search_within, without_late_effects};
-use super::part::Ask;
-use super::strategy::{self, Search, Shape};
 use crate::engine::Call;
+use crate::engine::linearizable::factored;
+use crate::engine::linearizable::strategy::{self, Search, Shape};
+use crate::engine::total_order::answer::{Answer, DeadEnd};
+use crate::engine::total_order::chain_search::order;
+use crate::engine::total_order::chain_search::problem::Component;
+use crate::engine::total_order::chain_search::search as frontier;
+use crate::engine::total_order::interval_search::context::Context;
+use crate::engine::total_order::interval_search::lost_values::Tokens;
+use crate::engine::total_order::interval_search::portfolio::{
+    NO_EARLY_REFUTATION, Searched, search_within, without_late_effects,
+};
+use crate::engine::total_order::part::Ask;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter, Stop};
@@ -234,7 +236,9 @@ impl TypedProblem<'_> {
         match unknown {
             Some(unknown) => Verdict::Unknown(unknown),
             None if views.len() == 1 => Verdict::Consistent(Witness::View(views.swap_remove(0))),
-            None => Verdict::Consistent(Witness::View(super::merge(&views, |op| self.interval(op.0).0))),
+            None => Verdict::Consistent(Witness::View(crate::problem::parts::merge(&views, |op| {
+                self.interval(op.0).0
+            }))),
         }
     }
 

@@ -5,12 +5,13 @@ use super::question::{Question, Violates};
 use super::shape::{Budget, FEW, WORK};
 use crate::engine::heuristic::{Operations, Sweep};
 use crate::engine::judgement::CheckError;
+use crate::engine::linearizable::compiled::Compiled;
+use crate::engine::linearizable::{factored, timed_chains};
 use crate::engine::monitors;
 use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
-use crate::engine::total_order::compiled::Compiled;
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
-use crate::engine::total_order::{self, chain_search, factored, known_reads_from, timed_chains};
+use crate::engine::total_order::{self, chain_search, known_reads_from};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, is_brief};
@@ -131,7 +132,7 @@ fn until_found(
 
 pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let (part, ask, decide, violates) = (asked.part, asked.shape.ask, asked.decide, asked.violates);
-    total_order::windows::decide(part, &|decoder, ops| {
+    crate::engine::linearizable::windows::decide(part, &|decoder, ops| {
         let window = Part { ops, ..*part };
         let mut question = Question::new(&window, decoder, ask, (decide, violates));
         question.shape.is_window = true;
@@ -158,7 +159,7 @@ pub(super) fn reads_from(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
 }
 
 pub(super) fn solver(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    Ok(total_order::registers::by_solver(
+    Ok(crate::engine::sequential::registers::by_solver(
         asked.part,
         asked.shape.ask.wants_evidence(),
         budget,
@@ -185,7 +186,7 @@ pub(super) fn chains_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passe
 }
 
 /// The answer of a search that respects the order of each process.
-pub(in crate::engine::total_order) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
+pub(crate) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
     outcome
         .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
         .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })

@@ -34,7 +34,7 @@ mod rows;
 mod sweep;
 mod trail;
 
-use super::interval_search::portfolio::Searched;
+use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::limits::{Meter, Stop};
 use crate::problem::Problem;
 use crate::spec::CellMachine;
@@ -44,17 +44,17 @@ use sweep::{Sweep, Swept};
 const STEPS_EACH: u64 = 128;
 
 /// The further steps of a first attempt, which must not delay the general searches.
-pub(super) const BRIEF: u64 = 1 << 16;
+pub(crate) const BRIEF: u64 = 1 << 16;
 
 /// The further steps of a second attempt, after the general search has had a short turn.
-pub(super) const PATIENT: u64 = 1 << 25;
+pub(crate) const PATIENT: u64 = 1 << 25;
 
 /// Searches an order. Returns `None` if a pass needs more than `allowance` steps beyond those that its progress earns. Adds the
 /// steps that it took to `steps`.
 ///
 /// # Errors
 /// The limit that was reached.
-pub(super) fn search(
+pub(crate) fn search(
     problem: &Problem,
     machine: &mut dyn CellMachine,
     meter: &Meter,

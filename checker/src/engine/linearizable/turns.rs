@@ -18,11 +18,13 @@
 //! anyway, they [are](Register) those operations, and the procedures for registers decide. Sequential works likewise: each object
 //! is checked alone, and all of them together.
 
-use super::answer::Answer;
-use super::part::{Ask, Part};
+use super::refutation;
 use super::strategy::{self, SEARCH};
-use super::{chain_search, plain_search, refutation, registers, thin_air};
 use crate::engine::judgement::CheckError;
+use crate::engine::sequential::registers;
+use crate::engine::total_order::answer::Answer;
+use crate::engine::total_order::part::{Ask, Part};
+use crate::engine::total_order::{chain_search, plain_search, thin_air};
 use crate::evidence::Refutation;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome};
 use crate::limits::{Meter, Stop, ask_for_answer};
@@ -51,14 +53,14 @@ const GROWTH: u64 = 16;
 const FEW_OPERATIONS: usize = 512;
 
 /// The result for a part. An order comes with the number of its part.
-pub(super) type Judged = Answer<Refutation, (usize, Vec<OpId>)>;
+pub(crate) type Judged = Answer<Refutation, (usize, Vec<OpId>)>;
 
 /// Checks all parts of a history for linearizable or strict. Returns their results, the smallest part first, and the procedures
 /// that decided. If there is a violation, returns only that. A turn of more than `most` steps is not taken.
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn by_time(
+pub(crate) fn by_time(
     history: &History,
     (model, kind): (Model, SpecKind),
     meter: &Meter,
@@ -294,7 +296,7 @@ pub(crate) fn in_time(
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn by_process(
+pub(crate) fn by_process(
     history: &History,
     kind: SpecKind,
     meter: &Meter,

@@ -14,8 +14,8 @@
 //! A view in which no operation comes too late is valid.
 
 use super::strategy::DIRECT;
-use super::{decide_known, find_known};
 use crate::engine::judgement::CheckError;
+use crate::engine::total_order::{decide_known, find_known};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::limits::Meter;
@@ -31,7 +31,7 @@ const MODEL: Model = Model::Linearizable;
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn decide(
+pub(crate) fn decide(
     history: &History,
     kind: SpecKind,
     meter: &Meter,
@@ -43,7 +43,7 @@ pub(super) fn decide(
 }
 
 /// A witness, if a few steps find one.
-pub(super) fn find(history: &History, kind: SpecKind, meter: &Meter) -> Option<Witness> {
+pub(crate) fn find(history: &History, kind: SpecKind, meter: &Meter) -> Option<Witness> {
     guess(history, |free| find_known(free, MODEL, kind, meter))
 }
 

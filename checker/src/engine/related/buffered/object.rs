@@ -1,7 +1,7 @@
 //! One object, or several that ties join: the operations, and between them the keeps and the crashes.
 
-use super::super::answer::Answer;
 use super::machine::{Action, Recovering};
+use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::interval_search::context::Context;
 use crate::engine::total_order::interval_search::lost_values::Tokens;
 use crate::engine::total_order::interval_search::portfolio::{self, NO_EARLY_REFUTATION, Searched};

@@ -2,8 +2,8 @@
 
 use super::shape::Shape;
 use crate::engine::judgement::CheckError;
+use crate::engine::linearizable::compiled::Compiled;
 use crate::engine::total_order::answer::Answer;
-use crate::engine::total_order::compiled::Compiled;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::history::History;
 use crate::limits::Meter;
@@ -28,7 +28,7 @@ pub(super) struct Question<'a, 'h> {
 }
 
 /// The answer for a part, and how it was found.
-pub(in crate::engine::total_order) struct Decided {
+pub(crate) struct Decided {
     pub answer: Answer,
     pub method: &'static str,
     /// About so many steps of searches were taken.

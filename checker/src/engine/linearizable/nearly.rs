@@ -5,10 +5,10 @@
 //!
 //! Among the operations that show a violation, the read that ends last is left out. Then the object is checked again.
 
-use super::answer::Answer;
-use super::part::{Ask, Part};
 use super::refutation;
 use super::strategy::{self, FEW};
+use crate::engine::total_order::answer::Answer;
+use crate::engine::total_order::part::{Ask, Part};
 use crate::history::{History, OpId};
 use crate::limits::Meter;
 use crate::model::Model;

@@ -1,10 +1,10 @@
 //! Sequential consistency of plain registers, by the procedures that work on reads-from.
 
-use super::answer::{Answer, Clue};
-use super::part::Part;
 use super::schedule;
 use crate::engine::scope::{Scope, fits};
 use crate::engine::solver;
+use crate::engine::total_order::answer::{Answer, Clue};
+use crate::engine::total_order::part::Part;
 use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::Meter;
@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_base::sort::Sort;
 
 /// Decides a whole history, if each read names its write and the [schedule] does not give up.
-pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
+pub(crate) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
     // A cas that mismatched does not name its write. A weak model sets it aside, without listing all that it may have read.
     let registers = registers_of(history, Model::Causal, None, meter)?;
     if registers.set_aside > 0 || !registers.sources.open.is_empty() {
@@ -26,7 +26,7 @@ pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
 }
 
 /// Decides a part by the [solver], if that takes at most `budget` steps. Adds what that costs a shrinker to `steps`.
-pub(super) fn by_solver(
+pub(crate) fn by_solver(
     part: &Part<'_>,
     wants_evidence: bool,
     budget: u64,

@@ -1,11 +1,11 @@
 //! Turns a procedure's findings about a violation into evidence: a small core wherever possible.
 
-use super::answer::Clue;
 use super::compiled::Compiled;
-use super::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched};
-use super::part::Part;
 use super::strategy::{FEW, violates};
 use crate::engine::judgement::CheckError;
+use crate::engine::total_order::answer::Clue;
+use crate::engine::total_order::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched};
+use crate::engine::total_order::part::Part;
 use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::minimise::total_order::{self, Violation, with_all_sources};
@@ -19,7 +19,7 @@ use tribunal_base::sort::Sort;
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn refute(
+pub(crate) fn refute(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
     clue: Clue,

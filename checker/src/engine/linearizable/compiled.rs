@@ -1,12 +1,12 @@
 //! A part in the form that the complete search needs: integers, and the meaning of its actions.
 
 use super::factored;
-use super::interval_search::context::Context;
-use super::interval_search::lost_values::Tokens;
-use super::interval_search::portfolio::{self, EarlyRefutation, Searched};
-use super::part::Part;
-use super::saving::Saving;
-use super::saving::traced::Traced;
+use crate::engine::total_order::interval_search::context::Context;
+use crate::engine::total_order::interval_search::lost_values::Tokens;
+use crate::engine::total_order::interval_search::portfolio::{self, EarlyRefutation, Searched};
+use crate::engine::total_order::part::Part;
+use crate::engine::total_order::saving::Saving;
+use crate::engine::total_order::saving::traced::Traced;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::problem::transitions::optional::optional;
@@ -15,7 +15,7 @@ use crate::problem::{Problem, hints};
 use crate::spec::{Decoder, Machine, SpecError};
 
 /// A part, ready to be searched.
-pub(super) struct Compiled {
+pub(crate) struct Compiled {
     pub problem: Problem,
     actions: Box<dyn Actions>,
 }
@@ -25,7 +25,7 @@ impl Compiled {
     ///
     /// # Errors
     /// If an operation does not fit the data type.
-    pub(super) fn new(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Result<Self, SpecError> {
+    pub(crate) fn new(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Result<Self, SpecError> {
         let Part { history, kind, .. } = *part;
         let mut actions = if part.is_in_doubt() { optional(kind) } else { actions(kind) };
         let mut problem = part.problem(&mut |op| actions.number(decoder, op))?;
@@ -37,7 +37,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached, and how far the search had come.
-    pub(super) fn solve(
+    pub(crate) fn solve(
         &self,
         early: EarlyRefutation<'_>,
         meter: &Meter,
@@ -51,7 +51,7 @@ impl Compiled {
     ///
     /// # Errors
     /// As for `solve`.
-    pub(super) fn solve_saving(
+    pub(crate) fn solve_saving(
         &self,
         part: &Part<'_>,
         early: EarlyRefutation<'_>,
@@ -93,7 +93,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(super) fn solve_by_footprints(
+    pub(crate) fn solve_by_footprints(
         &self,
         meter: &Meter,
         allowance: u64,
@@ -107,7 +107,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(super) fn exists(&self, budget: u64, meter: &Meter) -> Result<(Option<bool>, u64), Stop> {
+    pub(crate) fn exists(&self, budget: u64, meter: &Meter) -> Result<(Option<bool>, u64), Stop> {
         self.little(meter, |cx| portfolio::exists(cx, budget))
     }
 
@@ -115,7 +115,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(super) fn find(&self, budget: u64, meter: &Meter) -> Result<Option<Vec<OpId>>, Stop> {
+    pub(crate) fn find(&self, budget: u64, meter: &Meter) -> Result<Option<Vec<OpId>>, Stop> {
         self.little(meter, |cx| portfolio::quick(cx, budget))
     }
 
@@ -123,7 +123,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(super) fn find_without_late_effects(
+    pub(crate) fn find_without_late_effects(
         &self,
         budget: u64,
         meter: &Meter,

@@ -4,7 +4,7 @@
 //! there, which shares no object with the others. Cheap procedures come first. The complete search comes last and always has an answer,
 //! unless a limit or its budget ends it. [`premises`] has the conditions of the rows, and [`rows`] has their functions.
 //!
-//! [Typed calls](super::typed) go by the same tables. They have no history, so they skip the rows that name no [`Search`].
+//! [Typed calls](crate::engine::calls::typed) go by the same tables. They have no history, so they skip the rows that name no [`Search`].
 //!
 //! # Budgets
 //! A [verdict](Ask::Verdict) may take whatever the limits allow. Where several parts wait for theirs, they take [turns](super::turns).
@@ -12,15 +12,20 @@
 //! for [existence](Ask::Existence) or a [view](Ask::View), and each search gets [`FEW`] steps, and some for each operation. Steps are
 //! counted, so the result depends neither on the clock nor on the number of threads.
 
-mod premises;
-mod question;
-mod rows;
-mod shape;
-
-use super::answer::{Answer, DeadEnd};
-use super::chain_search;
-use super::part::{Ask, Part};
 use crate::engine::judgement::CheckError;
+use crate::engine::linearizable::premises::{
+    CERTAIN, COARSE, EVIDENCE, FITS_SOLVER, FIXED_ORDER, FOOTPRINTS, LATER_TURN, LONG, NO_TIES, ONE_OBJECT,
+    PATIENT, Premise, SHORT, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
+};
+pub(crate) use crate::engine::linearizable::question::Decided;
+use crate::engine::linearizable::question::Question;
+use crate::engine::linearizable::rows;
+pub(crate) use crate::engine::linearizable::rows::of_search;
+use crate::engine::linearizable::shape::Budget;
+pub(crate) use crate::engine::linearizable::shape::{FEW, Shape};
+use crate::engine::total_order::answer::{Answer, DeadEnd};
+use crate::engine::total_order::chain_search;
+use crate::engine::total_order::part::{Ask, Part};
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, applies, ask_for_answer, is_left_out, search_by};
 use crate::model::Model;
@@ -32,16 +37,7 @@ use crate::spec::SpecKind::{
 use crate::spec::named::Definition;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
-use premises::{
-    CERTAIN, COARSE, EVIDENCE, FITS_SOLVER, FIXED_ORDER, FOOTPRINTS, LATER_TURN, LONG, NO_TIES, ONE_OBJECT,
-    PATIENT, Premise, SHORT, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
-};
-pub(super) use question::Decided;
-use question::Question;
-pub(super) use rows::of_search;
 use rustc_hash::FxHashMap;
-use shape::Budget;
-pub(super) use shape::{FEW, Shape};
 use std::convert::Infallible;
 
 /// By which procedure a part was decided, as reports name it.
@@ -64,7 +60,7 @@ struct Row {
 
 /// The procedures that need only the steps of a data type.
 #[derive(Clone, Copy)]
-pub(super) enum Search {
+pub(crate) enum Search {
     Factored,
     Recent,
     Complete,
@@ -157,7 +153,7 @@ fn is_guessed(kind: SpecKind) -> bool {
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
+pub(crate) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, ask: Ask) -> Result<Decided, CheckError> {
     in_time(&mut Question::new(part, decoder, ask, (in_time, violates)))
 }
 
@@ -169,7 +165,7 @@ fn in_time(question: &mut Question<'_, '_>) -> Result<Decided, CheckError> {
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer, CheckError> {
+pub(crate) fn interleave(part: &Part<'_>, ask: Ask) -> Result<Answer, CheckError> {
     Ok(by_process(part, ask)?.answer)
 }
 
@@ -179,7 +175,7 @@ fn by_process(part: &Part<'_>, ask: Ask) -> Result<Decided, CheckError> {
 }
 
 /// Decides a part of typed calls. `run` runs a search within a budget.
-pub(super) fn decide_typed(
+pub(crate) fn decide_typed(
     shape: &Shape,
     run: &mut dyn FnMut(Search, u64) -> Option<Answer<DeadEnd>>,
 ) -> Answer<DeadEnd> {
@@ -223,7 +219,7 @@ fn ask_rows<'a, C, E>(
 
 /// One view of everything that respects time and program order, if few steps find one: most recordings are better than
 /// sequential asks for, and to know that is easier.
-pub(super) fn linearization(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<OpId>> {
+pub(crate) fn linearization(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<OpId>> {
     if !history.is_timed() || history.has_latest() {
         return None;
     }
@@ -231,7 +227,7 @@ pub(super) fn linearization(history: &History, kind: SpecKind, meter: &Meter) ->
 }
 
 /// One view of everything that respects program order, if the recorded versions lead to one.
-pub(super) fn in_version_order(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<OpId>> {
+pub(crate) fn in_version_order(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<OpId>> {
     if !version_order::applies(history) {
         return None;
     }
@@ -253,7 +249,7 @@ fn linearized(history: &History, kind: SpecKind, meter: &Meter) -> Option<Vec<Op
 }
 
 /// Whether a history is violated (`None` where few steps do not tell, or it does not fit), and about how many that took.
-pub(super) fn violates(
+pub(crate) fn violates(
     history: &History,
     kind: SpecKind,
     model: Model,

@@ -1,9 +1,9 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
 use super::shape::{Budget, FEW, Shape};
+use crate::engine::linearizable::windows;
 use crate::engine::solver;
 use crate::engine::total_order::part::Ask;
-use crate::engine::total_order::windows;
 use crate::model::Model;
 
 /// A part of so many operations is searched in no time.

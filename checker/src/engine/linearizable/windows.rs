@@ -28,10 +28,10 @@
 //! # Complexity
 //! O(n log n), plus the time for the windows. Searches use memory only for the windows in progress.
 
-use super::answer::{Answer, Clue};
-use super::part::Part;
-use super::thin_air;
 use crate::engine::judgement::CheckError;
+use crate::engine::total_order::answer::{Answer, Clue};
+use crate::engine::total_order::part::Part;
+use crate::engine::total_order::thin_air;
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::Stop;
 use crate::model::Model;

@@ -8,7 +8,7 @@
 //! Objects are checked separately, unless a process of sequential or monotonic operations joins them. An object without weaker
 //! operations is checked for linearizability, with all its procedures. For the other objects:
 //! 1. Usually nothing was actually stale. Then the same procedures find an order.
-//! 2. [`by_level`](super::known_reads_from::by_level): registers in which each read has only one possible source write.
+//! 2. [`by_level`](crate::engine::total_order::known_reads_from::by_level): registers in which each read has only one possible source write.
 //! 3. [`timed_chains`]: everything else; complete.
 //!
 //! # Why objects may be checked separately
@@ -18,15 +18,13 @@
 //! is in `a`'s group, it began when `a` had ended, and `a` stands before it. So there is no cycle. (This follows Herlihy & Wing's
 //! locality.)
 
-pub(super) mod versions;
-
-use super::answer::{Answer, Clue};
-use super::known_reads_from;
-use super::part::{Ask, Part};
 use super::refutation::refute;
 use super::strategy::{self, FEW};
 use super::timed_chains;
 use crate::engine::judgement::CheckError;
+use crate::engine::total_order::answer::{Answer, Clue};
+use crate::engine::total_order::known_reads_from;
+use crate::engine::total_order::part::{Ask, Part};
 use crate::evidence::Witness;
 use crate::history::History;
 use crate::limits::Meter;

@@ -28,11 +28,11 @@
 mod machine;
 mod object;
 
-use super::answer::Answer;
-use super::part::Part;
-use super::strategy::{DIRECT, SEARCH};
-use super::{decide_known, find};
 use crate::engine::judgement::CheckError;
+use crate::engine::linearizable::strategy::{DIRECT, SEARCH};
+use crate::engine::total_order::answer::Answer;
+use crate::engine::total_order::part::Part;
+use crate::engine::total_order::{decide_known, find};
 use crate::evidence::{Recovery, Refutation, Witness};
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::{Meter, Stop};
@@ -201,7 +201,7 @@ fn witness(history: &History, eras: &[Era], moments: &[i64], found: &[Rc<Sequenc
 fn evidence(history: &History, kind: SpecKind, meter: &Meter) -> Refutation {
     let flushes = |op| history.function(op) == Function::Sync && history.outcome(op) == Outcome::Ok;
     let ops: Vec<OpId> = history.ops().filter(|&op| kept(history, kind, op) || flushes(op)).collect();
-    if let Some(thin_air) = super::thin_air::find(history, kind, &ops) {
+    if let Some(thin_air) = crate::engine::total_order::thin_air::find(history, kind, &ops) {
         return thin_air;
     }
     total_order::refute(Violation {

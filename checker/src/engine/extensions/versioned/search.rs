@@ -16,13 +16,13 @@
 //! # Complexity
 //! O(n log n) where each operation that succeeded has a version; else that of the search.
 
-use super::super::answer::{Answer, DeadEnd};
-use super::super::part::{Ask, Part};
-use super::super::refutation::refute;
-use super::super::strategy::{self, SEARCH};
-use super::super::timed_chains;
 use crate::engine::judgement::CheckError;
+use crate::engine::linearizable::refutation::refute;
+use crate::engine::linearizable::strategy::{self, SEARCH};
+use crate::engine::linearizable::timed_chains;
 use crate::engine::total_order;
+use crate::engine::total_order::answer::{Answer, DeadEnd};
+use crate::engine::total_order::part::{Ask, Part};
 use crate::evidence::Witness;
 use crate::history::{History, NEVER, OpId, Outcome as Effect, ProcessId};
 use crate::limits::{Meter, Stop};

@@ -1,0 +1,4 @@
+//! Sequential consistency.
+
+pub(crate) mod registers;
+pub(crate) mod schedule;
