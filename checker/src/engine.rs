@@ -25,10 +25,11 @@ mod solver;
 #[doc(hidden)]
 pub mod stream;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod total_order;
 mod violates;
 mod weaken;
+mod work;
 
 #[doc(hidden)]
 pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};

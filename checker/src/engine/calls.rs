@@ -1,11 +1,10 @@
 //! Histories of user-defined types: calls with typed operations and results, checked against a typed specification.
 
 mod hinted;
-pub(crate) mod typed;
+mod typed;
 
 use super::check::check;
 use super::judgement::Options;
-use super::total_order::{TypedProblem, decide_typed};
 use crate::evidence::Witness;
 use crate::limits::Limits;
 use crate::model::Model;
@@ -16,6 +15,7 @@ use crate::problem::calls::{
 use crate::spec::SequentialSpec;
 use crate::verdict::Verdict;
 use tribunal_base::threads::in_pool;
+use typed::TypedProblem;
 
 /// Checks calls against a specification and a model. Strict, linearizable and sequential accept any calls. The other models need
 /// a specification that declares them as calls on [registers](SequentialSpec::registers). Without a crash, the crash models mean
@@ -217,6 +217,6 @@ pub fn check_calls_within<S: SequentialSpec>(
     if let Some(view) = hinted::view(spec, calls, &problem) {
         return Ok(Verdict::Consistent(Witness::View(view)));
     }
-    let verdict = in_pool(limits.threads, || decide_typed(spec, calls, &problem));
+    let verdict = in_pool(limits.threads, || typed::decide(spec, calls, &problem));
     spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
 }

@@ -2,10 +2,10 @@
 
 use super::dispatch::{self, Saved};
 use super::judgement::{CheckError, Judgement, Options};
-use super::total_order;
+use super::{linearizable, total_order};
 use crate::evidence::Witness;
 use crate::history::History;
-use crate::limits::{self, Meter, SavedSearches, ask_for_answer};
+use crate::limits::{self, Meter, SavedSearches};
 use crate::model::Model;
 use crate::problem::plan::Plan;
 use crate::problem::{fit, ignored};
@@ -39,14 +39,7 @@ fn decide_without_witness(
     model: Model,
     options: &Options,
 ) -> Result<Judgement, CheckError> {
-    let may_be_registers = options.spec.is_none_or(|spec| spec == SpecKind::Register);
-    let accepts = || total_order::accepts(history, &Meter::start(&options.limits)).then_some(());
-
-    if model == Model::Linearizable
-        && may_be_registers
-        && applies(history, model, options)? == SpecKind::Register
-        && ask_for_answer("columns", accepts).is_some()
-    {
+    if linearizable::holds_by_columns(history, model, options.spec, &Meter::start(&options.limits))? {
         let verdict = Verdict::Consistent(Witness::Omitted);
         return Ok(Judgement::new(model, SpecKind::Register, verdict, total_order::DIRECT));
     }

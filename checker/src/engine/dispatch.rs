@@ -2,8 +2,9 @@
 
 use super::extensions::{isolation, protocols, versioned};
 use super::judgement::{CheckError, Judgement, Options};
-use super::related::{convergence, staleness};
-use super::{reads_from, replicated, total_order};
+use super::related::{buffered, convergence, staleness};
+use super::total_order::Subject;
+use super::{linearizable, reads_from, replicated, sequential};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;
@@ -49,6 +50,8 @@ fn solve_for(
 ) -> Result<Judgement, CheckError> {
     let &Task { ref history, model, spec, family, .. } = task;
     let meter = Meter::start(&options.limits);
+    let saving = Meter::start(&options.limits).saving(saved);
+    let subject = Subject { history, kind: spec, model, meter: &saving };
     let of_verdict = |(verdict, method)| Judgement::new(model, spec, verdict, method);
 
     match family {
@@ -56,15 +59,20 @@ fn solve_for(
         Family::Store(store) => versioned::judge(store, history, model, options),
         Family::Log(log) => Ok(versioned::judge_log(log, model, options)),
         Family::Stream(stream) => Ok(versioned::judge_stream(stream, history, model, options)),
-        Family::Buffered => total_order::decide_buffered(history, spec, &meter.saving(saved)).map(of_verdict),
+        Family::Buffered => buffered::decide(subject, &linearizable::BUDGETS).map(of_verdict),
         Family::Versioned => versioned::judge_counted(history, model, spec, &meter).map(of_verdict),
-        Family::Levels => total_order::decide_plain(history, model, spec, &meter).map(of_verdict),
+        Family::Levels => {
+            linearizable::decide(Subject { meter: &meter, ..subject }, &linearizable::BUDGETS).map(of_verdict)
+        }
         Family::Isolation(level) => isolation::judge(history, model, level, spec, options, saved),
         Family::Convergence => convergence::judge(history, spec, options),
         Family::Staleness => staleness::judge(history, model, spec, options),
         Family::ReadsFrom => reads_from::judge(history, model, spec, options, saved, wants_witness),
         Family::Replicated => replicated::judge(history, model, spec, options, wants_witness),
-        Family::TotalOrder => total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict),
+        Family::TotalOrder if model == Model::Sequential => {
+            sequential::decide(subject, &sequential::BUDGETS).map(of_verdict)
+        }
+        Family::TotalOrder => linearizable::decide(subject, &linearizable::BUDGETS).map(of_verdict),
     }
 }
 
@@ -126,7 +134,7 @@ fn solve_by_supposing(task: &Task<'_>, options: &Options) -> Result<Judgement, C
         Verdict::Consistent(witness) => Some(witness),
         _ => None,
     };
-    if let Some(witness) = total_order::guess(history, find_witness) {
+    if let Some(witness) = linearizable::in_doubt::guess(history, find_witness) {
         return Ok(Judgement { verdict: Verdict::Consistent(witness), ..judgement });
     }
 
@@ -138,6 +146,7 @@ fn solve_by_supposing(task: &Task<'_>, options: &Options) -> Result<Judgement, C
             ..judgement
         });
     }
-    let (verdict, method) = total_order::decide_plain(history, model, spec, &Meter::start(&options.limits))?;
+    let subject = Subject { history, kind: spec, model, meter: &Meter::start(&options.limits) };
+    let (verdict, method) = linearizable::decide(subject, &linearizable::BUDGETS)?;
     Ok(Judgement::new(model, spec, verdict, method))
 }

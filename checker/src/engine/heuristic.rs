@@ -33,7 +33,7 @@ mod widening;
 
 pub(super) use advice::advice;
 pub(super) use subsets::Found as BySubsets;
-pub(super) use sweep::Sweep;
+pub(super) use sweep::{Stretches, Sweep};
 pub(super) use transactions::{order_of_groups, order_of_transactions};
 pub(super) use widening::Widening;
 

@@ -14,7 +14,8 @@ mod unique;
 use super::finding::Finding;
 use super::judgement::{CheckError, Judgement, Options};
 use super::solver::replicated::solve;
-use super::total_order;
+use super::total_order::Subject;
+use super::{linearizable, sequential};
 use crate::evidence::{ENUMERABLE, Refutation, Witness};
 use crate::history::{History, OpId};
 use crate::limits::{self, Allowance, Limits, Meter, Stop, ask_for_answer, search_by, try_ask};
@@ -128,7 +129,13 @@ impl Question<'_> {
         }
 
         let limits = self.meter.rest_of(self.limits);
-        let check = || total_order::decide(history, model, self.events.spec, &Meter::start(&limits));
+        let check = || {
+            let subject = Subject { history, kind: self.events.spec, model, meter: &Meter::start(&limits) };
+            match model {
+                Model::Sequential => sequential::decide(subject, &sequential::BUDGETS),
+                _ => linearizable::decide(subject, &linearizable::BUDGETS),
+            }
+        };
         let allowance = Allowance::new((LOOKS + history.len() / OPERATIONS_PER_LOOK) as i64);
 
         ask_for_answer("stronger-model", || {
@@ -168,7 +175,7 @@ impl Question<'_> {
 
     /// Whether a closed part is violated, if the solver finds that out.
     fn violates(&self, part: &[OpId], meter: &Meter) -> Option<bool> {
-        meter.spend(part.len() * super::solver::STEP as usize).ok()?;
+        meter.spend(part.len() * super::work::SOLVER_STEP as usize).ok()?;
         let events = Events::of(&self.history.subset(part, &[]), self.events.spec).ok()?;
         Some(solve(&events, self.model, meter).ok()?.is_none())
     }

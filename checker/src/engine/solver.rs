@@ -50,12 +50,6 @@ pub(super) const MOST_NODES: usize = 1 << 15;
 /// Up to this many operations, one formula for all of them is as quick as a window.
 pub(super) const FEW_NODES: usize = 1 << 9;
 
-/// So much work takes about as long as a step of a search.
-pub(super) const STEP: u64 = 64;
-
-/// So much work counts as a step of a shrinker. The solver has shrunk its violation already, so more effort gains little.
-pub(super) const SHRINKING_STEP: u64 = STEP / 16;
-
 /// The work for finding the operations that a violation needs, beside as much as its verdict took.
 pub(super) const SHRINKING: u64 = 1 << 19;
 

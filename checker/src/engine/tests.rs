@@ -4,4 +4,5 @@ mod agreement;
 mod levels;
 mod recovery;
 mod resumed;
+pub(crate) mod small;
 mod solver;

@@ -3,10 +3,10 @@
 use super::check::check;
 use super::judgement::Options;
 use super::reads_from::decide;
-use super::related::staleness;
+use super::related::{buffered, staleness};
 use super::scope::Scope;
-use super::solver;
-use super::total_order;
+use super::total_order::Subject;
+use super::{linearizable, sequential, work};
 use crate::history::History;
 use crate::limits::{Meter, for_verdict_only};
 use crate::model::Model;
@@ -46,19 +46,22 @@ pub(crate) fn violates_briefly(
     };
     let history = &*history;
     let meter = &Meter::start(&options.limits);
+    let subject = Subject { history, kind: spec, model, meter };
 
     in_pool(options.limits.threads, || match family {
-        Family::TotalOrder => total_order::violates(history, model, spec, meter),
-        Family::Buffered => total_order::violates_buffered(history, spec, meter),
-        Family::Levels => total_order::violates_levels(history, spec, meter),
+        Family::TotalOrder if model == Model::Sequential => {
+            sequential::violates(subject, &sequential::BUDGETS)
+        }
+        Family::TotalOrder | Family::Levels => linearizable::violates(subject, &linearizable::BUDGETS),
+        Family::Buffered => buffered::violates(subject, &linearizable::BUDGETS),
         Family::Staleness if spec == SpecKind::Register => (staleness::violates(history, model, meter), 0),
         Family::ReadsFrom if spec == SpecKind::Register => {
             let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
             let holds = decide::verdict(scope, meter);
 
             // Saturation counts its work too, but the shrinker has paid for that by the operation.
-            let searched = meter.worked().saturating_sub(solver::STEP * history.len() as u64);
-            (holds.ok().map(|holds| !holds), searched / solver::SHRINKING_STEP)
+            let searched = meter.worked().saturating_sub(work::SOLVER_STEP * history.len() as u64);
+            (holds.ok().map(|holds| !holds), searched / work::SHRINKING_STEP)
         }
         // The other families have only a whole check.
         _ => (None, 0),

@@ -2,7 +2,8 @@
 
 use super::part::{Case, Part};
 use super::{rules, start};
-use crate::engine::{Options, check};
+use crate::engine::Options;
+use crate::engine::tests::small::check;
 use crate::evidence::{Certificate, Refutation};
 use crate::history::{History, OpId};
 use crate::model::{Guarantees, Model};

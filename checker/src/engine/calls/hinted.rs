@@ -6,7 +6,8 @@
 //! Completeness is not a goal: all other cases go to the search. Complexity: O(n log n), and n steps of the specification for
 //! each state that a non-deterministic type may be in (at most [`STATES`] states).
 
-use super::{Call, TypedProblem};
+use super::Call;
+use super::typed::TypedProblem;
 use crate::history::{OpId, Outcome};
 use crate::limits::Meter;
 use crate::model::Model;

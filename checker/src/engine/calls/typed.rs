@@ -1,8 +1,10 @@
 //! One view of typed calls: the same problems and searches, without a history.
 
 use crate::engine::Call;
-use crate::engine::linearizable::factored;
-use crate::engine::linearizable::strategy::{self, Search, Shape};
+use crate::engine::linearizable::shape::Shape;
+use crate::engine::linearizable::table::{self, Search};
+use crate::engine::linearizable::{self, factored};
+use crate::engine::sequential;
 use crate::engine::total_order::answer::{Answer, DeadEnd};
 use crate::engine::total_order::chain_search::order;
 use crate::engine::total_order::chain_search::problem::Component;
@@ -18,11 +20,12 @@ use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
 use crate::problem::calls::Timing;
+use crate::problem::parts::merge;
 use crate::problem::{Item, Problem, number};
 use crate::sort;
 use crate::spec::{CellMachine, Interned, Machine, SequentialSpec, SpecKind};
 use crate::sync;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::Verdict;
 use hashbrown::HashMap;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeMap;
@@ -102,18 +105,17 @@ impl TypedProblem<'_> {
                 Ok(machine) => machine,
                 Err(reason) => return Answer::Open(reason, String::new()),
             };
-            let shape = self.shape(&parts[part]);
 
             if self.model == Model::Sequential {
-                return strategy::decide_typed(&shape, &mut |_, budget| {
-                    let answer = self.sequential(&*machine, action, observer, meter, budget);
-                    Some(answer.unwrap_or_else(|reason| Answer::Open(reason, String::new())))
+                return sequential::decide_typed(|| {
+                    let answer = self.sequential(&*machine, action, observer, meter, self.budget);
+                    answer.unwrap_or_else(|reason| Answer::Open(reason, String::new()))
                 });
             }
 
             let (problem, tokens) = (self.problem(&parts[part], action), Tokens::default());
             let cx = Context::new(&problem, &*machine, observer, &tokens, meter);
-            search_in_time(shape, cx, (meaning.cells)())
+            search_in_time(self.shape(&parts[part]), cx, (meaning.cells)())
         });
         self.assemble(&parts, answers)
     }
@@ -136,10 +138,16 @@ impl TypedProblem<'_> {
         order.into_iter().map(|part| std::mem::take(&mut parts[part])).collect()
     }
 
-    fn shape(&self, part: &[u32]) -> Shape {
+    fn shape(&self, part: &[u32]) -> Shape<'static> {
         Shape {
             has_unknown_outcomes: part.iter().any(|&call| self.calls[call as usize].outcome == Outcome::Info),
-            ..Shape::plain(SpecKind::Custom, self.model, Ask::Within(self.budget), part.len())
+            ..Shape::plain(
+                SpecKind::Custom,
+                self.model,
+                Ask::Within(self.budget),
+                part.len(),
+                &linearizable::BUDGETS,
+            )
         }
     }
 
@@ -209,37 +217,24 @@ impl TypedProblem<'_> {
         let component = Component::of_chains(&chains, &open);
         let order = order::saturate(&component, meter)?.ok_or(Stop::Budget)?;
         let numbers: Vec<(u32, u32)> = (0..number(observer.len())).map(|action| (0, action)).collect();
-        let machines: [&dyn Machine; 1] = [&Shared(machine)];
+        let machines: [&dyn Machine; 1] = [machine];
         frontier::search(&component, &numbers, observer, &machines, &order, meter, (budget, None))
     }
 
     fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Answer<DeadEnd>>) -> Verdict {
-        let (mut views, mut unknown) = (Vec::new(), None);
-        for (part, answer) in parts.iter().zip(answers) {
-            match answer {
-                Answer::Order(view) => views.push(view),
-                Answer::Conflict(DeadEnd { op, longest }) => {
-                    let op = op.or(longest.last().copied()).unwrap_or(OpId(0));
-                    return Verdict::Violated(Refutation::Core {
-                        operations: self.up_to(part, op),
-                        pending: Vec::new(),
-                        stuck: Some(op),
-                        longest,
-                        exhausted: true,
-                    });
-                }
-                Answer::Open(reason, progress) => {
-                    unknown.get_or_insert(Unknown { reason, progress });
-                }
-            }
-        }
-        match unknown {
-            Some(unknown) => Verdict::Unknown(unknown),
-            None if views.len() == 1 => Verdict::Consistent(Witness::View(views.swap_remove(0))),
-            None => Verdict::Consistent(Witness::View(crate::problem::parts::merge(&views, |op| {
-                self.interval(op.0).0
-            }))),
-        }
+        let answers =
+            parts.iter().zip(answers).map(|(part, answer)| answer.map_conflict(|end| self.core(part, end)));
+
+        Answer::of_all(answers).verdict(|mut views| match views.len() {
+            1 => Witness::View(views.swap_remove(0)),
+            _ => Witness::View(merge(&views, |op| self.interval(op.0).0)),
+        })
+    }
+
+    fn core(&self, part: &[u32], DeadEnd { op, longest }: DeadEnd) -> Refutation {
+        let op = op.or(longest.last().copied()).unwrap_or(OpId(0));
+        let operations = self.up_to(part, op);
+        Refutation::Core { operations, pending: Vec::new(), stuck: Some(op), longest, exhausted: true }
     }
 
     /// The calls of a part that started before the stuck one returned; all of them where time does not matter.
@@ -254,16 +249,14 @@ impl TypedProblem<'_> {
 
 /// Runs the searches in real time that the table asks for.
 fn search_in_time(
-    shape: Shape,
+    shape: Shape<'_>,
     cx: Context<'_>,
     mut cells: Option<Box<dyn CellMachine + '_>>,
 ) -> Answer<DeadEnd> {
-    strategy::decide_typed(&Shape { has_footprints: cells.is_some(), ..shape }, &mut |search, budget| {
+    table::decide_typed(Shape { has_footprints: cells.is_some(), ..shape }, &mut |search, budget| {
         let searched = match search {
             Search::Factored => {
-                let allowance = budget.min(factored::PATIENT);
-                let searched =
-                    factored::search(cx.problem, cells.as_deref_mut()?, cx.meter, allowance, &mut 0);
+                let searched = factored::search(cx.problem, cells.as_deref_mut()?, cx.meter, budget, &mut 0);
                 searched.map_err(|stop| (stop, "in the factored search".to_owned())).transpose()?
             }
             // The complete search reports a limit, with its progress.
@@ -277,17 +270,4 @@ fn search_in_time(
             Err((reason, progress)) => Answer::Open(reason, progress),
         })
     })
-}
-
-/// A machine that the caller owns.
-struct Shared<'a>(&'a dyn Machine);
-
-impl Machine for Shared<'_> {
-    fn initial(&self) -> u32 {
-        self.0.initial()
-    }
-
-    fn step(&self, state: u32, action: u32) -> Result<crate::spec::NextStates, Stop> {
-        self.0.step(state, action)
-    }
 }

@@ -1,10 +1,10 @@
 //! Answers that carry versions. Stores that number their changes have their own crate, which checks them along these numbers. For
 //! other types the versions settle the order before any search.
 
-pub(crate) mod search;
+mod search;
 
 use crate::engine::judgement::{CheckError, Judgement, Options};
-use crate::engine::total_order::{self, Versioned};
+use crate::engine::total_order;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop};
@@ -12,6 +12,7 @@ use crate::model::Model;
 use crate::problem::versions;
 use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
+use search::Versioned;
 use tribunal_history::remark::Remark;
 use tribunal_versions::log::{Log, Survey, decide};
 use tribunal_versions::stream::{self, Stream};
@@ -117,14 +118,14 @@ pub(crate) fn judge_counted(
 ) -> Result<(Verdict, &'static str), CheckError> {
     let is_counted = versions::count(history, model);
     let settled = match versions::settled(history).filter(|_| is_counted) {
-        Some(Err(refutation)) => return Ok((Verdict::Violated(refutation), total_order::VERSIONS)),
+        Some(Err(refutation)) => return Ok((Verdict::Violated(refutation), search::METHOD)),
         Some(Ok(settled)) => Some(settled),
         None => None,
     };
-    Ok(match total_order::decide_versions(history, settled.as_ref(), (model, spec), meter)? {
+    Ok(match search::decide(history, settled.as_ref(), (model, spec), meter)? {
         Versioned::Told(verdict, method) => (verdict, method),
         Versioned::Unfit { stuck: Some(op), .. } if is_counted => {
-            (Verdict::Violated(versions::unfit(history, op)), total_order::VERSIONS)
+            (Verdict::Violated(versions::unfit(history, op)), search::METHOD)
         }
         Versioned::Unfit { operations, stuck, longest } => {
             let core = Refutation::Core { operations, pending: Vec::new(), stuck, longest, exhausted: true };

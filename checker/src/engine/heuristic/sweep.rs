@@ -36,12 +36,17 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The operations of a stretch without its overlaps.
-const STRETCH: usize = if cfg!(test) { 64 } else { 1 << 15 };
-/// A stretch has at least this many more on each side. The outer half of those at its beginning are loose.
-const OVERLAP: usize = if cfg!(test) { 24 } else { 1 << 9 };
-/// The overlap for each operation that is in flight.
-const FOR_EACH: usize = if cfg!(test) { 8 } else { 20 };
+/// How a long history is cut.
+#[derive(Clone, Copy)]
+pub(crate) struct Stretches {
+    /// The operations of a stretch without its overlaps.
+    pub length: usize,
+    /// A stretch has at least this many more on each side. The outer half of those at its beginning are loose.
+    pub least_overlap: usize,
+    /// The overlap for each operation that is in flight.
+    pub overlap_each: usize,
+}
+
 /// At most this many stretches become one.
 const JOINED: usize = 4;
 
@@ -56,13 +61,15 @@ pub(crate) struct Sweep<'a, E> {
     pub refutes: &'a (dyn Fn(OpId, u64) -> Option<E> + Sync),
     /// The most configurations that a pass may keep.
     pub widest: usize,
+    pub stretches: Stretches,
     pub meter: &'a Meter,
 }
 
 impl<E: Send> Sweep<'_, E> {
     /// A legal order, or what `refutes` has found.
     pub(crate) fn run(&self) -> Option<Result<Vec<OpId>, E>> {
-        let in_stretches = (self.ops.len() >= 2 * STRETCH).then(|| self.in_stretches().transpose());
+        let in_stretches =
+            (self.ops.len() >= 2 * self.stretches.length).then(|| self.in_stretches().transpose());
         in_stretches.flatten().or_else(|| self.pass(self.ops, &|_| false))
     }
 
@@ -77,18 +84,19 @@ impl<E: Send> Sweep<'_, E> {
 
     /// The joined orders of two or more stretches; `None` if too many passes or seams fail.
     pub(super) fn in_stretches(&self) -> Result<Option<Vec<OpId>>, E> {
+        let Stretches { length, least_overlap, overlap_each } = self.stretches;
         let mut ops = Cow::Borrowed(self.ops);
-        let block = |number: usize| &ops[number * STRETCH..ops.len().min((number + 1) * STRETCH + 1)];
+        let block = |number: usize| &ops[number * length..ops.len().min((number + 1) * length + 1)];
         let unsorted = |number| (!block(number).is_sorted_by_key(|&op| self.times(op).0)).then_some(());
-        if sync::find_first(ops.len().div_ceil(STRETCH), unsorted).is_some() {
+        if sync::find_first(ops.len().div_ceil(length), unsorted).is_some() {
             sort::by_key(ops.to_mut(), |op| self.times(op).0);
         }
-        let count = ops.len() / STRETCH;
+        let count = ops.len() / length;
         let border = |number: usize| (number as u64 * ops.len() as u64 / count as u64) as usize;
         // Where more operations are in flight, the longest ones pass more others.
-        let (earlier, moment) = (&ops[..STRETCH], self.times(ops[STRETCH]).0);
+        let (earlier, moment) = (&ops[..length], self.times(ops[length]).0);
         let flying = earlier.iter().filter(|&&op| self.times(op).1 >= Some(moment)).count();
-        let overlap = (FOR_EACH * flying).clamp(OVERLAP, STRETCH / 2);
+        let overlap = (overlap_each * flying).clamp(least_overlap, length / 2);
         let stretch =
             |first: usize, last: usize| self.stretch(&ops, border(first)..border(last + 1), overlap);
         // Each with the number of its first stretch, and the places of its seam in the order before it and in its own.

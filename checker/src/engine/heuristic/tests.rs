@@ -5,6 +5,7 @@ use super::cells::{Access, Cells};
 use super::lists::{ListStep, Lists};
 use super::steps::{Effort, Role, Step, is_allowed, scattered};
 use super::{Operations, Sweep, order_of_transactions, sums};
+use crate::engine::tests::small;
 use crate::evidence::{Certificate, Witness};
 use crate::history::{History, OpId};
 use crate::limits::Meter;
@@ -239,8 +240,8 @@ fn swept(history: &History, only_stretches: bool) -> Option<Result<Vec<OpId>, ()
         Item { op, action: 0, start, end, after: None }
     };
     let problem = &|ops: &[OpId]| Some(Problem::new(&ops.iter().map(item).collect::<Vec<_>>()));
-    let sweep =
-        Sweep { history, model, ops, problem, refutes: &|_, _| None, widest: 8, meter: &Meter::unlimited() };
+    let (stretches, meter) = (small::LINEARIZABLE.stretches, &Meter::unlimited());
+    let sweep = Sweep { history, model, ops, problem, refutes: &|_, _| None, widest: 8, stretches, meter };
     if only_stretches { sweep.in_stretches().transpose() } else { sweep.run() }
 }
 

@@ -1,6 +1,7 @@
 //! A part in the form that the complete search needs: integers, and the meaning of its actions.
 
 use super::factored;
+use crate::engine::total_order::Pace;
 use crate::engine::total_order::interval_search::context::Context;
 use crate::engine::total_order::interval_search::lost_values::Tokens;
 use crate::engine::total_order::interval_search::portfolio::{self, EarlyRefutation, Searched};
@@ -15,29 +16,30 @@ use crate::problem::{Problem, hints};
 use crate::spec::{Decoder, Machine, SpecError};
 
 /// A part, ready to be searched.
-pub(crate) struct Compiled {
+pub(super) struct Compiled<'a> {
     pub problem: Problem,
     actions: Box<dyn Actions>,
+    pace: &'a Pace,
 }
 
-impl Compiled {
+impl<'a> Compiled<'a> {
     /// Prepares a part.
     ///
     /// # Errors
     /// If an operation does not fit the data type.
-    pub(crate) fn new(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Result<Self, SpecError> {
+    pub(super) fn new(part: &Part<'a>, decoder: &mut Decoder<'_>) -> Result<Self, SpecError> {
         let Part { history, kind, .. } = *part;
         let mut actions = if part.is_in_doubt() { optional(kind) } else { actions(kind) };
         let mut problem = part.problem(&mut |op| actions.number(decoder, op))?;
         hints::guide(&mut problem, actions.observers(), |op| history.hint(op));
-        Ok(Self { problem, actions })
+        Ok(Self { problem, actions, pace: part.pace })
     }
 
     /// Searches until there is an answer, or the step budget is roughly used up.
     ///
     /// # Errors
     /// The limit that was reached, and how far the search had come.
-    pub(crate) fn solve(
+    pub(super) fn solve(
         &self,
         early: EarlyRefutation<'_>,
         meter: &Meter,
@@ -51,7 +53,7 @@ impl Compiled {
     ///
     /// # Errors
     /// As for `solve`.
-    pub(crate) fn solve_saving(
+    pub(super) fn solve_saving(
         &self,
         part: &Part<'_>,
         early: EarlyRefutation<'_>,
@@ -62,7 +64,8 @@ impl Compiled {
         let machine = self.actions.machine(&tables).map_err(|stop| (stop, String::new()))?;
         let machine = [Traced::new(machine, self.actions.observers(), &tables)];
         let name = || part.name("search", &[budget.cast_signed()]);
-        let saving = Saving::new(part.meter, &tables, searches, &machine, (&name, part.history.len()));
+        let saving =
+            Saving::new(part.meter, &tables, searches, &machine, (&name, part.history.len()), part.pace);
         self.solve_by(machine[0].machine(), early, (&tables, Some(&saving)), part.meter, budget)
     }
 
@@ -75,9 +78,9 @@ impl Compiled {
         meter: &Meter,
         budget: u64,
     ) -> Result<Searched, (Stop, String)> {
-        let Self { problem, actions } = self;
+        let Self { problem, actions, pace } = self;
         let tokens = Tokens::new(problem, machine, actions.observers().len());
-        let cx = Context::new(problem, machine, actions.observers(), &tokens, tables);
+        let cx = Context::new(problem, machine, actions.observers(), &tokens, tables).at(pace);
         let answer = portfolio::search_within(Context { saving, ..cx }, early, budget)?;
         if !matches!(answer, Searched::Stuck { early: false, .. }) || tokens.is_empty() {
             return Ok(answer);
@@ -85,7 +88,7 @@ impl Compiled {
         // Steps were refused because of later operations, so the prefix that is violated by itself also ends later.
         let blind = Tokens::default();
         let budget = 4 * problem.events.len() as u64 + 100_000;
-        let cx = Context::new(problem, machine, actions.observers(), &blind, meter);
+        let cx = Context::new(problem, machine, actions.observers(), &blind, meter).at(pace);
         Ok(portfolio::first_stuck(cx, budget).ok().flatten().unwrap_or(answer))
     }
 
@@ -93,7 +96,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(crate) fn solve_by_footprints(
+    pub(super) fn solve_by_footprints(
         &self,
         meter: &Meter,
         allowance: u64,
@@ -107,7 +110,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(crate) fn exists(&self, budget: u64, meter: &Meter) -> Result<(Option<bool>, u64), Stop> {
+    pub(super) fn exists(&self, budget: u64, meter: &Meter) -> Result<(Option<bool>, u64), Stop> {
         self.little(meter, |cx| portfolio::exists(cx, budget))
     }
 
@@ -115,7 +118,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(crate) fn find(&self, budget: u64, meter: &Meter) -> Result<Option<Vec<OpId>>, Stop> {
+    pub(super) fn find(&self, budget: u64, meter: &Meter) -> Result<Option<Vec<OpId>>, Stop> {
         self.little(meter, |cx| portfolio::quick(cx, budget))
     }
 
@@ -123,7 +126,7 @@ impl Compiled {
     ///
     /// # Errors
     /// The limit that was reached.
-    pub(crate) fn find_without_late_effects(
+    pub(super) fn find_without_late_effects(
         &self,
         budget: u64,
         meter: &Meter,
@@ -132,9 +135,9 @@ impl Compiled {
     }
 
     fn little<T>(&self, meter: &Meter, search: impl Fn(Context<'_>) -> Result<T, Stop>) -> Result<T, Stop> {
-        let Self { problem, actions } = self;
+        let Self { problem, actions, pace } = self;
         let machine = actions.machine(meter)?;
         let tokens = Tokens::new(problem, &*machine, actions.observers().len());
-        search(Context::new(problem, &*machine, actions.observers(), &tokens, meter))
+        search(Context::new(problem, &*machine, actions.observers(), &tokens, meter).at(pace))
     }
 }

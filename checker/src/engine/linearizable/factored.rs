@@ -43,12 +43,6 @@ use sweep::{Sweep, Swept};
 /// The steps that a pass may take for each event that it has passed.
 const STEPS_EACH: u64 = 128;
 
-/// The further steps of a first attempt, which must not delay the general searches.
-pub(crate) const BRIEF: u64 = 1 << 16;
-
-/// The further steps of a second attempt, after the general search has had a short turn.
-pub(crate) const PATIENT: u64 = 1 << 25;
-
 /// Searches an order. Returns `None` if a pass needs more than `allowance` steps beyond those that its progress earns. Adds the
 /// steps that it took to `steps`.
 ///

@@ -13,38 +13,15 @@
 //! # Why it is correct
 //! A view in which no operation comes too late is valid.
 
-use super::strategy::DIRECT;
-use crate::engine::judgement::CheckError;
-use crate::engine::total_order::{decide_known, find_known};
+use crate::engine::total_order::Subject;
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
-use crate::limits::Meter;
 use crate::model::Model;
-use crate::spec::SpecKind;
-use crate::verdict::Verdict;
 use rustc_hash::FxHashSet;
 
-/// The intervals already include the crashes, so only this model is left to check.
-const MODEL: Model = Model::Linearizable;
-
-/// Decides linearizability. Also returns the name of the procedure that decided.
-///
-/// # Errors
-/// If the history does not fit the data type.
-pub(crate) fn decide(
-    history: &History,
-    kind: SpecKind,
-    meter: &Meter,
-) -> Result<(Verdict, &'static str), CheckError> {
-    match find(history, kind, meter) {
-        Some(witness) => Ok((Verdict::Consistent(witness), DIRECT)),
-        None => decide_known(history, MODEL, kind, meter),
-    }
-}
-
-/// A witness, if a few steps find one.
-pub(crate) fn find(history: &History, kind: SpecKind, meter: &Meter) -> Option<Witness> {
-    guess(history, |free| find_known(free, MODEL, kind, meter))
+/// Whether operations may be in doubt. Their intervals already include the crashes, so only linearizable is left to check.
+pub(super) fn applies(subject: Subject<'_>) -> bool {
+    subject.history.has_latest() && subject.model == Model::Linearizable
 }
 
 /// A witness in which no operation comes too late. `find` looks for witnesses of histories that have no operation in doubt.

@@ -19,25 +19,23 @@
 //! locality.)
 
 use super::refutation::refute;
-use super::strategy::{self, FEW};
-use super::timed_chains;
+use super::{Budgets, table, timed_chains};
 use crate::engine::judgement::CheckError;
-use crate::engine::total_order::answer::{Answer, Clue};
+use crate::engine::total_order::answer::{Answer, Clue, of_search};
 use crate::engine::total_order::known_reads_from;
-use crate::engine::total_order::part::{Ask, Part};
-use crate::evidence::Witness;
-use crate::history::History;
-use crate::limits::Meter;
-use crate::minimise::total_order;
+use crate::engine::total_order::part::{Ask, Subject};
+use crate::engine::work;
+use crate::evidence::{Refutation, Witness};
+use crate::history::OpId;
+use crate::limits::{ask_for_answer, search_by};
+use crate::minimise::total_order::{self, Oracle, Violation};
 use crate::model::Model;
 use crate::problem::groups::Groups;
 use crate::problem::levels::earliest;
-use crate::problem::parts::{merge, split};
-use crate::spec::{Decoder, SpecKind, kept};
+use crate::problem::parts::merge;
+use crate::spec::Decoder;
 use crate::sync;
-use crate::verdict::{Unknown, Verdict};
-
-const MODEL: Model = Model::Linearizable;
+use crate::verdict::Verdict;
 
 /// The name of the procedure in reports.
 const METHOD: &str = "levels";
@@ -46,114 +44,99 @@ const METHOD: &str = "levels";
 ///
 /// # Errors
 /// If it does not fit the data type.
-pub(crate) fn decide(
-    history: &History,
-    kind: SpecKind,
-    meter: &Meter,
-) -> Result<(Verdict, &'static str), CheckError> {
-    let groups = Groups::new(history, split(history, MODEL, &|op| kept(history, kind, op)));
-    let judge = |decoder: &mut Decoder<'_>, group: usize| {
-        Ok::<_, CheckError>(match group_told(history, kind, &groups, group, decoder, Ask::Verdict, meter)? {
-            Answer::Conflict(clue) => {
-                let ops = groups.ops(group);
-                let part = Part { history, kind, model: MODEL, ops: &ops, after: &groups.parts.after, meter };
-                Err(match clue {
-                    clue if groups.is_strong(group) => refute(&part, decoder, clue)?,
-                    clue => small(&part, clue),
-                })
-            }
-            told => Ok(told),
-        })
-    };
-    let (mut views, mut unknown) = (Vec::new(), None);
-    for told in sync::try_map_with(groups.len(), || Decoder::new(history), judge)? {
-        match told {
-            Err(refutation) => return Ok((Verdict::Violated(refutation), METHOD)),
-            Ok(Answer::Order(view)) => views.push(view),
-            Ok(Answer::Open(reason, progress)) => {
-                unknown.get_or_insert(Unknown { reason, progress });
-            }
-            Ok(_) => {}
+pub(super) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict, &'static str), CheckError> {
+    debug_assert_eq!(subject.model, Model::Linearizable, "no other model has levels");
+    let history = subject.history;
+    let groups = Groups::new(history, subject.split());
+
+    let judge = |decoder: &mut Decoder<'_>, group: usize| match decide_group(
+        subject,
+        &groups,
+        group,
+        decoder,
+        Ask::Verdict,
+        budgets,
+    )? {
+        Answer::Conflict(clue) if groups.is_strong(group) => {
+            let ops = groups.ops(group);
+            let part = subject.part(&ops, &groups.parts.after, &budgets.pace);
+            refute(&part, budgets, decoder, clue).map(Answer::Conflict)
         }
-    }
-    if let Some(unknown) = unknown {
-        return Ok((Verdict::Unknown(unknown), METHOD));
-    }
+        answer => Ok(answer.map_conflict(|clue| small(subject, &groups.ops(group), clue, budgets))),
+    };
+    let answer = Answer::of_all(sync::try_map_with(groups.len(), || Decoder::new(history), judge)?);
+
     // The call time is not a lower bound for an operation that may stand before its call.
-    Ok((Verdict::Consistent(Witness::View(merge(&views, |op| earliest(history, op)))), METHOD))
+    Ok((answer.verdict(|views| Witness::View(merge(&views, |op| earliest(history, op)))), METHOD))
 }
 
-/// Whether a history is violated (`None` if a few steps do not decide it, or it does not fit), and the approximate number of
-/// steps.
-pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Option<bool>, u64) {
-    let groups = Groups::new(history, split(history, MODEL, &|op| kept(history, kind, op)));
-    let mut decoder = Decoder::new(history);
+/// See [`violates`](super::violates).
+pub(super) fn violates(subject: Subject<'_>, budgets: &Budgets) -> (Option<bool>, u64) {
+    let groups = Groups::new(subject.history, subject.split());
+    let mut decoder = Decoder::new(subject.history);
     let mut steps = 0;
+
     for group in 0..groups.len() {
         steps += 2 * groups.ops(group).len() as u64;
-        match group_told(history, kind, &groups, group, &mut decoder, Ask::Existence, meter) {
+        match decide_group(subject, &groups, group, &mut decoder, Ask::Existence, budgets) {
             Ok(Answer::Order(_)) => {}
             Ok(Answer::Conflict(_)) => return (Some(true), steps),
-            _ => return (None, steps + FEW),
+            _ => return (None, steps + work::steps(budgets.quick)),
         }
     }
     (Some(false), steps)
 }
 
-/// The answer for one group.
-fn group_told(
-    history: &History,
-    kind: SpecKind,
+fn decide_group(
+    subject: Subject<'_>,
     groups: &Groups,
     group: usize,
     decoder: &mut Decoder<'_>,
     ask: Ask,
-    meter: &Meter,
+    budgets: &Budgets,
 ) -> Result<Answer, CheckError> {
     let after = &groups.parts.after;
-    let whole = |ops| Part { history, kind, model: MODEL, ops, after, meter };
+    let object = |part: u32| subject.part(groups.parts.get(part as usize), after, &budgets.pace);
     if groups.is_strong(group) {
-        let part = whole(groups.parts.get(groups.of(group)[0] as usize));
-        return Ok(strategy::decide(&part, decoder, ask)?.answer);
+        return Ok(table::decide(&object(groups.of(group)[0]), decoder, ask, budgets)?.answer);
     }
+
     let mut views = Vec::new();
     for &part in groups.of(group) {
-        match strategy::decide(&whole(groups.parts.get(part as usize)), decoder, Ask::View)?.answer {
+        match table::decide(&object(part), decoder, Ask::View, budgets)?.answer {
             Answer::Order(view) => views.push(view),
             _ => break,
         }
     }
     if views.len() == groups.of(group).len() {
-        return Ok(Answer::Order(merge(&views, |op| history.start(op))));
+        return Ok(Answer::Order(merge(&views, |op| subject.history.start(op))));
     }
+
     let ops = groups.ops(group);
-    let part = whole(&ops);
-    let budget = if ask == Ask::Verdict { u64::MAX } else { FEW };
-    let known = if part.is_in_doubt() { None } else { known_reads_from::by_level(&part, budget / 8) };
-    let outcome = match known {
-        Some(outcome) => outcome,
-        None => timed_chains::interleave(&part, decoder, budget, None)?,
-    };
-    Ok(strategy::of_search(outcome))
+    let part = subject.part(&ops, after, &budgets.pace);
+    let steps = ask.steps(budgets.quick);
+    if !part.is_in_doubt()
+        && let Some(known) =
+            ask_for_answer("reads-from-in-time", || known_reads_from::by_level(&part, steps / 8))
+    {
+        return Ok(of_search(known));
+    }
+
+    let has_answer = |found: &_| matches!(found, Ok(Answer::Order(_) | Answer::Conflict(_)));
+    search_by("search-by-process", has_answer, || {
+        Ok(of_search(timed_chains::interleave(&part, decoder, steps, None)?))
+    })
 }
 
 /// A small core. Real time constrains only strong operations, so it must not be used to leave operations out. The rules of
 /// program order are used instead.
-fn small(part: &Part<'_>, clue: Clue) -> crate::evidence::Refutation {
+fn small(subject: Subject<'_>, ops: &[OpId], clue: Clue, budgets: &Budgets) -> Refutation {
     let (stuck, longest) = match clue {
         Clue::Stuck { op, longest, .. } => (op, longest),
         _ => (None, Vec::new()),
     };
-    let Part { history, kind, ops, meter, .. } = *part;
-    total_order::refute(total_order::Violation {
-        history,
-        kind,
-        model: Model::Sequential,
-        ops,
-        prefixes: Vec::new(),
-        stuck,
-        longest,
-        violates: &|part, meter| violates(part, kind, meter),
-        meter,
-    })
+
+    let oracle: Oracle<'_> = &|history, meter| violates(Subject { history, meter, ..subject }, budgets);
+    let violation = subject.violation(ops, oracle);
+    total_order::refute(Violation { model: Model::Sequential, stuck, longest, ..violation })
 }

@@ -1,29 +1,20 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
-use super::shape::{Budget, FEW, Shape};
-use crate::engine::linearizable::windows;
-use crate::engine::solver;
-use crate::engine::total_order::part::Ask;
+use super::shape::{Shape, Share};
+use crate::engine::total_order::plain_search;
 use crate::model::Model;
 
-/// A part of so many operations is searched in no time.
-pub(super) const SHORT: usize = if cfg!(test) { 8 } else { 40 };
-
-pub(super) type Premise = crate::limits::Premise<fn(&Shape) -> bool>;
+pub(super) type Premise = crate::limits::Premise<fn(&Shape<'_>) -> bool>;
 
 pub(super) const CERTAIN: Premise =
     Premise { holds: |asked| !asked.is_in_doubt, otherwise: "a crash has cut off an operation" };
 
-/// Its formula grows with the square of the length. A caller that only hopes for a view has no use for a refutation.
-pub(super) const FITS_SOLVER: Premise = Premise {
-    holds: |asked| asked.ask != Ask::View && asked.length <= 2 * solver::FEW_NODES,
-    otherwise: "the search by process is quicker for so many operations",
-};
-
-/// Only a short history has a short first turn. After it, the local search has failed once with nearly all its patience.
-pub(super) const LATER_TURN: Premise = Premise {
-    holds: |asked| asked.history_length <= solver::FEW_NODES && asked.steps_for(Budget::Asked) > FEW,
-    otherwise: "the local search comes first",
+pub(super) const FITS_PLAIN_SEARCH: Premise = Premise {
+    holds: |asked| {
+        matches!(asked.model, Model::Linearizable | Model::Strict)
+            && plain_search::applies(asked.kind, asked.length)
+    },
+    otherwise: "the object is too long, or reads may be stale",
 };
 
 pub(super) const TIES: Premise = Premise { holds: |asked| asked.has_ties, otherwise: "no times touch" };
@@ -46,11 +37,13 @@ pub(super) const UNKNOWN_OUTCOMES: Premise =
 pub(super) const WHOLE: Premise =
     Premise { holds: |asked| !asked.is_window, otherwise: "the part is a window" };
 
-pub(super) const LONG: Premise =
-    Premise { holds: |asked| asked.length >= 2 * windows::LEAST, otherwise: "the object has few operations" };
+pub(super) const LONG: Premise = Premise {
+    holds: |asked| asked.length >= 2 * asked.budgets.least_window,
+    otherwise: "the object has few operations",
+};
 
 pub(super) const WORTH_A_PASS: Premise = Premise {
-    holds: |asked| asked.ask.wants_evidence() || asked.length > SHORT,
+    holds: |asked| asked.ask.wants_evidence() || asked.length > asked.budgets.few_operations,
     otherwise: "the object has few operations",
 };
 
@@ -58,11 +51,13 @@ pub(super) const EVIDENCE: Premise =
     Premise { holds: |asked| asked.ask.wants_evidence(), otherwise: "only a quick answer is asked for" };
 
 pub(super) const PATIENT: Premise = Premise {
-    holds: |asked| asked.steps_for(Budget::Asked) > asked.steps_for(Budget::ShortTurn),
+    holds: |asked| asked.steps_for(Share::Asked) > asked.steps_for(Share::Short),
     otherwise: "the turn of this object is too short",
 };
 
 pub(super) const COARSE: Premise = Premise {
-    holds: |asked| asked.is_coarse && asked.model == Model::Linearizable && asked.length > SHORT,
+    holds: |asked| {
+        asked.is_coarse && asked.model == Model::Linearizable && asked.length > asked.budgets.few_operations
+    },
     otherwise: "few operations of a process share a tick of the clock",
 };

@@ -1,32 +1,29 @@
 //! The functions of the rows. Each calls one procedure, and makes an [`Answer`] of what it finds.
 
-use super::premises::SHORT;
-use super::question::{Question, Violates};
-use super::shape::{Budget, FEW, WORK};
-use crate::engine::heuristic::{Operations, Sweep};
+use super::compiled::Compiled;
+use super::shape::{Shape, Share};
+use super::table::Question;
+use super::{Budgets, oracle, timed_chains};
+use crate::engine::heuristic::Sweep;
 use crate::engine::judgement::CheckError;
-use crate::engine::linearizable::compiled::Compiled;
-use crate::engine::linearizable::{factored, timed_chains};
 use crate::engine::monitors;
-use crate::engine::total_order::answer::{Answer, Clue, DeadEnd};
+use crate::engine::total_order::answer::{Answer, Clue, of_search};
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
-use crate::engine::total_order::{self, chain_search, known_reads_from};
+use crate::engine::total_order::{self, known_reads_from, plain_search};
+use crate::engine::work::{self, Budget, HEURISTIC_STEP, STEP};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop, is_brief};
-use crate::minimise::total_order::{Oracle, Violation, refute, refute_suffix, with_longest};
-use crate::model::Model;
+use crate::limits::{Meter, Stop, is_brief, try_ask};
+use crate::minimise::total_order::{Oracle, Violation, refute_suffix, with_longest};
 use crate::problem::levels;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
-use crate::spec::{Decoder, kept};
+use crate::spec::Decoder;
 use std::cell::Cell;
 use tribunal_base::sort::Sort;
 
 /// What an operation takes where reads-from is known, in steps of the other searches.
 const KNOWN: u64 = 16;
-/// The work of a direct procedure that takes about as long as a step of a search.
-const STEP: u64 = 8;
 /// The complete search is quick to refute a shorter register, and tells more about it.
 const LONG: usize = 1_000;
 
@@ -49,7 +46,7 @@ pub(super) fn direct(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 }
 
 pub(super) fn direct_briefly(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    direct_within(asked, 2 * asked.shape.steps_for(Budget::ShortTurn))
+    direct_within(asked, asked.shape.budgets.short_monitor.work(asked.shape.length))
 }
 
 fn direct_within(asked: &mut Question<'_, '_>, work: u64) -> Passes {
@@ -63,29 +60,31 @@ fn confirmed(
     work: u64,
     decide: impl FnOnce(&mut Decoder<'_>, &Meter) -> Option<Answer>,
 ) -> Option<Answer> {
-    let Part { history, kind, model, ops, after, meter } = *asked.part;
+    let Part { history, ops, after, meter, .. } = *asked.part;
+    let budgets = asked.shape.budgets;
     let bytes = ops.len() * monitors::BYTES;
     // Some of these procedures search where values repeat. Whoever shrinks a violation asks often, and must learn what that cost.
-    let length = ops.len() as u64;
+    let quick = budgets.monitor_for_existence;
     let most = match asked.shape.ask {
-        _ if is_brief() => STEP * (2 * FEW + 32 * length),
-        Ask::Existence => STEP * (2 * FEW + 32 * length),
-        Ask::Within(steps) => steps.saturating_mul(8 * STEP).saturating_add(STEP * 32 * length),
-        Ask::View => STEP * (8 * FEW + 256 * length),
+        _ if is_brief() => quick.work(ops.len()),
+        Ask::Existence => quick.work(ops.len()),
+        Ask::Within(steps) => Budget { fixed: steps.saturating_mul(8 * STEP), ..quick }.work(ops.len()),
+        Ask::View => budgets.monitor_for_view.work(ops.len()),
         Ask::Verdict => u64::MAX,
     };
     let own = &meter.with_work(most.min(work));
     let answer = meter.charge(bytes).and_then(|()| meter.check()).map(|()| decide(asked.decoder, own));
     meter.refund(bytes);
-    asked.steps += own.worked() / STEP;
+    asked.steps += work::steps(own.worked());
     answer.unwrap_or_else(|stop| Some(Answer::Open(stop, "nothing done yet".into()))).filter(|answer| {
         match answer {
             Answer::Order(view) => !asked.shape.has_ties || keeps_order(view, after),
             // Short parts are searched, because that finds a core which can be verified.
             Answer::Conflict(Clue::Doubt(doubted)) => {
                 asked.shape.ask.wants_evidence()
-                    && ops.len() > SHORT
-                    && (asked.violates)(&history.subset(doubted, &[]), kind, model, meter).0 == Some(true)
+                    && ops.len() > budgets.few_operations
+                    && oracle(asked.part.subject(), budgets)(&history.subset(doubted, &[]), meter).0
+                        == Some(true)
             }
             _ => true,
         }
@@ -93,8 +92,8 @@ fn confirmed(
 }
 
 pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let (part, ask, violates) = (asked.part, asked.shape.ask, asked.violates);
-    let Part { history, kind, model, ops, after, meter } = *part;
+    let (part, Shape { ask, budgets, .. }) = (asked.part, asked.shape);
+    let Part { history, kind, model, ops, after, meter, .. } = *part;
     let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 14) };
     let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
     let refutes = &|stuck, steps| {
@@ -105,9 +104,11 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
         let last = &prefix.0[prefix.0.len().saturating_sub(8 * LONG)..];
         thin_air(last)
             .and_then(|_| thin_air(ops))
-            .or_else(|| refute_before(part, prefix, stuck, u64::MAX, &until_found(part, violates, steps)))
+            .or_else(|| refute_before(part, prefix, stuck, u64::MAX, &until_found(part, budgets, steps)))
     };
-    Ok(Sweep { history, model, ops, problem, refutes, widest, meter }.run().and_then(|found| match found {
+
+    let sweep = Sweep { history, model, ops, problem, refutes, widest, stretches: budgets.stretches, meter };
+    Ok(sweep.run().and_then(|found| match found {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
         Err(refutation) => Some(Answer::Conflict(Clue::Shown(refutation))),
     }))
@@ -116,27 +117,26 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 /// Checks that take about so many steps together, until one finds a violation. Those that shrink it then have no such bound.
 fn until_found(
     part: &Part<'_>,
-    violates: Violates,
+    budgets: &Budgets,
     steps: u64,
 ) -> impl Fn(&History, &Meter) -> (Option<bool>, u64) {
-    let (kind, model, left) = (part.kind, part.model, Cell::new(steps));
+    let (violates, left) = (oracle(part.subject(), budgets), Cell::new(steps));
     move |history, meter| {
         if left.get() == 0 {
             return (None, u64::MAX / 2);
         }
-        let (is_violated, steps) = violates(history, kind, model, &meter.with_work(left.get()));
+        let (is_violated, steps) = violates(history, &meter.with_work(left.get()));
         left.set(if is_violated == Some(true) { u64::MAX } else { left.get().saturating_sub(steps) });
         (is_violated, steps)
     }
 }
 
 pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let (part, ask, decide, violates) = (asked.part, asked.shape.ask, asked.decide, asked.violates);
-    crate::engine::linearizable::windows::decide(part, &|decoder, ops| {
+    let (part, Shape { ask, budgets, .. }) = (asked.part, asked.shape);
+    super::windows::decide(part, budgets.least_window, &|decoder, ops| {
         let window = Part { ops, ..*part };
-        let mut question = Question::new(&window, decoder, ask, (decide, violates));
-        question.shape.is_window = true;
-        Ok(decide(&mut question)?.answer)
+        let shape = Shape { is_window: true, ..Shape::of(&window, ask, budgets) };
+        Ok(Question::new(&window, decoder, shape).decide()?.answer)
     })
 }
 
@@ -154,23 +154,6 @@ pub(super) fn reads_from_in_time(asked: &mut Question<'_, '_>, budget: u64) -> P
     Ok(answer)
 }
 
-pub(super) fn reads_from(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    Ok(known_reads_from::by_process(asked.part, budget).map(of_search))
-}
-
-pub(super) fn solver(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    Ok(crate::engine::sequential::registers::by_solver(
-        asked.part,
-        asked.shape.ask.wants_evidence(),
-        budget,
-        &mut asked.steps,
-    ))
-}
-
-pub(super) fn chains(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    Ok(Some(of_search(chain_search::interleave(asked.part, budget)?)))
-}
-
 /// The search by process, with real time as one more order to respect.
 pub(super) fn chains_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     // That search would also follow levels, which this table does not ask about.
@@ -178,37 +161,30 @@ pub(super) fn chains_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passe
         return Ok(None);
     }
 
-    let budget = budget.min(asked.shape.steps_for(Budget::Asked));
+    let budget = budget.min(asked.shape.steps_for(Share::Asked));
     let answer = of_search(timed_chains::interleave(asked.part, asked.decoder, budget, None)?);
-    let is_open = matches!(answer, Answer::Open(..));
+    let is_open = answer.is_open();
     asked.steps += if is_open { budget } else { asked.part.ops.len() as u64 };
     Ok((!is_open).then_some(answer))
-}
-
-/// The answer of a search that respects the order of each process.
-pub(crate) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
-    outcome
-        .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
-        .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
 }
 
 /// The complete search in real time. While it cannot get past a return, the last operations before that are checked alone, because
 /// most violations show there.
 pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    let (part, ask, violates) = (asked.part, asked.shape.ask, asked.violates);
+    let (part, Shape { ask, budgets, .. }) = (asked.part, asked.shape);
     if !ask.wants_evidence() {
-        let (answer, steps) = search_a_little(part, asked.compiled()?, ask);
+        let (answer, steps) = search_a_little(part, asked.compiled()?, ask, budget);
         asked.steps += steps;
         return Ok(Some(answer));
     }
     // An operation that does not fit the data type is an error, whatever else is wrong.
     asked.compiled()?;
     // This refutation is the cheapest, and the easiest to believe.
-    if let shown @ Some(_) = thin_air(asked, budget)? {
+    if let shown @ Some(_) = try_ask("thin-air", || thin_air(asked, budget))? {
         return Ok(shown);
     }
     let (compiled, refutation) = (asked.compiled()?, Cell::new(None));
-    let violates = &|history: &History, meter: &Meter| violates(history, part.kind, part.model, meter);
+    let violates = &oracle(part.subject(), budgets);
     let refute_early = |event: u32, effort: u64| {
         let problem = &compiled.problem;
         let stuck = problem.op[problem.event(event as usize).0 as usize];
@@ -238,7 +214,7 @@ pub(super) fn factored(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     let compiled = asked.compiled()?;
     let mut steps = 0;
 
-    let answer = match compiled.solve_by_footprints(part.meter, budget.min(factored::PATIENT), &mut steps) {
+    let answer = match compiled.solve_by_footprints(part.meter, budget, &mut steps) {
         Ok(None) => None,
         Ok(Some(Searched::Found(view))) => Some(Answer::Order(view)),
         // A sound counterexample keeps every write that led to the cells of the stuck operation. In a long history that is nearly all.
@@ -268,8 +244,8 @@ pub(super) fn factored(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
 }
 
 /// The complete search for a quick answer, and the steps that it took.
-fn search_a_little(part: &Part<'_>, compiled: &Compiled, ask: Ask) -> (Answer, u64) {
-    let budget = 4 * compiled.problem.events.len() as u64 + FEW.min(part.meter.work_left());
+fn search_a_little(part: &Part<'_>, compiled: &Compiled<'_>, ask: Ask, steps: u64) -> (Answer, u64) {
+    let budget = 4 * compiled.problem.events.len() as u64 + steps.min(part.meter.work_left());
     let nothing = |stop| Answer::Open(stop, String::new());
     if ask == Ask::View {
         let view = compiled.find(budget, part.meter).and_then(|view| view.ok_or(Stop::Budget));
@@ -292,12 +268,8 @@ fn refute_before(
     effort: u64,
     violates: Oracle<'_>,
 ) -> Option<Refutation> {
-    let Part { history, kind, model, ops, meter, .. } = *part;
-    let (prefixes, stuck) = (vec![prefix], Some(stuck));
-    refute_suffix(
-        Violation { history, kind, model, ops, prefixes, stuck, longest: Vec::new(), violates, meter },
-        effort,
-    )
+    let violation = part.subject().violation(part.ops, violates);
+    refute_suffix(Violation { prefixes: vec![prefix], stuck: Some(stuck), ..violation }, effort)
 }
 
 pub(super) fn subsets(asked: &mut Question<'_, '_>, _: u64) -> Passes {
@@ -305,38 +277,13 @@ pub(super) fn subsets(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     Ok(asked.part.operations().order_by_subsets(model, after).map(Answer::Order))
 }
 
-pub(super) fn local(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
-    Ok(guess(asked, true, patience))
+/// The incomplete search of the data type. It gives up when the steps have brought no progress.
+pub(super) fn guess(asked: &mut Question<'_, '_>, steps: u64) -> Passes {
+    let Part { model, after, .. } = *asked.part;
+    let patience = steps.saturating_mul(HEURISTIC_STEP);
+    Ok(asked.part.operations().order_in_time(model, after, patience).map(Answer::Order))
 }
 
-pub(super) fn beam(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
-    Ok(guess(asked, false, patience))
-}
-
-fn guess(asked: &Question<'_, '_>, is_local: bool, patience: u64) -> Option<Answer> {
-    let (part, operations) = (asked.part, asked.part.operations());
-    let order = match part.model {
-        Model::Sequential => operations.order_by_process(is_local, patience),
-        model => operations.order_in_time(model, part.after, patience),
-    };
-    order.map(Answer::Order)
-}
-
-/// Forced orders check the smaller parts too, because a search would be lost in most of them.
-pub(super) fn forced(asked: &mut Question<'_, '_>, patience: u64) -> Passes {
-    let Part { history, kind, model, ops, meter, .. } = *asked.part;
-    if !asked.part.operations().is_refuted(true, patience.saturating_mul(4).min(1 << 30)).0 {
-        return Ok(None);
-    }
-    // Derived orders give long proofs, even where there is a short one.
-    let derives = !asked.part.operations().is_refuted(false, 1 << 26).0;
-    let violates = &|history: &History, meter: &Meter| {
-        let ops: Vec<OpId> = history.ops().filter(|&op| kept(history, kind, op)).collect();
-        let (is_refuted, work) = Operations { history, kind, ops: &ops, meter }.is_refuted(derives, 1 << 26);
-        (is_refuted.then_some(true), work / (4 * WORK))
-    };
-    let (prefixes, longest) = (Vec::new(), Vec::new());
-    let core =
-        refute(Violation { history, kind, model, ops, prefixes, stuck: None, longest, violates, meter });
-    Ok(Some(Answer::Conflict(Clue::Shown(core))))
+pub(super) fn plain(asked: &mut Question<'_, '_>, steps: u64) -> Passes {
+    Ok(plain_search::decide(asked.part, asked.decoder, steps))
 }

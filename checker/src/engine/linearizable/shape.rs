@@ -1,29 +1,25 @@
 //! What the tables know about a part, whether it comes from a recorded history or from typed calls, and the budgets that follow.
 
-use crate::engine::linearizable::factored;
+use super::Budgets;
 use crate::engine::total_order::part::{Ask, Part};
+use crate::engine::work;
 use crate::history::{OpId, Outcome};
 use crate::model::Model;
 use crate::problem::leases::end_by_themselves;
+use crate::spec::named::Definition;
 use crate::spec::{SpecKind, object_of};
-
-/// Steps of a search for callers that have another question to ask.
-pub(crate) const FEW: u64 = 20_000;
-/// A step of a complete search takes about as long as so much work of the incomplete ones.
-pub(super) const WORK: u64 = 256;
 
 /// The facts that premises and budgets depend on.
 #[derive(Clone, Copy)]
-pub(crate) struct Shape {
+pub(crate) struct Shape<'a> {
+    pub budgets: &'a Budgets,
     pub kind: SpecKind,
     pub model: Model,
     pub ask: Ask,
     /// The number of operations.
     pub length: usize,
-    /// Those of the whole history.
-    pub history_length: usize,
     pub has_unknown_outcomes: bool,
-    /// False only for a user's spec that has none.
+    /// A user's spec may have them, and so do the built-in types whose state is a map.
     pub has_footprints: bool,
     pub is_in_doubt: bool,
     /// Some operation must come after another one whose time it touches.
@@ -40,38 +36,36 @@ pub(crate) struct Shape {
     pub is_window: bool,
 }
 
-/// How much work a row may take.
+/// Which of the [`Budgets`] a row gets.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Budget {
+pub(super) enum Share {
     /// It needs none: it is log-linear, and does not search.
     Direct,
     /// It needs none: it passes over the part once.
     OnePass,
     /// What the factored search gets at first.
     Brief,
+    /// What it gets after a short turn of the complete search.
+    Lengthy,
     /// As many steps as the caller allows.
     Asked,
-    /// An eighth of that, because each of its steps draws many consequences.
-    Eighth,
-    /// Four times the caller's steps, which take as long as a [patient](Self::Patience) search without progress.
-    Fourfold,
     /// A few steps for each operation. When they are used up, the next row is asked.
-    ShortTurn,
-    /// So much work without progress as the caller's steps would take.
-    Patience,
+    Short,
+    /// What the plain search gets.
+    Floor,
     /// As many steps as the caller allows. No row comes after it, so it cannot be left out.
     Last,
 }
 
-impl Shape {
+impl<'a> Shape<'a> {
     /// A part that has none of the special features.
-    pub(crate) fn plain(kind: SpecKind, model: Model, ask: Ask, length: usize) -> Self {
+    pub(crate) fn plain(kind: SpecKind, model: Model, ask: Ask, length: usize, budgets: &'a Budgets) -> Self {
         Self {
             kind,
             model,
             ask,
             length,
-            history_length: length,
+            budgets,
             has_unknown_outcomes: false,
             has_footprints: false,
             is_in_doubt: false,
@@ -84,42 +78,37 @@ impl Shape {
         }
     }
 
-    pub(super) fn of(part: &Part<'_>, ask: Ask) -> Self {
+    pub(super) fn of(part: &Part<'_>, ask: Ask, budgets: &'a Budgets) -> Self {
         let Part { history, kind, model, ops, after, .. } = *part;
         let has_ties = !after.is_empty() && ops.iter().any(|op| after.contains_key(op));
+        let may_have_footprints =
+            kind == SpecKind::Custom || kind.definition().is_some_and(Definition::has_footprints);
         let object = |op: &OpId| object_of(history, kind, *op);
         let is_within_tick = |&&op: &&OpId| history.start(op) == history.end(op) && after.contains_key(&op);
 
         Self {
             has_unknown_outcomes: ops.iter().any(|&op| history.outcome(op) == Outcome::Info),
-            has_footprints: history.custom_type().is_none_or(|spec| spec.has_footprints()),
-            history_length: history.len(),
+            has_footprints: may_have_footprints
+                && history.custom_type().is_none_or(|spec| spec.has_footprints()),
             is_in_doubt: part.is_in_doubt(),
             has_ties,
             history_has_ties: !after.is_empty(),
             is_joined: has_ties && ops.iter().any(|op| object(op) != object(&ops[0])),
             is_coarse: has_ties && 2 * ops.iter().filter(is_within_tick).count() > ops.len(),
             redelivers: kind == SpecKind::Queue && end_by_themselves(history),
-            ..Self::plain(kind, model, ask, ops.len())
+            ..Self::plain(kind, model, ask, ops.len(), budgets)
         }
     }
 
-    /// A budget in steps.
-    pub(super) fn steps_for(&self, budget: Budget) -> u64 {
-        let asked = match self.ask {
-            Ask::Verdict => u64::MAX,
-            Ask::Within(steps) => steps,
-            Ask::Existence | Ask::View => FEW,
-        };
-        let length = self.length as u64;
-        match budget {
-            Budget::Eighth if asked < u64::MAX => asked / 8,
-            Budget::ShortTurn if self.model == Model::Sequential => length + (1 << 10),
-            Budget::ShortTurn => 8 * length + (1 << 14),
-            Budget::Fourfold => asked.saturating_mul(4),
-            Budget::Brief => asked.min(factored::BRIEF),
-            Budget::Patience => asked.saturating_mul(WORK),
-            _ => asked,
+    /// A share in steps.
+    pub(super) fn steps_for(&self, share: Share) -> u64 {
+        let asked = self.ask.steps(self.budgets.quick);
+        match share {
+            Share::Short => self.budgets.short_search.steps(self.length),
+            Share::Brief => asked.min(work::steps(self.budgets.brief_factored)),
+            Share::Lengthy => asked.min(work::steps(self.budgets.lengthy_factored)),
+            Share::Floor => work::steps(self.budgets.plain_search),
+            Share::Direct | Share::OnePass | Share::Asked | Share::Last => asked,
         }
     }
 }

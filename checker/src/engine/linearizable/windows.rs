@@ -42,22 +42,16 @@ use crate::sync;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The minimum number of operations in a window. Smaller windows cost more to prepare than to check.
-#[cfg(not(test))]
-pub(super) const LEAST: usize = 1 << 9;
-#[cfg(test)]
-pub(super) const LEAST: usize = 4;
-
 /// The procedure that checks a window.
 type Judge<'a> = &'a (dyn Fn(&mut Decoder<'_>, &[OpId]) -> Result<Answer, CheckError> + Sync);
 
-/// The answer for a register whose times do not touch; `None` if it cannot be cut.
+/// The answer for a register whose times do not touch; `None` if it cannot be cut into windows of `least` operations.
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Answer>, CheckError> {
+pub(super) fn decide(part: &Part<'_>, least: usize, judge: Judge<'_>) -> Result<Option<Answer>, CheckError> {
     let Part { history, kind, model, ops, .. } = *part;
-    let (ops_of, windows) = cut(history, model, ops);
+    let (ops_of, windows) = cut(history, model, ops, least);
     if windows.len() < 2 || thin_air::find(history, kind, ops).is_some() {
         return Ok(None);
     }
@@ -92,7 +86,7 @@ pub(super) fn decide(part: &Part<'_>, judge: Judge<'_>) -> Result<Option<Answer>
 }
 
 /// The operations in the order of time, heads repeated, and the windows.
-fn cut(history: &History, model: Model, ops: &[OpId]) -> (Vec<OpId>, Vec<Range<usize>>) {
+fn cut(history: &History, model: Model, ops: &[OpId], least: usize) -> (Vec<OpId>, Vec<Range<usize>>) {
     let start = |op: &OpId| interval(history, model, *op).0;
     let mut sorted = ops.to_vec();
     sort::by_key(&mut sorted, |op| start(&op));
@@ -102,7 +96,7 @@ fn cut(history: &History, model: Model, ops: &[OpId]) -> (Vec<OpId>, Vec<Range<u
     let mut head = None;
     for &op in &sorted {
         let (start, end) = interval(history, model, op);
-        if let Some(head) = head.filter(|_| start > last && all.len() - begin >= LEAST) {
+        if let Some(head) = head.filter(|_| start > last && all.len() - begin >= least) {
             windows.push(begin..all.len());
             begin = all.len();
             all.push(head);
@@ -130,7 +124,7 @@ mod tests {
         let windows = |text: &str| {
             let history = history(text);
             let ops: Vec<OpId> = history.ops().collect();
-            let (all, windows) = cut(&history, Model::Linearizable, &ops);
+            let (all, windows) = cut(&history, Model::Linearizable, &ops, 4);
             windows
                 .into_iter()
                 .map(|window| all[window].iter().map(|op| op.0).collect())

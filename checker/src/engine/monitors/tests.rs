@@ -7,8 +7,9 @@ mod coarse;
 mod ends;
 mod random;
 
-use crate::engine::total_order::search_alone;
-use crate::engine::{Options, check};
+use crate::engine::Options;
+use crate::engine::linearizable::search_alone;
+use crate::engine::tests::small::check;
 use crate::evidence::{Certificate, Refutation};
 use crate::history::History;
 use crate::limits::{Limits, Stop};

@@ -24,8 +24,8 @@
 //! O(n k) for n operations on k keys.
 
 use crate::engine::finding::{Finding, MOST_ENTRIES};
+use crate::engine::linearizable;
 use crate::engine::scope::Scope;
-use crate::engine::total_order;
 use crate::engine::weaken::weaken;
 use crate::evidence::{ReadsFrom, View, Witness};
 use crate::history::{Function, History, OpId, Outcome, ProcessId, Value};
@@ -50,7 +50,9 @@ pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, 
     if scope.keep.is_some() || !history.is_timed() || model.is_synchronised() || room > ROOM || has_cas() {
         return Ok(None);
     }
-    let Some(order) = total_order::nearly(history, meter) else { return meter.check().map(|()| None) };
+    let Some(order) = linearizable::nearly::order(history, meter, &linearizable::BUDGETS) else {
+        return meter.check().map(|()| None);
+    };
     let Some(replay) = Replay::new(history).run(&order) else { return Ok(None) };
     let witness = match model {
         _ if !scope.evidence => Some(Witness::Omitted),

@@ -18,8 +18,9 @@
 
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
-use crate::engine::total_order;
+use crate::engine::total_order::Subject;
 use crate::engine::weaken::weaken;
+use crate::engine::{linearizable, sequential};
 use crate::evidence::Witness;
 use crate::limits::{Meter, Stop, try_ask};
 use crate::model::Model;
@@ -40,7 +41,12 @@ pub(crate) fn holds(scope: Scope<'_>, _: &Registers, meter: &Meter) -> Result<Op
         if !lattice.implies(model, scope.model) || model.needs_times() && !history.is_timed() {
             continue;
         }
-        if let Some(witness) = total_order::find(history, model, kind, meter)
+        let subject = Subject { history, kind, model, meter };
+        let found = match model {
+            Model::Sequential => sequential::find(subject, &sequential::BUDGETS),
+            _ => linearizable::find(subject, &linearizable::BUDGETS),
+        };
+        if let Some(witness) = found
             && let Some(witness) = if scope.evidence {
                 weaken(history, &witness, model, scope.model)
             } else {

@@ -29,65 +29,56 @@ mod machine;
 mod object;
 
 use crate::engine::judgement::CheckError;
-use crate::engine::linearizable::strategy::{DIRECT, SEARCH};
+use crate::engine::linearizable::{self, Budgets};
 use crate::engine::total_order::answer::Answer;
-use crate::engine::total_order::part::Part;
-use crate::engine::total_order::{decide_known, find};
+use crate::engine::total_order::{DIRECT, SEARCH, Subject};
+use crate::engine::work;
 use crate::evidence::{Recovery, Refutation, Witness};
 use crate::history::{Function, History, OpId, Outcome};
-use crate::limits::{Meter, Stop};
-use crate::minimise::total_order::{self, Violation};
+use crate::limits::Stop;
+use crate::minimise::total_order::{self, Oracle, Violation};
 use crate::model::Model;
 use crate::problem::eras::{Era, eras, just_flushed};
 use crate::problem::leases::end_by_themselves;
-use crate::problem::parts::split;
-use crate::spec::{Decoder, SpecKind, kept};
-use crate::verdict::{Unknown, Verdict};
+use crate::spec::{Decoder, kept};
+use crate::verdict::Verdict;
 use object::{Object, Sequence, Window};
 use std::rc::Rc;
 use tribunal_base::sort::Sort;
-
-/// The step budget of a search for callers that can try something else.
-const FEW: u64 = 20_000;
 
 /// Decides buffered-durable linearizability of a history whose crashes have ended the running operations. Also returns the name
 /// of the procedure that decided.
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(crate) fn decide(
-    history: &History,
-    kind: SpecKind,
-    meter: &Meter,
-) -> Result<(Verdict, &'static str), CheckError> {
+pub(crate) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict, &'static str), CheckError> {
+    let subject = Subject { model: Model::Linearizable, ..subject };
+
     // Only a search can find out which write a lease ends.
-    let find =
-        || if end_by_themselves(history) { None } else { find(history, Model::Linearizable, kind, meter) };
-    if let Some(witness) = find() {
+    if !end_by_themselves(subject.history)
+        && let Some(witness) = linearizable::find(subject, budgets)
+    {
         return Ok((Verdict::Consistent(witness), DIRECT));
     }
-    let eras = eras(history);
+
+    let eras = eras(subject.history);
     if eras.is_empty() {
-        return decide_known(history, Model::Linearizable, kind, meter);
+        return linearizable::decide_in_turns(subject, budgets);
     }
-    Ok((
-        match solve(history, kind, &eras, None, meter)? {
-            Answer::Order(witness) => Verdict::Consistent(witness),
-            Answer::Conflict(()) => Verdict::Violated(evidence(history, kind, meter)),
-            Answer::Open(reason, progress) => Verdict::Unknown(Unknown { reason, progress }),
-        },
-        SEARCH,
-    ))
+
+    let answer = solve(subject, &eras, None, budgets)?.map_conflict(|()| evidence(subject, budgets));
+    Ok((answer.verdict(|witness| witness), SEARCH))
 }
 
 /// Whether a history is violated; `None` if a few steps do not decide it, or it does not fit. Also returns the approximate number
 /// of steps.
-pub(crate) fn violates(history: &History, kind: SpecKind, meter: &Meter) -> (Option<bool>, u64) {
-    let steps = FEW + 8 * history.len() as u64;
-    if find(history, Model::Linearizable, kind, meter).is_some() {
+pub(crate) fn violates(subject: Subject<'_>, budgets: &Budgets) -> (Option<bool>, u64) {
+    let subject = Subject { model: Model::Linearizable, ..subject };
+    let steps = work::steps(budgets.quick) + 8 * subject.history.len() as u64;
+    if linearizable::find(subject, budgets).is_some() {
         return (Some(false), steps / 16);
     }
-    let found = match solve(history, kind, &eras(history), Some(steps), meter) {
+    let found = match solve(subject, &eras(subject.history), Some(steps), budgets) {
         Ok(Answer::Order(_)) => Some(false),
         Ok(Answer::Conflict(())) => Some(true),
         Ok(Answer::Open(..)) | Err(_) => None,
@@ -102,18 +93,16 @@ struct Try {
 }
 
 fn solve(
-    history: &History,
-    kind: SpecKind,
+    subject: Subject<'_>,
     eras: &[Era],
     budget: Option<u64>,
-    meter: &Meter,
+    budgets: &Budgets,
 ) -> Result<Answer<(), Witness>, CheckError> {
-    let model = Model::Linearizable;
-    let parts = split(history, model, &|op| kept(history, kind, op));
+    let (history, parts) = (subject.history, subject.split());
     let (mut decoder, just_flushed) = (Decoder::new(history), just_flushed(history, eras));
     let mut objects = Vec::with_capacity(parts.len());
     for part in 0..parts.len() {
-        let part = Part { history, kind, model, ops: parts.get(part), after: &parts.after, meter };
+        let part = subject.part(parts.get(part), &parts.after, &budgets.pace);
         objects.push(Object::new(part, &mut decoder, eras, &just_flushed)?);
     }
     let windows = eras.iter().map(|era| (era.begins.max(era.flushed), era.crash)).collect();
@@ -198,21 +187,15 @@ fn witness(history: &History, eras: &[Era], moments: &[i64], found: &[Rc<Sequenc
 }
 
 /// A few operations that show the violation, with the flushes that made some of them durable.
-fn evidence(history: &History, kind: SpecKind, meter: &Meter) -> Refutation {
+fn evidence(subject: Subject<'_>, budgets: &Budgets) -> Refutation {
+    let Subject { history, kind, .. } = subject;
     let flushes = |op| history.function(op) == Function::Sync && history.outcome(op) == Outcome::Ok;
     let ops: Vec<OpId> = history.ops().filter(|&op| kept(history, kind, op) || flushes(op)).collect();
     if let Some(thin_air) = crate::engine::total_order::thin_air::find(history, kind, &ops) {
         return thin_air;
     }
-    total_order::refute(Violation {
-        history,
-        kind,
-        model: Model::BufferedDurableLinearizable,
-        ops: &ops,
-        prefixes: Vec::new(),
-        stuck: None,
-        longest: Vec::new(),
-        violates: &|part, meter| violates(part, kind, meter),
-        meter,
-    })
+
+    let oracle: Oracle<'_> = &|history, meter| violates(Subject { history, meter, ..subject }, budgets);
+    let violation = subject.violation(&ops, oracle);
+    total_order::refute(Violation { model: Model::BufferedDurableLinearizable, ..violation })
 }

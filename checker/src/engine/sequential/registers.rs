@@ -5,6 +5,7 @@ use crate::engine::scope::{Scope, fits};
 use crate::engine::solver;
 use crate::engine::total_order::answer::{Answer, Clue};
 use crate::engine::total_order::part::Part;
+use crate::engine::work::{SHRINKING_STEP, SOLVER_STEP};
 use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::Meter;
@@ -15,18 +16,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_base::sort::Sort;
 
 /// Decides a whole history, if each read names its write and the [schedule] does not give up.
-pub(crate) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
+pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
     // A cas that mismatched does not name its write. A weak model sets it aside, without listing all that it may have read.
     let registers = registers_of(history, Model::Causal, None, meter)?;
     if registers.set_aside > 0 || !registers.sources.open.is_empty() {
         return None;
     }
 
-    Some(schedule::decide(history, &registers, meter).ok()?.map_or_else(conflict, Answer::Order))
+    Some(schedule::decide(history, &registers, meter).ok()?.map_conflict(among))
 }
 
 /// Decides a part by the [solver], if that takes at most `budget` steps. Adds what that costs a shrinker to `steps`.
-pub(crate) fn by_solver(
+pub(super) fn by_solver(
     part: &Part<'_>,
     wants_evidence: bool,
     budget: u64,
@@ -35,20 +36,20 @@ pub(crate) fn by_solver(
     let registers = registers_of(part.history, Model::Sequential, Some(part.ops), part.meter)?;
     let scope = Scope { evidence: wants_evidence, ..Scope::new(part.history, Model::Sequential) };
 
-    let meter = part.meter.with_work(budget.saturating_mul(solver::STEP));
+    let meter = part.meter.with_work(budget.saturating_mul(SOLVER_STEP));
     let found = solver::decide(scope, &registers, &meter);
-    *steps += meter.worked() / solver::SHRINKING_STEP;
+    *steps += meter.worked() / SHRINKING_STEP;
 
     match found.map(|found| found.evidence) {
         Ok(Ok(Witness::View(order))) => Some(Answer::Order(order)),
-        Ok(Err(refutation)) => Some(conflict(refutation.named())),
+        Ok(Err(refutation)) => Some(Answer::Conflict(among(refutation.named()))),
         _ => None,
     }
 }
 
-fn conflict(mut ops: Vec<OpId>) -> Answer {
+fn among(mut ops: Vec<OpId>) -> Clue {
     ops.sort_by_rank();
-    Answer::Conflict(Clue::Among(ops))
+    Clue::Among(ops)
 }
 
 /// Some ascending operations, or all, if program order is their only order and every value that they read was written.

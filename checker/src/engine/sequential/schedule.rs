@@ -20,6 +20,7 @@
 //! # Complexity
 //! Linear where the timeline is nearly right. It gives up after a budget of steps.
 
+use crate::engine::total_order::answer::Answer;
 use crate::history::{History, OpId};
 use crate::limits::{Charged, Meter, Stop};
 use crate::problem::reads_from::{Moments, NONE, Registers, Timeline};
@@ -34,7 +35,7 @@ pub(crate) fn decide(
     history: &History,
     registers: &Registers,
     meter: &Meter,
-) -> Result<Result<Vec<OpId>, Vec<OpId>>, Stop> {
+) -> Result<Answer<Vec<OpId>>, Stop> {
     let mut memory = Charged::new(meter);
     memory.now(registers.len() * Timeline::BYTES)?;
     let timeline = &Timeline::causal(registers, &Moments::new(history, registers).order());
@@ -43,7 +44,7 @@ pub(crate) fn decide(
     let budget = registers.len() as u64 * (32 + 4 * registers.chains.len().min(1 << 10) as u64);
     let mut schedule = Schedule::new(timeline);
     if schedule.run(&meter.with_work(budget))? {
-        return Ok(Ok(timeline.ops(registers, &schedule.order)));
+        return Ok(Answer::Order(timeline.ops(registers, &schedule.order)));
     }
 
     // Only its readers show that a write of unknown outcome happened.
@@ -55,7 +56,7 @@ pub(crate) fn decide(
     }
 
     let nodes = seen.into_iter().map(|place| timeline.step(place).node).collect();
-    Ok(Err(registers.ops(&registers.with_their_sources(nodes))))
+    Ok(Answer::Conflict(registers.ops(&registers.with_their_sources(nodes))))
 }
 
 /// Why a step cannot be placed now.

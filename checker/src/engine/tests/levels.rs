@@ -1,6 +1,7 @@
 //! Operations of different levels: the engine against the definition, and small examples.
 
-use crate::engine::{Options, check};
+use crate::engine::Options;
+use crate::engine::tests::small::check;
 use crate::evidence::Certificate;
 use crate::history::{History, OpId, OperationLevel};
 use crate::model::Model;

@@ -2,7 +2,8 @@
 //!
 //! `TRIBUNAL_CASES` sets the number of histories for each data type.
 
-use crate::engine::{Options, check};
+use crate::engine::Options;
+use crate::engine::tests::small::check;
 use crate::evidence::Certificate;
 use crate::history::{History, OpId};
 use crate::model::{Model, implied};

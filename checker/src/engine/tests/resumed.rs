@@ -1,7 +1,8 @@
 //! Checks that are interrupted and resumed give the same results as uninterrupted ones.
 
 use super::agreement::{Random, Recipe, random};
-use crate::engine::{Options, check, resume};
+use super::small::{check, resume};
+use crate::engine::Options;
 use crate::history::History;
 use crate::isolation::Level;
 use crate::limits::{Limits, SavedSearches};

@@ -5,6 +5,7 @@ use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation;
 use crate::engine::scope::Scope;
 use crate::engine::sequential::schedule;
+use crate::engine::total_order::answer::Answer;
 use crate::engine::{Options, check, solver};
 use crate::evidence::{Certificate, View, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
@@ -185,8 +186,9 @@ fn by_timeline(scope: Scope<'_>, registers: &Registers) -> Option<Finding> {
     }
 
     Some(match schedule::decide(scope.history, registers, meter).ok()? {
-        Ok(order) => Finding::holds(Witness::View(order), "search"),
-        Err(culprits) => Finding::suspects(culprits, "search"),
+        Answer::Open(..) => return None,
+        Answer::Order(order) => Finding::holds(Witness::View(order), "search"),
+        Answer::Conflict(culprits) => Finding::suspects(culprits, "search"),
     })
 }
 
@@ -243,7 +245,7 @@ fn the_culprits_of_the_schedule_are_a_violated_history() {
     for _ in 0..cases(300, 3000) {
         let history = simulate(Store { operations: 30, faults: 20, cas: 60, ..CORRECT }, &mut numbers);
         let registers = Scope::new(&history, Model::Sequential).registers(meter).unwrap();
-        let Ok(Err(culprits)) = schedule::decide(&history, &registers, meter) else { continue };
+        let Ok(Answer::Conflict(culprits)) = schedule::decide(&history, &registers, meter) else { continue };
 
         let part = history.subset(&crate::sort::sorted(culprits, |op| op), &[]);
         let verdict = check(&part, Model::Sequential, &Options::default()).unwrap().verdict;

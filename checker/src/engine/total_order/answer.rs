@@ -1,9 +1,10 @@
 //! The answer of every procedure that looks for one total order.
 
-use crate::evidence::Refutation;
+use crate::evidence::{Refutation, Witness};
 use crate::history::OpId;
 use crate::limits::Stop;
 use crate::problem::prefixes::Prefix;
+use crate::verdict::{Unknown, Verdict};
 
 /// An order exists, none exists, or the question is open. Each procedure describes a conflict with its own type `C`.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,6 +26,59 @@ impl<C, O> Answer<C, O> {
             Self::Open(stop, progress) => Answer::Open(stop, progress),
         }
     }
+
+    /// Converts the order and keeps the rest of the answer.
+    pub(crate) fn map_order<P>(self, map: impl FnOnce(O) -> P) -> Answer<C, P> {
+        match self {
+            Self::Order(order) => Answer::Order(map(order)),
+            Self::Conflict(conflict) => Answer::Conflict(conflict),
+            Self::Open(stop, progress) => Answer::Open(stop, progress),
+        }
+    }
+
+    pub(crate) fn order(self) -> Option<O> {
+        if let Self::Order(order) = self { Some(order) } else { None }
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        matches!(self, Self::Open(..))
+    }
+
+    /// Whether a longer turn may decide.
+    pub(crate) fn is_out_of_budget(&self) -> bool {
+        matches!(self, Self::Open(Stop::Budget, _))
+    }
+
+    /// The answer for all parts together: the first conflict, or else the first open question, or else all orders.
+    pub(crate) fn of_all(parts: impl IntoIterator<Item = Self>) -> Answer<C, Vec<O>> {
+        let mut all = Answer::Order(Vec::new());
+        for part in parts {
+            match (part, &mut all) {
+                (Self::Conflict(conflict), _) => return Answer::Conflict(conflict),
+                (Self::Order(order), Answer::Order(orders)) => orders.push(order),
+                (Self::Open(stop, progress), Answer::Order(_)) => all = Answer::Open(stop, progress),
+                _ => {}
+            }
+        }
+        all
+    }
+}
+
+impl<O> Answer<Refutation, O> {
+    pub(crate) fn verdict(self, witness: impl FnOnce(O) -> Witness) -> Verdict {
+        match self {
+            Self::Order(order) => Verdict::Consistent(witness(order)),
+            Self::Conflict(refutation) => Verdict::Violated(refutation),
+            Self::Open(reason, progress) => Verdict::Unknown(Unknown { reason, progress }),
+        }
+    }
+}
+
+/// The answer of a search that respects the order of each process.
+pub(crate) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
+    outcome
+        .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
+        .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
 }
 
 /// The point at which a complete search got stuck.
@@ -36,7 +90,7 @@ pub(crate) struct DeadEnd {
     pub longest: Vec<OpId>,
 }
 
-/// A procedure's findings about a violation. [`refute`](crate::engine::linearizable::refutation::refute) turns them into evidence.
+/// A procedure's findings about a violation. The model turns them into evidence.
 #[derive(Debug)]
 pub(crate) enum Clue {
     /// Evidence that is ready.

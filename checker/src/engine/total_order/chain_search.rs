@@ -53,7 +53,7 @@ pub(crate) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<D
         };
         let machines: Vec<Traced<'_>> = (0_u32..).zip(machines).map(traced).collect();
         let name = || part.name("sequential", &[budget.cast_signed()]);
-        let saving = Saving::new(meter, tables, searches, &machines, (&name, part.history.len()));
+        let saving = Saving::new(meter, tables, searches, &machines, (&name, part.history.len()), part.pace);
         let machines: Vec<&dyn Machine> = machines.iter().map(Traced::machine).collect();
         let budget = (budget, Some(&saving));
         search::search(&component, by_object, observers, &machines, &order, tables, budget)

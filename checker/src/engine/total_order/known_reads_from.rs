@@ -137,7 +137,7 @@ fn solve(
     // Its tables are charged to the check itself.
     let none = Meter::unlimited();
     let name = || part.name(procedure, &[budget.cast_signed()]);
-    let saving = |searches| Saving::new(meter, &none, searches, &[], (&name, part.history.len()));
+    let saving = |searches| Saving::new(meter, &none, searches, &[], (&name, part.history.len()), part.pace);
     let saving = meter.saved().map(saving);
     let outcome = problem.map(|(known, ops)| view(&known, &ops, meter, budget, saving.as_ref())).transpose();
     meter.refund(bytes);

@@ -1,12 +1,49 @@
 //! A part of a history, and what can be asked about it.
 
+use super::Pace;
 use crate::engine::heuristic::Operations;
+use crate::engine::work;
 use crate::history::{History, Mixer, OpId};
 use crate::limits::Meter;
+use crate::minimise::total_order::{Oracle, Violation};
 use crate::model::Model;
+use crate::problem::parts::{Parts, merge, split};
 use crate::problem::{Item, Problem, interval};
-use crate::spec::{SpecError, SpecKind};
+use crate::spec::{SpecError, SpecKind, kept};
 use rustc_hash::{FxHashMap, FxHashSet};
+
+/// A history that is checked against a model of one order.
+#[derive(Clone, Copy)]
+pub(crate) struct Subject<'a> {
+    pub history: &'a History,
+    pub kind: SpecKind,
+    pub model: Model,
+    pub meter: &'a Meter,
+}
+
+impl<'a> Subject<'a> {
+    /// The objects. Those that an operation or touching times join are one part.
+    pub(crate) fn split(self) -> Parts {
+        split(self.history, self.model, &|op| kept(self.history, self.kind, op))
+    }
+
+    pub(crate) fn part(self, ops: &'a [OpId], after: &'a FxHashMap<OpId, OpId>, pace: &'a Pace) -> Part<'a> {
+        let Self { history, kind, model, meter } = self;
+        Part { history, kind, model, ops, after, meter, pace }
+    }
+
+    /// One view in real time, from such views of all parts.
+    pub(crate) fn merge(self, views: &[Vec<OpId>]) -> Vec<OpId> {
+        merge(views, |op| interval(self.history, self.model, op).0)
+    }
+
+    /// A violation among these operations, of which nothing more is known.
+    pub(crate) fn violation(self, ops: &'a [OpId], violates: Oracle<'a>) -> Violation<'a> {
+        let Self { history, kind, model, meter } = self;
+        let (prefixes, longest) = (Vec::new(), Vec::new());
+        Violation { history, kind, model, ops, prefixes, stuck: None, longest, violates, meter }
+    }
+}
 
 /// Operations that can be checked separately, with all that any procedure needs to know about them.
 #[derive(Clone, Copy)]
@@ -18,9 +55,14 @@ pub(crate) struct Part<'a> {
     /// The operation that program order puts directly before another one, where their intervals touch.
     pub after: &'a FxHashMap<OpId, OpId>,
     pub meter: &'a Meter,
+    pub pace: &'a Pace,
 }
 
-impl Part<'_> {
+impl<'a> Part<'a> {
+    pub(crate) fn subject(&self) -> Subject<'a> {
+        Subject { history: self.history, kind: self.kind, model: self.model, meter: self.meter }
+    }
+
     /// Whether an operation may have taken effect by an instant, or not at all. Only the complete search handles such operations.
     pub(crate) fn is_in_doubt(&self) -> bool {
         self.history.has_latest() && self.ops.iter().any(|&op| self.history.is_doubtful(op))
@@ -98,6 +140,15 @@ pub(crate) enum Ask {
 }
 
 impl Ask {
+    /// The steps that each search may take. `quick` is the work for a question without evidence.
+    pub(crate) fn steps(self, quick: u64) -> u64 {
+        match self {
+            Self::Verdict => u64::MAX,
+            Self::Within(steps) => steps,
+            Self::Existence | Self::View => work::steps(quick),
+        }
+    }
+
     /// Whether the evidence for the answer is wanted.
     pub(crate) fn wants_evidence(self) -> bool {
         matches!(self, Self::Verdict | Self::Within(_))

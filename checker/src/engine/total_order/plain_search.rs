@@ -6,7 +6,7 @@
 //!
 //! # Algorithm
 //! Depth first, try each operation that may come next, in the order of the invocations. Remember each set of placed operations
-//! with its state, and enter none twice. [`turns`](crate::engine::linearizable::turns) asks this search once, when every other procedure has had a short
+//! with its state, and enter none twice. Each model asks this search once, when every other procedure has had a short
 //! turn.
 //!
 //! # Why it is correct
@@ -15,7 +15,7 @@
 //! below it identify the placed set.
 //!
 //! # Complexity
-//! At most [`STEPS`] steps of the data type, and a few words for each.
+//! At most the given steps of the data type, and a few words for each.
 //!
 //! # References
 //! Wing, Gong: Testing and verifying concurrent objects, JPDC 1993. Lowe: Testing for linearizability, CCPE 2017.
@@ -23,17 +23,14 @@
 use super::answer::{Answer, Clue};
 use super::part::Part;
 use crate::history::{OpId, Outcome};
-use crate::limits::{Charged, Meter, Stop, ask_for_answer};
+use crate::limits::{Charged, Meter, Stop};
 use crate::model::Model;
-use crate::problem::leases::end_by_themselves;
 use crate::problem::transitions::{Actions, actions};
 use crate::problem::{NONE, interval, number};
 use crate::sort;
 use crate::spec::{Decoder, Machine, SpecKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// More steps than a textbook search makes in ten milliseconds.
-const STEPS: u64 = if cfg!(test) { 1 << 8 } else { 1 << 17 };
 /// So few steps do not order more operations than this.
 const LONGEST: usize = 1 << 15;
 /// Looking at this many operations costs as much as a step.
@@ -46,23 +43,13 @@ pub(crate) fn applies(kind: SpecKind, length: usize) -> bool {
 }
 
 /// The answer for a part, if the steps are enough.
-pub(crate) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>) -> Option<Answer> {
-    let is_known = match part.model {
-        Model::Linearizable | Model::Strict => !part.is_in_doubt(),
-        // Program order does not tie the end of a lease to its beginning.
-        Model::Sequential => !end_by_themselves(part.history),
-        _ => false,
-    };
-    if !is_known || !applies(part.kind, part.ops.len()) {
-        return None;
-    }
+pub(crate) fn decide(part: &Part<'_>, decoder: &mut Decoder<'_>, steps: u64) -> Option<Answer> {
+    debug_assert!(applies(part.kind, part.ops.len()));
 
-    ask_for_answer("plain-search", || {
-        let mut actions = actions(part.kind);
-        let items = items(part, decoder, &mut *actions)?;
-        let machine = actions.machine(part.meter).ok()?;
-        Search::new(&items, &*machine, part.meter).run().ok()
-    })
+    let mut actions = actions(part.kind);
+    let items = items(part, decoder, &mut *actions)?;
+    let machine = actions.machine(part.meter).ok()?;
+    Search::new(&items, &*machine, part.meter).run(steps).ok()
 }
 
 /// An operation. Operations are numbered in the order of their invocations.
@@ -183,10 +170,10 @@ impl<'a> Search<'a> {
         }
     }
 
-    fn run(mut self) -> Result<Answer, Stop> {
+    fn run(mut self, most_steps: u64) -> Result<Answer, Stop> {
         while self.missing > 0 {
             if self.is_new()? {
-                self.add_moves()?;
+                self.add_moves(most_steps)?;
             }
 
             let Some((depth, next)) = self.moves.pop() else {
@@ -220,7 +207,7 @@ impl<'a> Search<'a> {
     }
 
     /// Adds a move for each legal operation that is invoked before the first enabled one ends.
-    fn add_moves(&mut self) -> Result<(), Stop> {
+    fn add_moves(&mut self, most_steps: u64) -> Result<(), Stop> {
         let last = self.placed.last().copied();
         let state = last.map_or_else(|| self.machine.initial(), |last| last.state);
         let first_move = self.moves.len();
@@ -236,7 +223,7 @@ impl<'a> Search<'a> {
             }
 
             self.steps += 1;
-            if self.steps > STEPS {
+            if self.steps > most_steps {
                 return Err(Stop::Budget);
             }
             let highest = last.map_or(item, |last| last.highest.max(item));

@@ -19,12 +19,11 @@ pub(crate) mod traced;
 
 pub(crate) use bytes::{Reader, Writer};
 
+use super::Pace;
+use crate::engine::work;
 use crate::limits::{Meter, Running, SavedSearches, Stop};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use traced::Traced;
-
-/// Searches of fewer steps are not saved.
-const LONG: u64 = if cfg!(test) { 1 << 6 } else { 1 << 12 };
 
 /// See the module.
 pub(crate) struct Saving<'a> {
@@ -38,6 +37,8 @@ pub(crate) struct Saving<'a> {
     machines: &'a [Traced<'a>],
     name: &'a (dyn Fn() -> u128 + Sync),
     operations: usize,
+    /// Searches of fewer steps are not saved.
+    pub least_steps: u64,
     /// Set once the search is a long one.
     running: OnceLock<Running>,
 }
@@ -51,14 +52,16 @@ impl<'a> Saving<'a> {
         searches: &'a SavedSearches,
         machines: &'a [Traced<'a>],
         (name, operations): (&'a (dyn Fn() -> u128 + Sync), usize),
+        pace: &Pace,
     ) -> Self {
+        let least_steps = work::steps(pace.rest);
         let (charged, running) = (Mutex::new(0), OnceLock::new());
-        Self { limits, tables, charged, searches, machines, name, operations, running }
+        Self { limits, tables, charged, searches, machines, name, operations, least_steps, running }
     }
 
     /// The number of steps from which saving a search is worthwhile. Its name takes one step for each operation.
     pub(crate) fn effort(&self) -> u64 {
-        LONG.max(self.operations as u64)
+        self.least_steps.max(self.operations as u64)
     }
 
     /// Whether the search should rest, because it has to end or to save its state.

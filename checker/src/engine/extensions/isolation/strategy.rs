@@ -2,10 +2,13 @@
 
 use super::{banks, run};
 use crate::engine::heuristic;
-use crate::engine::total_order;
+use crate::engine::linearizable;
+use crate::engine::total_order::Subject;
+use crate::engine::total_order::answer::Answer;
 use crate::history::{Function, History, OpId};
 use crate::isolation::{Bridge, Isolation, Level, Rows, Strength, Witness, has_lists, has_transactions};
 use crate::limits::{Meter, applies, is_left_out, search_by};
+use crate::model::Model;
 use crate::spec::SpecKind;
 use tribunal_transactions::engine::{Limits, Memory, Stop, Trial, Verdict};
 use tribunal_transactions::verify;
@@ -208,7 +211,13 @@ fn in_time(asked: &Question<'_>) -> Verdict {
     let strict = Level::new(Isolation::Serializable, Strength::RealTime);
     // The answers of these functions count for one view alone.
     let is_same = || ![Function::Cas, Function::Keys].iter().any(|&function| history.has(function));
-    match trial.suppose(|| Some(total_order::in_time(history, kind, meter)?.map(numbers).map_err(numbers))) {
+    let subject = Subject { history, kind, model: Model::Linearizable, meter };
+    let attempt = || match linearizable::attempt(subject, &linearizable::BUDGETS)? {
+        Answer::Order(view) => Some(Ok(numbers(view))),
+        Answer::Conflict(refutation) => Some(Err(numbers(refutation.named()))),
+        Answer::Open(..) => None,
+    };
+    match trial.suppose(attempt) {
         Some(misfits) if level.implies(strict) && is_same() => {
             Verdict::Violated(trial.violated_by(strict, misfits))
         }

@@ -18,11 +18,11 @@
 
 use crate::engine::judgement::CheckError;
 use crate::engine::linearizable::refutation::refute;
-use crate::engine::linearizable::strategy::{self, SEARCH};
-use crate::engine::linearizable::timed_chains;
-use crate::engine::total_order;
+use crate::engine::linearizable::{self, BUDGETS, table, timed_chains};
+use crate::engine::sequential;
 use crate::engine::total_order::answer::{Answer, DeadEnd};
 use crate::engine::total_order::part::{Ask, Part};
+use crate::engine::total_order::{SEARCH, Subject};
 use crate::evidence::Witness;
 use crate::history::{History, NEVER, OpId, Outcome as Effect, ProcessId};
 use crate::limits::{Meter, Stop};
@@ -67,19 +67,23 @@ pub(crate) fn decide(
     meter: &Meter,
 ) -> Result<Versioned, CheckError> {
     let counts = counts(history, model);
-    let plain = history.without_versions();
+    let plain = Subject { history: &history.without_versions(), kind, model, meter };
+    let decide_plain = || match model {
+        Model::Sequential => sequential::decide(plain, &sequential::BUDGETS),
+        _ => linearizable::decide(plain, &BUDGETS),
+    };
+
     if let Some(settled) = settled {
         if let Some(verdict) = at_instants(history, settled, kind, counts, meter)? {
             return Ok(Versioned::Told(verdict, METHOD));
         }
-        if total_order::violates_plainly(&plain, kind, meter) == Some(true)
-            && let (Verdict::Violated(refutation), method) =
-                total_order::decide_plain(&plain, model, kind, meter)?
+        if linearizable::violates(Subject { model: MODEL, ..plain }, &BUDGETS).0 == Some(true)
+            && let (Verdict::Violated(refutation), method) = decide_plain()?
         {
             return Ok(Versioned::Told(Verdict::Violated(refutation), method));
         }
     } else {
-        let (verdict, method) = total_order::decide_plain(&plain, model, kind, meter)?;
+        let (verdict, method) = decide_plain()?;
         let is_final = match &verdict {
             Verdict::Consistent(Witness::View(view)) => says_the_same(history, view, counts),
             Verdict::Consistent(Witness::Views(views)) => {
@@ -134,7 +138,8 @@ fn search_all(
         };
         let after = &FxHashMap::default();
         let look = |decoder: &mut Decoder<'_>, group: usize| {
-            let part = Part { history, kind, model: MODEL, ops: &ops[group], after, meter };
+            let part =
+                Part { history, kind, model: MODEL, ops: &ops[group], after, meter, pace: &BUDGETS.pace };
             timed_chains::interleave(&part, decoder, u64::MAX, Some(count))
         };
         let mut views = Vec::new();
@@ -179,12 +184,12 @@ fn at_instants(
     let after = &objects.after;
     let judge = |decoder: &mut Decoder<'_>, part: usize| {
         let ops = objects.get(part);
-        let part = Part { history: settled, kind, model: MODEL, ops, after, meter };
-        let told = strategy::decide(&part, decoder, Ask::Verdict)?.answer;
+        let part = Part { history: settled, kind, model: MODEL, ops, after, meter, pace: &BUDGETS.pace };
+        let told = table::decide(&part, decoder, Ask::Verdict, &BUDGETS)?.answer;
         Ok::<_, CheckError>(match told {
             Answer::Order(view) => Some(Ok(view)),
             Answer::Conflict(clue) if is_plain(history, parts, ops) => {
-                Some(Err(refute(&part, decoder, clue)?))
+                Some(Err(refute(&part, &BUDGETS, decoder, clue)?))
             }
             _ => None,
         })

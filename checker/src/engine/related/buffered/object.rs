@@ -112,15 +112,15 @@ impl<'a> Object<'a> {
         let (own, tokens) = (Meter::unlimited(), Tokens::default());
         let tables = if meter.saved().is_some() { &own } else { meter };
         let machine = self.machine(tables).map_err(|stop| (stop, String::new()))?;
-        let cx = Context::new(problem, &machine, &self.observer, &tokens, tables);
+        let cx = Context::new(problem, &machine, &self.observer, &tokens, tables).at(part.pace);
         let Some(searches) = meter.saved() else { return portfolio::search(cx, NO_EARLY_REFUTATION) };
         let machine = [Traced::new(Box::new(machine), &self.observer, tables)];
         let windows: Vec<i64> = windows.iter().flat_map(|&(from, to)| [from, to]).collect();
         let name = || part.name("buffered", &windows);
-        let saving = Saving::new(meter, tables, searches, &machine, (&name, part.history.len()));
+        let saving = Saving::new(meter, tables, searches, &machine, (&name, part.history.len()), part.pace);
         let cx = Context {
             saving: Some(&saving),
-            ..Context::new(problem, &machine[0], &self.observer, &tokens, tables)
+            ..Context::new(problem, &machine[0], &self.observer, &tokens, tables).at(part.pace)
         };
         portfolio::search(cx, NO_EARLY_REFUTATION)
     }
@@ -132,7 +132,7 @@ impl<'a> Object<'a> {
     fn search_a_little(&self, problem: &Problem, budget: u64) -> Result<Option<Vec<OpId>>, Stop> {
         let (meter, tokens) = (self.part.meter, Tokens::default());
         let machine = self.machine(meter)?;
-        let cx = Context::new(problem, &machine, &self.observer, &tokens, meter);
+        let cx = Context::new(problem, &machine, &self.observer, &tokens, meter).at(self.part.pace);
         match portfolio::exists(cx, budget)?.0 {
             Some(false) => Ok(None),
             Some(true) => portfolio::quick(cx, budget)?.map(Some).ok_or(Stop::Budget),

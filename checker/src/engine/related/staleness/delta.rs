@@ -29,7 +29,8 @@
 
 use super::zones::Zones;
 use super::{Found, Question, Stopped, least, takes_part};
-use crate::engine::total_order;
+use crate::engine::linearizable::{self, BUDGETS};
+use crate::engine::total_order::Subject;
 use crate::evidence::{Staleness, View, Witness};
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::{Meter, Stop};
@@ -80,19 +81,24 @@ fn whole(question: Question<'_>, bound: Option<u64>, easy: u64, hard: &[&[OpId]]
     at(question, least)
 }
 
+/// The history with reads moved by `delta`.
+fn moved(question: Question<'_>, delta: u64) -> Subject<'_> {
+    let Question { history, meter, .. } = question;
+    Subject { history, kind: SpecKind::Register, model: Model::DeltaAtomic(Some(delta)), meter }
+}
+
+fn verdict(question: Question<'_>, delta: u64) -> Verdict {
+    let subject = Subject { meter: &Meter::start(&question.left()), ..moved(question, delta) };
+    linearizable::decide(subject, &BUDGETS).expect("every operation has been decoded").0
+}
+
 /// Whether the history is linearizable with reads moved by `delta`.
 fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
-    let model = Model::DeltaAtomic(Some(delta));
     question.meter.check()?;
-    if let Some(violated) =
-        total_order::violates(question.history, model, SpecKind::Register, question.meter).0
-    {
+    if let Some(violated) = linearizable::violates(moved(question, delta), &BUDGETS).0 {
         return Ok(!violated);
     }
-    let (verdict, _) =
-        total_order::decide(question.history, model, SpecKind::Register, &Meter::start(&question.left()))
-            .expect("every operation has been decoded");
-    match verdict {
+    match verdict(question, delta) {
         Verdict::Consistent(_) => Ok(true),
         Verdict::Violated(_) => Ok(false),
         Verdict::Unknown(unknown) => Err(unknown.reason),
@@ -102,14 +108,7 @@ fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
 /// The result of the linearizability check with reads moved by `delta`.
 fn at(question: Question<'_>, delta: u64) -> Result<Found, Stopped> {
     let bound = Staleness::Time(delta);
-    let (verdict, _) = total_order::decide(
-        question.history,
-        Model::DeltaAtomic(Some(delta)),
-        SpecKind::Register,
-        &Meter::start(&question.left()),
-    )
-    .expect("every operation has been decoded");
-    match verdict {
+    match verdict(question, delta) {
         Verdict::Consistent(Witness::View(order)) => {
             let views = vec![View { process: None, key: None, order }];
             Ok(Ok((Witness::Stale { views, bound }, bound)))

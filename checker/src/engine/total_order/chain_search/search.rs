@@ -53,9 +53,6 @@ struct Move {
 /// For each choice: how many steps were taken before it, where its untried moves begin.
 type Choices = Vec<(usize, usize)>;
 
-/// A resumable search rests after this many steps.
-const REST: u64 = if cfg!(test) { 1 << 6 } else { 1 << 12 };
-
 struct Search<'a> {
     component: &'a Component,
     /// For each action its object and its number there.
@@ -142,7 +139,7 @@ impl Search<'_> {
                     _ => saving.rest(|out| self.save(memo, &choices, &moves, out))?,
                 }
                 is_new = false;
-                rested = self.steps + REST;
+                rested = self.steps + saving.least_steps;
             }
             let taken = self.taken.len();
             if let Err(ended) = self.settle(&stop) {

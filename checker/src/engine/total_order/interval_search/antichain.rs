@@ -9,6 +9,7 @@ mod tree;
 use super::config::{Config, Entry};
 use super::mask::Mask;
 use super::usage::UsageTable;
+use crate::engine::total_order::Pace;
 use crate::engine::total_order::saving::{Reader, Writer};
 use crate::problem::number;
 use crate::sync;
@@ -19,16 +20,13 @@ use shard::{SHARDS, Shard, shard_of};
 /// Up to this many configurations a scan is faster than an index.
 const SCAN: usize = 12;
 
-/// Threads share the work from this many configurations on. Tests use few, because they explore interleavings of the shared work.
-const PARALLEL: usize = if cfg!(test) { 1 << 5 } else { 1 << 6 };
-
 /// The maximum number of slices.
 const SLICES: usize = 8;
 
 /// Whether threads share the work on this many configurations.
 #[inline]
-pub(crate) fn is_shared(configs: usize) -> bool {
-    configs >= PARALLEL && sync::threads() > 1
+pub(crate) fn is_shared(configs: usize, pace: &Pace) -> bool {
+    configs >= pace.shared_batch && sync::threads() > 1
 }
 
 /// Splits configurations into slices for the threads.
@@ -58,9 +56,14 @@ impl<M: Mask> Antichain<M> {
     }
 
     /// A frontier without duplicates and dominated configurations.
-    pub(crate) fn distinct(frontier: Vec<Entry<M>>, loose: &M, usage: &UsageTable) -> Vec<Entry<M>> {
+    pub(crate) fn distinct(
+        frontier: Vec<Entry<M>>,
+        loose: &M,
+        usage: &UsageTable,
+        pace: &Pace,
+    ) -> Vec<Entry<M>> {
         let mut pool = Self::new(Vec::new(), loose.clone());
-        let numbers: Vec<Option<u32>> = if is_shared(frontier.len()) {
+        let numbers: Vec<Option<u32>> = if is_shared(frontier.len(), pace) {
             let sorted = sync::map(&slices(&frontier), |&slice| (slice, Routing::of(slice, loose)));
             let sorted: Vec<_> = sorted.iter().map(|(slice, sorted)| (*slice, sorted)).collect();
             let first = pool.insert_all(&sorted, usage);

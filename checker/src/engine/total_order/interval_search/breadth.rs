@@ -51,6 +51,7 @@ use super::postponing::{Hold, Observers};
 use super::returning::Return;
 use super::trail::{START, Step, Trail};
 use super::usage::{UNUSED, UsageTable};
+use crate::engine::total_order::Pace;
 use crate::engine::total_order::saving::{Reader, Writer};
 use crate::limits::Stop;
 use crate::problem::number;
@@ -167,7 +168,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         flight.call(cx.problem, item, role);
         if role != Role::Plain {
             let flight = &*flight;
-            each(frontier, |Entry { config, .. }| {
+            each(cx.pace, frontier, |Entry { config, .. }| {
                 cx.welcome(flight, item, config.state, &mut config.placement).map(drop)
             })?;
         }
@@ -185,7 +186,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
             if !self.frontier.iter().all(is_done) {
                 let mut frontier = std::mem::take(&mut self.frontier);
                 let event = number(self.event);
-                each(&mut frontier, |entry| {
+                each(self.cx.pace, &mut frontier, |entry| {
                     entry.config.hold = entry.config.hold.at(event);
                     Ok(())
                 })?;
@@ -221,7 +222,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
             self.frontier = level.into_frontier();
         }
         let seen = [AtomicBool::new(false), AtomicBool::new(false)];
-        each(&mut self.frontier, |Entry { config: Config { placement, .. }, .. }| {
+        each(self.cx.pace, &mut self.frontier, |Entry { config: Config { placement, .. }, .. }| {
             let seen = &seen[usize::from(placement.used_up.has(slot))];
             if !seen.load(Ordering::Relaxed) {
                 seen.store(true, Ordering::Relaxed);
@@ -233,7 +234,7 @@ impl<'a, M: Mask> Breadth<'a, M> {
         if seen.into_iter().all(AtomicBool::into_inner) {
             // The reason why one configuration was better than another may be gone.
             let frontier = std::mem::take(&mut self.frontier);
-            self.frontier = Antichain::distinct(frontier, &self.flight.loose, &self.usage);
+            self.frontier = Antichain::distinct(frontier, &self.flight.loose, &self.usage, self.cx.pace);
         }
         if self.trail.is_overgrown() {
             self.trail.collect(self.frontier.iter_mut().map(|entry| &mut entry.trail));
@@ -287,18 +288,17 @@ impl<'a, M: Mask> Breadth<'a, M> {
     }
 }
 
-/// From this many configurations on, threads share the work that is done on each.
-const SHARED: usize = if cfg!(test) { 1 << 5 } else { 1 << 11 };
-
 /// Does the work on each configuration of a frontier.
 fn each<M: Mask>(
+    pace: &Pace,
     frontier: &mut [Entry<M>],
     work: impl Fn(&mut Entry<M>) -> Result<(), Stop> + Send + Sync,
 ) -> Result<(), Stop> {
-    if frontier.len() < SHARED || sync::threads() == 1 {
+    if frontier.len() < pace.shared_frontier || sync::threads() == 1 {
         return frontier.iter_mut().try_for_each(work);
     }
-    let mut slices: Vec<_> = frontier.chunks_mut(SHARED / 4).map(|slice| (slice, Ok(()))).collect();
+    let mut slices: Vec<_> =
+        frontier.chunks_mut(pace.shared_frontier / 4).map(|slice| (slice, Ok(()))).collect();
     sync::each(&mut slices, |_, (slice, done)| *done = slice.iter_mut().try_for_each(&work));
     slices.into_iter().try_for_each(|(_, done)| done)
 }

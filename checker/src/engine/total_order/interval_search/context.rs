@@ -6,6 +6,7 @@ use super::mask::{Mask, difference};
 use super::placement::Placement;
 use super::trail::What;
 use super::usage::UsageTable;
+use crate::engine::total_order::Pace;
 use crate::engine::total_order::saving::Saving;
 use crate::limits::{Meter, Stop};
 use crate::problem::{NONE, Problem, number};
@@ -23,6 +24,7 @@ pub(crate) struct Context<'a> {
     /// The facts about the state that must not be lost.
     pub tokens: &'a Tokens,
     pub meter: &'a Meter,
+    pub pace: &'a Pace,
     /// Present if the search can be stopped and resumed in another run.
     pub saving: Option<&'a Saving<'a>>,
     /// Whether it is useful and sound to track how long a state must be held: see [`postponing`](super::postponing).
@@ -74,7 +76,24 @@ impl<'a> Context<'a> {
         };
         let mut actions = 0..number(observer.len());
         let blocks = problem.after.is_empty() && problem.classes.is_empty() && actions.all(is_known);
-        Self { problem, machine, observer, last_look, tokens, meter, saving: None, blocks, is_offered: None }
+        let pace = &Pace::DEFAULT;
+        Self {
+            problem,
+            machine,
+            observer,
+            last_look,
+            tokens,
+            meter,
+            pace,
+            saving: None,
+            blocks,
+            is_offered: None,
+        }
+    }
+
+    /// The same at another pace.
+    pub(crate) fn at(self, pace: &'a Pace) -> Self {
+        Self { pace, ..self }
     }
 
     /// Whether a resumable search should rest here.

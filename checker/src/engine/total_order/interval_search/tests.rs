@@ -14,6 +14,7 @@ use super::lost_values::Tokens;
 use super::mask::Mask;
 use super::refinement::Refinement;
 use super::replay;
+use crate::engine::tests::small;
 use crate::history::{OpId, Value};
 use crate::limits::Meter;
 use crate::problem::{Item, Problem};
@@ -151,7 +152,7 @@ proptest! {
         let tokens = [Tokens::default(), Tokens::new(&problem, &*ready_made, actions.len())];
         let machines: [&dyn Machine; 2] = [&machine, &*ready_made];
         for (machine, tokens) in machines.into_iter().zip(&tokens) {
-            let cx = Context::new(&problem, machine, &observer, tokens, &meter);
+            let cx = Context::new(&problem, machine, &observer, tokens, &meter).at(&small::PACE);
             let mut depth = Depth::<[u64; 1]>::new(cx);
             let mut breadth = Refinement::<Box<[u64]>>::new(cx);
             let found = [
@@ -199,7 +200,7 @@ fn any_number_of_threads_finds_the_same() {
                 let observer: Vec<bool> =
                     actions.iter().map(|(op, ret)| register.observes(op, ret.as_ref())).collect();
                 let tokens = Tokens::default();
-                let cx = Context::new(&problem, &machine, &observer, &tokens, &meter);
+                let cx = Context::new(&problem, &machine, &observer, &tokens, &meter).at(&small::PACE);
                 let mut breadth = Refinement::<[u64; 1]>::new(cx);
                 let progress = breadth.run(u64::MAX, &AtomicBool::new(false)).unwrap();
                 (

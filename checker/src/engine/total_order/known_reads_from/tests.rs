@@ -2,7 +2,8 @@
 
 use super::super::answer::Answer;
 use super::problem::{Access, Known, NOTHING};
-use crate::engine::{Options, check};
+use crate::engine::Options;
+use crate::engine::tests::small::check;
 use crate::evidence::Certificate;
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome as Happened, Value};
 use crate::limits::Meter;

@@ -24,9 +24,6 @@ use crate::engine::total_order::interval_search::usage::UsageTable;
 use crate::problem::number;
 use std::ops::Range;
 
-/// A leaf with this many members is split.
-const FULL: u32 = if cfg!(test) { 32 } else { 256 };
-
 /// No leaf is deeper.
 const DEPTH: usize = 30;
 
@@ -98,11 +95,13 @@ pub(crate) struct Kinds<M> {
     kinds: Vec<Kind<M>>,
     nodes: Vec<Node>,
     members: Members<M>,
+    /// A leaf with this many members is split.
+    full: u32,
 }
 
 impl<M> Default for Kinds<M> {
     fn default() -> Self {
-        Self { kinds: Vec::new(), nodes: Vec::new(), members: Members::default() }
+        Self { kinds: Vec::new(), nodes: Vec::new(), members: Members::default(), full: 256 }
     }
 }
 
@@ -116,7 +115,7 @@ impl<M: Mask> Kinds<M> {
 
     /// Begins a kind.
     pub(crate) fn begin(&mut self, state: u32, member: Member<M>) -> u32 {
-        let leaf = Leaf { start: self.members.room(1, &member), length: 1, room: 1, full: FULL };
+        let leaf = Leaf { start: self.members.room(1, &member), length: 1, room: 1, full: self.full };
         self.kinds.push(Kind { state, sample: member.placement, root: number(self.nodes.len()) });
         self.nodes.push(Node::Leaf(leaf));
         number(self.kinds.len() - 1)
@@ -229,7 +228,7 @@ impl<M: Mask> Kinds<M> {
             self.nodes[node as usize] = Node::Leaf(grown);
             return;
         }
-        let mut without = Leaf { length: 0, full: FULL, ..leaf };
+        let mut without = Leaf { length: 0, full: self.full, ..leaf };
         let mut with = Leaf { start: self.members.room(leaf.room, &spare), ..without };
         for at in leaf.range() {
             let to = if self.members.column(set)[at].has(slot) { &mut with } else { &mut without };
@@ -259,7 +258,7 @@ mod tests {
     fn a_tree_of_members_finds_what_a_scan_finds() {
         let usage = UsageTable::new();
         let mut below = random();
-        let mut kinds = Kinds::<[u64; 2]>::default();
+        let mut kinds = Kinds::<[u64; 2]> { full: 32, ..Kinds::default() };
         let mut lists: [Vec<Member<[u64; 2]>>; 2] = Default::default();
         let mut dead = vec![false; 4000];
         for row in 0..4000 {
@@ -292,7 +291,7 @@ mod tests {
             kinds.add(kind, member.clone(), |row| !dead[row as usize]);
             list.push(member);
         }
-        assert!(lists.iter().all(|list| list.len() > 4 * FULL as usize), "the trees were split");
+        assert!(lists.iter().all(|list| list.len() > 4 * kinds.full as usize), "the trees were split");
         assert_eq!((kinds.sample(0).0, kinds.sample(1).0), (7, 8));
     }
 }

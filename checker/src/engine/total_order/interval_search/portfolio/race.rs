@@ -11,15 +11,12 @@ use crate::engine::total_order::interval_search::depth::Depth;
 use crate::engine::total_order::interval_search::mask::Mask;
 use crate::engine::total_order::interval_search::refinement::Refinement;
 use crate::engine::total_order::saving::{Reader, Writer};
+use crate::engine::work;
 use crate::history::OpId;
 use crate::limits::Stop;
 use crate::sync;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The steps of the first turn, in addition to two for each event.
-const FIRST: u64 = if cfg!(test) { 1 << 4 } else { 1 << 8 };
-/// An early refutation is tried once turns have this many steps, because then it costs less.
-const LONG: u64 = if cfg!(test) { 1 << 6 } else { 1 << 14 };
 /// While the depth-first search makes progress, the other search gets an eighth of each turn. Otherwise the depth-first search
 /// gets an eighth. So on one thread the useless search costs little.
 const SHARE: u64 = 8;
@@ -67,7 +64,7 @@ type Turn = Result<Progress, Stop>;
 impl<'a, M: Mask> Race<'a, M> {
     /// A race at its start.
     pub(super) fn new(cx: Context<'a>) -> Self {
-        let budget = 2 * cx.problem.events.len() as u64 + FIRST;
+        let budget = 2 * cx.problem.events.len() as u64 + work::steps(cx.pace.first_turn);
         let mut depth = Depth::new(cx);
         depth.begin(budget);
         Self {
@@ -131,7 +128,8 @@ impl<'a, M: Mask> Race<'a, M> {
     /// Asks for an early refutation, if the depth-first search has got further.
     fn refuted(&mut self, early: EarlyRefutation<'_>) -> Result<Option<Progress>, Stop> {
         let budget = self.budget;
-        let Some(depth) = self.depth.as_mut().filter(|_| budget >= LONG) else { return Ok(None) };
+        let is_long = budget >= work::steps(self.cx.pace.early_refutation);
+        let Some(depth) = self.depth.as_mut().filter(|_| is_long) else { return Ok(None) };
         let reached = depth.reached();
         if reached != self.asked {
             if early(reached, budget) {

@@ -5,6 +5,7 @@ use super::super::context::Context;
 use super::super::depth::Depth;
 use super::super::lost_values::Tokens;
 use super::{Action, int, numbered, random};
+use crate::engine::tests::small;
 use crate::history::OpId;
 use crate::limits::Meter;
 use crate::problem::{Item, Problem};
@@ -46,7 +47,7 @@ fn what_is_held_costs_no_answer() {
         let observer: Vec<bool> =
             actions.iter().map(|(op, ret)| register.observes(op, ret.as_ref())).collect();
         let tokens = Tokens::default();
-        let cx = Context::new(&problem, &*machine, &observer, &tokens, &meter);
+        let cx = Context::new(&problem, &*machine, &observer, &tokens, &meter).at(&small::PACE);
         let deep = Depth::<[u64; 1]>::new(cx).run(u64::MAX).unwrap();
         let mut breadth = Breadth::<[u64; 1]>::new(cx, problem.pools());
         let wide = breadth.run(u64::MAX, &AtomicBool::new(false)).unwrap();

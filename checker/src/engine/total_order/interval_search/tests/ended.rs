@@ -5,6 +5,7 @@ use super::super::context::Context;
 use super::super::lost_values::Tokens;
 use super::super::portfolio::{NO_EARLY_REFUTATION, Searched, search};
 use super::{Action, crowd, int};
+use crate::engine::tests::small;
 use crate::engine::total_order::saving::Saving;
 use crate::engine::total_order::saving::traced::Traced;
 use crate::limits::{Limits, Meter, SavedSearches, Stop};
@@ -47,8 +48,8 @@ fn resumed(items: &[Item], actions: &[Action], steps: u64) -> (Searched, u32) {
         let machine = Ending { machine, left: AtomicU64::new(steps), flag };
         let machines = [Traced::new(Box::new(machine), &observer, &tables)];
         let name = || 1;
-        let saving = Saving::new(&meter, &tables, &searches, &machines, (&name, 0));
-        let cx = Context::new(&problem, &machines[0], &observer, &tokens, &tables);
+        let saving = Saving::new(&meter, &tables, &searches, &machines, (&name, 0), &small::PACE);
+        let cx = Context::new(&problem, &machines[0], &observer, &tokens, &tables).at(&small::PACE);
         match search(Context { saving: Some(&saving), ..cx }, NO_EARLY_REFUTATION) {
             Ok(answer) => return (answer, ended),
             Err((stop, _)) => assert_eq!(stop, Stop::Interrupted),

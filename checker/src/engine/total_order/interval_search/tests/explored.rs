@@ -6,6 +6,7 @@ use super::super::portfolio::{self, Searched};
 use super::super::refinement::Refinement;
 use super::super::usage::{UNUSED, UsageTable};
 use super::{Action, int};
+use crate::engine::tests::small;
 use crate::history::OpId;
 use crate::limits::Meter;
 use crate::problem::{Item, Problem};
@@ -43,7 +44,7 @@ fn answers(stale: bool) -> (Searched, bool, u64) {
     let machine = Interned::new(&register, &actions, &meter).unwrap();
     let observer: Vec<bool> = actions.iter().map(|(op, ret)| register.observes(op, ret.as_ref())).collect();
     let tokens = Tokens::default();
-    let cx = Context::new(&problem, &machine, &observer, &tokens, &meter);
+    let cx = Context::new(&problem, &machine, &observer, &tokens, &meter).at(&small::PACE);
     let mut breadth = Refinement::<[u64; 1]>::new(cx);
     let progress = breadth.run(u64::MAX, &AtomicBool::new(false)).unwrap();
     let found = matches!(progress, super::Progress::Found(_));

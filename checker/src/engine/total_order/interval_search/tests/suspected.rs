@@ -2,8 +2,9 @@
 //! have a certificate.
 
 use super::random;
-use crate::engine::linearizable::strategy::violates;
-use crate::engine::total_order::search_alone;
+use crate::engine::linearizable::{oracle, search_alone};
+use crate::engine::tests::small;
+use crate::engine::total_order::Subject;
 use crate::evidence::Certificate;
 use crate::history::{Function, History, OpId};
 use crate::limits::Meter;
@@ -49,16 +50,17 @@ fn a_hunch_is_true_and_can_be_verified() {
             let until = history.end(stuck);
             let called: Vec<OpId> = ops.iter().copied().filter(|&op| history.start(op) <= until).collect();
             let cut = called.iter().copied().filter(|&op| history.end(op) > until).collect();
-            let violation = Violation {
+            let subject = Subject {
                 history: &history,
                 kind: SpecKind::Register,
                 model: Model::Linearizable,
-                ops: &ops,
+                meter: &meter,
+            };
+            let violates = &oracle(subject, &small::LINEARIZABLE);
+            let violation = Violation {
                 prefixes: vec![(called, cut)],
                 stuck: Some(stuck),
-                longest: Vec::new(),
-                violates: &|part, meter| violates(part, SpecKind::Register, Model::Linearizable, meter),
-                meter: &meter,
+                ..subject.violation(&ops, violates)
             };
             let Some(core) = total_order::refute_suffix(violation, u64::MAX) else { continue };
             assert!(!found, "{core:?} of a consistent history: {history:?}");

@@ -1,0 +1,65 @@
+//! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
+
+use super::table::{Premise, Share};
+use crate::engine::total_order::part::Ask;
+use crate::engine::total_order::plain_search;
+use crate::engine::{solver, work};
+use crate::problem::leases::end_by_themselves;
+use crate::problem::version_order;
+
+pub(super) const CERTAIN: Premise =
+    Premise { holds: |asked| !asked.part.is_in_doubt(), otherwise: "a crash has cut off an operation" };
+
+pub(super) const EVIDENCE: Premise =
+    Premise { holds: |asked| asked.ask.wants_evidence(), otherwise: "only a quick answer is asked for" };
+
+pub(super) const PATIENT: Premise = Premise {
+    holds: |asked| asked.steps_for(Share::Asked) > asked.steps_for(Share::Short),
+    otherwise: "the turn of this object is too short",
+};
+
+/// The counterexamples of the schedule may span more keys than they need.
+pub(super) const LONG: Premise = Premise {
+    holds: |asked| asked.part.history.len() > asked.budgets.few_operations,
+    otherwise: "the history has few operations",
+};
+
+pub(super) const WORTH_A_PASS: Premise = Premise {
+    holds: |asked| {
+        asked.ask.wants_evidence() || asked.part.history.len() > asked.budgets.linearization.few_operations
+    },
+    otherwise: "the history has few operations",
+};
+
+pub(super) const VERSIONS: Premise = Premise {
+    holds: |asked| version_order::applies(asked.part.history),
+    otherwise: "versions or times are missing",
+};
+
+pub(super) const TIMES: Premise = Premise {
+    holds: |asked| asked.part.history.is_timed() && !asked.part.history.has_latest(),
+    otherwise: "times are missing, or a crash has cut off an operation",
+};
+
+/// Its formula grows with the square of the length. A caller that only hopes for a view has no use for a refutation.
+pub(super) const FITS_SOLVER: Premise = Premise {
+    holds: |asked| asked.ask != Ask::View && asked.part.ops.len() <= 2 * solver::FEW_NODES,
+    otherwise: "the search by process is quicker for so many operations",
+};
+
+/// Only a short history has a short first turn. After it, the local search has failed once with nearly all its patience.
+pub(super) const LATER_TURN: Premise = Premise {
+    holds: |asked| {
+        asked.part.history.len() <= solver::FEW_NODES
+            && asked.steps_for(Share::Asked) > work::steps(asked.budgets.quick)
+    },
+    otherwise: "the local search comes first",
+};
+
+/// Program order does not tie the end of a lease to its beginning.
+pub(super) const FITS_PLAIN_SEARCH: Premise = Premise {
+    holds: |asked| {
+        !end_by_themselves(asked.part.history) && plain_search::applies(asked.part.kind, asked.part.ops.len())
+    },
+    otherwise: "the history is too long, has leases, or has a user-defined type",
+};

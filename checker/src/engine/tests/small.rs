@@ -1,0 +1,79 @@
+//! Budgets with which short histories reach the code that is meant for long and hard ones.
+
+use crate::engine::heuristic::Stretches;
+use crate::engine::related::buffered;
+use crate::engine::total_order::{Pace, Subject};
+use crate::engine::work::{Budget, STEP};
+use crate::engine::{self, CheckError, Judgement, Options, linearizable, sequential};
+use crate::history::History;
+use crate::limits::{self, Meter, SavedSearches};
+use crate::model::Model;
+use crate::problem::plan::{Family, Plan};
+use crate::verdict::{Unknown, Verdict};
+use std::sync::Arc;
+
+pub(crate) const PACE: Pace = Pace {
+    first_turn: STEP << 4,
+    early_refutation: STEP << 6,
+    rest: STEP << 6,
+    shared_batch: 32,
+    shared_frontier: 32,
+};
+
+pub(crate) const LINEARIZABLE: linearizable::Budgets = linearizable::Budgets {
+    opening_turn: Budget { fixed: 33 * STEP, ..linearizable::BUDGETS.opening_turn },
+    full_turn: STEP << 7,
+    plain_search: STEP << 8,
+    few_operations: 8,
+    least_window: 4,
+    stretches: Stretches { length: 64, least_overlap: 24, overlap_each: 8 },
+    pace: PACE,
+    ..linearizable::BUDGETS
+};
+
+pub(crate) const SEQUENTIAL: sequential::Budgets = sequential::Budgets {
+    full_turn: Budget { fixed: STEP << 7, ..sequential::BUDGETS.full_turn },
+    plain_search: STEP << 8,
+    pace: PACE,
+    linearization: LINEARIZABLE,
+    ..sequential::BUDGETS
+};
+
+/// Like [`engine::check`], with these budgets for the models of one order.
+pub(crate) fn check(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
+    decide(history, model, options, None).unwrap_or_else(|| engine::check(history, model, options))
+}
+
+/// The same for [`engine::resume`].
+pub(crate) fn resume(
+    history: &History,
+    model: Model,
+    options: &Options,
+    saved: &Arc<SavedSearches>,
+) -> Result<Judgement, CheckError> {
+    decide(history, model, options, Some(saved))
+        .unwrap_or_else(|| engine::resume(history, model, options, saved))
+}
+
+fn decide(
+    history: &History,
+    model: Model,
+    options: &Options,
+    saved: Option<&Arc<SavedSearches>>,
+) -> Option<Result<Judgement, CheckError>> {
+    let (Plan::Direct(task), spec) = Plan::new(history, model.on(history), options.spec).ok()? else {
+        return None;
+    };
+    let decide: fn(Subject<'_>) -> _ = match (task.family, task.model) {
+        (Family::TotalOrder, Model::Sequential) => |subject| sequential::decide(subject, &SEQUENTIAL),
+        (Family::TotalOrder | Family::Levels, _) => |subject| linearizable::decide(subject, &LINEARIZABLE),
+        (Family::Buffered, _) => |subject| buffered::decide(subject, &LINEARIZABLE),
+        _ => return None,
+    };
+
+    let meter = &Meter::start(&options.limits).saving(saved);
+    let subject = Subject { history: &task.history, kind: task.spec, model: task.model, meter };
+    let decided = limits::within(&options.limits, || decide(subject))
+        .unwrap_or_else(|reason| Ok((Verdict::Unknown(Unknown { reason, progress: String::new() }), "")));
+    Some(decided.map(|(verdict, method)| Judgement::new(model, spec, verdict, method)))
+}
