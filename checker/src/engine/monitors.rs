@@ -11,14 +11,14 @@
 mod append_list;
 mod assumed;
 mod bag;
-mod container;
+mod containers;
 mod counter;
+mod entries;
 mod identifiers;
 mod locks;
 mod mutex;
 mod named;
 mod pairing;
-mod peeks;
 mod priority_queue;
 mod queue;
 mod register;
@@ -64,7 +64,7 @@ pub(crate) fn decide(
     }
     let line = Timeline::new(history, model, ops)?;
     if kind.definition().is_some() {
-        let found = match peeks::decide(history, kind, &line, meter) {
+        let found = match containers::decide(history, kind, &line, meter) {
             Some(Answer::Order(view)) if !after.is_empty() && !keeps_order(&view, after) => {
                 touching::decide(decoder, model, kind, ops, after, meter)
             }
@@ -148,7 +148,7 @@ fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter)
         SpecKind::Stack => stack::decide(decoder, line, meter),
         SpecKind::AppendList => append_list::decide(decoder, line),
         SpecKind::PriorityQueue => priority_queue::decide(decoder, line, meter),
-        SpecKind::Deque | SpecKind::OrderedSet => peeks::decide(decoder.history(), kind, line, meter),
+        SpecKind::Deque | SpecKind::OrderedSet => containers::decide(decoder.history(), kind, line, meter),
         _ => None,
     }
 }

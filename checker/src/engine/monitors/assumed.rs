@@ -37,7 +37,7 @@ pub(crate) mod deadline;
 mod repair;
 mod repeated;
 
-use super::container::{Container, conflict};
+use super::entries::{Container, conflict};
 use super::pairing::{self, Found};
 use super::stuck;
 use super::timeline::{NONE, Timeline};

@@ -39,7 +39,7 @@
 mod unrecorded;
 
 use super::assumed::{assume, deadline::unless_empty};
-use super::container::{Container, Entry, conflict, thin_air};
+use super::entries::{Container, Entry, conflict, thin_air};
 use super::pairing::{Found, pair};
 use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::{Answer, Clue};

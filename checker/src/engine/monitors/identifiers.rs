@@ -20,7 +20,7 @@
 //! # Complexity
 //! O(n log n).
 
-use super::container::conflict;
+use super::entries::conflict;
 use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::Answer;
 use crate::history::{Datum, Value};

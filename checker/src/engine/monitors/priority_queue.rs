@@ -38,7 +38,7 @@
 //! Lee, Mathur: Efficient Decrease-and-Conquer Linearizability Monitoring, OOPSLA 2025 (priority queues).
 
 use super::assumed::{self, deadline};
-use super::container::{Container, Entry};
+use super::entries::{Container, Entry};
 use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;

@@ -47,7 +47,7 @@
 mod order;
 
 use super::assumed::{self, deadline};
-use super::container::{Container, conflict};
+use super::entries::{Container, conflict};
 use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;

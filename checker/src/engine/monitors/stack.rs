@@ -41,7 +41,7 @@ mod components;
 mod cover;
 
 use super::assumed::{self, deadline};
-use super::container::{Container, Entry, conflict};
+use super::entries::{Container, Entry, conflict};
 use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::Answer;
 use crate::limits::Meter;

@@ -1,7 +1,7 @@
 //! By when a value that no removal took must have left a container.
 
-use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
+use crate::engine::monitors::entries::{Container, Entry};
 use crate::sort;
 use std::ops::Range;
 use tribunal_base::fenwick::FenwickTree;

@@ -5,9 +5,9 @@
 //! until these values have no conflict. Values that were once repaired together stay together, so that no value is repaired for
 //! ever.
 
-use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
 use super::Judge;
+use crate::engine::monitors::entries::{Container, Entry};
 use crate::engine::total_order::answer::Answer;
 use crate::history::{OpId, Value};
 use crate::spec::Decoder;

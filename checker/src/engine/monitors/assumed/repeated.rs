@@ -13,9 +13,9 @@
 //! # Complexity
 //! O(n log n).
 
-use super::super::container::{Container, Entry, conflict, thin_air};
 use super::super::timeline::{NONE, Timeline};
 use super::super::values::Numbering;
+use crate::engine::monitors::entries::{Container, Entry, conflict, thin_air};
 use crate::engine::total_order::answer::Answer;
 use crate::history::Value;
 use crate::spec::SpecKind;

@@ -23,8 +23,8 @@
 //! The counter has three kinds of operations, and the search takes equal ones in the order of their returns. So k clients make
 //! O(k³) configurations at a time, for each number of operations of unknown outcome that were used.
 
-use super::super::container::{Container, Entry};
 use super::super::timeline::{NONE, Timeline};
+use crate::engine::monitors::entries::{Container, Entry};
 use crate::engine::total_order::answer::{Answer, Clue};
 use crate::engine::total_order::interval_search::context::Context;
 use crate::engine::total_order::interval_search::lost_values::Tokens;

@@ -1,7 +1,8 @@
 //! The few values and operations that show a violation.
 
-use super::super::{NONE, container, stuck};
+use super::super::{NONE, stuck};
 use super::lifetimes::Lifetimes;
+use crate::engine::monitors::entries;
 use crate::engine::total_order::answer::Answer;
 use crate::sort;
 use std::ops::Range;
@@ -50,7 +51,7 @@ impl Conflict {
         if !all.lost.is_empty() && self.values.iter().any(|&value| all.of(value).remove == NONE) {
             return stuck(line, self.last(all), &items);
         }
-        container::conflict(line, self.last(all), items)
+        entries::conflict(line, self.last(all), items)
     }
 }
 

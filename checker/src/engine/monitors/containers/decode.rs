@@ -1,9 +1,9 @@
 //! Recognizes a stack, a queue or a priority queue in the calls of a `deque` or an `ordered-set`.
 
-use super::super::container::conflict;
 use super::super::named::Calls;
 use super::super::{NONE, Timeline};
 use super::lifetimes::{Discipline, Lifetime, Lifetimes};
+use crate::engine::monitors::entries::conflict;
 use crate::engine::total_order::answer::Answer;
 use crate::history::{Datum, History};
 use crate::sort;
