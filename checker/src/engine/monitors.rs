@@ -1,6 +1,6 @@
 //! Linearizability in log-linear time if no value is written twice. Containers also allow some values to be inserted again.
 //!
-//! A search tries orders, but a monitor knows what an order must look like. Each data type has a monitor in its own file, which
+//! A search tries orders, but a monitor knows what an order must look like. Each monitor has its own file, which
 //! starts with the reason why it is correct. A monitor gives no answer (`None`) if its premises do not hold: values repeat, or
 //! results that matter were lost. Then the search decides. Containers make assumptions instead ([`assumed`]). If these fail, all
 //! choices that can matter are tried ([`pairing`]). A monitor's answer is final, and comes with a view or with the operations
@@ -19,11 +19,8 @@ mod locks;
 mod mutex;
 mod named;
 mod pairing;
-mod priority_queue;
-mod queue;
 mod register;
 mod set;
-mod stack;
 mod sums;
 mod timeline;
 pub(super) mod touching;
@@ -144,10 +141,10 @@ fn by(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter)
                 .filter(|found| !leased || matches!(found, Answer::Order(_)))
         }
         SpecKind::Ids | SpecKind::GrowingIds => identifiers::decide(decoder, kind, line),
-        SpecKind::Queue => queue::decide(decoder, line, meter),
-        SpecKind::Stack => stack::decide(decoder, line, meter),
+        SpecKind::Queue | SpecKind::Stack | SpecKind::PriorityQueue => {
+            assumed::decide(decoder, kind, line, meter)
+        }
         SpecKind::AppendList => append_list::decide(decoder, line),
-        SpecKind::PriorityQueue => priority_queue::decide(decoder, line, meter),
         SpecKind::Deque | SpecKind::OrderedSet => containers::decide(decoder.history(), kind, line, meter),
         _ => None,
     }

@@ -58,7 +58,7 @@ pub const PROCEDURES: &[Procedure] = &[
         "each value put in once, and known results of what takes",
     ),
     procedure("direct-calls", "types whose calls go by name, in one pass", "few states at a time"),
-    procedure("direct-queue", "queues, by four forbidden patterns", "each value put in once"),
+    procedure("direct-queue", "queues, from the front to the back", "each value put in once"),
     procedure("direct-stack", "stacks, from the bottom up", "each value put in once"),
     procedure(
         "direct-list",

@@ -4,7 +4,7 @@
 //! # Algorithm
 //! An answer is assumed, and the monitor decides as if it were recorded. [`repeated`] says which insertion a removal takes. If
 //! other operations show that a value must have left, and no removal is known to have taken it, a lost removal took it.
-//! [`deadline`] says by when it must have left. The value that must leave first is assumed to be taken by the lost removal that
+//! [`deadlines`] says by when it must have left. The value that must leave first is assumed to be taken by the lost removal that
 //! was called first, and so on. The remaining lost removals did not happen.
 //!
 //! ```text
@@ -33,20 +33,18 @@
 //! # Complexity
 //! O(n log n), and the same again for each other assumption. There are so few of these that the time stays below a second.
 
-pub(crate) mod deadline;
 mod repair;
 mod repeated;
 
+use super::containers::{deadlines, judge};
 use super::entries::{Container, conflict};
 use super::pairing::{self, Found};
 use super::stuck;
 use super::timeline::{NONE, Timeline};
 use crate::engine::total_order::answer::{Answer, Clue};
-use crate::evidence::Refutation;
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::limits::{Meter, ask_for_answer};
 use crate::spec::{Decoder, SpecKind};
-use deadline::returned;
 use repair::Repaired;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
@@ -58,91 +56,94 @@ const AGAIN_IF_REPEATED: u32 = 1 << 19;
 /// The search of a shorter stack is quick.
 const LONG: u32 = 1_000;
 
-/// Checks a container as it was recorded.
-type Judge = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Answer>;
-/// Returns for each value by when it must have left.
-pub(super) type Until = fn(&mut Decoder<'_>, &Container, &Timeline) -> Option<Vec<u32>>;
-
-/// Decides a container, given a check for the case that nothing is left open, and the times by which values must leave. `None`
-/// means that a search must decide.
+/// Decides a queue, a stack or a priority queue. `None` means that a search must decide.
 pub(super) fn decide(
     decoder: &mut Decoder<'_>,
     kind: SpecKind,
     line: &Timeline,
-    by_when: Until,
-    judge: Judge,
     meter: &Meter,
 ) -> Option<Answer> {
     let (mut container, removes) = Container::new(decoder, kind, line)?;
     if let Err(violation) = repeated::pair(kind, line, &mut container, &removes) {
         return Some(violation);
     }
-    if container.is_certain() {
-        return judge(decoder, &container, line);
+    drop(removes);
+
+    if kind == SpecKind::PriorityQueue {
+        container.prioritize(decoder, line)?;
     }
+    if container.is_certain() {
+        return Some(judge(&container, line));
+    }
+
     let mut certain = container.clone();
     certain.retain_certain(line);
-    let pair = |decoder: &mut Decoder<'_>| {
-        Some(match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter))? {
-            Found::Pairs(pairs) => judge(decoder, &paired(decoder, kind, line, &pairs)?, line)?,
-            Found::Order(view) => Answer::Order(line.ops(&view)),
-            Found::Stuck(last) => stuck(line, last, &[last]),
-        })
-    };
     if !container.unrecorded.is_empty() {
-        return match judge(decoder, &certain, line) {
-            None | Some(Answer::Order(_)) => pair(decoder),
-            violation => violation,
+        return match judge(&certain, line) {
+            Answer::Order(_) => by_pairing(decoder, kind, line, meter),
+            violation => Some(violation),
         };
     }
 
-    let mut until = by_when(decoder, &container, line)?;
+    let mut until = deadlines(&container, line);
     let assumed = match assume(&mut container, line, &until) {
         Err(violation) if container.repeated.is_empty() => return Some(violation),
         Err(violation) => violation,
-        Ok(()) => judge(decoder, &container, line)?,
+        Ok(()) => judge(&container, line),
     };
-    let mut conflict = match conflicting(assumed) {
-        Ok(conflict) => conflict,
-        Err(view) => return Some(view),
+    let mut conflict = match assumed {
+        Answer::Conflict(clue) => clue.named(),
+        view => return Some(view),
     };
-    match judge(decoder, &certain, line) {
-        None | Some(Answer::Order(_)) => {}
-        violation => return violation,
+    if let violation @ Answer::Conflict(_) = judge(&certain, line) {
+        return Some(violation);
     }
+
     // In a long stack the search may take seconds. If few values repeat, another assumption is mostly right.
     let pairs_last =
         kind == SpecKind::Stack && line.len() > LONG && 4 * container.repeated.len() < certain.entries.len();
-    if !pairs_last && let answer @ Some(_) = pair(decoder) {
+    if !pairs_last && let answer @ Some(_) = by_pairing(decoder, kind, line, meter) {
         return answer;
     }
+
     let mut repaired = Repaired::default();
     let again = if container.repeated.is_empty() { AGAIN } else { AGAIN_IF_REPEATED };
     // There are no more assumptions than pairs of a value and a moment by which it leaves.
     for _ in 0..(again / line.len()).min(line.len().saturating_mul(line.len()).saturating_mul(4)) {
         meter.spend(4 * line.op.len()).ok()?;
+
         // A priority queue has paired equal values itself.
-        let pairs = kind != SpecKind::PriorityQueue;
-        if pairs && repaired.repair(decoder, &mut container, line, &conflict, judge) {
-            until = by_when(decoder, &container, line)?;
-        } else if let Some((place, earlier)) = blocking(&container, line, &conflict)
-            && !container.lost.is_empty()
+        if kind != SpecKind::PriorityQueue && repaired.repair(&mut container, line, &conflict) {
+            until = deadlines(&container, line);
+        } else if !container.lost.is_empty()
+            && let Some((place, earlier)) = blocking(&container, line, &conflict)
             && until[place] != earlier
         {
             until[place] = earlier;
         } else {
             break;
         }
-        let assumed = match assume(&mut container, line, &until) {
-            Err(violation) => violation,
-            Ok(()) => judge(decoder, &container, line)?,
-        };
-        conflict = match conflicting(assumed) {
-            Ok(conflict) => conflict,
-            Err(view) => return Some(view),
+
+        conflict = match assume(&mut container, line, &until).err().unwrap_or_else(|| judge(&container, line))
+        {
+            Answer::Conflict(clue) => clue.named(),
+            view => return Some(view),
         };
     }
-    pairs_last.then(|| pair(decoder)).flatten().or_else(|| Some(doubt(decoder.history(), line, &conflict)))
+
+    if pairs_last && let answer @ Some(_) = by_pairing(decoder, kind, line, meter) {
+        return answer;
+    }
+    Some(doubt(decoder.history(), line, &conflict))
+}
+
+/// Tries all pairs that can matter. `None` if that takes too much work.
+fn by_pairing(decoder: &mut Decoder<'_>, kind: SpecKind, line: &Timeline, meter: &Meter) -> Option<Answer> {
+    Some(match ask_for_answer("pairing", || pairing::pair(decoder, kind, line, meter))? {
+        Found::Pairs(pairs) => judge(&paired(decoder, kind, line, &pairs)?, line),
+        Found::Order(view) => Answer::Order(line.ops(&view)),
+        Found::Stuck(last) => stuck(line, last, &[last]),
+    })
 }
 
 /// A container with these insertions and their removals. The other insertions are not known to have been taken, and the
@@ -153,6 +154,8 @@ pub(super) fn paired(
     line: &Timeline,
     pairs: &[(u32, u32)],
 ) -> Option<Container> {
+    debug_assert_ne!(kind, SpecKind::PriorityQueue, "its searches return the view itself");
+
     let (mut container, _) = Container::new(decoder, kind, line)?;
     let taken: FxHashMap<u32, u32> = pairs.iter().copied().collect();
     for entry in &mut container.entries {
@@ -164,15 +167,6 @@ pub(super) fn paired(
     container.empty.extend(container.unrecorded.drain(..).filter(|remove| !takers.contains(remove)));
     container.empty.sort_by_rank();
     Some(container)
-}
-
-/// The operations in conflict; the error is a decision that names none.
-fn conflicting(decision: Answer) -> Result<Vec<OpId>, Answer> {
-    match decision {
-        Answer::Conflict(Clue::Core(Refutation::Core { operations, .. })) => Ok(operations),
-        Answer::Conflict(Clue::Conflicting { conflict, .. }) => Ok(conflict),
-        decision => Err(decision),
-    }
 }
 
 /// Of the values in conflict that are not known to have been taken, the one that was there first, and by when it is to
@@ -235,7 +229,7 @@ pub(super) fn assume(container: &mut Container, line: &Timeline, until: &[u32]) 
 /// The violation that these values must have left, each by the return of an operation, but too few removals can have taken them.
 fn too_many(container: &Container, line: &Timeline, leaving: &[(u32, usize)]) -> Answer {
     let returns: FxHashSet<u32> = leaving.iter().map(|&(until, _)| until).collect();
-    let shows = |item: u32| returns.contains(&returned(line, item));
+    let shows = |item: u32| item != NONE && returns.contains(&line.ret[item as usize]);
     let witnesses = container.entries.iter().filter(|entry| shows(entry.remove));
     let inserted = leaving.iter().map(|&(_, place)| container.entries[place].insert);
     let empty = container.empty.iter().copied().filter(|&item| shows(item));

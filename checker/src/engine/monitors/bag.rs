@@ -38,7 +38,8 @@
 
 mod unrecorded;
 
-use super::assumed::{assume, deadline::unless_empty};
+use super::assumed::assume;
+use super::containers::{deadlines, empty_cells};
 use super::entries::{Container, Entry, conflict, thin_air};
 use super::pairing::{Found, pair};
 use super::timeline::{NONE, Timeline};
@@ -107,7 +108,8 @@ fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds, meter: &Meter) -> Op
         }
     }
     let Deeds { of_values, empty, lost, unrecorded, acks } = deeds;
-    let mut bag = Container { entries, values, repeated: FxHashSet::default(), empty, lost, unrecorded };
+    let mut bag =
+        Container { kind, entries, values, repeated: FxHashSet::default(), empty, lost, unrecorded };
     if !bag.unrecorded.is_empty() {
         if kind != SpecKind::Bag {
             return None;
@@ -117,20 +119,17 @@ fn by_values(kind: SpecKind, line: &Timeline, deeds: Deeds, meter: &Meter) -> Op
             return (!repeats).then_some(violation);
         }
     } else if !bag.lost.is_empty() && !bag.empty.is_empty() {
-        let until = unless_empty(&bag, line, vec![NONE; bag.entries.len()]);
+        let until = deadlines(&bag, line);
         match assume(&mut bag, line, &until) {
             Err(_) if repeats || kind == SpecKind::AtLeastOnce => return None,
             Err(violation) => return Some(violation),
             Ok(()) => {}
         }
     }
-    let cells = match bag.empty_cells(line) {
+    let cells = match empty_cells(&bag, line) {
         Ok(cells) => cells,
         Err(_) if repeats || !bag.lost.is_empty() => return None,
-        Err(item) => {
-            let all: Vec<u32> = (0..bag.entries.len() as u32).collect();
-            return Some(bag.covered(line, item, None, line.call[item as usize], &all));
-        }
+        Err(violation) => return Some(violation),
     };
     Some(Answer::Order(line.ops(&view(&bag, line, &cells, &again, &acks))))
 }
@@ -179,11 +178,10 @@ fn taken(line: &Timeline, group: &[(Value, u32, bool)]) -> Result<Vec<Entry>, u3
             called.push(Reverse((line.ret[insert as usize], insert)));
         }
         let Reverse((_, insert)) = called.pop().ok_or(remove)?;
-        entries.push(Entry { insert, remove });
+        entries.push(Entry::new(insert, remove));
     }
     let left = called.into_iter().map(|Reverse((_, insert))| insert).chain(inserts);
-    entries
-        .extend(left.filter(|&insert| !line.is_pending(insert)).map(|insert| Entry { insert, remove: NONE }));
+    entries.extend(left.filter(|&insert| !line.is_pending(insert)).map(|insert| Entry::new(insert, NONE)));
     Ok(entries)
 }
 
@@ -209,9 +207,9 @@ fn delivered(
     again.extend(deliveries.map(|delivery| (first, delivery)));
     let stays = |&insert: &u32| !line.is_pending(insert);
     let remove = delivery.unwrap_or(NONE);
-    let entry = Some(Entry { insert: first, remove }).filter(|entry| entry.remove != NONE || stays(&first));
+    let entry = Some(Entry::new(first, remove)).filter(|entry| entry.remove != NONE || stays(&first));
     // A value that is inserted again waits again, unless it was certainly taken after that: a view may not show it.
-    let others = inserts.filter(stays).map(|insert| Entry { insert, remove: NONE });
+    let others = inserts.filter(stays).map(|insert| Entry::new(insert, NONE));
     Ok(entry.into_iter().chain(others).collect())
 }
 
@@ -226,7 +224,7 @@ fn view(
 ) -> Vec<u32> {
     let mut moments = Vec::with_capacity(line.op.len());
     let mut inserted = vec![0; if again.is_empty() { 0 } else { line.op.len() }];
-    for &Entry { insert, remove } in &bag.entries {
+    for &Entry { insert, remove, .. } in &bag.entries {
         let call = line.call[insert as usize];
         let until = if remove == NONE { line.end } else { line.call[remove as usize].max(call) };
         let behind =

@@ -5,7 +5,7 @@ use super::{core, stuck};
 use crate::engine::total_order::answer::{Answer, Clue};
 use crate::evidence::{ENUMERABLE, OneStep, Refutation};
 use crate::history::{Function, Value};
-use crate::spec::{Decoder, Object, SpecKind, object_of};
+use crate::spec::{Decoder, Object, PriorityQueue, PriorityQueueOp, RecordedSpec, SpecKind, object_of};
 use rustc_hash::FxHashSet;
 use tribunal_base::sort::Sort;
 
@@ -15,6 +15,14 @@ pub(super) struct Entry {
     pub insert: u32,
     /// [`NONE`] if it stayed in.
     pub remove: u32,
+    /// In a priority queue, the number of different values that are greater. Otherwise 0.
+    pub priority: u32,
+}
+
+impl Entry {
+    pub(super) fn new(insert: u32, remove: u32) -> Self {
+        Self { insert, remove, priority: 0 }
+    }
 }
 
 /// The operations of a container. Pending insertions of values that did not come out are left out. They need not have happened,
@@ -22,6 +30,7 @@ pub(super) struct Entry {
 /// lose its removal to the other insertion, and stay.)
 #[derive(Clone, Debug)]
 pub(super) struct Container {
+    pub kind: SpecKind,
     /// In the order of the insertions' calls.
     pub entries: Vec<Entry>,
     /// The value of each entry.
@@ -72,9 +81,46 @@ impl Container {
                 _ => return None,
             }
         }
-        let entries = inserts.iter().map(|&(_, insert)| Entry { insert, remove: NONE }).collect();
+        let entries = inserts.iter().map(|&(_, insert)| Entry::new(insert, NONE)).collect();
         let values = inserts.iter().map(|&(value, _)| value).collect();
-        Some((Self { entries, values, repeated: FxHashSet::default(), empty, lost, unrecorded }, removes))
+        Some((
+            Self { kind, entries, values, repeated: FxHashSet::default(), empty, lost, unrecorded },
+            removes,
+        ))
+    }
+
+    /// Sets the priorities of a priority queue. `None` if two different values are equal in the order.
+    pub(super) fn prioritize(&mut self, decoder: &mut Decoder<'_>, line: &Timeline) -> Option<()> {
+        let ints: Option<Vec<(i64, u32)>> =
+            self.values.iter().zip(0..).map(|(value, entry)| Some((value.as_small_int()?, entry))).collect();
+        if let Some(mut ints) = ints {
+            ints.sort_by_rank();
+            self.set_priorities(&ints);
+            return Some(());
+        }
+
+        let mut sorted = Vec::with_capacity(self.entries.len());
+        for (entry, of) in (0_u32..).zip(&self.entries) {
+            match PriorityQueue::decode(decoder, line.op[of.insert as usize]).ok()? {
+                (PriorityQueueOp::Insert(value), _) => sorted.push((value, entry)),
+                (PriorityQueueOp::Poll, _) => return None,
+            }
+        }
+        sorted.sort_unstable_by(|a, b| a.0.cmp(&b.0));
+        self.set_priorities(&sorted);
+
+        sorted
+            .is_sorted_by(|a, b| a.0 < b.0 || self.values[a.1 as usize] == self.values[b.1 as usize])
+            .then_some(())
+    }
+
+    /// Takes the entries with their values, in ascending order.
+    fn set_priorities<T: Ord>(&mut self, ascending: &[(T, u32)]) {
+        for (priority, equal) in (0..).zip(ascending.chunk_by(|a, b| a.0 == b.0).rev()) {
+            for &(_, entry) in equal {
+                self.entries[entry as usize].priority = priority;
+            }
+        }
     }
 
     /// Leaves out pending insertions of values that did not come out.
@@ -114,69 +160,15 @@ impl Container {
     /// time between the events of rank `i` and `i + 1`.
     #[inline]
     pub(super) fn inside(&self, entry: usize, line: &Timeline) -> (u32, u32) {
-        let Entry { insert, remove } = self.entries[entry];
+        let Entry { insert, remove, .. } = self.entries[entry];
         let until = if remove == NONE { line.end } else { line.call[remove as usize] };
         (line.ret[insert as usize], until)
-    }
-
-    /// For each removal that found nothing, the first cell in which nothing is certainly inside, ascending. The error is a
-    /// removal without such a cell.
-    pub(super) fn empty_cells(&self, line: &Timeline) -> Result<Vec<(u32, u32)>, u32> {
-        if self.empty.is_empty() {
-            return Ok(Vec::new());
-        }
-        let mut inside = vec![0_i32; line.end as usize + 2];
-        for entry in 0..self.entries.len() {
-            let (begin, end) = self.inside(entry, line);
-            if begin < end {
-                inside[begin as usize] += 1;
-                inside[end as usize] -= 1;
-            }
-        }
-        for cell in 1..inside.len() {
-            inside[cell] += inside[cell - 1];
-        }
-        let mut next = vec![NONE; inside.len() + 1];
-        for cell in (0..inside.len()).rev() {
-            next[cell] = if inside[cell] == 0 { cell as u32 } else { next[cell + 1] };
-        }
-        let cell = |&item: &u32| {
-            let cell = next[line.call[item as usize] as usize];
-            if cell < line.ret[item as usize] { Ok((cell, item)) } else { Err(item) }
-        };
-        let mut cells = self.empty.iter().map(cell).collect::<Result<Vec<_>, u32>>()?;
-        cells.sort_by_rank();
-        Ok(cells)
     }
 
     /// All operations on these entries.
     pub(super) fn items(&self, entries: impl IntoIterator<Item = u32>) -> Vec<u32> {
         let entries = entries.into_iter().map(|entry| self.entries[entry as usize]);
         entries.flat_map(|entry| [entry.insert, entry.remove]).filter(|&item| item != NONE).collect()
-    }
-
-    /// The violation that `item` found something missing (or took less than it could), although one of `among` was inside in each
-    /// cell from `from` to its return. `own` is its value's entry, if it took one.
-    pub(super) fn covered(
-        &self,
-        line: &Timeline,
-        item: u32,
-        own: Option<u32>,
-        from: u32,
-        among: &[u32],
-    ) -> Answer {
-        let mut items = if own.is_some() { self.items(own) } else { vec![item] };
-        let mut cell = from;
-        while cell < line.ret[item as usize] && items.len() <= ENUMERABLE {
-            let reaching = among.iter().filter_map(|&entry| {
-                let (begin, end) = self.inside(entry as usize, line);
-                (begin <= cell && cell < end).then_some((end, entry))
-            });
-            let Some((end, entry)) = reaching.max() else { break };
-            items.extend(self.items([entry]));
-            cell = end;
-        }
-        conflict(line, item, items)
     }
 }
 

@@ -26,6 +26,7 @@ use crate::problem::interval;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::ops::Range;
 use tribunal_base::csr::Csr;
 use tribunal_base::sort::Sort;
 
@@ -234,6 +235,12 @@ impl Timeline {
     #[inline]
     pub(crate) fn is_pending(&self, item: u32) -> bool {
         self.ret[item as usize] == NONE
+    }
+
+    /// The cells in which an item may take effect. Cell `i` is the time between the events of rank `i` and `i + 1`.
+    #[inline]
+    pub(crate) fn cells(&self, item: u32) -> Range<u32> {
+        self.call[item as usize]..self.ret[item as usize]
     }
 
     /// Whether one item returned before the other was called.

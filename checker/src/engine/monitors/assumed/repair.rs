@@ -6,11 +6,10 @@
 //! ever.
 
 use super::super::timeline::{NONE, Timeline};
-use super::Judge;
+use crate::engine::monitors::containers::judge;
 use crate::engine::monitors::entries::{Container, Entry};
 use crate::engine::total_order::answer::Answer;
 use crate::history::{OpId, Value};
-use crate::spec::Decoder;
 use rustc_hash::FxHashSet;
 use tribunal_base::sort::Sort;
 
@@ -30,14 +29,7 @@ pub(super) struct Repaired {
 
 impl Repaired {
     /// Changes the choice for the values in conflict. Returns `false` if every choice tried has a conflict.
-    pub(super) fn repair(
-        &mut self,
-        decoder: &mut Decoder<'_>,
-        container: &mut Container,
-        line: &Timeline,
-        conflict: &[OpId],
-        judge: Judge,
-    ) -> bool {
+    pub(super) fn repair(&mut self, container: &mut Container, line: &Timeline, conflict: &[OpId]) -> bool {
         let (values, empty) = self.together(container, line, conflict);
         if !values.iter().any(|value| container.repeated.contains(value)) {
             return false;
@@ -59,7 +51,7 @@ impl Repaired {
             next += 1;
             self.compared += places.len() * places.len();
             set(&mut some, &choice);
-            if next > 1 && matches!(judge(decoder, &some, &part), Some(Answer::Order(_))) {
+            if next > 1 && matches!(judge(&some, &part), Answer::Order(_)) {
                 for (&place, &remove) in places.iter().zip(&choice) {
                     container.entries[place].remove = items.get(remove as usize).copied().unwrap_or(NONE);
                 }
@@ -114,10 +106,11 @@ fn items(container: &Container, places: &[usize], others: &FxHashSet<u32>) -> Ve
 fn some(container: &Container, places: &[usize], empty: &FxHashSet<u32>, items: &[u32]) -> Container {
     let number = |item: u32| items.binary_search(&item).map_or(NONE, |number| number as u32);
     let entry = |&place: &usize| {
-        let Entry { insert, remove } = container.entries[place];
-        Entry { insert: number(insert), remove: number(remove) }
+        let Entry { insert, remove, priority } = container.entries[place];
+        Entry { insert: number(insert), remove: number(remove), priority }
     };
     Container {
+        kind: container.kind,
         entries: places.iter().map(entry).collect(),
         values: places.iter().map(|&place| container.values[place]).collect(),
         repeated: container.repeated.clone(),

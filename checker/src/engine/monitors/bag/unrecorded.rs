@@ -24,6 +24,7 @@
 //! O(k³) configurations at a time, for each number of operations of unknown outcome that were used.
 
 use super::super::timeline::{NONE, Timeline};
+use crate::engine::monitors::containers::empty_cells;
 use crate::engine::monitors::entries::{Container, Entry};
 use crate::engine::total_order::answer::{Answer, Clue};
 use crate::engine::total_order::interval_search::context::Context;
@@ -54,9 +55,8 @@ pub(super) fn pair(
     meter: &Meter,
 ) -> Option<Result<(), Answer>> {
     bag.entries.retain(|entry| entry.remove != NONE);
-    if let Err(item) = bag.empty_cells(line) {
-        let all: Vec<u32> = (0..bag.entries.len() as u32).collect();
-        return Some(Err(bag.covered(line, item, None, line.call[item as usize], &all)));
+    if let Err(violation) = empty_cells(bag, line) {
+        return Some(Err(violation));
     }
 
     let actions = actions(bag, line, of_values);
@@ -132,14 +132,14 @@ fn adopt(bag: &mut Container, line: &Timeline, actions: &[u32], order: &[OpId]) 
         match actions.get(item as usize) {
             Some(&INSERT) => inside.push(item),
             Some(&REMOVE) => match inside.pop() {
-                Some(insert) => bag.entries.push(Entry { insert, remove: item }),
+                Some(insert) => bag.entries.push(Entry::new(insert, item)),
                 None if line.is_pending(item) => {}
                 None => bag.empty.push(item),
             },
             _ => {}
         }
     }
-    bag.entries.extend(inside.into_iter().map(|insert| Entry { insert, remove: NONE }));
+    bag.entries.extend(inside.into_iter().map(|insert| Entry::new(insert, NONE)));
 }
 
 /// A state is twice the number of spare values inside, plus one if the bag is blocked.

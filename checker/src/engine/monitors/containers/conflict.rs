@@ -1,7 +1,7 @@
 //! The few values and operations that show a violation.
 
 use super::super::{NONE, stuck};
-use super::lifetimes::Lifetimes;
+use super::lifetimes::{Lifetimes, ValueId};
 use crate::engine::monitors::entries;
 use crate::engine::total_order::answer::Answer;
 use crate::sort;
@@ -10,18 +10,26 @@ use tribunal_base::sort::Sort;
 
 /// Values that have no legal order by themselves.
 pub(super) struct Conflict {
-    pub values: Vec<u32>,
+    pub values: Vec<ValueId>,
     /// The operations that cannot be placed, because the values are in their way.
     pub blocked: Vec<u32>,
 }
 
 impl Conflict {
     /// An operation whose whole window is covered by the values `nearer`. `own` is the value that it found.
-    pub(super) fn covered(all: &Lifetimes<'_>, item: u32, own: Option<u32>, nearer: &[u32]) -> Self {
-        let interval = all.line.call[item as usize]..all.line.ret[item as usize];
-        let window = own.map_or(interval, |own| all.window(own, item));
+    pub(super) fn covered(
+        all: &Lifetimes<'_>,
+        item: u32,
+        own: Option<ValueId>,
+        nearer: impl Iterator<Item = ValueId>,
+    ) -> Self {
+        let window = own.map_or(all.line.cells(item), |own| all.window(own, item));
+        let meeting = nearer.filter(|&value| {
+            let covered = all.covered(value);
+            covered.start < window.end && window.start < covered.end
+        });
 
-        let mut values = Covers::new(all, nearer).of(window, NONE);
+        let mut values = Covers::new(all, meeting).of(window, None);
         values.extend(own);
         Self { values, blocked: vec![item] }
     }
@@ -37,7 +45,7 @@ impl Conflict {
         let line = all.line;
         let mut items = self.blocked.clone();
         for &value in &self.values {
-            let of = all.of(value);
+            let of = all[value];
             items.extend(all.operations(value).filter(|&item| {
                 [of.insert, of.remove].contains(&item)
                     || line.ret[item as usize] == of.first_return
@@ -48,7 +56,7 @@ impl Conflict {
         items.dedup();
 
         // These operations alone do not show that the removals of unknown outcome come too late to help.
-        if !all.lost.is_empty() && self.values.iter().any(|&value| all.of(value).remove == NONE) {
+        if !all.lost.is_empty() && self.values.iter().any(|&value| all[value].remove == NONE) {
             return stuck(line, self.last(all), &items);
         }
         entries::conflict(line, self.last(all), items)
@@ -60,15 +68,15 @@ pub(super) struct Covers {
     /// The first covered cell of each value, ascending.
     starts: Vec<u32>,
     /// For each prefix of the values, the two that reach furthest, as (end, value).
-    furthest: Vec<[(u32, u32); 2]>,
+    furthest: Vec<[(u32, ValueId); 2]>,
 }
 
 impl Covers {
-    pub(super) fn new(all: &Lifetimes<'_>, values: &[u32]) -> Self {
-        let values = sort::sorted(values.iter().copied(), |value| all.covered(value).start);
+    pub(super) fn new(all: &Lifetimes<'_>, values: impl Iterator<Item = ValueId>) -> Self {
+        let values = sort::sorted(values, |value| all.covered(value).start);
         let starts = values.iter().map(|&value| all.covered(value).start).collect();
 
-        let mut furthest = vec![[(0, NONE); 2]];
+        let mut furthest = vec![[(0, ValueId(NONE)); 2]];
         for (at, value) in values.into_iter().enumerate() {
             let ([first, second], new) = (furthest[at], (all.covered(value).end, value));
             furthest.push([first.max(new), second.max(first.min(new))]);
@@ -77,11 +85,11 @@ impl Covers {
     }
 
     /// Values other than `except` that cover a window, which they must be able to.
-    pub(super) fn of(&self, mut window: Range<u32>, except: u32) -> Vec<u32> {
+    pub(super) fn of(&self, mut window: Range<u32>, except: Option<ValueId>) -> Vec<ValueId> {
         let mut values = Vec::new();
         while !window.is_empty() {
             let [first, second] = self.furthest[self.starts.partition_point(|&start| start <= window.start)];
-            let (end, value) = if first.1 == except { second } else { first };
+            let (end, value) = if Some(first.1) == except { second } else { first };
             assert!(end > window.start, "the window of a blocked operation is covered");
 
             values.push(value);

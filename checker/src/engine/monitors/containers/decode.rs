@@ -3,7 +3,7 @@
 use super::super::named::Calls;
 use super::super::{NONE, Timeline};
 use super::lifetimes::{Discipline, Lifetime, Lifetimes};
-use crate::engine::monitors::entries::conflict;
+use crate::engine::monitors::entries::{Entry, conflict};
 use crate::engine::total_order::answer::Answer;
 use crate::history::{Datum, History};
 use crate::sort;
@@ -15,7 +15,7 @@ use tribunal_base::csr::Csr;
 /// The calls of a container, by what they do. Each is an item of the timeline.
 pub(super) struct Decoded {
     pub discipline: Discipline,
-    /// The insertion of each value.
+    /// The insertion of each value. In a priority queue, the value that is found first comes first.
     inserts: Vec<u32>,
     finds: Vec<Find>,
     empty: Vec<u32>,
@@ -87,24 +87,15 @@ impl Decoded {
         Some(Self { discipline, inserts, finds, empty, lost, idle })
     }
 
-    /// Groups the calls by value. An insertion of unknown outcome is left out unless its value was found.
+    /// Groups the calls by value.
     ///
     /// # Errors
     /// A violation among the operations on one value.
     pub(super) fn lifetimes<'a>(&'a self, line: &'a Timeline) -> Result<Lifetimes<'a>, Answer> {
-        let mut values = self.values(line)?;
-        let has_happened = |of: &Lifetime| of.first_return != NONE;
-
-        let (mut renumbered, mut kept) = (Vec::with_capacity(values.len()), 0);
-        for of in &values {
-            renumbered.push(kept);
-            kept += u32::from(has_happened(of));
-        }
-        values.retain(has_happened);
-
+        let values = self.values(line)?;
         let peeks = self.finds.iter().filter(|find| !find.removes);
-        let peeks = peeks.filter_map(|find| Some((renumbered[find.value? as usize], find.item)));
-        let peeks = Csr::new(values.len(), peeks);
+        let peeks = peeks.filter_map(|find| Some((find.value?, find.item)));
+        let peeks = Some(Csr::new(values.len(), peeks));
         Ok(Lifetimes {
             line,
             discipline: self.discipline,
@@ -116,13 +107,9 @@ impl Decoded {
     }
 
     fn values(&self, line: &Timeline) -> Result<Vec<Lifetime>, Answer> {
-        let inserted = |&insert: &u32| Lifetime {
-            insert,
-            remove: NONE,
-            first_return: line.ret[insert as usize],
-            last_call: line.call[insert as usize],
-        };
-        let mut values: Vec<Lifetime> = self.inserts.iter().map(inserted).collect();
+        let entries =
+            (0..).zip(&self.inserts).map(|(priority, &insert)| Entry { insert, remove: NONE, priority });
+        let mut values: Vec<Lifetime> = entries.map(|entry| Lifetime::new(entry, line)).collect();
 
         // The finds come in the order of their calls, so a removal is known before any peek that follows it.
         for &Find { item, value, removes } in &self.finds {
@@ -136,10 +123,10 @@ impl Decoded {
                 return Err(conflict(line, item, others.chain([of.insert, item]).collect()));
             }
 
-            of.first_return = of.first_return.min(line.ret[item as usize]);
-            of.last_call = of.last_call.max(line.call[item as usize]);
             if removes {
-                of.remove = item;
+                of.removed_by(item, line);
+            } else {
+                of.found_by(item, line);
             }
         }
         Ok(values)

@@ -44,7 +44,9 @@ impl MinTree {
             self.pull_up(low);
             self.pull_up(high);
         }
-        while low > 1 {
+
+        // A node whose minimum stays the same changes none above it.
+        while low > 1 && self.excess[low].min(self.excess[low ^ 1]) != 0 {
             low /= 2;
             self.pull_up(low);
         }

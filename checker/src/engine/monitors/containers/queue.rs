@@ -11,81 +11,136 @@
 //! The first value of a legal order meets both conditions, so values of which none does are in conflict. Otherwise an operation waits
 //! only for calls that the conditions put before its return, or for the cell of an operation that found nothing. Its value does not
 //! cover that cell and cannot be out by then, so all operations on the value return later.
+//!
+//! # Complexity
+//! O(n log n): the values are sorted by each bound of the conditions, and each of these lists is walked once.
 
 use super::super::NONE;
-use super::super::priority_queue::Gaps;
 use super::conflict::Conflict;
-use super::layers::empty_cells;
-use super::lifetimes::Lifetimes;
+use super::layers::Placed;
+use super::lifetimes::{Lifetimes, ValueId};
 use crate::sort;
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+use tribunal_base::csr::Csr;
+use tribunal_base::sort::Sort;
 
-/// A legal order, or the values that have none.
-pub(super) fn place(all: &Lifetimes<'_>) -> Result<Vec<u32>, Conflict> {
+/// A legal order, or the values that have none. `empty` has the cells of the operations that found nothing, ascending.
+pub(super) fn place(all: &Lifetimes<'_>, empty: &[Placed]) -> Result<Vec<u32>, Conflict> {
     let mut values = front_to_back(all)?;
-
-    let mut free = Gaps::new(all.line.end);
-    for covered in all.numbers().map(|value| all.covered(value)) {
-        free.cover(covered.start, covered.end);
-    }
-    let empty = empty_cells(all, &mut free)?;
-    sort::by_key(&mut values, |value| empty.partition_point(|&(cell, _)| cell < all.covered(value).end));
+    sort::by_key(&mut values, |value| {
+        let out = all.covered(value).end;
+        empty.partition_point(|&(cell, _)| cell < out) as u32
+    });
 
     let mut placed = Vec::with_capacity(all.line.op.len());
-    let mut empty = empty.into_iter().peekable();
+    let mut empty = empty.iter().copied().peekable();
     // The cells from which the next value may be inserted, and may be found.
     let (mut back, mut front) = (0, 0);
     for value in values {
-        let (insert, out) = (all.of(value).insert, all.covered(value).end);
+        let out = all.covered(value).end;
         while let Some((cell, item)) = empty.next_if(|&(cell, _)| cell < out) {
             placed.push((cell, item));
             back = cell;
         }
 
-        back = all.line.call[insert as usize].max(back);
-        front = back.max(front);
-        placed.push((back, insert));
+        back = back.max(all[value].insert_call);
+        placed.push((back, all[value].insert));
+
+        front = front.max(back);
         placed.extend(all.finders(value).map(|item| (all.window(value, item).start.max(front), item)));
         front = front.max(out);
     }
     placed.extend(empty);
 
-    sort::by_key(&mut placed, |(cell, _)| cell);
-    Ok(placed.into_iter().map(|(_, item)| item).collect())
+    debug_assert!(placed.iter().all(|(cell, item)| all.line.cells(*item).contains(cell)));
+    Ok(Csr::new(all.line.end as usize + 1, placed.iter().copied()).into_items())
 }
 
-fn front_to_back(all: &Lifetimes<'_>) -> Result<Vec<u32>, Conflict> {
-    let first_finder = |value| all.finders(value).min_by_key(|&item| all.line.ret[item as usize]);
-    let found_by = |value| (first_finder(value).map_or(NONE, |item| all.line.ret[item as usize]), value);
-    let in_by = |value| (all.of(value).first_return, value);
-    let out_from = |value| (all.covered(value).end, value);
+/// The values in an order that meets both conditions. Where there is a choice, the insertion that was called first goes first.
+fn front_to_back(all: &Lifetimes<'_>) -> Result<Vec<ValueId>, Conflict> {
+    debug_assert!(all.values.is_sorted_by_key(|of| of.insert_call));
 
-    let mut by_finder: BTreeSet<_> = all.numbers().map(found_by).collect();
-    let mut by_return: BTreeSet<_> = all.numbers().map(in_by).collect();
-    // Values are numbered by the calls of their insertions. The candidates meet the first condition.
-    let (mut by_call, mut candidates) = (all.numbers().peekable(), BTreeSet::new());
+    let mut by_return = Remaining::new(all, |value| all[value].first_return);
+    let mut by_finder = Remaining::new(all, |value| {
+        first_finder(all, value).map_or(NONE, |item| all.line.ret[item as usize])
+    });
+    let mut by_exit = Remaining::new(all, |value| all.covered(value).end);
+    // The values that can be out before any value is found. They meet the second condition.
+    let mut candidates = BinaryHeap::new();
+    let mut is_taken = vec![false; all.values.len()];
     let mut order = Vec::with_capacity(all.values.len());
 
-    while let (Some(&(first_return, oldest)), Some(&(_, urgent))) = (by_return.first(), by_finder.first()) {
-        let is_called = |&value: &u32| all.line.call[all.of(value).insert as usize] < first_return;
-        while let Some(value) = by_call.next_if(is_called) {
-            candidates.insert(out_from(value));
+    while let Some((first_return, oldest)) = by_return.first(&is_taken)
+        && let Some((first_found, urgent)) = by_finder.first(&is_taken)
+    {
+        while let Some(value) = by_exit.pop_before(first_found, &is_taken) {
+            candidates.push(Reverse(value));
         }
 
-        // All values but `urgent` have the same rival, so of those the one that can be out first is the best.
-        let rival = |value: u32| by_finder.iter().find(|other| other.1 != value);
-        let may_lead = |&&(out, value): &&(u32, u32)| rival(value).is_none_or(|rival| out < rival.0);
-        let own = candidates.get(&out_from(urgent));
-        let Some(&(_, next)) = candidates.first().into_iter().chain(own).find(may_lead) else {
-            let other = own.and(rival(urgent)).map(|rival| rival.1);
-            let blocked = other.into_iter().chain([urgent]).filter_map(first_finder).collect();
-            return Err(Conflict { values: other.into_iter().chain([oldest, urgent]).collect(), blocked });
+        let next = match candidates.peek() {
+            Some(&Reverse(value)) if all[value].insert_call < first_return => {
+                candidates.pop();
+                value
+            }
+            _ if all[urgent].insert_call > first_return => return Err(conflict(all, oldest, &[urgent])),
+            // A value need not be out before its own peek returns.
+            _ => match by_finder.second(&is_taken) {
+                Some((found, rival)) if found < all.covered(urgent).end => {
+                    return Err(conflict(all, oldest, &[rival, urgent]));
+                }
+                _ => urgent,
+            },
         };
 
-        candidates.remove(&out_from(next));
-        by_finder.remove(&found_by(next));
-        by_return.remove(&in_by(next));
+        debug_assert!(!is_taken[next.index()]);
+        is_taken[next.index()] = true;
         order.push(next);
     }
     Ok(order)
+}
+
+/// Of the operations that found a value, the one that returns first.
+fn first_finder(all: &Lifetimes<'_>, value: ValueId) -> Option<u32> {
+    all.finders(value).min_by_key(|&item| all.line.ret[item as usize])
+}
+
+/// The conflict between the value that is inside first, and those that are found first.
+fn conflict(all: &Lifetimes<'_>, oldest: ValueId, found: &[ValueId]) -> Conflict {
+    let blocked = found.iter().filter_map(|&value| first_finder(all, value)).collect();
+    Conflict { values: [&[oldest], found].concat(), blocked }
+}
+
+/// Values by a rank, the first one at the end. Those that were taken are dropped when they come up.
+struct Remaining(Vec<(u32, ValueId)>);
+
+impl Remaining {
+    fn new(all: &Lifetimes<'_>, rank: impl Fn(ValueId) -> u32) -> Self {
+        let mut values = Vec::with_capacity(all.values.len());
+        values.extend(all.ids().map(|value| (rank(value), value)));
+        values.sort_by_rank();
+        values.reverse();
+        Self(values)
+    }
+
+    fn first(&mut self, is_taken: &[bool]) -> Option<(u32, ValueId)> {
+        while self.0.pop_if(|(_, value)| is_taken[value.index()]).is_some() {}
+        self.0.last().copied()
+    }
+
+    fn second(&mut self, is_taken: &[bool]) -> Option<(u32, ValueId)> {
+        let first = self.first(is_taken)?;
+        self.0.pop();
+
+        let second = self.first(is_taken);
+        self.0.push(first);
+        second
+    }
+
+    /// Removes the first value if its rank is below a bound.
+    fn pop_before(&mut self, bound: u32, is_taken: &[bool]) -> Option<ValueId> {
+        let (_, value) = self.first(is_taken).filter(|&(rank, _)| rank < bound)?;
+        self.0.pop();
+        Some(value)
+    }
 }

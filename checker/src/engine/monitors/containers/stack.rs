@@ -14,26 +14,32 @@
 
 use super::super::NONE;
 use super::conflict::{Conflict, Covers};
-use super::lifetimes::Lifetimes;
+use super::lifetimes::{Lifetimes, ValueId};
 use super::min_tree::{HUGE, MinTree};
 use crate::sort;
 use rustc_hash::FxHashSet;
 use std::ops::Range;
 
 /// The values, so that each operation has a cell which no earlier value covers.
-pub(super) fn top_down(all: &Lifetimes<'_>) -> Result<Vec<u32>, Conflict> {
+pub(super) fn top_down(all: &Lifetimes<'_>) -> Result<Vec<ValueId>, Conflict> {
     // A value that covers nothing is in nobody's way, so it goes on top.
-    let (mut order, lasting): (Vec<u32>, Vec<u32>) =
-        all.numbers().partition(|&value| all.covered(value).is_empty());
+    let (mut order, lasting): (Vec<ValueId>, Vec<ValueId>) =
+        all.ids().partition(|&value| all.covered(value).is_empty());
     let peaks = Peaks::new(all);
     let mut counts = peaks.counts(lasting.iter().map(|&value| all.covered(value)));
     let mut waiting = [true, false].map(|is_own| Waiting::new(all, &lasting, &peaks, is_own));
 
-    let mut missing: Vec<usize> = all.numbers().map(|value| waiters_of(all, value).count()).collect();
+    let mut missing = vec![0; all.values.len()];
+    for &value in &lasting {
+        missing[value.index()] = waiters_of(all, value).count();
+    }
+
+    // Only a peek can wait for a cell that its own value covers. Without one, a count of one wakes nobody.
+    let wakes_at_one = !waiting[0].waiters.is_empty();
     let mut has_cell = vec![false; all.line.op.len()];
-    let mut was_seen = vec![false; peaks.count()];
+    let mut was_seen = vec![!wakes_at_one; peaks.count()];
     let mut bottoms = Vec::with_capacity(lasting.len());
-    while let Some(peak) = counts.first_at_most(1) {
+    while let Some(peak) = counts.first_at_most(wakes_at_one.into()) {
         // One more hides the peak until its true count is zero.
         let is_zero = std::mem::replace(&mut was_seen[peak], true);
         counts.add(peak..peak + 1, if is_zero { HUGE } else { 1 });
@@ -42,8 +48,8 @@ pub(super) fn top_down(all: &Lifetimes<'_>) -> Result<Vec<u32>, Conflict> {
             if std::mem::replace(&mut has_cell[item as usize], true) {
                 continue;
             }
-            missing[value as usize] -= 1;
-            if missing[value as usize] == 0 {
+            missing[value.index()] -= 1;
+            if missing[value.index()] == 0 {
                 counts.add(peaks.within(all.covered(value)), -1);
                 bottoms.push(value);
             }
@@ -51,7 +57,7 @@ pub(super) fn top_down(all: &Lifetimes<'_>) -> Result<Vec<u32>, Conflict> {
     }
 
     if bottoms.len() < lasting.len() {
-        let left: Vec<u32> = lasting.into_iter().filter(|&value| missing[value as usize] > 0).collect();
+        let left: Vec<ValueId> = lasting.into_iter().filter(|&value| missing[value.index()] > 0).collect();
         return Err(without_bottom(all, &left, &has_cell));
     }
     order.extend(bottoms.into_iter().rev());
@@ -59,21 +65,21 @@ pub(super) fn top_down(all: &Lifetimes<'_>) -> Result<Vec<u32>, Conflict> {
 }
 
 /// The operations on a value that must wait for a cell. A removal of unknown outcome can always have the last one.
-fn waiters_of(all: &Lifetimes<'_>, value: u32) -> impl Iterator<Item = u32> {
+fn waiters_of(all: &Lifetimes<'_>, value: ValueId) -> impl Iterator<Item = u32> {
     all.operations(value).filter(move |&item| all.window(value, item).end != NONE)
 }
 
 /// Few of the values that are left, which have no bottom by themselves.
-fn without_bottom(all: &Lifetimes<'_>, left: &[u32], has_cell: &[bool]) -> Conflict {
-    let covers = Covers::new(all, left);
+fn without_bottom(all: &Lifetimes<'_>, left: &[ValueId], has_cell: &[bool]) -> Conflict {
+    let covers = Covers::new(all, left.iter().copied());
     let blocked =
         |value| waiters_of(all, value).find(|&item| !has_cell[item as usize]).expect("it is no bottom");
 
     // A value, the values that block it, those that block them, and so on.
-    let closure = |first: u32| {
+    let closure = |first: ValueId| {
         let (mut values, mut known, mut next) = (vec![first], FxHashSet::from_iter([first]), 0);
         while let Some(&value) = values.get(next) {
-            let blockers = covers.of(all.window(value, blocked(value)), value);
+            let blockers = covers.of(all.window(value, blocked(value)), Some(value));
             values.extend(blockers.into_iter().filter(|&other| known.insert(other)));
             next += 1;
         }
@@ -83,7 +89,7 @@ fn without_bottom(all: &Lifetimes<'_>, left: &[u32], has_cell: &[bool]) -> Confl
     let reached = closure(left[0]);
     let values = closure(reached[reached.len() - 1]);
 
-    let finder = |&value: &u32| Some(blocked(value)).filter(|&item| item != all.of(value).insert);
+    let finder = |&value: &ValueId| Some(blocked(value)).filter(|&item| item != all[value].insert);
     Conflict { blocked: values.iter().filter_map(finder).collect(), values }
 }
 
@@ -135,7 +141,7 @@ impl Peaks {
 struct Waiter {
     start: u32,
     end: u32,
-    value: u32,
+    value: ValueId,
     item: u32,
 }
 
@@ -148,7 +154,7 @@ struct Waiting {
 
 impl Waiting {
     /// The operations on these values. With `is_own`, each waits only for cells that its value covers.
-    fn new(all: &Lifetimes<'_>, values: &[u32], peaks: &Peaks, is_own: bool) -> Self {
+    fn new(all: &Lifetimes<'_>, values: &[ValueId], peaks: &Peaks, is_own: bool) -> Self {
         let mut waiters = Vec::new();
         for &value in values {
             let bounds = if is_own { all.covered(value) } else { 0..u32::MAX };

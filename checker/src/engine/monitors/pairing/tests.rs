@@ -1,5 +1,5 @@
 use super::super::timeline::Timeline;
-use super::super::{assumed, queue, stack};
+use super::super::{assumed, containers};
 use super::{Found, pair};
 use crate::engine::total_order::answer::Answer;
 use crate::evidence::{Certificate, Witness};
@@ -96,9 +96,8 @@ fn agrees(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
         Some(Found::Order(view)) => line.ops(&view),
         Some(Found::Pairs(pairs)) => {
             let container = assumed::paired(&decoder, kind, &line, &pairs).expect("it fits");
-            let by = if kind == SpecKind::Queue { queue::judge } else { stack::judge };
-            let decision = by(&mut decoder, &container, &line);
-            let Some(Answer::Order(view)) = decision else {
+            let decision = containers::judge(&container, &line);
+            let Answer::Order(view) = decision else {
                 return Err(TestCaseError::fail(format!("{pairs:?} {decision:?} {history:?}")));
             };
             view

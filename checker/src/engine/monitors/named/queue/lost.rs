@@ -4,7 +4,7 @@
 //! unknown outcome mostly take effect soon or never, so the last such pop at that end before that time gets the value. If the guess
 //! leads to a conflict, a value in it must leave earlier.
 
-use super::super::super::assumed::deadline::{Sighting, passed_by};
+use super::super::super::containers::deadline::{Sighting, passed_by};
 use super::super::{NONE, Timeline};
 use super::moves::Moves;
 use crate::sort;
@@ -111,5 +111,5 @@ fn deadlines(all: &Moves, line: &Timeline, at_back: bool) -> Vec<u32> {
     }
 
     let values: Vec<_> = all.put_by.iter().map(|&put| (depths(put).1, interval(put).1)).collect();
-    passed_by(sightings, &values, line)
+    passed_by(&sightings, &values, line)
 }
