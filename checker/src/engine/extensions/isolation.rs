@@ -17,7 +17,7 @@ use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use strategy::{GUESSES, Question};
+use strategy::{BUDGETS, Budgets, Question};
 use tribunal_transactions::engine::{Memory, Stop as Ended, Verdict as Found};
 
 /// Checks a history against a level.
@@ -29,6 +29,18 @@ pub(crate) fn judge(
     options: &Options,
     saved: Option<&Arc<SavedSearches>>,
 ) -> Result<Judgement, CheckError> {
+    judge_within(history, model, level, spec, options, saved, &BUDGETS)
+}
+
+fn judge_within(
+    history: &History,
+    model: Model,
+    level: Level,
+    spec: SpecKind,
+    options: &Options,
+    saved: Option<&Arc<SavedSearches>>,
+    budgets: &Budgets,
+) -> Result<Judgement, CheckError> {
     let meter = Meter::start(&options.limits);
     let by_rows = |work| {
         let has_answer = |found: &Result<(Bridge, Found), _>| !matches!(found, Ok((_, Found::Unknown(_))));
@@ -36,7 +48,7 @@ pub(crate) fn judge(
     };
     let is_counted = has_counts(history);
     if is_counted && (!counts_fit(history, level) || Prepared::of(history).is_err()) {
-        let (bridge, found) = by_rows(options.limits.timeout.is_none().then_some(GUESSES))?;
+        let (bridge, found) = by_rows(options.limits.timeout.is_none().then_some(budgets.guesses))?;
         return Ok(judgement(history, model, spec, &bridge, found, &meter));
     }
     let ready = Prepared::of(history)?;
@@ -44,13 +56,21 @@ pub(crate) fn judge(
     let running = saved.map(|searches| (Running::begin(searches, name(history, model, spec)), &**searches));
     let memory = &Search { running, meter: &meter, held: AtomicUsize::new(0) };
     let (trial, has_timeout) = (&ready.trial(), options.limits.timeout.is_some());
-    let found =
-        strategy::decide(&Question { history, bridge, trial, level, has_timeout, memory, meter: &meter });
+    let found = strategy::decide(&Question {
+        history,
+        bridge,
+        trial,
+        level,
+        has_timeout,
+        budgets,
+        memory,
+        meter: &meter,
+    });
     // A counter does not tell which count is wrong.
     let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }) || one.key.is_some_and(|key| is_count(history, key)));
     if is_counted
         && is_vague
-        && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(GUESSES / 16))
+        && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(budgets.guesses / 16))
     {
         return Ok(judgement(history, model, spec, &bridge, found, &meter));
     }

@@ -55,7 +55,7 @@ pub(super) fn decide(
     let found = match kind {
         SpecKind::Deque | SpecKind::WorkQueue | SpecKind::MessageGroup => {
             ask_for_answer("direct-deque", || {
-                answer(queue::decide(kind, &spec, &calls, Sweep::new(line, meter, wishes())))
+                answer(queue::decide(kind, &spec, &calls, Sweep::new(line, meter, wishes()), queue::STRETCH))
             })
         }
         SpecKind::Barrier => ask_for_answer("direct-barrier", || {

@@ -23,6 +23,35 @@ use tribunal_base::interner::Interner;
 /// The most values that are tried for each removal without a recorded result.
 const SPARE_VALUES: usize = 256;
 
+/// The sizes of a beam search.
+#[derive(Clone, Copy)]
+struct Widths {
+    /// The least and the greatest number of states that it keeps.
+    narrow: usize,
+    widest: usize,
+    /// How many steps it goes back after its first dead end.
+    stride: usize,
+}
+
+/// The sizes of all beam searches.
+struct Beams {
+    /// A step is a dequeue.
+    queue: Widths,
+    /// A step is a return.
+    stack: Widths,
+    /// For each unit of a stack's width, this many lost pops may clear the way of one removal.
+    cleared: usize,
+    /// A step is a call or a return.
+    counts: Widths,
+}
+
+const BEAMS: Beams = Beams {
+    queue: Widths { narrow: 8, widest: 1 << 11, stride: 32 },
+    stack: Widths { narrow: 1, widest: 64, stride: 32 },
+    cleared: 6,
+    counts: Widths { narrow: 4, widest: 1 << 12, stride: 64 },
+};
+
 /// What an item does; values by number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Does {
@@ -54,12 +83,22 @@ pub(super) fn pair(
     line: &Timeline,
     meter: &Meter,
 ) -> Option<Found> {
+    pair_with(decoder, kind, line, &BEAMS, meter)
+}
+
+fn pair_with(
+    decoder: &mut Decoder<'_>,
+    kind: SpecKind,
+    line: &Timeline,
+    beams: &Beams,
+    meter: &Meter,
+) -> Option<Found> {
     let has_priorities = kind == SpecKind::PriorityQueue;
     let does = &if has_priorities { ascending(decoder, line)? } else { merge_unseen(does(decoder, line)?) };
-    let guess = || counts::order(line, does, has_priorities, meter).map(Found::Order);
+    let guess = || counts::order(line, does, has_priorities, beams.counts, meter).map(Found::Order);
     surplus::blocked(line, does, has_priorities).map(Found::Stuck).or_else(|| match kind {
-        SpecKind::Queue => queue::pair(line, does, meter),
-        SpecKind::Stack => stack::pair(line, does, meter),
+        SpecKind::Queue => queue::pair(line, does, beams.queue, meter),
+        SpecKind::Stack => stack::pair(line, does, beams, meter),
         _ if does.contains(&Does::Unrecorded) => None,
         SpecKind::PriorityQueue => priority_queue::pair(line, does, meter).or_else(guess),
         _ => guess(),

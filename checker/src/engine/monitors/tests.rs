@@ -4,8 +4,8 @@
 //! `TRIBUNAL_CASES` sets the number of histories per data type.
 
 mod coarse;
-mod ends;
-mod random;
+pub(super) mod ends;
+pub(super) mod random;
 
 use crate::engine::Options;
 use crate::engine::linearizable::search_alone;

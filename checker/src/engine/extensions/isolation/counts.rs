@@ -12,7 +12,7 @@
 //! Complexity: O(counts · rows) for most histories of real stores. The worst case is exponential in the rows that are open.
 
 use super::run;
-use super::strategy::FLOOR;
+use super::strategy::BUDGETS;
 use crate::history::{History, OpId};
 use crate::isolation::{
     Anomaly, Bridge, Choice, Isolation, Level, NotTransactions, Proof, Rows, Strength, Violation, counted,
@@ -92,7 +92,7 @@ pub(super) fn judge(
 
 /// A turn of the complete search for a serial order, on a bridge that reads every cell.
 fn serial_order(whole: &Bridge, rows: &Rows, level: Level, limits: Limits<'_>) -> Verdict {
-    let limits = Limits { work: Some(FLOOR), ..limits };
+    let limits = Limits { work: Some(BUDGETS.serial_order), ..limits };
     match Trial::search_counts(&whole.transactions, &counted::counts_of(whole, rows), level, limits) {
         // At this level a count may miss any row, so no serial order is needed.
         Verdict::Violated(_) if level.isolation() == Isolation::RepeatableRead => {

@@ -13,22 +13,35 @@ use crate::spec::SpecKind;
 use tribunal_transactions::engine::{Limits, Memory, Stop, Trial, Verdict};
 use tribunal_transactions::verify;
 
-/// The step budget for finding the parts of sums, if no timeout is given.
-pub(super) const GUESSES: u64 = 1 << 30;
+/// The steps that the rows of the table get, and the sizes at which their order changes.
+pub(super) struct Budgets {
+    /// The short turn of the complete search gets these steps, and some more for each operation.
+    pub short_turn: u64,
+    pub short_turn_each: u64,
+    /// The steps without progress after which the first turn of an incomplete search ends: about a tenth of a second.
+    pub patience: u64,
+    /// The steps that the search for a serial order gets after that: a few tenths of a second.
+    pub serial_order: u64,
+    /// Its steps in a long bank: as many as a plain search makes in some tens of milliseconds.
+    pub serial_order_if_long: u64,
+    /// The steps for finding the parts of sums, if no timeout is given.
+    pub guesses: u64,
+    /// The complete search tells more about so few transactions.
+    pub short: usize,
+    /// With sums and more transactions than this, the beam search needs all its patience. So the search for a serial order comes first.
+    pub long: usize,
+}
 
-/// The steps without progress after which the first turn of an incomplete search ends: about a tenth of a second.
-const PATIENCE: u64 = 1 << 22;
-
-/// The steps that the search for a serial order gets after that: a few tenths of a second.
-pub(super) const FLOOR: u64 = 1 << 26;
-
-/// With sums and more transactions than this, the beam search needs all its patience. So the search for a serial order comes first,
-/// with only as many steps as a plain search makes in some tens of milliseconds.
-const LONG: usize = 1 << 10;
-const SHORT_FLOOR: u64 = 1 << 22;
-
-/// The complete search tells more about so few transactions. In tests it would decide all small histories.
-const SHORT: usize = if cfg!(test) { 0 } else { 1 << 7 };
+pub(super) const BUDGETS: Budgets = Budgets {
+    short_turn: 1 << 16,
+    short_turn_each: 64,
+    patience: 1 << 22,
+    serial_order: 1 << 26,
+    serial_order_if_long: 1 << 22,
+    guesses: 1 << 30,
+    short: 1 << 7,
+    long: 1 << 10,
+};
 
 /// So many transactions run at once, on average, before the order of their blind writes may be hard to find.
 const CROWD: i128 = 24;
@@ -43,6 +56,7 @@ pub(super) struct Question<'a> {
     pub trial: &'a Trial<'a>,
     pub level: Level,
     pub has_timeout: bool,
+    pub budgets: &'a Budgets,
     /// Where the last search keeps what it learns.
     pub memory: &'a dyn Memory,
     pub meter: &'a Meter,
@@ -93,8 +107,10 @@ const SUMS: Premise = Premise { holds: |asked, _| asked.has_sums(), otherwise: "
 const NO_SUMS: Premise = Premise { holds: |asked, _| !asked.has_sums(), otherwise: "there are counters" };
 const FEW: Premise =
     Premise { holds: |asked, _| !asked.is_long_bank(), otherwise: "there are many transactions" };
-const MANY: Premise =
-    Premise { holds: |asked, _| asked.history.len() > SHORT, otherwise: "there are few transactions" };
+const MANY: Premise = Premise {
+    holds: |asked, _| asked.history.len() > asked.budgets.short,
+    otherwise: "there are few transactions",
+};
 const NOT_MANY: Premise =
     Premise { holds: |asked, stop| !(MANY.holds)(asked, stop), otherwise: "there are many transactions" };
 const CROWDED: Premise =
@@ -131,7 +147,7 @@ impl Question<'_> {
     }
 
     fn is_long_bank(&self) -> bool {
-        self.has_sums() && self.history.len() > LONG
+        self.has_sums() && self.history.len() > self.budgets.long
     }
 
     fn is_crowded(&self) -> bool {
@@ -153,13 +169,14 @@ impl Question<'_> {
 }
 
 fn short_turn(asked: &Question<'_>) -> Verdict {
-    // In tests this would decide small histories before any other procedure runs.
-    asked.search(Some(if cfg!(test) { 0 } else { 64 * asked.history.len() as u64 + (1 << 16) }), None)
+    let Budgets { short_turn, short_turn_each, .. } = *asked.budgets;
+    asked.search(Some(short_turn + short_turn_each * asked.history.len() as u64), None)
 }
 
 fn bank_by_bank(asked: &Question<'_>) -> Verdict {
     let Question { bridge, trial, level, meter, .. } = *asked;
-    banks::decide(&bridge.transactions, trial, level, PATIENCE, meter).unwrap_or(Verdict::Unknown(Stop::Work))
+    banks::decide(&bridge.transactions, trial, level, asked.budgets.patience, meter)
+        .unwrap_or(Verdict::Unknown(Stop::Work))
 }
 
 fn if_tangled(asked: &Question<'_>) -> Verdict {
@@ -176,19 +193,19 @@ fn by_statements(asked: &Question<'_>) -> Verdict {
 
 fn serial_order(asked: &Question<'_>) -> Verdict {
     let stop = || asked.meter.check().is_err();
-    let steps = if asked.is_long_bank() { SHORT_FLOOR } else { FLOOR };
-    // In tests this would decide small histories before any other procedure runs.
-    let work = Some(if cfg!(test) { 0 } else { steps });
-    asked.trial.search(asked.level, Limits { work, stop: Some(&stop), memory: None })
+    let steps =
+        if asked.is_long_bank() { asked.budgets.serial_order_if_long } else { asked.budgets.serial_order };
+    asked.trial.search(asked.level, Limits { work: Some(steps), stop: Some(&stop), memory: None })
 }
 
 /// A timeout from the user is respected. Without one, guessing the parts of sums could take years.
 fn last_turn(asked: &Question<'_>) -> Verdict {
-    asked.search((asked.has_sums() && !asked.has_timeout).then_some(GUESSES), Some(asked.memory))
+    asked
+        .search((asked.has_sums() && !asked.has_timeout).then_some(asked.budgets.guesses), Some(asked.memory))
 }
 
 fn guess_briefly(asked: &Question<'_>) -> Verdict {
-    guess(asked, PATIENCE)
+    guess(asked, asked.budgets.patience)
 }
 
 fn guess_at_length(asked: &Question<'_>) -> Verdict {

@@ -1,5 +1,7 @@
 //! On transactions of registers the levels agree with the views of everything, which other code decides.
 
+use super::judge_within;
+use super::strategy::{BUDGETS, Budgets};
 use crate::engine::{Options, check};
 use crate::evidence::Certificate;
 use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome};
@@ -17,11 +19,32 @@ fn level(name: &str) -> Model {
     Model::Isolation(Level::from_name(name).expect("a level"))
 }
 
-/// Whether a model holds; its evidence must be verified.
+/// The complete searches get no early turn, in which they would decide small histories before any other procedure runs.
+const SEARCH_LAST: Budgets = Budgets {
+    short_turn: 0,
+    short_turn_each: 0,
+    serial_order: 0,
+    serial_order_if_long: 0,
+    short: 0,
+    ..BUDGETS
+};
+
+/// Whether a model holds. For a level, that must not depend on the budgets.
 fn holds(history: &History, model: Model) -> bool {
     let spec = SpecKind::MultiRegister;
-    let judgement = check(history, model, &Options { spec: Some(spec), ..Options::default() }).unwrap();
-    let (holds, certificate) = match judgement.verdict {
+    let options = Options { spec: Some(spec), ..Options::default() };
+    let holds = is_consistent(history, model, spec, check(history, model, &options).unwrap().verdict);
+
+    if let Model::Isolation(level) = model {
+        let judgement = judge_within(history, model, level, spec, &options, None, &SEARCH_LAST).unwrap();
+        assert_eq!(is_consistent(history, model, spec, judgement.verdict), holds, "{model}");
+    }
+    holds
+}
+
+/// The evidence of the verdict must be verified.
+fn is_consistent(history: &History, model: Model, spec: SpecKind, verdict: Verdict) -> bool {
+    let (holds, certificate) = match verdict {
         Verdict::Consistent(witness) => (true, Certificate::Witness(witness)),
         Verdict::Violated(refutation) => (false, Certificate::Refutation(refutation)),
         Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}"),

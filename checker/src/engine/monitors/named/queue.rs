@@ -39,6 +39,8 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 use std::hash::BuildHasher;
 use std::ops::Range;
 
+/// The least length of a stretch that is [replayed](replay).
+pub(super) const STRETCH: usize = 128;
 const ROUNDS: usize = 2_000;
 /// The most guesses of what the pops of unknown outcome took.
 const GUESSES: usize = 32;
@@ -72,9 +74,16 @@ struct Repair<'a> {
     /// The calls that clear, each with the latest return up to it.
     clears: Vec<(u32, u32)>,
     stretches: Stretches,
+    least_stretch: usize,
 }
 
-pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Sweep<'_>) -> Swept {
+pub(super) fn decide(
+    kind: SpecKind,
+    spec: &Named,
+    calls: &Calls<'_>,
+    sweep: Sweep<'_>,
+    least_stretch: usize,
+) -> Swept {
     let Sweep { line, meter, mut wishes, .. } = sweep;
     let (count, ret) = (line.op.len(), &line.ret);
     let is_lost = |item: u32| ret[item as usize] == NONE;
@@ -111,8 +120,8 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Swe
         order.iter().try_fold(spec.initial(), step).is_some()
     };
     let swept = match line.ret.contains(&NONE) {
-        true => by_guesses(&all, &line, &wishes, meter),
-        false => by_repair(&all, &line, wishes, meter),
+        true => by_guesses(&all, &line, &wishes, least_stretch, meter),
+        false => by_repair(&all, &line, wishes, least_stretch, meter),
     };
     let Swept::Order(order) = swept else { return swept };
 
@@ -123,7 +132,13 @@ pub(super) fn decide(kind: SpecKind, spec: &Named, calls: &Calls<'_>, sweep: Swe
 }
 
 /// Looks for an order in which some pops of unknown outcome took guessed values, and the other calls without a return did not happen.
-fn by_guesses(all: &Moves, line: &Timeline, wishes: &[Vec<(u32, u32)>], meter: &Meter) -> Swept {
+fn by_guesses(
+    all: &Moves,
+    line: &Timeline,
+    wishes: &[Vec<(u32, u32)>],
+    least_stretch: usize,
+    meter: &Meter,
+) -> Swept {
     let mut exits = Exits::new(all, line);
     for _ in 0..GUESSES {
         let guesses = exits.guesses(all, line);
@@ -134,7 +149,7 @@ fn by_guesses(all: &Moves, line: &Timeline, wishes: &[Vec<(u32, u32)>], meter: &
         }
         assumed.order_before_assumed();
 
-        match by_repair(&assumed, &completed, wishes.to_vec(), meter) {
+        match by_repair(&assumed, &completed, wishes.to_vec(), least_stretch, meter) {
             Swept::Stuck(stuck, conflict) if exits.revise(all, line, &guesses, stuck, &conflict) => {}
             Swept::Stuck(..) => break,
             swept => return swept,
@@ -144,7 +159,13 @@ fn by_guesses(all: &Moves, line: &Timeline, wishes: &[Vec<(u32, u32)>], meter: &
 }
 
 /// Orders the calls that have a return.
-fn by_repair(all: &Moves, line: &Timeline, wishes: Vec<Vec<(u32, u32)>>, meter: &Meter) -> Swept {
+fn by_repair(
+    all: &Moves,
+    line: &Timeline,
+    wishes: Vec<Vec<(u32, u32)>>,
+    least_stretch: usize,
+    meter: &Meter,
+) -> Swept {
     let mut sweep = Sweep::new(line, meter, wishes);
     for &(first, then) in
         all.orders.iter().filter(|pair| line.ret[pair.0 as usize] > line.call[pair.1 as usize])
@@ -169,6 +190,7 @@ fn by_repair(all: &Moves, line: &Timeline, wishes: Vec<Vec<(u32, u32)>>, meter: 
         known: FxHashSet::default(),
         clears,
         stretches: Stretches::default(),
+        least_stretch,
     };
 
     repair.run().err().unwrap_or(Swept::Order(repair.order))
@@ -264,5 +286,45 @@ impl Repair<'_> {
             }
         }
         Ok(broken)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::monitors::tests::ends::{BOTH_ENDS, run};
+    use crate::engine::monitors::tests::random::Random;
+    use crate::history::History;
+    use crate::model::Model;
+    use crate::spec::{RecordedSpec, object_of};
+    use tribunal_tiers::cases;
+
+    /// Whether a deque is linearizable; `None` if that stays open.
+    fn holds(history: &History, least_stretch: usize) -> Option<bool> {
+        let kind = SpecKind::Deque;
+        let ops: Vec<_> = history.ops().collect();
+        let line = Timeline::new(history, Model::Linearizable, &ops).unwrap();
+        let spec = Named::of_kind(kind, history, object_of(history, kind, ops[0]).unwrap()).unwrap();
+        let meter = Meter::unlimited();
+
+        let sweep = Sweep::new(&line, &meter, Vec::new());
+        match decide(kind, &spec, &Calls::new(history, &line), sweep, least_stretch) {
+            Swept::Order(_) => Some(true),
+            Swept::Stuck(..) => Some(false),
+            Swept::Open => None,
+        }
+    }
+
+    #[test]
+    fn short_stretches_give_the_verdict_of_whole_replays() {
+        let mut verdicts = FxHashSet::default();
+        for seed in 0..cases::<u64>(60, 600) {
+            let history = run(BOTH_ENDS, [60, 3, 4 * (seed % 2), 10 * (seed % 3)], &mut Random::new(seed));
+            let verdict = holds(&history, STRETCH);
+
+            assert_eq!(holds(&history, 2), verdict, "seed {seed}");
+            verdicts.extend(verdict);
+        }
+        assert_eq!(verdicts.len(), 2);
     }
 }

@@ -17,22 +17,18 @@
 //! Each operation takes effect between its call and its return, at a moment at which the counts make it legal.
 //!
 //! # Complexity
-//! O(n w k v²) for n operations with at most k in flight, v values, and width w. The width is mostly [`NARROW`].
+//! O(n w k v²) for n operations with at most k in flight, v values, and width w. The width is mostly the least one.
 
 mod flight;
 
 use super::super::timeline::Timeline;
-use super::Does;
+use super::{Does, Widths};
 use crate::bits::{Slots, has, with};
 use crate::engine::heuristic::Widening;
 use crate::engine::total_order::interval_search::trail::Trail;
 use crate::limits::{Charged, Meter};
 use flight::{Flight, State};
 
-/// The least and the greatest width of the beam, and the events between two places to go back to.
-const NARROW: usize = if cfg!(test) { 1 } else { 4 };
-const WIDEST: usize = NARROW << 10;
-const STRIDE: usize = if cfg!(test) { 4 } else { 64 };
 /// The search may rate this many states for each operation, and this many more.
 const EACH: usize = 1 << 8;
 const SOME: usize = 1 << 20;
@@ -97,7 +93,13 @@ impl Beam {
 }
 
 /// A view of a container that starts empty. With priorities, the values must be numbered in ascending order.
-pub(super) fn order(line: &Timeline, does: &[Does], has_priorities: bool, meter: &Meter) -> Option<Vec<u32>> {
+pub(super) fn order(
+    line: &Timeline,
+    does: &[Does],
+    has_priorities: bool,
+    widths: Widths,
+    meter: &Meter,
+) -> Option<Vec<u32>> {
     let mut flight = Flight::new(line, does, has_priorities)?;
     let events: Vec<(u32, bool)> = line
         .events()
@@ -107,13 +109,14 @@ pub(super) fn order(line: &Timeline, does: &[Does], has_priorities: bool, meter:
     let mut beam = Beam { states: vec![State::FIRST], rows: vec![0; flight.row_length()] };
     let (mut next, mut more, mut ranks, mut trail) =
         (Beam::default(), Beam::default(), Vec::new(), Trail::default());
-    let (mut widening, mut saved, mut at) = (Widening::new(NARROW, STRIDE), Vec::<Beam>::new(), 0);
+    let (mut widening, mut saved, mut at) =
+        (Widening::new(widths.narrow, widths.stride), Vec::<Beam>::new(), 0);
     let (mut left, mut charged) = (EACH.saturating_mul(does.len()).saturating_add(SOME), Charged::new(meter));
     let mut unasked = 0;
     while let Some(&(item, returns)) = events.get(at) {
-        if at == saved.len() * STRIDE {
+        if at == saved.len() * widths.stride {
             let mut best = Beam::default();
-            beam.iter().take(NARROW).for_each(|one| best.add(one, |_, _| Some(())));
+            beam.iter().take(widths.narrow).for_each(|one| best.add(one, |_, _| Some(())));
             saved.push(best);
         }
         let (slot, width) = (flight.slot(item), widening.width(at));
@@ -143,7 +146,7 @@ pub(super) fn order(line: &Timeline, does: &[Does], has_priorities: bool, meter:
         left = left.checked_sub(rated)?;
         unasked += rated;
         if unasked > POLL {
-            let states = NARROW * saved.len() + next.states.capacity() + more.states.capacity();
+            let states = widths.narrow * saved.len() + next.states.capacity() + more.states.capacity();
             let bytes =
                 states * (size_of::<State>() + 4 * flight.row_length()) + trail.bytes() + 32 * does.len();
             meter
@@ -156,11 +159,14 @@ pub(super) fn order(line: &Timeline, does: &[Does], has_priorities: bool, meter:
             trail.collect(states.map(|state| &mut state.last));
         }
         if beam.states.is_empty() {
-            (width < WIDEST).then_some(())?;
-            let back = widening.fail(at - 1) / STRIDE;
-            events[back * STRIDE..at].iter().rev().for_each(|&(item, returns)| flight.undo(item, returns));
+            (width < widths.widest).then_some(())?;
+            let back = widening.fail(at - 1) / widths.stride;
+            events[back * widths.stride..at]
+                .iter()
+                .rev()
+                .for_each(|&(item, returns)| flight.undo(item, returns));
             saved.truncate(back + 1);
-            (beam, at) = (saved[back].clone(), back * STRIDE);
+            (beam, at) = (saved[back].clone(), back * widths.stride);
         }
     }
     Some(trail.steps(beam.states[0].last))

@@ -48,17 +48,17 @@ mod operations;
 
 use super::super::timeline::{NONE, Timeline};
 use super::side::{Side, Taken};
-use super::{Does, Found};
+use super::{Does, Found, Widths};
 use crate::engine::total_order::interval_search::usage::UsageTable;
 use crate::limits::Meter;
 use operations::Queue;
 use tribunal_base::sort::Sort;
 
 /// Which dequeue took which enqueue. `None` if finding out takes too much work.
-pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
+pub(super) fn pair(line: &Timeline, does: &[Does], widths: Widths, meter: &Meter) -> Option<Found> {
     let queue = Queue::new(line, does)?;
     let mut search = Search::new(&queue);
-    search.run(true, meter).or_else(|_| search.run(false, meter)).ok()
+    search.run(true, widths, meter).or_else(|_| search.run(false, widths, meter)).ok()
 }
 
 /// The operations that were taken.

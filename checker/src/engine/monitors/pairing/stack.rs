@@ -46,7 +46,7 @@ mod places;
 mod sets;
 
 use super::super::timeline::{NONE, Timeline};
-use super::{Does, Found, spare_values};
+use super::{Beams, Does, Found, spare_values};
 use crate::bits::{has, without};
 use crate::engine::heuristic::Widening;
 use crate::engine::total_order::interval_search::usage::{UNUSED, UsageTable};
@@ -60,12 +60,9 @@ const EACH: usize = 1 << 9;
 const SOME: usize = 1 << 16;
 /// The most operations in flight at a time.
 const SLOTS: usize = 64;
-/// The greatest width of the beam, and how many returns it goes back at first.
-const WIDEST: usize = if cfg!(test) { 4 } else { 64 };
-const STRIDE: usize = if cfg!(test) { 2 } else { 32 };
 
 /// Which pop took which push. `None` if finding out takes too much work.
-pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Found> {
+pub(super) fn pair(line: &Timeline, does: &[Does], beams: &Beams, meter: &Meter) -> Option<Found> {
     let spare = spare_values(does)?;
     let at_once = at_once(line, does);
     let mut is_set_aside = vec![false; does.len()];
@@ -77,7 +74,7 @@ pub(super) fn pair(line: &Timeline, does: &[Does], meter: &Meter) -> Option<Foun
         line.events().filter(|event| !is_set_aside[event.1 as usize]).collect();
 
     for is_beam in [true, false] {
-        let mut pass = Pass::new(line, does, &spare, meter);
+        let mut pass = Pass::new(line, does, &spare, beams, meter);
         match pass.run(&events, is_beam).ok()? {
             None => return Some(Found::Pairs([pass.pairs()?, at_once].concat())),
             Some(stuck) if pass.is_exact => return Some(Found::Stuck(stuck)),
@@ -141,6 +138,7 @@ struct Pass<'a> {
     does: &'a [Does],
     /// The values that a pop without a recorded result can have taken, ascending.
     spare: &'a [u32],
+    beams: &'a Beams,
     meter: &'a Meter,
     charged: Charged<'a>,
     width: usize,
@@ -163,11 +161,18 @@ struct Pass<'a> {
 }
 
 impl<'a> Pass<'a> {
-    fn new(line: &'a Timeline, does: &'a [Does], spare: &'a [u32], meter: &'a Meter) -> Self {
+    fn new(
+        line: &'a Timeline,
+        does: &'a [Does],
+        spare: &'a [u32],
+        beams: &'a Beams,
+        meter: &'a Meter,
+    ) -> Self {
         Self {
             line,
             does,
             spare,
+            beams,
             meter,
             charged: Charged::new(meter),
             width: usize::MAX,
@@ -187,7 +192,8 @@ impl<'a> Pass<'a> {
 
     /// Settles everything. Returns the first item that cannot return, if there is one.
     fn run(&mut self, events: &[(u32, u32, bool)], is_beam: bool) -> Result<Option<u32>, Stop> {
-        let (mut widening, mut at) = (Widening::new(1, STRIDE), 0);
+        let widths = self.beams.stack;
+        let (mut widening, mut at) = (Widening::new(widths.narrow, widths.stride), 0);
         while let Some(&(rank, item, is_return)) = events.get(at) {
             at += 1;
             self.look()?;
@@ -221,7 +227,7 @@ impl<'a> Pass<'a> {
             self.narrow(&mut after);
             self.now = self.gather(after);
             if self.now.is_empty() {
-                if self.is_exact || self.width >= WIDEST {
+                if self.is_exact || self.width >= widths.widest {
                     return Ok(Some(item));
                 }
                 at = self.go_back(widening.fail(self.returns.len() - 1));

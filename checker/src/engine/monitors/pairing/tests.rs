@@ -1,6 +1,6 @@
 use super::super::timeline::Timeline;
 use super::super::{assumed, containers};
-use super::{Found, pair};
+use super::{BEAMS, Beams, Found, Widths, pair_with};
 use crate::engine::total_order::answer::Answer;
 use crate::evidence::{Certificate, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
@@ -13,6 +13,14 @@ use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
 const MODEL: Model = Model::Linearizable;
+
+/// With these, short histories make a beam go back, widen and give up.
+const NARROW: Beams = Beams {
+    queue: Widths { narrow: 1, widest: 1 << 8, stride: 2 },
+    stack: Widths { narrow: 1, widest: 4, stride: 2 },
+    cleared: 1,
+    counts: Widths { narrow: 1, widest: 1 << 10, stride: 4 },
+};
 
 /// A removal that returned in this way has no recorded result.
 const UNRECORDED: u8 = 8;
@@ -81,12 +89,17 @@ fn recorded(kind: SpecKind, mut raws: Vec<Raw>) -> History {
 }
 
 fn agrees(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
+    agrees_with(kind, history, &NARROW)?;
+    agrees_with(kind, history, &BEAMS)
+}
+
+fn agrees_with(kind: SpecKind, history: &History, beams: &Beams) -> Result<(), TestCaseError> {
     let ops: Vec<OpId> = history.ops().collect();
     let line = Timeline::new(history, MODEL, &ops).expect("few");
     let mut decoder = Decoder::new(history);
     let options = NaiveOptions { spec: Some(kind), ..NaiveOptions::default() };
     let is_consistent = judge(history, MODEL, &options).expect("it fits").is_consistent();
-    let view = match pair(&mut decoder, kind, &line, &Meter::unlimited()) {
+    let view = match pair_with(&mut decoder, kind, &line, beams, &Meter::unlimited()) {
         // The beam search refutes nothing, but it must find the views of these short histories.
         None if matches!(kind, SpecKind::Queue | SpecKind::Stack) => panic!("few are in flight"),
         None | Some(Found::Stuck(_)) => {
@@ -133,7 +146,7 @@ fn many_lost_pops_clear_the_way_at_once() {
     let (bottom, last) = ((true, 2, 0, (0, 0), 7, None), (false, 0, 29, (0, 0), 7, None));
     let history = recorded(SpecKind::Stack, pushes.chain(lost).chain([bottom, last]).collect());
     let line = Timeline::new(&history, MODEL, &history.ops().collect::<Vec<_>>()).expect("few");
-    let found = pair(&mut Decoder::new(&history), SpecKind::Stack, &line, &Meter::unlimited());
+    let found = pair_with(&mut Decoder::new(&history), SpecKind::Stack, &line, &NARROW, &Meter::unlimited());
     assert!(matches!(&found, Some(Found::Pairs(pairs)) if pairs.len() == 31), "{found:?}");
 }
 

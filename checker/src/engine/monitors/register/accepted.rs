@@ -34,11 +34,17 @@ use std::hint::select_unpredictable;
 use std::ops::Range;
 use std::sync::OnceLock;
 
-/// With this many operations, a thread's work takes longer than handing it over.
-const MANY: usize = if cfg!(test) { 4 } else { 1 << 16 };
+/// How the work is divided, in operations.
+#[derive(Clone, Copy)]
+struct Sizes {
+    /// With this many, a thread's work takes longer than handing it over.
+    many: usize,
+    block: usize,
+    /// The zones of a period are sorted within the nearest cache.
+    period: usize,
+}
 
-/// The operations of a block.
-const BLOCK: usize = if cfg!(test) { 2 } else { 1 << 10 };
+const SIZES: Sizes = Sizes { many: 1 << 16, block: 1 << 10, period: 1 << 11 };
 
 /// Places end here. Negative numbers and values that are not numbers map to this bound or above.
 const NOWHERE: u64 = 1 << 62;
@@ -53,6 +59,10 @@ enum Unsaid {
 
 /// True if a quick check shows that the history is linearizable as registers. False proves nothing.
 pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
+    accepts_with(history, SIZES, meter)
+}
+
+fn accepts_with(history: &History, sizes: Sizes, meter: &Meter) -> bool {
     let Some(ops) = history.singles() else { return false };
     let initial: Vec<Value> =
         (0..history.key_count()).map(|key| history.initial(KeyId::from_index(key))).collect();
@@ -70,10 +80,11 @@ pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
     if !has_room || (0..ops.len()).all(|op| ops.outcome(op) == Outcome::Fail) {
         return false;
     }
-    let team = Team::new(ops.len() < MANY);
+    let team = Team::new(ops.len() < sizes.many);
     let first_write = ops.function.iter().position(|&function| function == Function::Write);
     let are_interned = first_write.is_some_and(|op| ops.value[op].interned().is_some());
-    let judged = |from: &[u64]| Table { ops: &ops, initial: &initial, from, are_interned }.judge(&team);
+    let judged =
+        |from: &[u64]| Table { ops: &ops, initial: &initial, from, are_interned, sizes }.judge(&team);
     let mut from = vec![0_u64; initial.len()];
     match judged(&from) {
         Ok(()) => true,
@@ -111,6 +122,7 @@ struct Table<'a> {
     initial: &'a [Value],
     from: &'a [u64],
     are_interned: bool,
+    sizes: Sizes,
 }
 
 /// What one member finds in one phase.
@@ -132,10 +144,10 @@ impl Table<'_> {
     /// Succeeds if each zone is valid by itself, and conflicts neither with another zone of its key nor with the reads of the initial
     /// value.
     fn judge(&self, team: &Team) -> Result<(), Unsaid> {
-        let periods = Periods::new(self.ops.start);
+        let periods = Periods::new(self.ops.start, self.sizes.period);
         let (blocks, stretches, runs) = (team.places(), team.places(), team.places());
         let reach = |member| {
-            let own = team.share(member, self.ops.len().div_ceil(BLOCK));
+            let own = team.share(member, self.ops.len().div_ceil(self.sizes.block));
             Ok(own.map(|block| self.reach(block)).collect::<Vec<_>>())
         };
         let stretch = |member: usize| {
@@ -173,7 +185,7 @@ impl Table<'_> {
     }
 
     fn block(&self, block: usize) -> Range<usize> {
-        block * BLOCK..self.ops.len().min((block + 1) * BLOCK)
+        block * self.sizes.block..self.ops.len().min((block + 1) * self.sizes.block)
     }
 
     /// [`NOWHERE`] or more if the operation's value has none.
@@ -305,8 +317,9 @@ mod tests {
         assert!(accepted * 4 > consistent && consistent > accepted, "{accepted} of {consistent}");
     }
 
+    /// Divides even a short history among threads, blocks and periods.
     fn yes(history: &History) -> bool {
-        accepts(history, &Meter::unlimited())
+        accepts_with(history, Sizes { many: 4, block: 2, period: 2 }, &Meter::unlimited())
     }
 
     #[test]

@@ -23,10 +23,15 @@ const CONTAINERS: [Usage; 5] = [
     (OrderedSet, &["add", "poll-last", "last"]),
     (OrderedSet, &["add", "add", "poll-first", "first"]),
 ];
-const BOTH_ENDS: Usage = (Deque, &["push-back", "push-front", "pop-back", "pop-front", "peek-front"]);
+pub(crate) const BOTH_ENDS: Usage =
+    (Deque, &["push-back", "push-front", "pop-back", "pop-front", "peek-front"]);
 
 /// A run with unique values. About `overlap` calls are in flight, `lost` percent time out, and `wrong` percent find any value.
-fn run((kind, names): Usage, [length, overlap, lost, wrong]: [u64; 4], random: &mut Random) -> History {
+pub(crate) fn run(
+    (kind, names): Usage,
+    [length, overlap, lost, wrong]: [u64; 4],
+    random: &mut Random,
+) -> History {
     let definition = kind.definition().unwrap();
     let (mut builder, mut held) = (HistoryBuilder::new(), Vec::new());
 

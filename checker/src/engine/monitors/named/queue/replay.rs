@@ -7,9 +7,6 @@ use super::{Clause, NONE, Repair};
 use std::collections::VecDeque;
 use std::ops::Range;
 
-/// The least length of a stretch.
-const SHORT: usize = if cfg!(test) { 2 } else { 128 };
-
 /// What the last replay met.
 #[derive(Default)]
 pub(super) struct Stretches {
@@ -36,7 +33,8 @@ impl Repair<'_> {
         // A clear has effects on values that are no longer in the queue, so nothing is skipped then.
         if stretches.all.is_empty() || !self.clears.is_empty() {
             let longest = self.states.iter().map(|state| state.0.unsigned_abs() as usize).max().unwrap_or(0);
-            stretches.length = SHORT.max(if self.clears.is_empty() { longest / 8 } else { self.order.len() });
+            stretches.length =
+                self.least_stretch.max(if self.clears.is_empty() { longest / 8 } else { self.order.len() });
             stretches.all = vec![(Vec::new(), true); self.order.len().div_ceil(stretches.length)];
         }
         let mut held: VecDeque<u32> = (0..self.all.initial).collect();

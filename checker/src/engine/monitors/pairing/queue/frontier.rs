@@ -5,7 +5,7 @@
 //! operations of unknown outcome. At a dead end it goes back a little, and keeps more ([`Widening`]). Only a pass that has kept
 //! all states can show that there is no order.
 
-use super::{Found, Search, Side, State, Step};
+use super::{Found, Search, Side, State, Step, Widths};
 use crate::engine::heuristic::Widening;
 use crate::engine::total_order::interval_search::trail::{START, Trail};
 use crate::limits::{Charged, Meter, Stop};
@@ -14,10 +14,6 @@ use tribunal_base::sort::Sort;
 /// A pass may keep this many states for each dequeue, and this many more.
 const COMPLETE: (usize, usize) = (1 << 11, 1 << 16);
 const BEAM: (usize, usize) = (1 << 6, 1 << 19);
-/// The least and the greatest width of the beam, and the dequeues between two places to go back to.
-const NARROW: usize = if cfg!(test) { 1 } else { 8 };
-const WIDEST: usize = NARROW << 8;
-const STRIDE: usize = if cfg!(test) { 2 } else { 32 };
 /// The use of an operation of unknown outcome costs as much as an operation that is this many places out of order.
 const UNKNOWN: i64 = 64;
 
@@ -31,20 +27,21 @@ type Successor = (State, u32, Step);
 
 impl Search<'_> {
     /// Serves all dequeues. A beam that has left states out and finds no order ends with [`Stop::Budget`].
-    pub(super) fn run(&mut self, is_beam: bool, meter: &Meter) -> Result<Found, Stop> {
+    pub(super) fn run(&mut self, is_beam: bool, widths: Widths, meter: &Meter) -> Result<Found, Stop> {
         let queue = self.queue;
         let steps = (queue.dequeues.len() + queue.empty.len()) as usize;
         let (mut trail, mut frontier) = (Trail::default(), vec![(State::default(), START)]);
         let (mut next, mut found, mut room) = (Vec::new(), Vec::new(), Default::default());
-        let (mut widening, mut saved) = (Widening::new(NARROW, STRIDE), Vec::<Vec<(State, u32)>>::new());
+        let (mut widening, mut saved) =
+            (Widening::new(widths.narrow, widths.stride), Vec::<Vec<(State, u32)>>::new());
         let (mut step, mut is_exact) = (0, true);
         let (each, some) = if is_beam { BEAM } else { COMPLETE };
         let mut left = each.saturating_mul(steps).saturating_add(some);
         let (mut charged, mut unasked) = (Charged::new(meter), 0);
         let sides: usize = [&queue.enqueues, &queue.dequeues, &queue.empty].map(Side::bytes).iter().sum();
         while step < steps {
-            if is_beam && step == saved.len() * STRIDE {
-                saved.push(frontier.iter().copied().take(NARROW).collect());
+            if is_beam && step == saved.len() * widths.stride {
+                saved.push(frontier.iter().copied().take(widths.narrow).collect());
             }
             next.clear();
             for (at, &(state, reached)) in frontier.iter().enumerate() {
@@ -63,11 +60,11 @@ impl Search<'_> {
                 if is_exact {
                     return Ok(Found::Stuck(self.stuck(&frontier)));
                 }
-                (width < WIDEST).then_some(()).ok_or(Stop::Budget)?;
-                let back = widening.fail(step) / STRIDE;
+                (width < widths.widest).then_some(()).ok_or(Stop::Budget)?;
+                let back = widening.fail(step) / widths.stride;
                 saved.truncate(back + 1);
                 frontier.clone_from(&saved[back]);
-                step = back * STRIDE;
+                step = back * widths.stride;
                 continue;
             }
             if is_beam {
@@ -86,7 +83,7 @@ impl Search<'_> {
             step += 1;
             if unasked > POLL {
                 meter.spend(std::mem::take(&mut unasked))?;
-                let states = next.capacity() + frontier.capacity() + NARROW * saved.len();
+                let states = next.capacity() + frontier.capacity() + widths.narrow * saved.len();
                 charged.now(sides + states * size_of::<Successor>() + trail.bytes() + self.usage.bytes())?;
             }
         }

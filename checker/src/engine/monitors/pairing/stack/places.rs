@@ -10,8 +10,6 @@ use rustc_hash::FxHashMap;
 
 /// The most values above a place that an operation finds below the top.
 const DEEP: usize = 400;
-/// For each unit of width, this many lost pops may clear the way of one removal.
-const CLEARED: usize = if cfg!(test) { 1 } else { 6 };
 
 /// A removal that finds its place.
 #[derive(Clone, Copy)]
@@ -62,7 +60,7 @@ impl Pass<'_> {
         after: &mut Vec<Possible>,
     ) -> Result<(), Stop> {
         let place = (set, rank, true, settled);
-        let lost = self.width.saturating_mul(CLEARED).saturating_add(settled.lost as usize);
+        let lost = self.width.saturating_mul(self.beams.cleared).saturating_add(settled.lost as usize);
         after.extend(self.remove(Removal { call, value, lost }, place, &mut FxHashMap::default(), 0)?);
         if value == NONE {
             return Ok(());

@@ -8,9 +8,6 @@ use crate::history::NEVER;
 use std::ops::Range;
 use tribunal_base::sort::Sort;
 
-/// The operations of a period. Its zones are sorted within the nearest cache.
-const PERIOD: usize = if cfg!(test) { 2 } else { 1 << 11 };
-
 /// The zone of a value.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Zone {
@@ -41,8 +38,8 @@ pub(super) struct Sorted {
 }
 
 impl Periods {
-    pub(super) fn new(calls: &[i64]) -> Self {
-        let mut cuts: Vec<i64> = calls.iter().step_by(PERIOD).map(|call| call.saturating_mul(2)).collect();
+    pub(super) fn new(calls: &[i64], length: usize) -> Self {
+        let mut cuts: Vec<i64> = calls.iter().step_by(length).map(|call| call.saturating_mul(2)).collect();
         cuts.sort_by_rank();
         Self(cuts)
     }
@@ -134,7 +131,7 @@ mod tests {
             let conflict = |a: &Zone, b: &Zone| a.key == b.key && a.first < b.last && b.first < a.last;
             let expected = (0..all.len()).all(|at| !all[..at].iter().any(|other| conflict(other, &all[at])));
 
-            let periods = Periods::new(&calls);
+            let periods = Periods::new(&calls, 2);
             let sort = |list: &Vec<_>| periods.sort(list.iter().map(zone).collect(), |_| true).unwrap();
             let sorted: Vec<Sorted> = lists.iter().map(sort).collect();
             let (sorted, cut) = (sorted.iter().collect::<Vec<_>>(), cut.index(periods.len()));
