@@ -11,6 +11,7 @@ mod heuristic;
 mod impossible;
 mod judgement;
 mod labelling;
+mod linearizable;
 mod monitors;
 mod procedures;
 mod profile;
@@ -19,14 +20,16 @@ mod related;
 mod release;
 mod replicated;
 mod scope;
+mod sequential;
 mod solver;
 #[doc(hidden)]
 pub mod stream;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod total_order;
 mod violates;
 mod weaken;
+mod work;
 
 #[doc(hidden)]
 pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};

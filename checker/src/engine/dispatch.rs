@@ -3,9 +3,10 @@
 use super::extensions::{isolation, protocols, versioned};
 use super::judgement::{CheckError, Judgement, Options};
 use super::reads_from::{self, Table};
-use super::related::{self, convergence, staleness};
+use super::related::{self, buffered, convergence, staleness};
 use super::scope::{Scope, fits};
-use super::{causal, client_centric, release, replicated, total_order};
+use super::total_order::Subject;
+use super::{causal, client_centric, linearizable, release, replicated, sequential};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;
@@ -85,14 +86,15 @@ pub(super) fn follow(plan: Plan<'_>, request: Request<'_>) -> Result<Judgement, 
 fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError> {
     let &Task { ref history, model, spec, family, .. } = task;
     let (Request { options, saved, .. }, meter) = (request, request.meter());
+    let saving = &request.meter().saving(saved);
+    let subject = Subject { history, kind: spec, model, meter: saving };
     let of_verdict = |(verdict, method)| Judgement::new(model, spec, verdict, method);
 
     match family {
         Family::Plain => match route(model, spec) {
-            Route::Linearizable | Route::Sequential => {
-                total_order::decide(history, model, spec, &meter.saving(saved)).map(of_verdict)
-            }
-            Route::Registers(table) => solve_registers(table, task, options, &meter.saving(saved)),
+            Route::Linearizable => linearizable::decide(subject, &linearizable::BUDGETS).map(of_verdict),
+            Route::Sequential => sequential::decide(subject, &sequential::BUDGETS).map(of_verdict),
+            Route::Registers(table) => solve_registers(table, task, options, saving),
             Route::Replicated => replicated::judge(history, model, spec, options, &meter),
             Route::Convergence => convergence::judge(history, spec, options),
             Route::Staleness => staleness::judge(history, model, spec, options, &meter),
@@ -101,10 +103,12 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
         Family::Store(store) => versioned::judge(store, history, model, options),
         Family::Log(log) => Ok(versioned::judge_log(log, model, options)),
         Family::Stream(stream) => Ok(versioned::judge_stream(stream, history, model, options)),
-        Family::Buffered => total_order::decide_buffered(history, spec, &meter.saving(saved)).map(of_verdict),
+        Family::Buffered => buffered::decide(subject, &linearizable::BUDGETS).map(of_verdict),
         Family::Versioned => versioned::judge_counted(history, model, spec, &meter).map(of_verdict),
-        Family::Levels => total_order::decide_plain(history, model, spec, &meter).map(of_verdict),
-        Family::Isolation(level) => isolation::judge(history, model, level, spec, options, saved, &meter),
+        Family::Levels => {
+            linearizable::decide(Subject { meter: &meter, ..subject }, &linearizable::BUDGETS).map(of_verdict)
+        }
+        Family::Isolation(level) => isolation::judge(history, model, level, spec, saved, &meter),
     }
 }
 
@@ -201,7 +205,7 @@ fn solve_by_supposing(task: &Task<'_>, request: Request<'_>) -> Result<Judgement
         Verdict::Consistent(witness) => Some(witness),
         _ => None,
     };
-    if let Some(witness) = total_order::guess(history, find_witness) {
+    if let Some(witness) = linearizable::in_doubt::guess(history, find_witness) {
         return Ok(Judgement { verdict: Verdict::Consistent(witness), ..judgement });
     }
 
@@ -213,6 +217,7 @@ fn solve_by_supposing(task: &Task<'_>, request: Request<'_>) -> Result<Judgement
             ..judgement
         });
     }
-    let (verdict, method) = total_order::decide_plain(history, model, spec, &request.meter())?;
+    let subject = Subject { history, kind: spec, model, meter: &request.meter() };
+    let (verdict, method) = linearizable::decide(subject, &linearizable::BUDGETS)?;
     Ok(Judgement::new(model, spec, verdict, method))
 }

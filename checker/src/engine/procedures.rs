@@ -1,6 +1,6 @@
 //! The engine's procedures by name, for users who want to know how an answer was found, or what it costs without one of them.
 //!
-//! The tables in `strategy.rs` of `total_order/`, `reads_from/` and `isolation/` say when each one runs.
+//! The table of each model says when they run.
 
 /// A procedure that answers some questions, and leaves the others to later procedures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,7 +64,7 @@ pub const PROCEDURES: &[Procedure] = &[
         "each value put in once, and known results of what takes",
     ),
     procedure("direct-calls", "types whose calls go by name, in one pass", "few states at a time"),
-    procedure("direct-queue", "queues, by four forbidden patterns", "each value put in once"),
+    procedure("direct-queue", "queues, from the front to the back", "each value put in once"),
     procedure("direct-stack", "stacks, from the bottom up", "each value put in once"),
     procedure(
         "direct-list",

@@ -1,5 +1,6 @@
 //! The models beside the six of the core: processor, cache and slow, eventual, the bounds of staleness, and lost writes after crashes.
 
+pub(super) mod buffered;
 mod cache;
 pub(super) mod convergence;
 mod eventual;

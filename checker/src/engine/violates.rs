@@ -4,10 +4,10 @@ use super::check::check_for;
 use super::dispatch::{Route, route};
 use super::judgement::Options;
 use super::reads_from;
-use super::related::staleness;
+use super::related::{buffered, staleness};
 use super::scope::Scope;
-use super::solver;
-use super::total_order;
+use super::total_order::Subject;
+use super::{linearizable, sequential, work};
 use crate::history::History;
 use crate::limits::{Meter, Purpose};
 use crate::model::Model;
@@ -59,20 +59,22 @@ pub(crate) fn violates_briefly(
     };
     let history = &*history;
     let meter = &Meter::start(&options.limits).for_purpose(purpose);
+    let subject = Subject { history, kind: spec, model, meter };
 
     in_pool(options.limits.threads, || match family {
-        Family::Buffered => total_order::violates_buffered(history, spec, meter),
-        Family::Levels => total_order::violates_levels(history, spec, meter),
+        Family::Buffered => buffered::violates(subject, &linearizable::BUDGETS),
+        Family::Levels => linearizable::violates(subject, &linearizable::BUDGETS),
         Family::Plain => match route(model, spec) {
-            Route::Linearizable | Route::Sequential => total_order::violates(history, model, spec, meter),
+            Route::Linearizable => linearizable::violates(subject, &linearizable::BUDGETS),
+            Route::Sequential => sequential::violates(subject, &sequential::BUDGETS),
             Route::Staleness if spec == SpecKind::Register => (staleness::violates(history, model, meter), 0),
             Route::Registers(table) if spec == SpecKind::Register => {
                 let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
                 let holds = reads_from::verdict(table, scope, meter);
 
                 // Saturation counts its work too, but the shrinker has paid for that by the operation.
-                let searched = meter.worked().saturating_sub(solver::STEP * history.len() as u64);
-                (holds.ok().map(|holds| !holds), searched / solver::SHRINKING_STEP)
+                let searched = meter.worked().saturating_sub(work::SOLVER_STEP * history.len() as u64);
+                (holds.ok().map(|holds| !holds), searched / work::SHRINKING_STEP)
             }
             _ => (None, 0),
         },

@@ -5,7 +5,7 @@ mod counts;
 mod run;
 mod strategy;
 
-use crate::engine::judgement::{CheckError, Judgement, Options};
+use crate::engine::judgement::{CheckError, Judgement};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{Function, History, Mixer, OpId, Outcome};
 use crate::isolation::{
@@ -17,7 +17,7 @@ use crate::spec::SpecKind;
 use crate::verdict::{Unknown, Verdict};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use strategy::{GUESSES, Question};
+use strategy::{BUDGETS, Budgets, Question};
 use tribunal_transactions::engine::{Memory, Stop as Ended, Verdict as Found};
 
 /// Checks a history against a level.
@@ -26,31 +26,43 @@ pub(crate) fn judge(
     model: Model,
     level: Level,
     spec: SpecKind,
-    options: &Options,
     saved: Option<&Arc<SavedSearches>>,
     meter: &Meter,
 ) -> Result<Judgement, CheckError> {
+    judge_within(history, model, level, spec, saved, meter, &BUDGETS)
+}
+
+fn judge_within(
+    history: &History,
+    model: Model,
+    level: Level,
+    spec: SpecKind,
+    saved: Option<&Arc<SavedSearches>>,
+    meter: &Meter,
+    budgets: &Budgets,
+) -> Result<Judgement, CheckError> {
+    let has_timeout = meter.left().is_some();
     let by_rows = |work| {
         let has_answer = |found: &Result<(Bridge, Found), _>| !matches!(found, Ok((_, Found::Unknown(_))));
         search_by("search-of-transactions", has_answer, || counts::judge(history, level, meter, work))
     };
     let is_counted = has_counts(history);
     if is_counted && (!counts_fit(history, level) || Prepared::of(history).is_err()) {
-        let (bridge, found) = by_rows(options.limits.timeout.is_none().then_some(GUESSES))?;
+        let (bridge, found) = by_rows((!has_timeout).then_some(budgets.guesses))?;
         return Ok(judgement(history, model, spec, &bridge, found, meter));
     }
     let ready = Prepared::of(history)?;
     let bridge = &ready.bridge;
     let running = saved.map(|searches| (Running::begin(searches, name(history, model, spec)), &**searches));
     let memory = &Search { running, meter, held: AtomicUsize::new(0) };
-    let (trial, has_timeout) =
-        (&ready.trial().for_purpose(meter.purpose()), options.limits.timeout.is_some());
-    let found = strategy::decide(&Question { history, bridge, trial, level, has_timeout, memory, meter });
+    let trial = &ready.trial().for_purpose(meter.purpose());
+    let found =
+        strategy::decide(&Question { history, bridge, trial, level, has_timeout, budgets, memory, meter });
     // A counter does not tell which count is wrong.
     let is_vague = matches!(&found, Found::Violated(one) if matches!(one.proof, Proof::Core { .. }) || one.key.is_some_and(|key| is_count(history, key)));
     if is_counted
         && is_vague
-        && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(GUESSES / 16))
+        && let Ok((bridge, found @ Found::Violated(_))) = by_rows(Some(budgets.guesses / 16))
     {
         return Ok(judgement(history, model, spec, &bridge, found, meter));
     }

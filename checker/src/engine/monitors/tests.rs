@@ -4,11 +4,12 @@
 //! `TRIBUNAL_CASES` sets the number of histories per data type.
 
 mod coarse;
-mod ends;
-mod random;
+pub(super) mod ends;
+pub(super) mod random;
 
-use crate::engine::total_order::search_alone;
-use crate::engine::{Options, check};
+use crate::engine::Options;
+use crate::engine::linearizable::search_alone;
+use crate::engine::tests::small::check;
 use crate::evidence::{Certificate, Refutation};
 use crate::history::History;
 use crate::limits::{Limits, Stop};

@@ -2,7 +2,7 @@
 //!
 //! # Problem
 //! A history has one stale read. Is it causal, or processor consistent? If values repeat, that is hard to decide, although [one
-//! order](crate::engine::total_order::nearly) explains nearly all of the history.
+//! order](crate::engine::linearizable::nearly) explains nearly all of the history.
 //!
 //! # Algorithm
 //! The operations are replayed in that order. Each process knows a prefix of the writes to each key, and reads the last write of
@@ -24,8 +24,8 @@
 //! O(n k) for n operations on k keys.
 
 use crate::engine::finding::{Finding, MOST_ENTRIES};
+use crate::engine::linearizable;
 use crate::engine::scope::Scope;
-use crate::engine::total_order;
 use crate::engine::weaken::weaken;
 use crate::evidence::{ReadsFrom, View, Witness};
 use crate::history::{Function, History, OpId, Outcome, ProcessId, Value};
@@ -48,7 +48,9 @@ pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, 
     if scope.keep.is_some() || !history.is_timed() || model.is_synchronised() || room > ROOM || has_cas() {
         return Ok(None);
     }
-    let Some(order) = total_order::nearly(history, meter) else { return meter.check().map(|()| None) };
+    let Some(order) = linearizable::nearly::order(history, meter, &linearizable::BUDGETS) else {
+        return meter.check().map(|()| None);
+    };
     let Some(replay) = Replay::new(history).run(&order) else { return Ok(None) };
     let witness = match model {
         _ if !scope.evidence => Some(Witness::Omitted),

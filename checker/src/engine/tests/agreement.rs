@@ -1,7 +1,7 @@
 //! The polynomial algorithms, the search and the definitions must agree.
 
-use crate::engine::dispatch::{Route, route};
-use crate::engine::reads_from::{Question, Table, assume, decide, rows, with_core};
+use super::small::{self, table};
+use crate::engine::reads_from::{Question, assume, decide, rows, with_core};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::engine::{CheckError, Labelling, Options, check};
@@ -120,16 +120,6 @@ pub(super) fn models() -> Vec<Model> {
             && !model.is_stale_view() && !model.is_one_writer()
     });
     plain.chain(Guarantees::sets().map(Model::Session)).collect()
-}
-
-/// The table of a model, with budgets under which short histories reach the procedures for long ones.
-pub(super) fn table(model: Model) -> Table {
-    let Route::Registers(&(mut table)) = route(model, SpecKind::Register) else {
-        panic!("{model} has no such table")
-    };
-    table.budgets.few_counters = 4;
-    table.budgets.most_in_views = 1 << 7;
-    table
 }
 
 pub(super) fn show(history: &History) -> String {
@@ -335,7 +325,7 @@ fn agrees(history: &History, model: Model) -> Option<bool> {
     let consistent = matches!(certificate, Certificate::Witness(_));
     assert_eq!(naive.is_consistent(), consistent, "{model}: {certificate:?}\n{}", show(history));
 
-    let scope = Scope { first_epoch: 1 << 11, ..Scope::new(history, model) };
+    let scope = small::scope(history, model);
     let small = decide(&table(model), scope, &Meter::unlimited()).expect("no limits").evidence;
     assert_eq!(small.is_ok(), consistent, "{model} with small budgets\n{}", show(history));
     let small = small.map_or_else(Certificate::Refutation, Certificate::Witness);

@@ -1,10 +1,12 @@
 //! The solver alone against the definitions, and the procedures that follow a timeline against the solver.
 
-use super::agreement::{Random, Recipe, models, random, show, table};
+use super::agreement::{Random, Recipe, models, random, show};
+use super::small::{self, table};
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::Question;
 use crate::engine::scope::Scope;
-use crate::engine::total_order::schedule;
+use crate::engine::sequential::schedule;
+use crate::engine::total_order::answer::Answer;
 use crate::engine::{Options, check, solver};
 use crate::evidence::{Certificate, View, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
@@ -43,7 +45,7 @@ fn holds_by_definition(history: &History, model: Model) -> bool {
 
 /// Compares the solver with the definition, also on the operations that it blames. Returns the verdict.
 fn solves(history: &History, model: Model) -> bool {
-    let (scope, meter) = (Scope { first_epoch: 1 << 11, ..Scope::new(history, model) }, &Meter::unlimited());
+    let (scope, meter) = (small::scope(history, model), &Meter::unlimited());
     let evidence = solver::decide(scope, &scope.registers(meter).unwrap(), meter).unwrap().evidence;
     let (holds, message) = (evidence.is_ok(), format!("{model}: {evidence:?}\n{}", show(history)));
     assert_eq!(holds, holds_by_definition(history, model), "{message}");
@@ -177,8 +179,9 @@ fn by_timeline(scope: Scope<'_>, registers: &Registers) -> Option<Finding> {
     }
 
     Some(match schedule::decide(scope.history, registers, meter).ok()? {
-        Ok(order) => Finding::holds(Witness::View(order)),
-        Err(culprits) => Finding::suspects(culprits),
+        Answer::Open(..) => return None,
+        Answer::Order(order) => Finding::holds(Witness::View(order)),
+        Answer::Conflict(culprits) => Finding::suspects(culprits),
     })
 }
 
@@ -235,7 +238,7 @@ fn the_culprits_of_the_schedule_are_a_violated_history() {
     for _ in 0..cases(300, 3000) {
         let history = simulate(Store { operations: 30, faults: 20, cas: 60, ..CORRECT }, &mut numbers);
         let registers = Scope::new(&history, Model::Sequential).registers(meter).unwrap();
-        let Ok(Err(culprits)) = schedule::decide(&history, &registers, meter) else { continue };
+        let Ok(Answer::Conflict(culprits)) = schedule::decide(&history, &registers, meter) else { continue };
 
         let part = history.subset(&crate::sort::sorted(culprits, |op| op), &[]);
         let verdict = check(&part, Model::Sequential, &Options::default()).unwrap().verdict;
