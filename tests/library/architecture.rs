@@ -247,6 +247,17 @@ fn one_stage_reads_the_features_of_a_recording() {
 }
 
 #[test]
+fn the_engine_is_the_same_in_tests_and_on_every_thread() {
+    let parts =
+        ["checker/src/engine", "checker/src/problem", "checker/src/minimise", "checker/transactions/src"];
+    assert_never_names(
+        &parts,
+        &["cfg!(test)", "cfg!(not(test))", "thread_local!"],
+        "pass budgets or a purpose",
+    );
+}
+
+#[test]
 fn one_module_shifts_the_bits_of_sets() {
     let root = workspace().join("checker/src/engine");
     let mut found = Vec::new();

@@ -12,7 +12,6 @@ use clap::Args;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use tribunal_checker::limits::Purpose;
 use tribunal_formats::{Format, Recording, WriteError, write};
 
 // The arguments of `convert`.

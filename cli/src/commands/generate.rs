@@ -10,7 +10,6 @@ use crate::report::{Exit, count};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use tribunal_checker::history::NEVER;
-use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_corpus::{Generate, Generated, Values, Violation, generate, generate_losing, generate_own};

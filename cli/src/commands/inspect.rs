@@ -14,7 +14,6 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::history::{Clock, Datum, History, Outcome};
-use tribunal_checker::limits::Purpose;
 use tribunal_checker::spec::infer;
 use tribunal_formats::{FormatError, Guess, Inspection, ReadOptions, Term, inspect, read_path};
 use tribunal_pipeline::{coverage, signs};

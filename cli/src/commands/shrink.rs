@@ -20,7 +20,6 @@ use std::sync::Arc;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{Options, violates};
 use tribunal_checker::history::{History, OpId};
-use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{SpecKind, infer};

@@ -10,7 +10,6 @@ use super::ownership::{HEAD, Purpose, may_replace};
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Seek, Write};
 use std::path::{Path, PathBuf};
-use tribunal_checker::limits::Purpose;
 
 /// A longer chain of links counts as a loop.
 const LINKS: usize = 40;

@@ -10,7 +10,6 @@ use crate::heads::Heads;
 use crate::paths::is_an_input;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
-use tribunal_checker::limits::Purpose;
 
 /// Where results go.
 pub(crate) struct Output<'a> {

@@ -9,7 +9,6 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
 use std::path::Path;
 use std::sync::LazyLock;
-use tribunal_checker::limits::Purpose;
 
 /// What a file is written for. Reports can be made again, so any output may replace one. Users write histories and mappings in
 /// the same formats as we do, so only their like may replace those.

@@ -6,7 +6,6 @@ use crate::paths::{is_same, resolve};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use tribunal_checker::limits::Purpose;
 
 /// What SQLite appends to the name of a database for its other files.
 const SIDE_FILES: [&str; 4] = ["", "-wal", "-shm", "-journal"];

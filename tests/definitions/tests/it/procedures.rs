@@ -57,6 +57,21 @@ const LONG: &[(&str, &str)] = &[
     ("-n 600 -p 4 -k 8 --untimed -m fifo --values 30", "fifo"),
     ("-n 600 -p 3 -k 4 --untimed -m sequential", "sequential"),
     ("-n 100 -p 10 -k 3 --untimed -m fifo --values 8", "sequential"),
+    ("-n 40 -p 3 --spec set", "causal"),
+    ("-n 40 -p 3", "eventual"),
+];
+
+/// The same, for each procedure that needs the source of each read, and so counts as saturation.
+const KNOWN_SOURCES: &[(&str, &str)] = &[
+    ("-n 20 -p 3 -k 2", "fifo"),
+    ("-n 20 -p 3 -k 2", "causal-weak"),
+    ("-n 150 -p 40 -k 20", "client-centric"),
+    ("-n 20 -p 3 -k 2", "read-your-writes"),
+    ("-n 20 -p 3 -k 2", "monotonic-reads+monotonic-writes"),
+    ("-n 20 -p 3 -k 2 -m release", "release"),
+    ("-n 20 -p 3 -k 2", "cache"),
+    ("-n 20 -p 3 -k 2", "slow"),
+    ("-n 20 -p 3 -k 2", "processor"),
 ];
 
 /// The verdict, and the procedures that were used for it.
@@ -276,18 +291,31 @@ fn long_queues_and_lost_writes_need_no_search() {
     }
 }
 
+fn generated((asked, model): &(&str, &'static str)) -> (String, &'static str) {
+    let is_coarse = asked.starts_with("coarse ");
+    let args = asked.trim_start_matches("coarse ").split(' ');
+    let args = ["tribunal", "generate", "--seed", "5"].into_iter().chain(args);
+    let (mut text, mut errors) = (Vec::new(), Vec::new());
+    let code = tribunal::cli::run(args, std::io::empty(), &mut text, &mut errors);
+    assert_eq!(code, 0, "{asked}: {}", String::from_utf8_lossy(&errors));
+    let text = String::from_utf8(text).expect("it prints text");
+    (if is_coarse { coarse(&text) } else { text }, *model)
+}
+
+#[test]
+fn the_result_and_the_trace_name_the_same_procedure() {
+    for (text, model) in KNOWN_SOURCES.iter().map(generated) {
+        let history =
+            read_bytes(text.as_bytes(), "case", &ReadOptions::new()).unwrap().remove(0).history.unwrap();
+        let method = answer(&history, Model::from_name(model).unwrap(), &Options::default()).unwrap().method;
+
+        assert!(judged(&text, model, &[]).1.contains(method), "{model}: {method}");
+        assert_eq!(judged(&text, model, &["saturation"]).1, ["search-of-views"].into(), "{model}");
+    }
+}
+
 #[test]
 fn each_procedure_can_be_left_out() {
-    let generated = |(asked, model): &(&str, &'static str)| {
-        let is_coarse = asked.starts_with("coarse ");
-        let args = asked.trim_start_matches("coarse ").split(' ');
-        let args = ["tribunal", "generate", "--seed", "5"].into_iter().chain(args);
-        let (mut text, mut errors) = (Vec::new(), Vec::new());
-        let code = tribunal::cli::run(args, std::io::empty(), &mut text, &mut errors);
-        assert_eq!(code, 0, "{asked}: {}", String::from_utf8_lossy(&errors));
-        let text = String::from_utf8(text).expect("it prints text");
-        (if is_coarse { coarse(&text) } else { text }, *model)
-    };
     let seen = Mutex::new(BTreeSet::new());
     let named = ["deque", "latch", "barrier"].map(|spec| (longer(&mut Random(1), spec), "linearizable"));
     // No set of these additions gives an odd sum, and only a search of all sets shows that.
@@ -299,7 +327,14 @@ fn each_procedure_can_be_left_out() {
         json!({ "process": 1, "f": "read", "value": 0, "version": 0, "start": 3, "end": 4 }),
     ];
     let versions = (stale.map(|line| format!("{line}\n")).concat(), "sequential");
-    LONG.par_iter().map(generated).chain(named).chain([sums, versions]).for_each(|(text, model)| {
+    let applied = [
+        json!({ "process": 0, "f": "write", "value": 1, "replica": "A" }),
+        json!({ "replica": "A", "log": [0] }),
+    ];
+    let logs = (applied.map(|line| format!("{line}\n")).concat(), "client-centric");
+
+    let histories = LONG.par_iter().chain(KNOWN_SOURCES).map(generated);
+    histories.chain(named).chain([sums, versions, logs]).for_each(|(text, model)| {
         let (verdict, asked) = judged(&text, model, &[]);
         assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");
         for &name in

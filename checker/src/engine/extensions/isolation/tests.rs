@@ -6,7 +6,7 @@ use crate::engine::{Options, check};
 use crate::evidence::Certificate;
 use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome};
 use crate::isolation::Level;
-use crate::limits::Procedures;
+use crate::limits::{Meter, Procedures};
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::testing::{history, of_kind};
@@ -36,7 +36,8 @@ fn holds(history: &History, model: Model) -> bool {
     let holds = is_consistent(history, model, spec, check(history, model, &options).unwrap().verdict);
 
     if let Model::Isolation(level) = model {
-        let judgement = judge_within(history, model, level, spec, &options, None, &SEARCH_LAST).unwrap();
+        let judgement =
+            judge_within(history, model, level, spec, None, &Meter::unlimited(), &SEARCH_LAST).unwrap();
         assert_eq!(is_consistent(history, model, spec, judgement.verdict), holds, "{model}");
     }
     holds

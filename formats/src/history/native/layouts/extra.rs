@@ -1,7 +1,6 @@
 //! The fields of a plain line that its operation does not store.
 
 use super::Field;
-use tribunal_checker::limits::Purpose;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(in crate::history::native) struct Extra {

@@ -5,7 +5,6 @@ use crate::history::native::line::Draft;
 use crate::json::{Scanner, Token};
 use crate::ledger::Record;
 use std::ops::Range;
-use tribunal_checker::limits::Purpose;
 use tribunal_history::history::{Datum, OpId, Outcome, Value};
 
 impl Draft<'_> {
