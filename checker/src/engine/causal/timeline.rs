@@ -1,6 +1,7 @@
 //! fifo and causal (CM) where reads-from is known and there is no cas: every process's view as a [window] of one timeline.
 //! The cost does not grow with the number of processes that have ended.
 
+mod graph;
 mod trace;
 mod window;
 
@@ -14,9 +15,10 @@ use crate::limits::{Charged, Stop};
 use crate::model::Model;
 use crate::problem::reads_from::{INITIAL, Kind, Moments, Registers, Timeline};
 use crate::sync;
+use graph::Graph;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use trace::trace;
-use window::{Link, Window, links};
+use window::Window;
 
 /// Windows with more entries than this are omitted from a witness.
 const MOST_IN_WINDOWS: usize = 4 * MOST_ENTRIES;
@@ -24,10 +26,10 @@ const MOST_IN_WINDOWS: usize = 4 * MOST_ENTRIES;
 /// Decides the scope's model, which is fifo or causal.
 pub(crate) fn decide(Question { table, scope, registers, meter }: Question<'_>) -> Found {
     let mut memory = Charged::new(meter);
-    memory.now(registers.len() * Timeline::BYTES)?;
+    memory.now(registers.len() * (Timeline::BYTES + Graph::BYTES))?;
 
     let views = Views::new(scope, registers);
-    if views.is_causal && !views.timeline.is_acyclic {
+    if views.graph.is_causal && !views.timeline.is_acyclic {
         return causal_cycle(registers, meter).map(Some);
     }
 
@@ -45,10 +47,10 @@ pub(crate) fn decide(Question { table, scope, registers, meter }: Question<'_>) 
                 }));
             }
 
-            let length = window.placed().len();
+            let length = window.range.len();
             let is_kept = scope.wants_witness()
                 && entries.fetch_add(length, Ordering::Relaxed) + length <= MOST_IN_WINDOWS;
-            Ok(is_kept.then(|| window.placed().iter().rev().copied().collect()))
+            Ok(is_kept.then(|| window.view()))
         },
     );
 
@@ -66,7 +68,7 @@ pub(super) fn conflicts(
     Question { scope, registers, meter, .. }: Question<'_>,
 ) -> Result<Vec<Vec<u32>>, Stop> {
     let views = Views::new(scope, registers);
-    if views.is_causal && !views.timeline.is_acyclic {
+    if views.graph.is_causal && !views.timeline.is_acyclic {
         return Ok(Vec::new());
     }
 
@@ -89,8 +91,7 @@ enum Failure {
 struct Views<'a> {
     registers: &'a Registers,
     timeline: Timeline,
-    links: Vec<Link>,
-    is_causal: bool,
+    graph: Graph,
     /// The chains that have reads.
     readers: Vec<usize>,
 }
@@ -104,15 +105,14 @@ impl<'a> Views<'a> {
 
         Self {
             registers,
-            links: links(&timeline, is_causal),
+            graph: Graph::new(registers, &timeline, is_causal),
             timeline,
-            is_causal,
             readers: (0..chains.len()).filter(reads).collect(),
         }
     }
 
     fn window(&self) -> Window<'_> {
-        Window::new(&self.timeline, &self.links, self.is_causal)
+        Window::new(&self.timeline, &self.graph)
     }
 
     /// The places of a reader's reads.
@@ -155,7 +155,7 @@ impl<'a> Views<'a> {
             places.extend(&writes[writes.partition_point(|&write| write < start + window.len() as u32)..]);
             view(reader, &places)
         });
-        if self.is_causal {
+        if self.graph.is_causal {
             Witness::Causal { views, reads_from: reads_from(registers) }
         } else {
             Witness::Views(views)
@@ -167,7 +167,7 @@ impl<'a> Views<'a> {
         let registers = self.registers;
         let precedes = |write: u32, read: u32| {
             registers.chains.ordered(write, read)
-                || self.is_causal && explain::find_path(registers, write, read).is_some()
+                || self.graph.is_causal && explain::find_path(registers, write, read).is_some()
         };
 
         for &read in nodes.iter().filter(|&&node| registers.source(node) == INITIAL) {

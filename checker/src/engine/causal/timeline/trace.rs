@@ -15,6 +15,7 @@ pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
     let mut trace = Trace { registers, window, holders, nodes: Vec::new(), held: Vec::new() };
     trace.follow(&trace.deadlock());
 
+    let freed_by = trace.successors(window.placed().rev());
     let mut justified = FxHashSet::default();
     while let Some(place) = trace.held.pop() {
         if !justified.insert(place) {
@@ -24,10 +25,10 @@ pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
         trace.meet(trace.holders[&place]);
         if !trace.is_own(place) {
             let next = |&later: &u32| {
-                (!trace.is_own(later)).then(|| trace.source_or(later, window.slot(later).freed_by))
+                (!trace.is_own(later)).then(|| trace.source_or(later, freed_by[trace.index(later)]))
             };
             let path: Vec<u32> = std::iter::once(place)
-                .chain(std::iter::successors(Some(window.slot(place).freed_by), next))
+                .chain(std::iter::successors(Some(freed_by[trace.index(place)]), next))
                 .collect();
             trace.follow(&path);
         }
@@ -63,24 +64,30 @@ impl Trace<'_> {
         self.holders.get(&place).map_or(successor, |&read| self.window.timeline.step(read).source)
     }
 
-    /// Steps of which each waits for the next. The last is the first again, or an initial value.
-    fn deadlock(&self) -> Vec<u32> {
-        let window = self.window;
-        let mut is_left = vec![true; window.range.len()];
-        for &place in window.placed() {
-            is_left[self.index(place)] = false;
-        }
-
-        let mut successors = vec![NONE; window.range.len()];
-        let mut place = NONE;
-        for left in window.range.clone().filter(|&place| is_left[self.index(place)]) {
-            place = left;
-            for predecessor in window.predecessors(left, self.is_own(left)) {
-                if window.range.contains(&predecessor) {
-                    successors[self.index(predecessor)] = left;
+    /// For each step of the window, the last of these steps that it directly precedes.
+    fn successors(&self, among: impl Iterator<Item = u32>) -> Vec<u32> {
+        let mut successors = vec![NONE; self.window.range.len()];
+        for place in among {
+            for predecessor in self.window.predecessors(place, self.is_own(place)) {
+                if self.window.range.contains(&predecessor) {
+                    successors[self.index(predecessor)] = place;
                 }
             }
         }
+        successors
+    }
+
+    /// Steps of which each waits for the next. The last is the first again, or an initial value.
+    fn deadlock(&self) -> Vec<u32> {
+        let window = self.window;
+        let mut is_left = window.is_past();
+        for place in window.placed() {
+            is_left[self.index(place)] = false;
+        }
+
+        let mut left = window.range.clone().filter(|&place| is_left[self.index(place)]);
+        let successors = self.successors(left.clone());
+        let mut place = left.next_back().expect("the construction is stuck");
 
         let mut path = Vec::new();
         while window.range.contains(&place) && std::mem::take(&mut is_left[self.index(place)]) {
@@ -107,7 +114,7 @@ impl Trace<'_> {
             self.meet(last);
             self.held.extend((at + 1 < runs.len()).then_some(last));
 
-            if !self.window.is_causal {
+            if !self.window.graph.is_causal {
                 let reads = run.windows(2).filter(|pair| timeline.step(pair[1]).previous != pair[0]);
                 reads.for_each(|pair| self.meet(pair[1]));
             } else if first != last {

@@ -18,53 +18,11 @@
 //! Correct: a free write to a key that is not held can be moved to the end of any order of the remaining steps, and so can a free
 //! source. The reads have only one order. So the construction fails only if there is no view.
 //!
-//! Complexity: linear in the window, which spans the life of the process and the staleness of its reads.
+//! Complexity: linear in the past of the reads within the window, which spans the life of the process and the staleness of its reads.
 
+use super::graph::{Graph, Node, SPARE};
 use crate::problem::reads_from::{NONE, Timeline};
 use std::ops::Range;
-use tribunal_base::threads;
-
-/// What the views of all processes need of a step. Each of them passes over the steps, so this is as small as it can be.
-#[derive(Clone, Copy)]
-pub(super) struct Link {
-    /// Their places, or [`NONE`].
-    predecessors: [u32; 2],
-    /// The key that it writes. Reads have a key that is never held.
-    key: u32,
-}
-
-/// The links of a timeline, in the causal order or in program order.
-pub(super) fn links(timeline: &Timeline, is_causal: bool) -> Vec<Link> {
-    let no_key = timeline.initial_versions().len() as u32;
-
-    threads::tabulate(timeline.steps.len(), |place| {
-        let step = &timeline.steps[place];
-        Link {
-            predecessors: [step.previous, if is_causal { step.cause } else { NONE }],
-            key: if step.kind.writes() { step.key } else { no_key },
-        }
-    })
-}
-
-/// The position of a step in its window. All steps outside share the one after the last, so that the loops need no branch for them.
-#[derive(Clone, Copy)]
-struct Offset(usize);
-
-impl Offset {
-    #[inline]
-    fn of(place: u32, range: &Range<u32>) -> Self {
-        Self(place.wrapping_sub(range.start).min(range.end - range.start) as usize)
-    }
-}
-
-/// What is known about a step of the window.
-#[derive(Clone, Copy, Default)]
-pub(super) struct Slot {
-    /// The number of its successors that are not placed. A read of the process counts one more until it is placed.
-    successors: u32,
-    /// The successor that was placed last.
-    pub(super) freed_by: u32,
-}
 
 /// A step that became free while a read held its key.
 #[derive(Clone, Copy)]
@@ -89,34 +47,39 @@ struct Hold {
 /// Builds views, and reuses its memory from one to the next.
 pub(super) struct Window<'a> {
     pub(super) timeline: &'a Timeline,
-    links: &'a [Link],
-    /// Whether the reads of other processes order the writes, too.
-    pub(super) is_causal: bool,
+    pub(super) graph: &'a Graph,
     /// The places of the process's reads, ascending.
     pub(super) reads: Vec<u32>,
     pub(super) range: Range<u32>,
-    slots: Vec<Slot>,
+    /// By node: how many of them are not placed. A read of the process counts itself, and so does a spare node.
+    successors: Vec<u32>,
     /// By key.
     holds: Vec<Option<Hold>>,
     pub(super) waits: Vec<Wait>,
-    /// The placed steps, the last of the view first. The free ones follow, and then room for all others and one more.
-    queue: Vec<u32>,
-    free: Range<usize>,
+    /// The steps that were found and are not counted yet. Later, those that are free and not placed.
+    pending: Vec<Node>,
+    /// The reads and what precedes them in the window, as pieces of chains.
+    past: Vec<Range<u32>>,
+    /// Pieces of the past, the last of the view first.
+    placed: Vec<Range<u32>>,
 }
 
 impl<'a> Window<'a> {
-    pub(super) fn new(timeline: &'a Timeline, links: &'a [Link], is_causal: bool) -> Self {
+    pub(super) fn new(timeline: &'a Timeline, graph: &'a Graph) -> Self {
+        let mut successors = vec![0; (timeline.len() + SPARE) as usize];
+        successors[timeline.len() as usize..].fill(1);
+
         Self {
             timeline,
-            links,
-            is_causal,
+            graph,
             reads: Vec::new(),
             range: 0..0,
-            slots: Vec::new(),
+            successors,
             holds: vec![None; timeline.initial_versions().len() + 1],
             waits: Vec::new(),
-            queue: Vec::new(),
-            free: 0..0,
+            pending: Vec::new(),
+            past: Vec::new(),
+            placed: Vec::new(),
         }
     }
 
@@ -137,9 +100,7 @@ impl<'a> Window<'a> {
 
         loop {
             let is_ordered = self.reorder(start..end);
-            for &read in &self.reads {
-                self.holds[timeline.step(read).key as usize] = None;
-            }
+            self.reset(is_ordered);
 
             if is_ordered || start <= earliest {
                 return is_ordered;
@@ -148,75 +109,115 @@ impl<'a> Window<'a> {
         }
     }
 
-    /// The placed steps, the last of the view first.
-    pub(super) fn placed(&self) -> &[u32] {
-        &self.queue[..self.free.start]
+    /// The places of the placed steps, in the order of the view.
+    pub(super) fn placed(&self) -> impl DoubleEndedIterator<Item = u32> {
+        self.placed.iter().rev().cloned().flatten().map(|node| self.timeline.places[node as usize])
     }
 
-    pub(super) fn slot(&self, place: u32) -> Slot {
-        self.slots[Offset::of(place, &self.range).0]
+    /// The window in the order of the view. What precedes no read comes last.
+    pub(super) fn view(&self) -> Vec<u32> {
+        let others = self.range.clone().zip(self.is_past()).filter(|&(_, is_past)| !is_past);
+        self.placed().chain(others.map(|(place, _)| place)).collect()
+    }
+
+    /// For each step of the window, whether it is a read of the process or precedes one.
+    pub(super) fn is_past(&self) -> Vec<bool> {
+        let mut is_past = vec![false; self.range.len()];
+        for node in self.past.iter().cloned().flatten() {
+            is_past[(self.timeline.places[node as usize] - self.range.start) as usize] = true;
+        }
+        is_past
     }
 
     /// The predecessors of a step in the view, or [`NONE`].
     pub(super) fn predecessors(&self, place: u32, is_own: bool) -> [u32; 2] {
         let step = self.timeline.step(place);
-        if is_own { [step.previous, step.cause] } else { self.links[place as usize].predecessors }
+        [step.previous, if self.graph.is_causal || is_own { step.cause } else { NONE }]
+    }
+
+    fn node(&self, place: u32) -> Node {
+        Node(self.timeline.step(place).node)
+    }
+
+    /// The source of a read of the process, unless the graph has it already.
+    fn own_cause(&self, read: u32) -> Option<Node> {
+        let cause = self.timeline.step(read).cause;
+        (!self.graph.is_causal && self.range.contains(&cause)).then(|| self.node(cause))
     }
 
     fn reorder(&mut self, range: Range<u32>) -> bool {
-        self.queue.resize(self.queue.len().max(range.len() + 1), NONE);
         self.range = range;
         self.waits.clear();
-        self.count_successors();
+        self.past.clear();
+        self.placed.clear();
 
-        for at in (0..self.reads.len()).rev() {
-            if !self.place_read(self.reads[at]) {
-                return false;
-            }
-            while let Some((write, hold)) = self.place_until_held() {
-                self.meet_hold(write, hold);
-            }
-        }
-        self.free.start == self.range.len()
+        self.count_successors();
+        (0..self.reads.len()).rev().all(|at| self.place_read(self.reads[at]))
+            && total(&self.placed) == total(&self.past)
     }
 
-    /// Counts the successors of the steps that precede a read of the process. The other steps are placed: they come last.
-    fn count_successors(&mut self) {
-        let range = &self.range.clone();
-        self.slots.clear();
-        self.slots.resize(range.len() + 1, Slot::default());
-        let (slots, queue) = (&mut self.slots[..], &mut self.queue[..]);
-
-        // The steps outside never become free.
-        slots[range.len()].successors = 1;
+    /// Prepares for the next window. If all steps were placed, the counters have gone back by themselves.
+    fn reset(&mut self, is_ordered: bool) {
         for &read in &self.reads {
-            slots[Offset::of(read, range).0].successors += 1;
-            slots[Offset::of(self.timeline.step(read).cause, range).0].successors +=
-                u32::from(!self.is_causal);
+            self.holds[self.timeline.step(read).key as usize] = None;
         }
 
-        let mut placed = 0;
-        for (place, link) in range.clone().zip(&self.links[range.start as usize..range.end as usize]).rev() {
-            if slots[Offset::of(place, range).0].successors == 0 {
-                queue[placed] = place;
-                placed += 1;
-                continue;
+        if !is_ordered {
+            for node in self.past.iter().cloned().flatten().map(Node) {
+                self.successors[node.index()] = 0;
+                self.successors[self.graph.links[node.index()].cause.index()] = 0;
             }
-            for predecessor in link.predecessors {
-                slots[Offset::of(predecessor, range).0].successors += 1;
+            self.successors[self.timeline.len() as usize..].fill(1);
+        }
+    }
+
+    /// Finds the past of the reads, and counts the successors in it.
+    fn count_successors(&mut self) {
+        for at in (0..self.reads.len()).rev() {
+            for node in self.own_cause(self.reads[at]).into_iter().chain([self.node(self.reads[at])]) {
+                if count(&mut self.successors[node.index()]) {
+                    self.pending.push(node);
+                }
+            }
+            while let Some(node) = self.next_pending() {
+                self.count_chain(node);
             }
         }
-        self.free = placed..placed;
+    }
+
+    /// Adds a step to the past, and those before it in its chain that are new.
+    #[inline]
+    fn count_chain(&mut self, last: Node) {
+        let (links, successors) = (&self.graph.links[..], &mut self.successors[..]);
+        let (range, mut node) = (self.range.clone(), last);
+
+        loop {
+            let link = links[node.index()];
+            if count(&mut successors[link.cause.index()]) {
+                self.pending.push(link.cause);
+            }
+            if !range.contains(&link.previous) || !count(&mut successors[node.index() - 1]) {
+                return self.past.push(node.0..last.0 + 1);
+            }
+            node = Node(node.0 - 1);
+        }
+    }
+
+    /// Skips the causes that lie before the window.
+    #[inline]
+    fn next_pending(&mut self) -> Option<Node> {
+        std::iter::from_fn(|| self.pending.pop())
+            .find(|node| self.timeline.places[node.index()] >= self.range.start)
     }
 
     /// Places the next read of the process, if it is free and its key is not held for another version.
     fn place_read(&mut self, read: u32) -> bool {
-        assert!(self.free.is_empty(), "a read is placed only when nothing else can be");
-        if self.slot(read).successors > 1 {
+        assert!(self.pending.is_empty(), "a read is placed only when nothing else can be");
+        let (step, node) = (self.timeline.step(read), self.node(read));
+        if self.successors[node.index()] > 1 {
             return false;
         }
 
-        let step = self.timeline.step(read);
         let hold =
             self.holds[step.key as usize].get_or_insert(Hold { read, version: step.source, last_wait: None });
         if hold.version != step.source {
@@ -224,77 +225,82 @@ impl<'a> Window<'a> {
             return false;
         }
 
-        self.set_free(read);
-        if !self.is_causal {
-            self.free.end =
-                release(step.cause, read, &self.range, &mut self.slots, &mut self.queue, self.free.end);
+        // The read is freed last, and so placed first.
+        for freed in self.own_cause(read).into_iter().chain([node]) {
+            if release(&mut self.successors[freed.index()]) {
+                self.pending.push(freed);
+            }
         }
+        self.place_free_steps();
         true
     }
 
-    /// Places free steps. It stops before a write whose key is held.
-    fn place_until_held(&mut self) -> Option<(u32, Hold)> {
-        let (range, mut free) = (&self.range.clone(), self.free.clone());
-        let (slots, queue, holds) = (&mut self.slots[..], &mut self.queue[..], &self.holds[..]);
-
-        while !free.is_empty() {
-            let place = queue[free.start];
-            let link = self.links[place as usize];
-            if let Some(hold) = holds[link.key as usize] {
-                self.free = free;
-                return Some((place, hold));
-            }
-
-            free.start += 1;
-            for predecessor in link.predecessors {
-                free.end = release(predecessor, place, range, slots, queue, free.end);
+    fn place_free_steps(&mut self) {
+        while let Some(node) = self.next_pending() {
+            if let Some((write, hold)) = self.place_chain(node) {
+                self.meet_hold(write, hold);
             }
         }
-
-        self.free = free;
-        None
     }
 
-    /// The first free step ends the hold if it is the read's source. Otherwise it waits for that.
-    fn meet_hold(&mut self, write: u32, hold: Hold) {
-        let key = self.links[write as usize].key as usize;
+    /// Places a free step, and those before it in its chain that become free. It stops at a write whose key is held.
+    #[inline]
+    fn place_chain(&mut self, last: Node) -> Option<(Node, Hold)> {
+        let (links, holds, successors) = (&self.graph.links[..], &self.holds[..], &mut self.successors[..]);
+        let (range, mut node) = (self.range.clone(), last);
 
-        if hold.version == write {
+        loop {
+            let link = links[node.index()];
+            if let Some(hold) = holds[link.key as usize] {
+                self.placed.push(node.0 + 1..last.0 + 1);
+                return Some((node, hold));
+            }
+
+            if release(&mut successors[link.cause.index()]) {
+                self.pending.push(link.cause);
+            }
+            if !range.contains(&link.previous) || !release(&mut successors[node.index() - 1]) {
+                self.placed.push(node.0..last.0 + 1);
+                return None;
+            }
+            node = Node(node.0 - 1);
+        }
+    }
+
+    /// A free write ends the hold if it is the read's source. Otherwise it waits for that.
+    fn meet_hold(&mut self, write: Node, hold: Hold) {
+        let (place, key) =
+            (self.timeline.places[write.index()], self.graph.links[write.index()].key as usize);
+
+        if hold.version == place {
             self.holds[key] = None;
             let mut next = hold.last_wait;
             while let Some(wait) = next.map(|id| self.waits[id.0 as usize]) {
-                self.set_free(wait.place);
+                self.pending.push(self.node(wait.place));
                 next = wait.previous;
             }
+            self.pending.push(write);
         } else {
             self.holds[key] = Some(Hold { last_wait: Some(WaitId(self.waits.len() as u32)), ..hold });
-            self.waits.push(Wait { place: write, held_by: hold.read, previous: hold.last_wait });
-            self.free.end -= 1;
-            self.queue.swap(self.free.start, self.free.end);
+            self.waits.push(Wait { place, held_by: hold.read, previous: hold.last_wait });
         }
-    }
-
-    fn set_free(&mut self, place: u32) {
-        self.queue[self.free.end] = place;
-        self.free.end += 1;
     }
 }
 
-/// Notes that a successor of a step is placed, and returns the new end of the queue. Whether the step becomes free cannot be
-/// predicted, so it is written there in any case.
-#[inline]
-fn release(
-    place: u32,
-    successor: u32,
-    range: &Range<u32>,
-    slots: &mut [Slot],
-    queue: &mut [u32],
-    end: usize,
-) -> usize {
-    let slot = &mut slots[Offset::of(place, range).0];
-    slot.successors -= 1;
-    slot.freed_by = successor;
+fn total(pieces: &[Range<u32>]) -> usize {
+    pieces.iter().map(Range::len).sum()
+}
 
-    queue[end] = place;
-    end + usize::from(slot.successors == 0)
+/// Counts a successor. Returns whether it is the first.
+#[inline]
+fn count(successors: &mut u32) -> bool {
+    *successors += 1;
+    *successors == 1
+}
+
+/// Notes that a successor is placed. Returns whether it was the last.
+#[inline]
+fn release(successors: &mut u32) -> bool {
+    *successors -= 1;
+    *successors == 0
 }
