@@ -4,13 +4,14 @@
 //! A value may be the first of those that are left if two things hold. Its insertion is called before any operation on another value
 //! returns. And it can be out before the first operation that found another value returns. Take such a value until none is left.
 //!
-//! Each operation that found nothing takes a cell that no value covers. The values that can be out by then go before it, and the
+//! Each operation that found nothing takes a cell that no value covers, a *cut*. The values that can be out by then go before it, and the
 //! others after it. Then every operation takes the first cell that this order allows.
 //!
 //! # Why it is correct
 //! The first value of a legal order meets both conditions, so values of which none does are in conflict. Otherwise an operation waits
 //! only for calls that the conditions put before its return, or for the cell of an operation that found nothing. Its value does not
-//! cover that cell and cannot be out by then, so all operations on the value return later.
+//! cover that cell and cannot be out by then, so all operations on the value return later. For the same reason no value after a
+//! cut keeps one before it from being the first.
 //!
 //! # Complexity
 //! O(n log n): the values are sorted by each bound of the conditions, and each of these lists is walked once.
@@ -19,7 +20,6 @@ use super::super::NONE;
 use super::conflict::Conflict;
 use super::layers::Placed;
 use super::lifetimes::{Lifetimes, ValueId};
-use crate::sort;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use tribunal_base::csr::Csr;
@@ -27,11 +27,7 @@ use tribunal_base::sort::Sort;
 
 /// A legal order, or the values that have none. `empty` has the cells of the operations that found nothing, ascending.
 pub(super) fn place(all: &Lifetimes<'_>, empty: &[Placed]) -> Result<Vec<u32>, Conflict> {
-    let mut values = front_to_back(all)?;
-    sort::by_key(&mut values, |value| {
-        let out = all.covered(value).end;
-        empty.partition_point(|&(cell, _)| cell < out) as u32
-    });
+    let values = front_to_back(all, empty)?;
 
     let mut placed = Vec::with_capacity(all.line.op.len());
     let mut empty = empty.iter().copied().peekable();
@@ -58,7 +54,7 @@ pub(super) fn place(all: &Lifetimes<'_>, empty: &[Placed]) -> Result<Vec<u32>, C
 }
 
 /// The values in an order that meets both conditions. Where there is a choice, the insertion that was called first goes first.
-fn front_to_back(all: &Lifetimes<'_>) -> Result<Vec<ValueId>, Conflict> {
+fn front_to_back(all: &Lifetimes<'_>, empty: &[Placed]) -> Result<Vec<ValueId>, Conflict> {
     debug_assert!(all.values.is_sorted_by_key(|of| of.insert_call));
 
     let mut by_return = Remaining::new(all, |value| all[value].first_return);
@@ -66,7 +62,8 @@ fn front_to_back(all: &Lifetimes<'_>) -> Result<Vec<ValueId>, Conflict> {
         first_finder(all, value).map_or(NONE, |item| all.line.ret[item as usize])
     });
     let mut by_exit = Remaining::new(all, |value| all.covered(value).end);
-    // The values that can be out before any value is found. They meet the second condition.
+    let mut cuts = empty.iter().map(|&(cell, _)| cell).peekable();
+    // The values that can be out by the next cut, and before any value is found. They meet the second condition.
     let mut candidates = BinaryHeap::new();
     let mut is_taken = vec![false; all.values.len()];
     let mut order = Vec::with_capacity(all.values.len());
@@ -74,7 +71,14 @@ fn front_to_back(all: &Lifetimes<'_>) -> Result<Vec<ValueId>, Conflict> {
     while let Some((first_return, oldest)) = by_return.first(&is_taken)
         && let Some((first_found, urgent)) = by_finder.first(&is_taken)
     {
-        while let Some(value) = by_exit.pop_before(first_found, &is_taken) {
+        if candidates.is_empty()
+            && let Some((out, _)) = by_exit.first(&is_taken)
+        {
+            while cuts.next_if(|&cut| cut < out).is_some() {}
+        }
+
+        let after_cut = cuts.peek().map_or(NONE, |cut| cut + 1);
+        while let Some(value) = by_exit.pop_before(first_found.min(after_cut), &is_taken) {
             candidates.push(Reverse(value));
         }
 
@@ -93,7 +97,7 @@ fn front_to_back(all: &Lifetimes<'_>) -> Result<Vec<ValueId>, Conflict> {
             },
         };
 
-        debug_assert!(!is_taken[next.index()]);
+        debug_assert!(!is_taken[next.index()] && all.covered(next).end < after_cut);
         is_taken[next.index()] = true;
         order.push(next);
     }
