@@ -11,9 +11,9 @@ mod unknown;
 pub(crate) use near::nearly;
 pub(crate) use unknown::{Called, Means};
 
-use near::distance;
 use rustc_hash::FxHashMap;
 use std::sync::LazyLock;
+use strsim::levenshtein;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Function, OperationLevel, Outcome};
 use tribunal_history::spec::SpecKind;
@@ -322,10 +322,10 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
     let wanted = plain(name);
     let near = |function: &&Function| {
         function.name().len() > 2
-            && distance(&wanted, function.name()) <= if wanted.len() < 5 { 1 } else { 2 }
+            && levenshtein(&wanted, function.name()) <= if wanted.len() < 5 { 1 } else { 2 }
     };
     let mut nearest: Vec<_> = Function::ALL.iter().filter(near).collect();
-    nearest.sort_by_rank_of(|function| distance(&wanted, function.name()));
+    nearest.sort_by_rank_of(|function| levenshtein(&wanted, function.name()));
     nearest.truncate(2);
     let types = |function: Function| {
         let has = |kind: &&SpecKind| kind.functions().contains(&function);

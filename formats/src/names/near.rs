@@ -1,6 +1,7 @@
 //! Hints for names that are nearly right.
 
 use super::{Member, plain};
+use strsim::levenshtein;
 
 /// A hint for a missing member: which of these names is nearly one of its names.
 #[cold]
@@ -8,25 +9,11 @@ pub(crate) fn nearly<'a>(member: Member, mut names: impl Iterator<Item = &'a str
     let near = |name: &&str| {
         let name = plain(name);
         let allowed = if name.len() < 5 { 1 } else { 2 };
-        let is_near = |own: &&str| own.len() > 2 && distance(&name, own) <= allowed;
+        let is_near = |own: &&str| own.len() > 2 && levenshtein(&name, own) <= allowed;
         Member::called(&name).is_none() && member.names().iter().any(is_near)
     };
     let found = names.find(near)?;
     Some(format!("is it \"{}\"? Then call it \"{}\"", crate::error::shorten(found), member.name()))
-}
-
-/// How many letters must be changed, inserted or deleted to turn one name into the other.
-pub(super) fn distance(a: &str, b: &str) -> usize {
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, from) in a.bytes().enumerate() {
-        let mut corner = std::mem::replace(&mut row[0], i + 1);
-        for (j, to) in b.bytes().enumerate() {
-            let change = corner + usize::from(from != to);
-            corner = row[j + 1];
-            row[j + 1] = change.min(corner + 1).min(row[j] + 1);
-        }
-    }
-    row[b.len()]
 }
 
 #[cfg(test)]
