@@ -98,6 +98,11 @@ impl<'a> Window<'a> {
             end = end.max(read + 1).max(if version < timeline.len() { version + 1 } else { 0 });
         }
 
+        // A window with all sources is never tried twice, which is worth a few more steps.
+        if earliest < start && start - earliest <= (end - start) / 4 {
+            start = earliest;
+        }
+
         loop {
             let is_ordered = self.reorder(start..end);
             self.reset(is_ordered);
