@@ -229,6 +229,21 @@ fn timelines_give_evidence_that_holds() {
     assert!(verdicts.as_flattened().iter().all(|&count| count >= 5), "{verdicts:?}");
 }
 
+#[test]
+fn the_first_wrong_read_of_a_process_is_blamed() {
+    let history =
+        testing::history("A: W(x)1 W(x)2 W(y)1 W(y)2 W(z)1 W(z)2\nB: R(x)2 R(x)1 R(y)2 R(y)1 R(z)2 R(z)1");
+
+    for model in [Model::Causal, Model::Fifo] {
+        let verdict = check(&history, model, &Options::default()).unwrap().verdict;
+        let Verdict::Violated(refutation) = verdict else { panic!("{verdict:?}") };
+        assert!(
+            refutation.named().iter().all(|&op| history.micro(op).key() == history.micro(OpId(0)).key()),
+            "{refutation:?}"
+        );
+    }
+}
+
 /// A cas of unknown outcome need not have happened, unless one of its readers is blamed with it.
 #[test]
 fn the_culprits_of_the_schedule_are_a_violated_history() {

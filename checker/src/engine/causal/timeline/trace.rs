@@ -9,8 +9,28 @@ use crate::engine::reads_from::saturation::explain;
 use crate::problem::reads_from::{NONE, Registers};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The nodes from which it follows that the window's process has no view, each read with its source.
-pub(super) fn trace(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
+/// The nodes from which it follows that the window's process has no view, each read with its source. They show the first of its
+/// reads that goes wrong, although views are built from the last.
+pub(super) fn trace(registers: &Registers, window: &mut Window<'_>) -> Vec<u32> {
+    let nodes = of_deadlock(registers, window);
+    let reads = window.reads.clone();
+    let places = nodes.iter().map(|&node| window.timeline.places[node as usize]);
+    let last =
+        places.filter_map(|place| reads.binary_search(&place).ok()).max().expect("some read has no place");
+
+    // Mostly there is only one.
+    if last == 0 || window.has_view(reads[..last].iter().copied()) {
+        return nodes;
+    }
+
+    let up_to = |end: u32| reads.iter().copied().take_while(move |&read| read <= end);
+    let first = reads[..last].partition_point(|&read| window.has_view(up_to(read)));
+    let has_view = window.has_view(up_to(reads[first]));
+    assert!(!has_view, "further reads only add to what a view must explain");
+    of_deadlock(registers, window)
+}
+
+fn of_deadlock(registers: &Registers, window: &Window<'_>) -> Vec<u32> {
     let holders = window.waits.iter().map(|wait| (wait.place, wait.held_by)).collect();
     let mut trace = Trace { registers, window, holders, nodes: Vec::new(), held: Vec::new() };
     trace.follow(&trace.deadlock());
