@@ -68,7 +68,7 @@ pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, 
             Some(views) => weaken(history, &Witness::Views(views), Model::Processor, model),
         },
     };
-    Ok(witness.map(|witness| Finding::holds(witness)))
+    Ok(witness.map(Finding::holds))
 }
 
 /// A write or read of a process, and how many writes to each key the process knew then.
