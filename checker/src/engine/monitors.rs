@@ -21,6 +21,7 @@ mod named;
 mod pairing;
 mod register;
 mod set;
+mod sightings;
 mod sums;
 mod timeline;
 pub(super) mod touching;

@@ -33,7 +33,7 @@
 //! Lee, Mathur: Efficient Decrease-and-Conquer Linearizability Monitoring, OOPSLA 2025.
 
 mod conflict;
-pub(super) mod deadline;
+mod deadline;
 mod decode;
 mod equal;
 mod free_cells;

@@ -4,7 +4,7 @@
 //! unknown outcome mostly take effect soon or never, so the last such pop at that end before that time gets the value. If the guess
 //! leads to a conflict, a value in it must leave earlier.
 
-use super::super::super::containers::deadline::{Sighting, passed_by};
+use super::super::super::sightings::{Sighting, passed_by};
 use super::super::{NONE, Timeline};
 use super::moves::Moves;
 use crate::sort;
