@@ -311,7 +311,7 @@ fn the_hint_of_a_warning_ends_that_warning() {
         "client,op,key,value,start,end\na,write,x,1,1,2\nb,create,x,2,3,4\na,read,x,1,5,6\n",
         "client,txn,op,key,value,ttl\na,1,write,x,1,17\na,1,commit,,,\nb,2,read,x,1,\nb,2,commit,,,\n",
     ] {
-        let check = |mapping: &str| run(text, mapping, &["check", "-m", "sequential"]);
+        let check = |entry: &str| run(text, &format!("[read]\n{entry}"), &["check", "-m", "sequential"]);
         let warning = said(&check(""));
         let (_, offers) = warning.split_once("--mapping FILE, if ").expect(&warning);
 

@@ -229,8 +229,10 @@ fn zeros_after_the_point_neither_convict_nor_acquit() {
             "client,op,value,start,took_ms\na,write,1,{write}.{zeros},{took}\nb,read,null,{read}.{zeros},{took}\n"
         );
 
-        let ran = run(&history, "", &["check"]);
-        let codes = Vec::from_iter(offered(&ran).iter().map(|entry| run(&history, entry, &["check"]).code));
+        let check = |entry: &str| run(&history, &format!("[read]\n{entry}"), &["check"]);
+
+        let ran = check("");
+        let codes = Vec::from_iter(offered(&ran).iter().map(|entry| check(entry).code));
         assert_eq!((ran.code, codes), (2, vec![0, 1]), "{history}{}", said(&ran));
     }
 }
