@@ -93,6 +93,9 @@ pub(super) fn of(violation: &Violation, right: &Claim, forged: &Claim) -> Option
                 [right, forged].map(|one| [vec![one.operation], one.because.operations()].concat());
             is_like_proof(violation, &right, &forged)
         }
+        (_, Claim::Rule(forged)) if forged.rule == "wrong-sum" && violation.model == Model::Eventual => {
+            forged.with.is_empty() && is_wrong_sum(history, forged.operation)?
+        }
         (Claim::Rule(right), Claim::Rule(forged)) => {
             // This rule is about all writes of the value, so it holds without an example.
             let says_less = right.rule == "future-read" && forged.with.len() < right.with.len();
@@ -354,4 +357,32 @@ fn is_anomaly(history: &History, right: &Anomaly, forged: &Anomaly) -> Option<bo
             && right.name == forged.name
             && (right.is_weakest || !forged.is_weakest),
     )
+}
+
+/// Whether a read of a counter comes after all completed increments, and is not their sum with any of those that may have happened.
+fn is_wrong_sum(history: &History, read: OpId) -> Option<bool> {
+    let number = |op: OpId| match history.values().get(history.micro(op).value)? {
+        Datum::Int(number) => Some(number),
+        _ => None,
+    };
+    let key = history.micro(read).key()?;
+    let mut sums = match history.values().get(history.initial(key)) {
+        Some(Datum::Int(initial)) => vec![initial],
+        _ => vec![0],
+    };
+
+    for op in history
+        .ops()
+        .filter(|&op| history.function(op) == Function::Inc && history.micro(op).key() == Some(key))
+    {
+        let amount = number(op)?;
+        let added = Vec::from_iter(sums.iter().map(|sum| sum + amount));
+        match history.outcome(op) {
+            Outcome::Ok if history.end(op) >= history.start(read) => return Some(false),
+            Outcome::Ok => sums = added,
+            Outcome::Info if history.start(op) <= history.end(read) => sums.extend(added),
+            _ => {}
+        }
+    }
+    Some(history.function(read) == Function::Read && !sums.contains(&number(read)?))
 }
