@@ -53,7 +53,7 @@ use crate::model::Model;
 use crate::spec::replicated::{applies as is_replicated, as_operations};
 use crate::spec::{SpecKind, as_register, converges, infer, judged_as, one_writer as check_one_writer};
 use facts::orders::Orders;
-use facts::{causal, clocks, orders, reads_from, registers, replay};
+use facts::{causal, clocks, flow, orders, reads_from, registers, replay};
 use fault::Fault;
 use tribunal_transactions::verify::Fault as Unexplained;
 

@@ -3,6 +3,7 @@
 
 pub(super) mod causal;
 pub(super) mod clocks;
+pub(super) mod flow;
 pub(super) mod orders;
 pub(super) mod reads_from;
 pub(super) mod registers;

@@ -4,17 +4,18 @@
 //! past matters, because it is after the others in causal order and so in the arbitration.
 //!
 //! # Complexity
-//! O(nk) time for n operations of k processes, up to logarithms. causal-weak keeps for each write a clock of the processes
-//! that write to its key.
+//! For causal-convergent, that of [`sessions`](super::sessions). causal-weak takes O(nk) time for n operations of k processes, up to
+//! logarithms, and keeps for each write a clock of the processes that write to its key.
 
 use super::Case;
 use super::causal::CausalOrder;
 use super::clocks::{Clock, Lane, Lanes, lanes, sweep};
 use super::fault::{Fault, refuted};
 use super::reads_from::{Sources, arbitration};
+use super::sessions::{Session, stale_read};
 use crate::evidence::{ReadsFrom, Witness};
 use crate::history::{KeyId, OpId, Outcome, ProcessId};
-use crate::model::Model;
+use crate::model::{Guarantees, Model};
 use rustc_hash::FxHashMap;
 
 /// Checks that the witness proves the model.
@@ -32,46 +33,15 @@ pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
 fn convergent(case: &Case<'_>, pairs: &ReadsFrom, order: &[OpId]) -> Result<(), Fault> {
     let (places, happened) = arbitration(case, order)?;
     let sources = Sources::new(case, pairs, happened)?;
-    let graph = CausalOrder::new(case, &sources);
-    graph.sorted(order)?;
-    let lanes = lanes(case, &sources);
-    let latest = Latest::new(&lanes, &places);
-    sweep(case, &sources, &graph, &graph.sorted(&[])?, &mut |op, clock| {
-        let Some(source) = sources.of(op) else { return Ok(()) };
-        let key = key_of(case, op);
-        let bound = source.map_or(0, |write| places[write.index()] + 1);
-        for (number, (process, lane)) in of_key(&lanes, key).iter().enumerate() {
-            let seen = lane.below(clock[process.index()]).len();
-            if seen > 0 && latest.of(key, number, seen) >= bound {
-                return refuted(format!(
-                    "a later write is in the causal past of operation {op} than it reads from"
-                ));
-            }
+    CausalOrder::new(case, &sources).sorted(order)?;
+
+    // Under all four session guarantees, a read must see exactly the writes of its causal past.
+    let session = Session { case, set: Guarantees::ALL, sources: &sources, places: &places };
+    match stale_read(&session, order)? {
+        Some(op) => {
+            refuted(format!("a later write is in the causal past of operation {op} than it reads from"))
         }
-        Ok(())
-    })
-}
-
-/// For every prefix of every lane, the last place of its writes in the arbitration.
-struct Latest(FxHashMap<KeyId, Vec<Vec<u32>>>);
-
-impl Latest {
-    fn new(lanes: &Lanes, places: &[u32]) -> Self {
-        let running = |lane: &Lane| {
-            let place = |event: &(u32, OpId)| places[event.1.index()];
-            let mut max = 0;
-            lane.events.iter().map(|event| (max = max.max(place(event)), max).1).collect()
-        };
-        Self(
-            lanes
-                .iter()
-                .map(|(&key, lanes)| (key, lanes.iter().map(|(_, lane)| running(lane)).collect()))
-                .collect(),
-        )
-    }
-
-    fn of(&self, key: KeyId, lane: usize, seen: usize) -> u32 {
-        self.0[&key][lane][seen - 1]
+        None => Ok(()),
     }
 }
 

@@ -9,7 +9,7 @@
 //! 3. a read has no write to its key before it that the arbitration puts after what it reads from.
 //!
 //! # Complexity
-//! O(n log n) for weak and entry, O(nk) for release with k processes.
+//! O(n log n) for weak and entry. For release, that of [`flow`](super::flow) with a lane for each process.
 
 mod happens;
 mod locks;

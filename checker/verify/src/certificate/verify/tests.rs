@@ -2,6 +2,7 @@
 
 mod cores;
 mod cycles;
+mod flow;
 mod one_view;
 mod staleness;
 mod witnesses;

@@ -100,7 +100,7 @@ fn count(case: &Case<'_>, clock: &mut Clock, op: OpId) {
     *own = (*own).max(case.orders.rank(op) + 1);
 }
 
-pub(in crate::certificate::verify) fn join(clock: &mut Clock, other: &Clock) {
+fn join(clock: &mut Clock, other: &Clock) {
     for (here, there) in clock.iter_mut().zip(other) {
         *here = (*here).max(*there);
     }

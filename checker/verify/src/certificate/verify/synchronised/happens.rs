@@ -5,11 +5,10 @@
 //! from the same or a later one in the order to an operation after it (entry: after an acquire of the guard). So a reaches b if
 //! the first way out of a is not later in the order than the last way into b.
 //!
-//! **release.** This uses clocks. A release stores the past of its process in the lock, and an acquire inherits it. A process's
-//! own operations are ignored here, because program order covers them. An `info` release stores the past that its process had at
-//! that point of program order, because nothing later precedes it.
+//! **release.** Happens-before is a path in a graph. A release passes the past of its process to the lock, and an acquire inherits it.
+//! An `info` release passes on what precedes it in program order, and nothing follows it in its process.
 
-mod clocks;
+mod handovers;
 mod jumps;
 
 use super::Scene;
@@ -20,7 +19,7 @@ use crate::model::Model;
 /// Checks conditions (1) to (3) for happens-before.
 pub(super) fn check(scene: &Scene<'_>, order: &[OpId]) -> Result<(), Fault> {
     match scene.case.model {
-        Model::Release => clocks::check(scene, order),
+        Model::Release => handovers::check(scene, order),
         _ => jumps::check(scene, order),
     }
 }
