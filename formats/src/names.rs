@@ -392,6 +392,9 @@ pub(crate) fn is_missing(status: &str) -> bool {
 
 /// The name in lower case and without the characters that are ignored.
 pub(crate) fn plain(name: &str) -> String {
+    if name.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+        return name.to_ascii_lowercase();
+    }
     name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':')).flat_map(char::to_lowercase).collect()
 }
 

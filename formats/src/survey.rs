@@ -31,7 +31,7 @@ pub(crate) struct Found {
 /// Collects what a reading finds out, by the names of the histories.
 #[derive(Default, Debug)]
 pub(crate) struct Survey {
-    /// All histories are read as records, and only the names of fields and functions are inferred.
+    /// All histories are read as records, and only the names of fields and functions are inferred. The histories stay empty.
     pub(crate) is_of_names: bool,
     found: Mutex<BTreeMap<String, Found>>,
 }

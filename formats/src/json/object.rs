@@ -16,13 +16,14 @@ pub(crate) fn members_so_far(text: &str) -> Vec<Cell<'_>> {
     cells
 }
 
-fn scan<'a>(text: &'a str, cells: &mut Vec<Cell<'a>>) -> Result<(), Fault> {
+/// Appends the members of an object to `cells`.
+pub(crate) fn scan<'a>(text: &'a str, cells: &mut Vec<Cell<'a>>) -> Result<(), Fault> {
     let mut scanner = Scanner::new(text);
     scanner.expect(b'{', "a JSON object")?;
     while !scanner.take(b'}') {
         let name = scanner.name()?;
         scanner.peek();
-        let (at, value) = (scanner.at(), scanner.token());
+        let (at, value) = (scanner.at(), scanner.token_inline());
         cells.push(Cell { name, value: value.unwrap_or_default(), at });
         value?;
         if !scanner.take(b',') && scanner.peek() != Some(b'}') {

@@ -9,6 +9,7 @@
 //!
 //! | step | files |
 //! | --- | --- |
+//! | keep only the data of similar records, and infer from a few of each class | [`repeats`], [`sample`] |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`] |
 //! | infer one: these only look at records, and their word lists are frozen | [`members`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
 //! | decide the clock, and convert the times | [`times`] |
@@ -38,9 +39,11 @@ mod nameless;
 mod overlap;
 mod packed;
 mod record;
+mod repeats;
 mod reshape;
 mod results;
 mod said;
+mod sample;
 mod start;
 mod statements;
 mod steps;
@@ -61,6 +64,7 @@ pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
 pub(crate) use packed::Packed;
 pub(crate) use record::{Standard, Told};
+pub(crate) use sample::{Origin, Sample};
 pub(crate) use start::begin;
 pub(crate) use steps::Retold;
 pub use survey::Inspection;
@@ -75,8 +79,10 @@ use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::roles::Guess;
 use crate::survey::Found;
+use repeats::{Classes, Repeats};
 use rustc_hash::FxHashMap;
 use said::{Layouts, Said};
+use std::sync::Arc;
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 
@@ -90,8 +96,11 @@ struct Op {
 /// The records of a history, before they are interpreted.
 #[derive(Default, Debug)]
 pub(crate) struct Usage {
+    /// Those that are kept whole.
     rows: Vec<Told>,
     layouts: Layouts,
+    repeats: Arc<Repeats>,
+    classes: Classes,
 }
 
 impl Usage {
@@ -119,11 +128,6 @@ impl Usage {
         Ok(Told::new(line, offset, text, said))
     }
 
-    /// Adds a record.
-    pub(crate) fn add(&mut self, record: Told) {
-        self.rows.push(record);
-    }
-
     /// Adds the members of a line: names, values and positions.
     pub(crate) fn add_said(
         &mut self,
@@ -136,14 +140,14 @@ impl Usage {
         for (said, (_, value, at)) in said.iter_mut().zip(members) {
             (said.value, said.at) = (value, at);
         }
-        self.rows.push(Told::new(line, offset, text, said));
+        self.add(Told::new(line, offset, text, said));
     }
 
     /// Adds an event of the nemesis, which has only its text.
     pub(crate) fn add_remark(&mut self, text: &str) {
         let mut row = Told::new(0, 0, text, Vec::new());
         clients::annotate(&mut row);
-        self.rows.push(row);
+        self.add(row);
     }
 
     /// Whether nothing has come yet.
@@ -167,14 +171,39 @@ impl Usage {
         (header, initial): (Option<&Header>, Vec<Datum>),
         history: &str,
     ) -> Result<Retold, FormatError> {
+        self.rows = self.repeats.restore(self.rows, &..);
         if let Some(path) = &source.options.mapping.each {
             self.rows = reshape::nested(self.rows, path, &mut self.layouts, source.name)?;
         }
         if source.format != Format::Porcupine && !source.options.takes_any_call() {
             variants::flatten(&mut self.rows, &source.options.mapping, &mut self.layouts);
         }
-        let fields = source.options.survey.as_ref().map(|_| survey::fields(&self.rows));
-        let mut retold = Retold::new(self.rows, source, initial);
+        Self::standardize(Retold::new(self.rows, Arc::default(), source, initial), source, header, history)
+    }
+
+    /// Like [`retell`](Self::retell), for the whole records alone. `None` if they are no [`sample`] of all, or have an error.
+    pub(crate) fn retell_sample(
+        &self,
+        source: &Source<'_>,
+        (header, initial): (Option<&Header>, Vec<Datum>),
+        history: &str,
+    ) -> Option<(Retold, Sample)> {
+        let (rows, repeats) = sample::draw(self, source)?;
+        let retold = Retold::new(rows, repeats, source, initial);
+
+        let mut retold = Self::standardize(retold, source, header, history).ok()?;
+        let sample = retold.sample()?;
+        Some((retold, sample))
+    }
+
+    /// Takes all steps, and leaves what they have found in the survey.
+    fn standardize(
+        mut retold: Retold,
+        source: &Source<'_>,
+        header: Option<&Header>,
+        history: &str,
+    ) -> Result<Retold, FormatError> {
+        let fields = source.options.survey.as_ref().map(|_| survey::fields(&retold.rows));
         let done = retold.standardize(source, header);
         if let Some((survey, fields)) = source.options.survey.as_ref().zip(fields) {
             let mut found = Found::new(retold.mapping.clone(), fields, &retold.rows, &retold.dropped);

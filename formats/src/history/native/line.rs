@@ -14,6 +14,7 @@ mod told;
 
 pub(super) use event::no_event;
 pub(super) use time::typed;
+pub(super) use told::scalar;
 
 use super::custom;
 use super::ids::Ids;

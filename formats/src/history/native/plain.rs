@@ -17,6 +17,7 @@ mod call;
 mod cells;
 mod event;
 mod extras;
+mod repeats;
 
 use super::layouts::{Plain, Simple, Step};
 use super::line::{Draft, Scratch};
@@ -36,6 +37,9 @@ impl Draft<'_> {
         #[cfg(test)]
         if tests::LONG_WAY.get() {
             return (0, 0);
+        }
+        if self.held().is_some() {
+            return self.hold_repeats(bytes, (first, offset));
         }
         let Scratch { layouts, mapped, .. } = scratch;
         if self.is_mapped() {

@@ -147,11 +147,11 @@ pub(super) fn of_outcomes(
         let told = error_tells(&said.value).filter(|_| is_open);
         match told.and_then(|(word, told)| Some((word, effect(told, false)?))) {
             Some((word, then)) => {
-                lost += u64::from(then == outcome(Outcome::Info));
+                lost += row.weight * u64::from(then == outcome(Outcome::Info));
                 rules.add(row, said, Some(word), then);
             }
             None if reads && !failed && !has_value && row.some(Member::Result).is_none() => {
-                lost += 1;
+                lost += row.weight;
                 rules.add(row, said, Some(&said.value), outcome(Outcome::Info));
             }
             None => {}

@@ -109,6 +109,11 @@ pub(crate) fn may_spell_nothing(history: &Result<History, FormatError>) -> bool 
 /// Whether reads return something else than what was written: a word for nothing, a quoted number, the elements of a set, a value
 /// with its version, balances in another shape.
 fn has_odd_results(history: &History) -> bool {
+    // Looking up the words takes longer than reading a short history.
+    if results(history).all(|value| value == Value::NULL) {
+        return false;
+    }
+
     let values = history.values();
     let object = Datum::map(vec![("type".into(), Datum::text("nil"))]);
     let words = NOTHING.iter().map(|word| Datum::text(word)).chain([object]);

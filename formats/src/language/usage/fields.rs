@@ -1,5 +1,6 @@
 //! Applies the user's mapping to the records of a reader that has functions and fields of its own. Nothing is inferred.
 
+use super::repeats::Repeats;
 use super::said::Layouts;
 use super::{Told, apply, times};
 use crate::error::FormatError;
@@ -38,6 +39,7 @@ impl<'m> FieldMapper<'m> {
         file: &str,
         notes: &mut Vec<String>,
     ) -> Result<(), FormatError> {
-        times::convert(rows, &mut self.mapping.clone(), file, notes).map(|_| ())
+        let records = times::Records { rows: rows, repeats: &Repeats::default(), intervals: &mut Vec::new() };
+        times::convert(records, &mut self.mapping.clone(), file, notes).map(|_| ())
     }
 }

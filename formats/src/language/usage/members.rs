@@ -212,12 +212,12 @@ fn tell_objects_apart(
     notes.push(format!("{} tells objects apart", names.join(" with ")));
 }
 
-/// Clocks may start anywhere. Java's `nanoTime` may be negative.
-pub(super) fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
+/// Clocks may start anywhere. Java's `nanoTime` may be negative. Returns whether the times were moved.
+pub(super) fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) -> bool {
     const TIMES: [Member; 3] = [Member::Start, Member::End, Member::Time];
     let times = rows.iter().flat_map(|row| TIMES.iter().filter_map(|&member| row.get(member)));
     let least = times.filter_map(|time| if let Datum::Int(time) = time { Some(*time) } else { None }).min();
-    let Some(least) = least.filter(|&least| least < 0) else { return };
+    let Some(least) = least.filter(|&least| least < 0) else { return false };
     for row in rows {
         for member in TIMES {
             if let Some(&Datum::Int(time)) = row.get(member) {
@@ -226,6 +226,7 @@ pub(super) fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) {
         }
     }
     notes.push(format!("times count from {least}, the earliest"));
+    true
 }
 
 /// Whether a name that is not a member's name suggests a time or a duration.

@@ -2,12 +2,14 @@
 //!
 //! The input may be a pipe, and inference changes the records in place. A clone would double the memory of a reading.
 
+use super::repeats::Repeats;
 use super::said::{Name, Said};
 use super::{Told, Usage};
 use crate::names::Member;
 use rustc_hash::FxHashMap;
 use std::fmt::Write;
 use std::ops::RangeBounds;
+use std::sync::Arc;
 use tribunal_history::history::Datum;
 
 #[derive(Default, Debug)]
@@ -19,6 +21,7 @@ pub(crate) struct Packed {
     /// The fields that records have, without their values.
     layouts: Vec<Vec<(Name, Option<Member>)>>,
     is_exact: bool,
+    repeats: Arc<Repeats>,
 }
 
 #[derive(Debug)]
@@ -39,7 +42,11 @@ enum Cell {
 
 impl Usage {
     pub(crate) fn packed(&self) -> Packed {
-        let mut packed = Packed { is_exact: self.layouts.is_exact, ..Packed::default() };
+        let mut packed = Packed {
+            is_exact: self.layouts.is_exact,
+            repeats: Arc::clone(&self.repeats),
+            ..Packed::default()
+        };
         let mut known = FxHashMap::default();
 
         for row in &self.rows {
@@ -78,9 +85,15 @@ impl Packed {
             });
 
             let said = said.collect();
-            if lines.contains(&head.line) {
-                usage.add(Told::new(head.line, head.offset, text, said));
+            if lines.contains(&head.line) || self.repeats.count() > 0 {
+                usage.rows.push(Told::new(head.line, head.offset, text, said));
             }
+        }
+
+        if self.repeats.entries.iter().all(|entry| lines.contains(&entry.line)) {
+            usage.repeats = Arc::clone(&self.repeats);
+        } else {
+            usage.rows = self.repeats.restore(usage.rows, lines);
         }
         usage
     }

@@ -14,6 +14,8 @@ pub(crate) struct Told {
     /// The text that contains the members.
     pub(crate) text: Box<str>,
     pub(super) said: Vec<Said>,
+    /// How many records it stands for. In a [sample](super::sample), a model stands for its repeats too.
+    pub(super) weight: u64,
     /// Its function as it was recorded, if that was renamed.
     pub(super) called: Option<Datum>,
     /// What a rule said that its result is.
@@ -56,6 +58,7 @@ impl Told {
             offset,
             text: text.into(),
             said,
+            weight: 1,
             called: None,
             meaning: None,
             is_decided: false,

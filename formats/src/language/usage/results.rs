@@ -56,16 +56,16 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
         {
             row.release(Member::Ok);
         } else if is_no && verb == Verb::Delete {
-            previous += 1;
+            previous += row.weight;
             become_one(rows, op, "read", None, Some(Datum::Null));
         } else if is_no && has_no_place {
-            refused += 1;
+            refused += row.weight;
             row.leave_out(Member::Ok);
             row.set_outcome(Outcome::Fail.name());
         } else if let Some(found) =
             found(row, argument.as_ref()).filter(|_| may(Answer::Before) || may(Answer::Found))
         {
-            previous += 1;
+            previous += row.weight;
             with_previous(rows, op, verb, found);
         } else {
             if argument.is_some()

@@ -1,5 +1,7 @@
 //! The order of the steps that give records their standard form.
 
+use super::repeats::Repeats;
+use super::sample::{self, Sample};
 use super::{
     Op, Told, answers, appends, apply, balances, calls, clients, failures, frames, functions, keys, members,
     missing, named, overlap, pairs, reshape, results, start, statements, times, values, vectors, workloads,
@@ -13,6 +15,7 @@ use crate::names::{self, Member, Verb};
 use crate::recording::Source;
 use crate::roles::Guess;
 use rustc_hash::FxHashSet;
+use std::sync::Arc;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 
@@ -42,10 +45,20 @@ pub(crate) struct Retold {
     initial: Vec<Datum>,
     /// Words that are not standard get a meaning from the whole history.
     infers: bool,
+    /// If the rows are a [`sample`]: the other records, and their converted times.
+    repeats: Arc<Repeats>,
+    intervals: Vec<times::Interval>,
+    /// The rows are a sample, and no step so far has needed the data of the other records.
+    is_sample: bool,
 }
 
 impl Retold {
-    pub(super) fn new(rows: Vec<Told>, source: &Source<'_>, initial: Vec<Datum>) -> Self {
+    pub(super) fn new(
+        rows: Vec<Told>,
+        repeats: Arc<Repeats>,
+        source: &Source<'_>,
+        initial: Vec<Datum>,
+    ) -> Self {
         let options = source.options;
         let mapping = Mapping { keyed: options.keyed, ..options.mapping.clone() };
         let infers = !mapping.is_complete && !options.surveys_names() && !options.takes_any_call();
@@ -64,7 +77,20 @@ impl Retold {
             dropped: Vec::new(),
             initial,
             infers,
+            is_sample: repeats.count() > 0,
+            repeats,
+            intervals: Vec::new(),
         }
+    }
+
+    /// After all steps: how the repeats follow from the rows, if they do.
+    pub(super) fn sample(&mut self) -> Option<Sample> {
+        let is_plain = self.kind.is_none()
+            && !self.has_statements
+            && self.mapping.zeros != Some(true)
+            && self.mapping.keyed != Some(true);
+        (self.is_sample && is_plain).then_some(())?;
+        Sample::new(Arc::clone(&self.repeats), std::mem::take(&mut self.intervals), &self.rows, &self.mapping)
     }
 
     pub(super) fn standardize(
@@ -86,12 +112,15 @@ impl Retold {
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
         self.infer_fields(&arguments, source);
-        self.converted = times::convert(&mut self.rows, &mut self.mapping, source.name, &mut self.notes)?;
+        let records =
+            times::Records { rows: &mut self.rows, repeats: &self.repeats, intervals: &mut self.intervals };
+        self.converted = times::convert(records, &mut self.mapping, source.name, &mut self.notes)?;
         self.find_operations(source);
 
         let ops = pairs(&self.rows);
         calls::share_functions(&mut self.rows, &ops);
         self.rows.iter_mut().for_each(|row| failures::mark(row, source));
+        self.is_sample = self.is_sample && sample::fits_type(&self.rows, &ops, spec);
         let is_plain = own.is_empty() && !source.options.takes_any_call();
         if is_plain && self.of_statements(source, header.is_some(), spec)? {
             return Ok(());
@@ -246,7 +275,7 @@ impl Retold {
         if source.is_jepsen() {
             clients::of_events(&mut self.rows);
         }
-        members::from_zero(&mut self.rows, &mut self.notes);
+        self.is_sample &= !members::from_zero(&mut self.rows, &mut self.notes);
         start::newest_last(&mut self.rows, &mut self.notes);
     }
 
@@ -356,6 +385,7 @@ impl Retold {
         calls::complete(&mut self.rows, &ops);
 
         self.infer_functions(source, &ops, header, spec)?;
+        self.is_sample = self.is_sample && sample::fits_operations(&self.rows, &ops, self.infers);
         self.settle_results(source, &ops, header.is_some(), spec)?;
         if !accounts.is_empty() {
             balances::confirm(&self.rows, &accounts, source.name)?;

@@ -51,19 +51,19 @@ struct Terms {
 }
 
 impl Terms {
-    fn count(&mut self, name: &str, line: u64, example: impl FnOnce() -> String) -> usize {
+    fn count(&mut self, name: &str, row: &Told, example: impl FnOnce() -> String) -> usize {
         let at = self.by_name.get(name).copied().unwrap_or_else(|| {
             self.by_name.insert(name.into(), self.terms.len());
             self.terms.push(Term {
                 name: name.into(),
                 meaning: String::new(),
                 records: 0,
-                line,
+                line: row.line,
                 example: example(),
             });
             self.terms.len() - 1
         });
-        self.terms[at].records += 1;
+        self.terms[at].records += row.weight;
         at
     }
 }
@@ -72,7 +72,7 @@ impl Terms {
 pub(super) fn fields(rows: &[Told]) -> Vec<Term> {
     let mut fields = Terms::default();
     for row in rows {
-        row.said.iter().for_each(|said| _ = fields.count(&said.name, row.line, || said.value.to_string()));
+        row.said.iter().for_each(|said| _ = fields.count(&said.name, row, || said.value.to_string()));
     }
     fields.terms
 }
@@ -85,7 +85,7 @@ impl Found {
         for row in rows.iter().chain(dropped).filter(|row| !matches!(row.event(), Some(Some(_)))) {
             let Some(name) = row.called.as_ref().or(row.get(Member::F)) else { continue };
             let name = row.recorded().map_or_else(|| name.to_string(), str::to_owned);
-            let at = functions.count(&name, row.line, || row.text.trim().into());
+            let at = functions.count(&name, row, || row.text.trim().into());
             meant.entry(at).or_default().extend(if row.is_dropped() {
                 Some(DROPPED)
             } else if super::keys::has_steps(row) {

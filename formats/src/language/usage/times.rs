@@ -9,18 +9,18 @@ mod days;
 mod durations;
 pub(super) mod fields;
 mod numbers;
+mod records;
 mod stated;
 
 pub(crate) use numbers::{has_distant_ends, has_several_units};
+pub(super) use records::{Interval, Records};
 pub(crate) use stated::convert_alone;
 
-use super::Told;
 use crate::clock::factor;
 use crate::error::{ErrorKind, FormatError};
 use crate::mapping::{Hint, Mapping, Units};
-use crate::names::Member;
 use columns::Column;
-use tribunal_history::history::{Clock, Datum, units};
+use tribunal_history::history::{Clock, units};
 
 /// How times were written before they became integers.
 #[derive(Clone, Copy, Debug)]
@@ -51,15 +51,16 @@ struct Unclear {
 
 /// Converts the times of all records if they need that, and adds to the mapping what was decided.
 pub(super) fn convert(
-    rows: &mut [Told],
+    mut records: Records<'_>,
     mapping: &mut Mapping,
     file: &str,
     notes: &mut Vec<String>,
 ) -> Result<Option<Converted>, FormatError> {
     let given = mapping.units;
 
-    decide(rows, mapping, notes).map_err(|Unclear { row, found, expected, readings }| {
-        let error = FormatError::new(file, rows[row].line, 0, "", expected).kind(ErrorKind::Unexplained);
+    decide(&mut records, mapping, notes).map_err(|Unclear { row, found, expected, readings }| {
+        let error =
+            FormatError::new(file, records.row(row).line, 0, "", expected).kind(ErrorKind::Unexplained);
         let hint = |(case, units): (String, Units)| {
             Hint::new(case, Mapping { units: units.or(given), ..Mapping::default() })
         };
@@ -69,19 +70,23 @@ pub(super) fn convert(
 }
 
 fn decide(
-    rows: &mut [Told],
+    records: &mut Records<'_>,
     mapping: &mut Mapping,
     notes: &mut Vec<String>,
 ) -> Result<Option<Converted>, Unclear> {
-    let (mut instants, mut lengths) = columns::of(rows, mapping)?;
-    let has_moved = days::place(&mut instants, rows, &mut mapping.units, notes)?;
+    let (mut instants, mut lengths) = columns::of(records.rows, mapping)?;
+    for column in instants.iter_mut().chain(&mut lengths) {
+        records.add_repeats(&column.name, &mut column.cells);
+    }
+
+    let has_moved = days::place(&mut instants, records, &mut mapping.units, notes)?;
     let are_mixed = numbers::give_units(&mut instants, mapping.units, notes)?;
     if instants.is_empty() || !has_moved && !are_mixed && lengths.is_empty() {
         return Ok(None);
     }
 
     for length in &mut lengths {
-        durations::give_unit(length, &mut instants, rows, mapping)?;
+        durations::give_unit(length, &mut instants, records, mapping)?;
         notes.extend(length.is_number().then(|| durations::note(length, &instants)));
     }
     if let ([start], [length]) = (&instants[..], &lengths[..]) {
@@ -92,7 +97,7 @@ fn decide(
     // Where no unit is known, all columns have the same.
     let has_fractions = instants.iter().chain(&lengths).any(Column::has_fractions);
     let common = if has_fractions { factor(instants[0].greatest()) } else { 1 };
-    write(rows, &instants, &lengths, common)?;
+    write(records, &instants, &lengths, common)?;
 
     let unit = instants.iter().filter_map(|column| column.unit).min();
     let has_dates = !instants.iter().all(Column::is_number);
@@ -100,7 +105,12 @@ fn decide(
 }
 
 /// Replaces each time by an integer, and each duration by the end or the start that follows from it.
-fn write(rows: &mut [Told], instants: &[Column], lengths: &[Column], common: i64) -> Result<(), Unclear> {
+fn write(
+    records: &mut Records<'_>,
+    instants: &[Column],
+    lengths: &[Column],
+    common: i64,
+) -> Result<(), Unclear> {
     for column in instants.iter().chain(lengths) {
         let unit = column.unit.unwrap_or(common);
 
@@ -111,15 +121,7 @@ fn write(rows: &mut [Told], instants: &[Column], lengths: &[Column], common: i64
                 expected: "a time in that unit, or another in the `units` of a mapping",
                 readings: Vec::new(),
             })?;
-
-            let row = &mut rows[at];
-            let (member, time) = match (column.member, row.get(Member::Start), row.get(Member::End)) {
-                (Some(member), ..) => (member, time),
-                (None, Some(Datum::Int(start)), _) => (Member::End, start.saturating_add(time)),
-                (None, None, Some(Datum::Int(end))) => (Member::Start, end.saturating_sub(time)),
-                _ => continue,
-            };
-            row.set(member, Datum::Int(time));
+            records.set(at, column.member, time);
         }
     }
     Ok(())

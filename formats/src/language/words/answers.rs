@@ -161,19 +161,26 @@ pub(crate) fn is_error(name: &str) -> bool {
 /// Whether a field may say what went wrong: by the beginning of its name, as `errorType` does, by a part of its text, or as a code.
 pub(in crate::language) fn may_be_error(name: &str, value: &Datum) -> bool {
     let begins = |error: &&str| name.get(..error.len()).is_some_and(|own| own.eq_ignore_ascii_case(error));
-    let mentions = |text: &str| {
-        let text = super::plain(text);
-        LOST.iter().chain(&["error", "exception"]).any(|word| text.contains(word))
-    };
     ERRORS.iter().any(begins)
         || match value {
-            Datum::Text(text) => text.len() > 6 && mentions(text),
+            Datum::Text(text) => mentions_error(text),
             Datum::Int(code) => {
                 status(*code).is_none_or(|told| told == Tells::Lost)
                     && CODES.contains(&&*crate::names::plain(name))
             }
             _ => false,
         }
+}
+
+/// Whether a part of a text says that something went wrong.
+pub(in crate::language) fn mentions_error(text: &str) -> bool {
+    // Most strings are ids, and each of these words has an n or an o.
+    if text.len() <= 6 || !text.bytes().any(|byte| matches!(byte, b'n' | b'o' | b'N' | b'O')) {
+        return false;
+    }
+
+    let text = super::plain(text);
+    LOST.iter().chain(&["error", "exception"]).any(|word| text.contains(word))
 }
 
 /// The yes or no that a value is.

@@ -65,7 +65,13 @@ pub(super) fn find(history: &History, spec: Option<SpecKind>, operations: &[OpId
     if returned.is_empty() {
         return;
     }
-    let index = Index::new(history, spec, &returned);
+
+    // The twin of a value matters only if nobody wrote the value, which is rare except for lists.
+    let has_lists = returned.iter().any(|one| !elements(&one.value).is_empty());
+    let mut index = Index::new(history, spec, &returned, has_lists);
+    if !has_lists && index.origins.values().any(|origin| origin.writer.is_none()) {
+        index = Index::new(history, spec, &returned, true);
+    }
 
     for Returned { op, key, value } in &returned {
         let has_elements = key.is_some_and(|key| index.changes[key.index()].has_elements);
@@ -147,15 +153,16 @@ impl Origin {
 }
 
 impl<'h> Index<'h> {
-    fn new(history: &'h History, spec: Option<SpecKind>, returned: &[Returned]) -> Self {
+    fn new(history: &'h History, spec: Option<SpecKind>, returned: &[Returned], has_twins: bool) -> Self {
         let may_redeliver = spec == Some(SpecKind::AtLeastOnce);
         let unchanged = Changes { first_end: NEVER, has_elements: false, is_computed: false };
         let changes = vec![unchanged; history.key_count()];
         let mut index = Self { history, origins: FxHashMap::default(), changes, may_redeliver };
 
+        index.origins.reserve(returned.len());
         for Returned { key, value, .. } in returned {
             for value in elements(value).iter().chain([value]) {
-                let twin = twin(value);
+                let twin = has_twins.then(|| twin(value)).flatten();
                 let forms = [Some(value), twin.as_ref(), only_column(value)];
                 let handles = forms.into_iter().flatten().filter_map(|form| history.values().find(form));
                 index.origins.extend(handles.map(|handle| ((*key, handle), Origin::NONE)));
@@ -253,7 +260,7 @@ impl<'h> Index<'h> {
         let changes = key.map(|key| self.changes[key.index()]);
         let writer_of = |form: &Datum| self.origin(key, form).writer;
         // The data types with calls by name take a number and its string for the same.
-        let twin = twin(value).filter(|_| key.is_some());
+        let twin = || twin(value).filter(|_| key.is_some());
         let returned = || format!("{} returned {}", place(history, op), shown(value));
 
         if changes.is_some_and(|changes| changes.is_computed) {
@@ -278,7 +285,7 @@ impl<'h> Index<'h> {
                 let (returned, writer) = (returned(), place(history, writer));
                 format!("{returned}, which only the failed operation of {writer} wrote; if that timed out, record its outcome as `info`")
             });
-        } else if let Some((twin, writer)) = twin.and_then(|twin| Some((shown(&twin), writer_of(&twin)?))) {
+        } else if let Some((twin, writer)) = twin().and_then(|twin| Some((shown(&twin), writer_of(&twin)?))) {
             signs.add(Mistake::Quoted, || {
                 let (returned, writer) = (returned(), place(history, writer));
                 format!("{returned}, and {writer} wrote {twin}; if these are the same, record both alike")

@@ -6,7 +6,7 @@ use super::{Draft, Scratch};
 use crate::json::Token;
 use crate::json::object::members;
 use crate::mapping::Mapping;
-use crate::usage::{self, Told, Usage};
+use crate::usage::{self, Retold, Told, Usage};
 use std::fmt::Write;
 use tribunal_history::history::{Datum, OpId};
 
@@ -15,6 +15,12 @@ impl Draft<'_> {
     #[inline]
     pub(in crate::history::native) fn makes_record(&self, is_header: bool) -> bool {
         self.told.as_ref().or(self.alone.as_ref()).is_some_and(|usage| !is_header || !usage.is_empty())
+    }
+
+    /// The records that are held back, unless a line was rejected.
+    #[inline]
+    pub(in crate::history::native) fn held(&mut self) -> Option<&mut Usage> {
+        self.told.as_deref_mut().filter(|_| self.error.is_none())
     }
 
     /// Makes a record of a line of JSON.
@@ -34,10 +40,14 @@ impl Draft<'_> {
         scratch: &mut Scratch,
     ) {
         self.begun = true;
+        if self.hold_repeat((line, offset), text, cells).is_some() {
+            return;
+        }
+
         let Some(usage) = self.told.as_mut().or(self.alone.as_mut()) else { return };
         match (usage.record(line, offset, text, cells), &mut self.told) {
             (Err(fault), _) => self.reject(fault.error(self.source.name, line, 0, text)),
-            (Ok(record), Some(told)) => told.add(record),
+            (Ok(record), Some(told)) => told.add_example(record, cells, &self.source.options.mapping),
             (Ok(mut record), None) => match usage::map_alone(
                 &mut record,
                 &self.source,
@@ -87,27 +97,48 @@ impl Draft<'_> {
         let initial = in_header
             .filter_map(|value| self.builder.values().get(value))
             .chain(self.source.options.initial.iter().cloned());
-        let retold = match told.retell(&self.source, (self.header.as_ref(), initial.collect()), &self.name) {
-            Ok(retold) => retold,
-            Err(error) => {
-                self.reject(error);
-                return (Vec::new(), None);
-            }
-        };
-        self.notes.extend(retold.notes);
-        self.converted = retold.converted;
-        self.ledger.guesses = retold.guesses;
-        self.ledger.has_statements = retold.has_statements;
-        if let Some(kind) = retold.kind {
-            self.header.get_or_insert_default().spec = Some(kind);
-        }
-        for (key, value) in retold.installed {
-            let value = self.builder.datum(&value);
-            self.header.get_or_insert_default().initial_of.push((key.into(), value));
+        let initial: Vec<Datum> = initial.collect();
+
+        let retold = self.retell_sample(&told, initial.clone()).or_else(|| self.retell_all(*told, initial));
+        retold.map_or((Vec::new(), None), |retold| (retold.initial_of, Some(retold.mapping)))
+    }
+
+    /// Processes the records by what a sample of them shows. Changes nothing and returns `None` if all are needed, as they are for
+    /// the text and the hints of an error.
+    fn retell_sample(&mut self, told: &Usage, initial: Vec<Datum>) -> Option<Retold> {
+        let (mut retold, sample) =
+            told.retell_sample(&self.source, (self.header.as_ref(), initial), &self.name)?;
+        if self.source.options.surveys_names() {
+            return Some(retold);
         }
 
+        // Only a header has been processed so far.
+        let mut trial = Self {
+            builder: self.builder.clone(),
+            header: self.header.clone(),
+            notes: self.notes.clone(),
+            ledger: self.ledger.clone(),
+            told: None,
+            begun: true,
+            ..Self::new(self.source, &self.name)
+        };
+        trial.take_findings(&mut retold);
+        trial.take_sample(&retold.rows, &sample);
+
+        *self = Some(trial).filter(|trial| !trial.is_wrong())?;
+        Some(retold)
+    }
+
+    fn retell_all(&mut self, told: Usage, initial: Vec<Datum>) -> Option<Retold> {
+        let retold = told.retell(&self.source, (self.header.as_ref(), initial), &self.name);
+        let mut retold = retold.map_err(|error| self.reject(error)).ok()?;
+        if self.source.options.surveys_names() {
+            return Some(retold);
+        }
+        self.take_findings(&mut retold);
+
         let (mut scratch, mut json) = (Scratch::default(), String::new());
-        let mut rows = retold.rows.into_iter();
+        let mut rows = std::mem::take(&mut retold.rows).into_iter();
         while let Some(row) = rows.next() {
             self.take_record(&row, &mut scratch, &mut json);
             if let Some(error) = self.error.take() {
@@ -116,11 +147,32 @@ impl Draft<'_> {
             }
         }
         self.error = self.error.take().map(|error| usage::nearer(error, retold.near.as_ref()));
-        (retold.initial_of, Some(retold.mapping))
+        Some(retold)
+    }
+
+    /// Takes over what inference has found out about the history as a whole.
+    fn take_findings(&mut self, retold: &mut Retold) {
+        self.notes.append(&mut retold.notes);
+        self.converted = retold.converted;
+        self.ledger.guesses = std::mem::take(&mut retold.guesses);
+        self.ledger.has_statements = retold.has_statements;
+
+        if let Some(kind) = retold.kind.take() {
+            self.header.get_or_insert_default().spec = Some(kind);
+        }
+        for (key, value) in retold.installed.drain(..) {
+            let value = self.builder.datum(&value);
+            self.header.get_or_insert_default().initial_of.push((key.into(), value));
+        }
     }
 
     /// `json` is a buffer for the values that are no scalars, one on each line.
-    fn take_record(&mut self, record: &Told, scratch: &mut Scratch, json: &mut String) {
+    pub(in crate::history::native) fn take_record(
+        &mut self,
+        record: &Told,
+        scratch: &mut Scratch,
+        json: &mut String,
+    ) {
         json.clear();
         for (_, _, value, _) in record.fields().filter(|field| scalar(field.2).is_none()) {
             _ = writeln!(json, "{value}");
@@ -162,7 +214,7 @@ impl Draft<'_> {
     }
 }
 
-fn scalar(value: &Datum) -> Option<Token<'_>> {
+pub(in crate::history::native) fn scalar(value: &Datum) -> Option<Token<'_>> {
     match value {
         Datum::Null => Some(Token::Null),
         Datum::Bool(bool) => Some(Token::Bool(*bool)),

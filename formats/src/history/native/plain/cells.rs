@@ -56,7 +56,7 @@ impl Draft<'_> {
 
 impl<'a> Plain<'a> {
     #[inline]
-    fn set_cell(&mut self, field: Field, token: Token<'a>) -> Option<()> {
+    pub(super) fn set_cell(&mut self, field: Field, token: Token<'a>) -> Option<()> {
         match (field, token) {
             (Field::Process, _) => self.process = simple(token)?,
             (Field::F, Token::Text(name)) => (self.name, self.function) = (name, names::function(name)?),

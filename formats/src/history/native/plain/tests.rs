@@ -1,5 +1,7 @@
 //! The fast path gives the same result as the general path.
 
+mod repeats;
+
 use super::super::line::Scratch;
 use super::super::scan;
 use super::*;

@@ -14,7 +14,7 @@ use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
 /// A result that is the same this many times, and never another, says nothing about any one operation.
-const CONSTANT: usize = 3;
+const CONSTANT: usize = super::super::repeats::EXAMPLES;
 
 /// The result of an operation.
 #[derive(Clone, Copy)]
@@ -202,7 +202,7 @@ impl<'r> Context<'r> {
                 }
                 (Some(Tells::Nothing), _) if self.is_void(replies) => means(Meaning::Ignored),
                 (_, value) if is_noise && is_unchecked(value) => {
-                    ignored += 1;
+                    ignored += row.weight;
                     means(Meaning::Ignored)
                 }
                 _ => continue,

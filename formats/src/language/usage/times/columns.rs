@@ -1,6 +1,6 @@
 //! The times of records, column by column.
 
-use super::Unclear;
+use super::{Records, Unclear};
 use crate::clock::Typed;
 use crate::error::shorten;
 use crate::mapping::Mapping;
@@ -99,8 +99,8 @@ impl Column {
     }
 
     /// Whether its recorder prints decimal places, even if all are zero. A single zero is how many programs print any number.
-    pub(super) fn has_decimals(&self, rows: &[Told]) -> bool {
-        let row = &rows[self.cells[0].0];
+    pub(super) fn has_decimals(&self, records: &Records<'_>) -> bool {
+        let row = records.row(self.cells[0].0);
         let text = self.member.and_then(|member| row.text.get(row.field(member)?.at..)).unwrap_or_default();
         self.has_fractions()
             || text.trim_start_matches('"').trim_start_matches(char::is_numeric).starts_with(".00")

@@ -1,11 +1,9 @@
 //! The days of times that do not show theirs: `12/01/2026 05:00`, and `05:00`.
 
-use super::Unclear;
 use super::columns::Column;
+use super::{Records, Unclear};
 use crate::clock::{Custom, DAY, HOUR, Local, Typed, Unit};
 use crate::mapping::{DayOrder, Units};
-use crate::names::Member;
-use crate::usage::Told;
 use rustc_hash::FxHashMap;
 
 /// No recording pauses for this long, so a gap like that lies outside it.
@@ -17,7 +15,7 @@ type Cell = (usize, Typed);
 /// Makes dates of such times, unless the reader can take them one by one. Returns whether it has.
 pub(super) fn place(
     columns: &mut [Column],
-    rows: &[Told],
+    records: &Records<'_>,
     units: &mut Units,
     notes: &mut Vec<String>,
 ) -> Result<bool, Unclear> {
@@ -42,7 +40,7 @@ pub(super) fn place(
         Some(cell) => {
             return Err(refusal(cell.0, "times with and without a date", "a date in all or in none"));
         }
-        None if lacks_date(&cells[0]) => times_of_day(&cells, rows, &mut units.midnight, notes)?,
+        None if lacks_date(&cells[0]) => times_of_day(&cells, records, &mut units.midnight, notes)?,
         None => dates_in_order(&cells, &mut units.dates, notes)?,
     };
     places.into_iter().zip(times).for_each(|(cell, time)| cell.1 = Typed::Date(time));
@@ -111,7 +109,7 @@ fn shorter(cells: &[Cell], day_first: &[i64], month_first: &[i64]) -> Result<Day
 /// Reads times of day. If they pass midnight, the recording begins after their longest gap.
 fn times_of_day(
     cells: &[Cell],
-    rows: &[Told],
+    records: &Records<'_>,
     midnight: &mut Option<bool>,
     notes: &mut Vec<String>,
 ) -> Result<Vec<i64>, Unclear> {
@@ -146,18 +144,17 @@ fn times_of_day(
         *midnight = Some(true);
     }
     if *midnight != Some(false) {
-        within_a_day(cells, &times, rows)?;
+        within_a_day(cells, &times, records)?;
     }
     Ok(times)
 }
 
 /// A recording of more than a day has no gap that shows its beginning, but the times of its clients jump back.
-fn within_a_day(cells: &[Cell], times: &[i64], rows: &[Told]) -> Result<(), Unclear> {
+fn within_a_day(cells: &[Cell], times: &[i64], records: &Records<'_>) -> Result<(), Unclear> {
     let mut previous = FxHashMap::default();
 
     for (&(row, _), &time) in cells.iter().zip(times) {
-        if previous.insert(rows[row].get(Member::Process), time).is_some_and(|before| before - time > DAY / 2)
-        {
+        if previous.insert(records.client(row), time).is_some_and(|before| before - time > DAY / 2) {
             return Err(refusal(
                 row,
                 "times of day in a recording of about a day or more",

@@ -3,12 +3,11 @@
 //! Operations that are read too long hide a stale read, and those that are read too short convict a correct one. So the plainest reading
 //! is compared with the others. It stands unless one of those fits the recording, and orders its operations differently.
 
-use super::Unclear;
 use super::columns::Column;
+use super::{Records, Unclear};
 use crate::clock::{Typed, factor};
 use crate::mapping::{Mapping, Units};
 use crate::names::Member;
-use crate::usage::Told;
 use rustc_hash::FxHashMap;
 use tribunal_history::history::units::{self, SECOND, UNITS};
 
@@ -46,7 +45,7 @@ struct Shape {
 pub(super) fn give_unit(
     length: &mut Column,
     instants: &mut [Column],
-    rows: &[Told],
+    records: &Records<'_>,
     mapping: &Mapping,
 ) -> Result<(), Unclear> {
     let (mapped, named) = (mapping.units.duration, length.named_unit());
@@ -55,8 +54,8 @@ pub(super) fn give_unit(
     length.unit = length.unit.or(stated);
 
     let anchor = anchor(length, instants);
-    let Some((plain, others)) = readings(anchor, length, rows) else { return Ok(()) };
-    let shape = |reading| Shape::of(anchor, length, reading, rows, mapping.overlap);
+    let Some((plain, others)) = readings(anchor, length, records) else { return Ok(()) };
+    let shape = |reading| Shape::of(anchor, length, reading, records, mapping.overlap);
     let mut rivals = rivals(plain, &others, shape);
 
     // Zeros after the point suggest seconds, but they do not rule out that both columns have one unit.
@@ -96,11 +95,14 @@ fn anchor<'c>(length: &Column, instants: &'c [Column]) -> &'c Column {
 }
 
 fn cell(column: &Column, row: usize) -> Option<Typed> {
-    column.cells.binary_search_by_key(&row, |cell| cell.0).ok().map(|at| column.cells[at].1)
+    // Most columns have a cell for each record.
+    let in_place = column.cells.get(row).filter(|cell| cell.0 == row).map(|_| row);
+    let at = in_place.or_else(|| column.cells.binary_search_by_key(&row, |cell| cell.0).ok())?;
+    Some(column.cells[at].1)
 }
 
 /// The plainest reading, and the possible ones. `None` if both columns are taken to have one unknown unit.
-fn readings(anchor: &Column, length: &Column, rows: &[Told]) -> Option<(Reading, Vec<Reading>)> {
+fn readings(anchor: &Column, length: &Column, records: &Records<'_>) -> Option<(Reading, Vec<Reading>)> {
     let all = UNITS.map(|unit| unit.1);
     let of_fractions = anchor.has_fractions().then(|| factor(anchor.greatest()));
 
@@ -111,7 +113,7 @@ fn readings(anchor: &Column, length: &Column, rows: &[Told]) -> Option<(Reading,
             (None, Some(unit)) => {
                 (unit, Vec::from_iter((duration == 1 && of_fractions.is_none()).then_some(1)))
             }
-            (None, None) if anchor.has_decimals(rows) => (factor(anchor.greatest()), all.to_vec()),
+            (None, None) if anchor.has_decimals(records) => (factor(anchor.greatest()), all.to_vec()),
             (None, None) => (duration, all.to_vec()),
         };
         let reading = |instant| Reading { instant, duration };
@@ -164,7 +166,7 @@ impl Shape {
         anchor: &Column,
         length: &Column,
         reading: Reading,
-        rows: &[Told],
+        records: &Records<'_>,
         may_overlap: bool,
     ) -> Option<Self> {
         // Operations that are known by their ends look the same if time runs backwards.
@@ -184,7 +186,7 @@ impl Shape {
             let end = start.saturating_add(took);
             ordered = ordered.wrapping_add(calls.len() - calls.partition_point(|later| later.0 <= end));
 
-            let before = rows[row].get(Member::Process).and_then(|client| busy_until.insert(client, end));
+            let before = records.client(row).and_then(|client| busy_until.insert(client, end));
             overlapping += usize::from(before.is_some_and(|before| before > start));
         }
         let is_serial = may_overlap || overlapping * OVERLAPPING <= calls.len() - busy_until.len();

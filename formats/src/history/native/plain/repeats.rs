@@ -1,0 +1,122 @@
+//! The fast paths for records that repeat an earlier one with other data: into the [`Usage`](crate::usage::Usage), and out of it.
+
+use crate::history::native::layouts::{Members, Plain};
+use crate::history::native::line::{Draft, Scratch, scalar};
+use crate::history::native::row::{Cell, Field};
+use crate::json::object;
+use crate::usage::{Origin, Sample, Told};
+use memchr::memchr2;
+use tribunal_history::history::Datum;
+
+/// A plain operation that lacks its data.
+struct Template<'a> {
+    plain: Plain<'a>,
+    data: Vec<(Field, Origin)>,
+    /// The unused fields, with the values of the model.
+    unused: Vec<(&'a str, &'a Datum, Option<Origin>)>,
+}
+
+impl Draft<'_> {
+    /// Holds back a record if it repeats another.
+    #[inline]
+    pub(in crate::history::native) fn hold_repeat(
+        &mut self,
+        place: (u64, u64),
+        text: &str,
+        cells: &[Cell<'_>],
+    ) -> Option<()> {
+        #[cfg(test)]
+        if super::tests::LONG_WAY.get() {
+            return None;
+        }
+        self.held()?.add_repeat(place, text, cells)
+    }
+
+    /// Like [`plain`](Self::plain), for lines that are held back. A repeat is valid, because its model has taken the general path.
+    pub(super) fn hold_repeats(&mut self, bytes: &[u8], (first, offset): (u64, u64)) -> (usize, u64) {
+        let (mut at, mut line) = (0, first);
+        let mut cells = Vec::new();
+
+        while let Some((text, length)) = first_line(&bytes[at..])
+            && object::scan(text, &mut cells).is_ok()
+            && self.hold_repeat((line, offset + at as u64), text, &cells).is_some()
+        {
+            cells.clear();
+            at += length;
+            line += 1;
+        }
+        (at, line - first)
+    }
+
+    /// Appends whole records in their standard form and their repeats, up to the first error.
+    pub(in crate::history::native) fn take_sample(&mut self, rows: &[Told], sample: &Sample) {
+        let template = |(at, row)| Template::of(row, sample.origins(at));
+        let templates: Vec<_> = rows.iter().enumerate().map(template).collect();
+        let mut copies = vec![None; rows.len()];
+        let (mut scratch, mut json) = (Scratch::default(), String::new());
+
+        for (at, entry) in sample.entries().iter().enumerate() {
+            let row = entry.row();
+            if !entry.is_repeat() {
+                self.take_record(&rows[row], &mut scratch, &mut json);
+            } else if templates[row].as_ref().and_then(|own| self.push_repeat(own, sample, at)).is_none() {
+                let copy = copies[row].get_or_insert_with(|| rows[row].clone());
+                sample.fill(at, copy);
+                self.take_record(copy, &mut scratch, &mut json);
+            }
+
+            if self.is_wrong() {
+                return;
+            }
+        }
+    }
+
+    /// Returns `None` if the repeat must take the general path.
+    #[inline]
+    fn push_repeat(&mut self, template: &Template<'_>, sample: &Sample, at: usize) -> Option<()> {
+        let mut plain = self.takes_plain().then_some(template.plain)?;
+        for &(field, origin) in &template.data {
+            plain.set_cell(field, sample.token(at, origin))?;
+        }
+
+        let line = sample.entries()[at].line;
+        let op = self.push(&plain, line)?;
+        for &(name, of_model, origin) in &template.unused {
+            let own = || sample.token(at, origin?).datum().ok();
+            self.left_field(plain.record(op, line), name, &|| own().unwrap_or_else(|| of_model.clone()));
+        }
+        Some(())
+    }
+}
+
+impl<'a> Template<'a> {
+    /// `None` if the record has no repeats, or needs the general path.
+    fn of(model: &'a Told, origins: &[Option<Origin>]) -> Option<Self> {
+        if origins.is_empty() || model.failure().is_some() || model.is_implied_null() {
+            return None;
+        }
+
+        let mut template = Self { plain: Plain::EMPTY, data: Vec::new(), unused: Vec::new() };
+        for ((field, name, value, _), &origin) in model.fields().zip(origins) {
+            match (field, origin) {
+                (None, _) => template.unused.push((name, value, origin)),
+                (Some(field), Some(origin)) => template.data.push((field, origin)),
+                (Some(field), None) => template.plain.set_cell(field, scalar(value)?)?,
+            }
+        }
+        template.plain.name = model.recorded()?;
+        Some(template)
+    }
+}
+
+/// The text of the first line, and its length including the line end.
+#[inline]
+fn first_line(bytes: &[u8]) -> Option<(&str, usize)> {
+    let (text, rest) = bytes.split_at(memchr2(b'\n', b'\r', bytes)?);
+    let end = match rest {
+        [b'\n', ..] => 1,
+        [b'\r', b'\n', ..] => 2,
+        _ => return None,
+    };
+    Some((std::str::from_utf8(text).ok()?, text.len() + end))
+}

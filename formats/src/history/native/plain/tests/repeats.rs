@@ -1,0 +1,140 @@
+//! A log whose repeats are held as data reads like one whose records are all held whole, whatever stands late in it.
+
+use super::LONG_WAY;
+use crate::json::object::members;
+use crate::recording::{Heed, Source};
+use crate::usage::Usage;
+use crate::{AbsentResults, Format, Guess, Mapping, ReadOptions, doubts, inspect, suspects};
+use proptest::prelude::*;
+use proptest::sample::select;
+
+type Record = Vec<(&'static str, String)>;
+
+const OPERATIONS: usize = 300;
+
+/// The names of an instant and of a duration or an end.
+const TIMES: [[&str; 2]; 4] =
+    [["start_ms", "duration_ms"], ["start", "latency_ms"], ["start_ms", "took"], ["start", "end"]];
+
+const FIELDS: &str = "client method key value status start_ms start duration_ms duration_us result ok error bytes request_id found \
+    table version txn type addr";
+
+/// A dash leaves the field out, and `#` is a number that varies.
+const VALUES: &str = r##"- null true false 0 1 # -# #.0 #.5 "#" "v#" 404 409 503 1766206800# "" "nil" "ok" "failed" "timeout" "timeout-#"
+    "DELETE" "cas" "create" "commit" "invoke" "nemesis" "2026-03-01T10:00:00Z" [#,1] {"value":#}"##;
+
+const MAPPINGS: [&str; 4] =
+    ["", "", r#"ignore = ["bytes"]"#, r#"rules = [{ when = { value = [252] }, outcome = "info" }]"#];
+
+/// A change of one late record, or of every fifth from there on.
+#[derive(Clone, Debug)]
+struct Surprise {
+    at: usize,
+    recurs: bool,
+    field: &'static str,
+    value: &'static str,
+}
+
+fn surprise() -> impl Strategy<Value = Surprise> {
+    let word = |words: &'static str| select(Vec::from_iter(words.split_whitespace()));
+    (OPERATIONS / 2..OPERATIONS, any::<bool>(), word(FIELDS), word(VALUES))
+        .prop_map(|(at, recurs, field, value)| Surprise { at, recurs, field, value })
+}
+
+/// Without names for times, it has invocations and responses.
+fn log(times: Option<&[&'static str; 2]>, has_codes: bool) -> Vec<Record> {
+    let mut records = Vec::new();
+
+    for at in 0..OPERATIONS {
+        let mut record = vec![
+            ("client", (at % 11).to_string()),
+            ("method", ["\"PUT\"", "\"GET\""][at % 2].into()),
+            ("key", format!("\"k{}\"", at / 2 % 13)),
+            ("value", (at / 2 * 2).to_string()),
+        ];
+        if let Some(&[start, other]) = times {
+            let base = if other == "end" { 10 * at } else { 0 };
+            record.extend([(start, (10 * at).to_string()), (other, (base + at % 17).to_string())]);
+        } else {
+            records.push([&record[..4 - at % 2], &[("type", "\"invoke\"".into())]].concat());
+            record.push(("type", "\"ok\"".into()));
+        }
+
+        record.extend(has_codes.then(|| ("status", if at % 19 == 0 { "503" } else { "200" }.into())));
+        records.push(record);
+    }
+    records
+}
+
+fn json(record: &Record) -> String {
+    let fields: Vec<_> = record.iter().map(|(name, value)| format!("\"{name}\":{value}")).collect();
+    format!("{{{}}}\n", fields.join(","))
+}
+
+fn table(records: &[Record]) -> String {
+    let names = std::collections::BTreeSet::from_iter(records.iter().flatten().map(|field| field.0));
+    let row = |record: &Record| {
+        let cell = |name: &&str| record.iter().find(|field| field.0 == *name).map_or("", |field| &field.1);
+        Vec::from_iter(names.iter().map(cell)).join(";") + "\n"
+    };
+    Vec::from_iter(names.iter().copied()).join(";") + "\n" + &String::from_iter(records.iter().map(row))
+}
+
+/// All that a reading finds.
+fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
+    LONG_WAY.set(holds_all);
+    let found = inspect(text.as_bytes(), "a", options).unwrap().remove(0);
+    LONG_WAY.set(false);
+
+    let open = found.recording.history.as_ref().map(|history| {
+        let readings =
+            Vec::from_iter(doubts(history).iter().map(|doubt| doubt.entries(doubt.readings.iter())));
+        (readings, Guess::all(history), suspects(history), AbsentResults::of(history))
+    });
+    format!("{:?} {open:?} {found:?}", Vec::from_iter(found.recording.tried_notes()))
+}
+
+#[test]
+fn usual_logs_are_inferred_from_few_records() {
+    let options = ReadOptions::new();
+    let source = Source { words: Heed::Together, ..Source::new("a", Format::Native, &options) };
+
+    for times in TIMES.iter().map(Some).chain([None]) {
+        let mut usage = Usage::default();
+        for (line, text) in (1..).zip(log(times, true).iter().map(json)) {
+            let cells = members(&text).unwrap();
+            if usage.add_repeat((line, 0), &text, &cells).is_none() {
+                let record = usage.record(line, 0, &text, &cells).unwrap();
+                usage.add_example(record, &cells, &options.mapping);
+            }
+        }
+
+        let (retold, _) = usage.retell_sample(&source, (None, Vec::new()), "").expect("a sample is enough");
+        assert!(retold.rows.len() < OPERATIONS / 3, "{times:?}: {}", retold.rows.len());
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(30, 2000)))]
+
+    #[test]
+    fn late_surprises_are_noticed(
+        times in 0..=TIMES.len(),
+        has_codes in prop::bool::weighted(0.8),
+        is_table: bool,
+        mapping in select(&MAPPINGS[..]),
+        surprises in prop::collection::vec(surprise(), 1..3),
+    ) {
+        let mut records = log(TIMES.get(times), has_codes);
+        for Surprise { at, recurs, field, value } in surprises {
+            for at in (at..records.len()).step_by(if recurs { 5 } else { usize::MAX }) {
+                records[at].retain(|own| own.0 != field);
+                records[at].extend((value != "-").then(|| (field, value.replace('#', &at.to_string()))));
+            }
+        }
+
+        let text = if is_table { table(&records) } else { records.iter().map(json).collect() };
+        let options = ReadOptions::new().mapping(Mapping::from_toml(mapping, "m").unwrap());
+        prop_assert_eq!(read(&text, &options, false), read(&text, &options, true));
+    }
+}

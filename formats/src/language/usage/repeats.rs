@@ -1,0 +1,227 @@
+//! Records that repeat an earlier one with other data. Only that data is kept, and the record can be restored from it.
+//!
+//! ```text
+//! model    {"client":3,"method":"PUT","key":"k9","value":17,"status":200}
+//! holes              ─                       ──          ──
+//! repeat             5                       k12         18
+//! ```
+//!
+//! Every record is classified by its [`signature`]. The first few of each class are kept whole, and the last of those is the model of
+//! all later ones. So a record with a new field, word or type is always kept whole, wherever it stands.
+
+mod events;
+mod signature;
+
+pub(super) use signature::{Classes, Role, is_word};
+
+use super::said::Name;
+use super::{Said, Told, Usage};
+use crate::clock::Typed;
+use crate::json::{Cell, Token};
+use crate::mapping::Mapping;
+use crate::names::Member;
+use signature::{Kind, Slot};
+use std::borrow::Cow;
+use std::fmt::Write;
+use std::ops::RangeBounds;
+use std::sync::Arc;
+use tribunal_history::history::Datum;
+
+/// Inference asks whether something occurs up to this many times, so as many records of each class are kept whole.
+pub(super) const EXAMPLES: usize = 3;
+
+/// A history of this many records is not worth classifying.
+const SHORT: usize = 32;
+
+/// A string is stored as its offset, followed by this many bits for its length.
+const LENGTH_BITS: u32 = 24;
+
+/// The order of all records, and the data of those that are not kept whole.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Repeats {
+    pub(super) entries: Vec<Entry>,
+    /// One for each whole record.
+    pub(super) models: Vec<Model>,
+    /// For each hole of each repeat: an integer, or a place in `strings`.
+    data: Vec<i64>,
+    strings: String,
+    /// The models were chosen for [`events`].
+    pub(super) is_paired: bool,
+}
+
+/// A record, whole or repeated.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Entry {
+    pub(crate) line: u64,
+    pub(super) offset: u64,
+    row: u32,
+    /// Where its data begins, or [`Entry::WHOLE`].
+    data: u32,
+}
+
+/// How a whole record is repeated.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Model {
+    pub(super) holes: Vec<Hole>,
+    pub(super) repeats: u64,
+}
+
+/// A field in which repeats differ from their model.
+#[derive(Clone, Debug)]
+pub(super) struct Hole {
+    pub(super) slot: Slot,
+    /// The field of the model, as it was scanned.
+    pub(super) said: Said,
+}
+
+impl Entry {
+    const WHOLE: u32 = u32::MAX;
+
+    /// Its place among the whole records, or that of its model.
+    pub(crate) fn row(&self) -> usize {
+        self.row as usize
+    }
+
+    pub(crate) fn is_repeat(&self) -> bool {
+        self.data != Self::WHOLE
+    }
+}
+
+impl Usage {
+    /// Adds a whole record.
+    pub(super) fn add(&mut self, record: Told) {
+        let repeats = Arc::make_mut(&mut self.repeats);
+        let (line, offset, row) = (record.line, record.offset, self.rows.len() as u32);
+
+        repeats.entries.push(Entry { line, offset, row, data: Entry::WHOLE });
+        repeats.models.push(Model::default());
+        self.rows.push(record);
+    }
+
+    /// Adds the record of these cells as an example of its class.
+    pub(crate) fn add_example(&mut self, record: Told, cells: &[Cell<'_>], mapping: &Mapping) {
+        let row = self.rows.len();
+        let is_model =
+            row >= SHORT && self.classes.count(&record.text, cells, mapping, row) == Some(EXAMPLES);
+        self.add(record);
+
+        if is_model {
+            let said = &self.rows[row].said;
+            let hole = |&slot: &Slot| Hole { slot, said: said[slot.cell].clone() };
+            Arc::make_mut(&mut self.repeats).models[row].holes =
+                self.classes.slots.iter().map(hole).collect();
+        }
+    }
+
+    /// Adds the record of these cells if its class has a model.
+    #[inline]
+    pub(crate) fn add_repeat(
+        &mut self,
+        (line, offset): (u64, u64),
+        text: &str,
+        cells: &[Cell<'_>],
+    ) -> Option<()> {
+        let row = self.classes.model(text, cells).filter(|_| text.len() < 1 << LENGTH_BITS)?;
+        let repeats = Arc::make_mut(&mut self.repeats);
+        let data = u32::try_from(repeats.data.len()).ok().filter(|&data| data != Entry::WHOLE)?;
+
+        repeats.entries.push(Entry { line, offset, row: row as u32, data });
+        repeats.models[row].repeats += 1;
+        for &Slot { cell, start, end, .. } in &self.classes.slots {
+            if let Token::Int(int) = cells[cell].value {
+                repeats.data.push(int);
+            } else {
+                repeats.data.push((repeats.strings.len() as i64) << LENGTH_BITS | (end - start) as i64);
+                repeats.strings.push_str(&text[start..end]);
+            }
+        }
+        Some(())
+    }
+}
+
+impl Repeats {
+    /// How many records are not kept whole.
+    pub(super) fn count(&self) -> usize {
+        self.entries.len() - self.models.len()
+    }
+
+    /// What a repeat has in a hole of its model.
+    #[inline]
+    pub(super) fn token(&self, repeat: &Entry, hole: usize) -> Token<'_> {
+        let stored = self.data[repeat.data as usize + hole];
+        let string = || {
+            let (start, length) = (stored >> LENGTH_BITS, stored & ((1 << LENGTH_BITS) - 1));
+            &self.strings[start as usize..(start + length) as usize]
+        };
+
+        match self.models[repeat.row()].holes[hole].slot.kind {
+            Kind::Int => Token::Int(stored),
+            Kind::Text => Token::Text(string()),
+            Kind::Raw => Token::Raw(string()),
+        }
+    }
+
+    /// The same, as a time.
+    #[inline]
+    pub(super) fn time(&self, repeat: &Entry, hole: usize) -> Option<Typed> {
+        signature::time(self.token(repeat, hole))
+    }
+
+    /// The value of a standard field in any record. `rows` are the whole ones.
+    #[inline]
+    pub(super) fn get<'r>(&self, rows: &'r [Told], entry: &Entry, member: Member) -> Option<Cow<'r, Datum>> {
+        let said = rows[entry.row()].field(member)?;
+        match self.hole(entry.row(), &said.name).filter(|_| entry.is_repeat()) {
+            Some(hole) => self.token(entry, hole).datum().ok().map(Cow::Owned),
+            None => Some(Cow::Borrowed(&said.value)),
+        }
+    }
+
+    /// The hole that a whole record has for the field of this name.
+    pub(super) fn hole(&self, row: usize, name: &Name) -> Option<usize> {
+        self.models[row].holes.iter().position(|hole| hole.said.name == *name)
+    }
+
+    /// All records on these lines, as they were scanned. `rows` are the whole ones.
+    pub(super) fn restore(&self, mut rows: Vec<Told>, lines: &impl RangeBounds<u64>) -> Vec<Told> {
+        if self.count() == 0 {
+            rows.retain(|row| lines.contains(&row.line));
+            return rows;
+        }
+
+        let restored = |entry: &Entry| match &mut rows[entry.row()] {
+            model if entry.is_repeat() => self.fill(model, entry),
+            model if self.models[entry.row()].repeats > 0 => model.clone(),
+            row => std::mem::replace(row, Told::new(0, 0, "", Vec::new())),
+        };
+        self.entries.iter().filter(|entry| lines.contains(&entry.line)).map(restored).collect()
+    }
+
+    fn fill(&self, model: &Told, repeat: &Entry) -> Told {
+        let (mut text, mut copied) = (String::with_capacity(2 * model.text.len()), 0);
+        let mut holes = self.models[repeat.row()].holes.iter().enumerate().peekable();
+
+        // A result is often added later.
+        let mut fields = Vec::with_capacity(model.said.len() + 1);
+        fields.extend_from_slice(&model.said);
+
+        for (cell, said) in fields.iter_mut().enumerate() {
+            said.at = said.at + text.len() - copied;
+            let Some((hole, Hole { slot, .. })) = holes.next_if(|hole| hole.1.slot.cell == cell) else {
+                continue;
+            };
+            let token = self.token(repeat, hole);
+            said.value = token.datum().unwrap_or(Datum::Null);
+
+            text.push_str(&model.text[copied..slot.start]);
+            match token {
+                Token::Text(string) | Token::Raw(string) => text.push_str(string),
+                _ => _ = write!(text, "{}", said.value),
+            }
+            copied = slot.end;
+        }
+
+        text.push_str(&model.text[copied..]);
+        Told::new(repeat.line, repeat.offset, &text, fields)
+    }
+}
