@@ -254,7 +254,8 @@ fn read_apart<T: Send + 'static>(
     let (own_crew, budget) = (Arc::clone(crew), Arc::clone(budget));
     let take = move |history: ReadHistory| {
         let length = history.content.as_ref().map_or(0, |(history, _)| history.len());
-        let held = budget.take(length);
+        // The buffer has room for so few short histories that they need no budget.
+        let held = (length > SHORT).then(|| budget.take(length));
         let weight = if length <= SHORT { 1 } else { SMALL_FILES };
         hand_on(&own_crew, weight, |place| Job::history(place, history, held))
     };

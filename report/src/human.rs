@@ -183,14 +183,15 @@ fn verdict(record: &Record, look: &Look) -> String {
     let facts = |verdict: &str| {
         let facts = facts(record);
         // Room for any usual time, so that lines break alike in each run.
-        let spare = "10.0 ms".len().saturating_sub(time(record.elapsed_ms).len());
-        let fits = |line: String| plain_width(&line) + spare <= look.width;
-        if fits(format!("{}: {model}: {verdict} {facts}", record.history)) {
+        let taken = time(record.elapsed_ms).len();
+        let wide = plain_width(&facts) + "10.0 ms".len().saturating_sub(taken);
+        let fits = |before: &str| plain_width(before) + wide <= look.width;
+        if fits(&[&record.history, ": ", model, ": ", verdict, " "].concat()) {
             return format!(" {}\n", look.paint(Role::Faint, &facts));
         }
 
         let lines = |text: &str| paragraph(text, "  ", look, Role::Faint);
-        match facts.split_once("; ").filter(|_| !fits(format!("  {facts}"))) {
+        match (!fits("  ")).then(|| facts.split_once("; ")).flatten() {
             Some((size, rest)) => format!("\n{}{}", lines(&format!("{size};")), lines(rest)),
             None => format!("\n{}", lines(&facts)),
         }
@@ -440,7 +441,7 @@ pub(crate) fn paragraph(text: &str, indent: &str, look: &Look, role: Role) -> St
     let width = look.width.saturating_sub(plain_width(indent)).max(20);
     wrap(&look.spell(&clean_lines(text)), width)
         .iter()
-        .map(|line| format!("{indent}{}\n", look.paint(role, line)))
+        .map(|line| [indent, &look.paint(role, line), "\n"].concat())
         .collect()
 }
 

@@ -37,7 +37,7 @@ impl Look {
     #[cfg(feature = "verdict")]
     pub fn paint(&self, role: Role, text: &str) -> String {
         let style = self.style(role);
-        format!("{style}{text}{style:#}")
+        if style == Style::new() { text.to_owned() } else { format!("{style}{text}{style:#}") }
     }
 
     /// Messages of tests have no colours.
@@ -65,7 +65,7 @@ impl Look {
 
     /// A text with our own signs and strokes in ASCII, where others may not be used.
     pub(crate) fn spell(&self, text: &str) -> String {
-        if self.unicode {
+        if self.unicode || text.is_ascii() {
             return text.to_owned();
         }
         let (strokes, ascii) = ("─━│├┤┣┫╌╎╳┼╰╯╭╮▲▼▸▶◀●✗╔═╗", "-=|||||.:X+++++^v>><o![=]");
@@ -82,6 +82,10 @@ impl Look {
 
 /// Breaks a text into lines of at most `width` columns, at spaces.
 pub fn wrap(text: &str, width: usize) -> Vec<String> {
+    if text.len() <= width && !text.starts_with(' ') {
+        return vec![text.to_owned()];
+    }
+
     let (mut lines, mut used) = (vec![String::new()], 0);
     for word in text.split(' ') {
         let (line, wide) = (lines.last_mut().expect("never empty"), plain_width(word));

@@ -283,25 +283,20 @@ pub fn found(history: &History, of: Value) -> String {
 
 /// `1 operation`, `2 processes`.
 pub fn count(number: usize, what: &str) -> String {
-    let plural =
-        match (number, what.ends_with('s') || what.ends_with("sh"), what.ends_with('y') && what != "key") {
-            (1, ..) => what.to_owned(),
-            (_, true, _) => format!("{what}es"),
-            (_, _, true) => format!("{}ies", &what[..what.len() - 1]),
-            _ => format!("{what}s"),
-        };
-    format!("{} {plural}", grouped(number))
+    let (stem, ending) = match what.strip_suffix('y') {
+        _ if number == 1 => (what, ""),
+        _ if what.ends_with('s') || what.ends_with("sh") => (what, "es"),
+        Some(stem) if what != "key" => (stem, "ies"),
+        _ => (what, "s"),
+    };
+    [&grouped(number), " ", stem, ending].concat()
 }
 
 /// A number with thousands separators.
 pub fn grouped(number: usize) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
+    let mut text = number.to_string();
+    for at in (1..text.len().saturating_sub(2)).rev().step_by(3) {
+        text.insert(at, ',');
     }
     text
 }

@@ -17,18 +17,26 @@ const MARKS: usize = 16;
 
 /// The columns that a text takes on a terminal.
 pub fn width(text: &str) -> usize {
-    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) { text.len() } else { text.width() }
+    if is_printable_ascii(text) { text.len() } else { text.width() }
 }
 
 /// Escapes control characters, line ends, and characters that change the direction of the text after them.
 pub fn clean(text: &str) -> Cow<'_, str> {
-    if text.contains(acts) { text.chars().map(|c| escaped(c, acts(c))).collect() } else { text.into() }
+    if !is_printable_ascii(text) && text.contains(acts) {
+        text.chars().map(|c| escaped(c, acts(c))).collect()
+    } else {
+        text.into()
+    }
 }
 
 /// Like [`clean`], but keeps the line breaks.
 pub fn clean_lines(text: &str) -> Cow<'_, str> {
     let acts = |c| c != '\n' && acts(c);
-    if text.contains(acts) { text.chars().map(|c| escaped(c, acts(c))).collect() } else { text.into() }
+    if !is_printable_ascii(text) && text.contains(acts) {
+        text.chars().map(|c| escaped(c, acts(c))).collect()
+    } else {
+        text.into()
+    }
 }
 
 /// Shortens a text to at most `longest` letters by leaving out its middle, and applies [`clean`].
@@ -87,6 +95,10 @@ fn letters(text: &str) -> Vec<&str> {
         }
     }
     letters
+}
+
+fn is_printable_ascii(text: &str) -> bool {
+    text.bytes().all(|byte| matches!(byte, b' '..=b'~'))
 }
 
 fn escaped(c: char, escape: bool) -> String {

@@ -98,8 +98,8 @@ impl<T> Job<T> {
     }
 
     /// A history that was read.
-    pub(super) fn history(place: usize, history: ReadHistory, held: Held) -> Self {
-        let state = State { results: Vec::new(), now: None, timer: None, ending: None, held: Some(held) };
+    pub(super) fn history(place: usize, history: ReadHistory, held: Option<Held>) -> Self {
+        let state = State { results: Vec::new(), now: None, timer: None, ending: None, held };
         Self { place, task: Task::History(Mutex::new(Some(history))), state: Mutex::new(Some(state)) }
     }
 

@@ -1,7 +1,8 @@
 //! Connects results with the text of their input, for ids and recorded lines.
 
 use crate::report::Outcome;
-use std::collections::HashMap;
+use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use tribunal_checker::history::History;
@@ -13,7 +14,7 @@ pub(crate) struct Sources {
     /// The lines of the input `-`, if it is the only input that is not a regular file.
     piped: Option<Arc<Lines>>,
     /// The lines of files that hold several histories.
-    shared: Mutex<HashMap<PathBuf, Arc<Lines>>>,
+    shared: Mutex<BTreeMap<OsString, Arc<Lines>>>,
 }
 
 impl Sources {
@@ -28,12 +29,12 @@ impl Sources {
     pub(crate) fn attach(&self, outcomes: &mut [Outcome], history: &History, file: Option<&Path>) {
         let open = |file: &Path| Arc::new(Lines::of_file(file.to_owned()));
         let lines = match (file, &self.piped) {
-            (Some(file), _) if outcomes.iter().all(|outcome| file == Path::new(&outcome.history)) => {
+            (Some(file), _) if outcomes.iter().all(|outcome| file.as_os_str() == &*outcome.history) => {
                 open(file)
             }
             (Some(file), _) => {
                 let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
-                Arc::clone(shared.entry(file.to_owned()).or_insert_with(|| open(file)))
+                Arc::clone(shared.entry(file.into()).or_insert_with(|| open(file)))
             }
             (None, Some(piped)) => Arc::clone(piped),
             (None, None) => return,
