@@ -39,7 +39,7 @@ impl<'m> FieldMapper<'m> {
         file: &str,
         notes: &mut Vec<String>,
     ) -> Result<(), FormatError> {
-        let records = times::Records { rows: rows, repeats: &Repeats::default(), intervals: &mut Vec::new() };
+        let records = times::Records { rows, repeats: &Repeats::default(), intervals: &mut Vec::new() };
         times::convert(records, &mut self.mapping.clone(), file, notes).map(|_| ())
     }
 }

@@ -89,7 +89,7 @@ impl Records<'_> {
             None if *start != UNSET => *end = start.saturating_add(time),
             // The model comes first, so it has got its start in the same way.
             None if matches!(model.get(Member::Start), Some(Datum::Int(_))) => {
-                *start = end.saturating_sub(time)
+                *start = end.saturating_sub(time);
             }
             _ => {}
         }
