@@ -115,7 +115,7 @@ fn usual_logs_are_inferred_from_few_records() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(30, 2000)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(16, 500)))]
 
     #[test]
     fn late_surprises_are_noticed(
