@@ -4,5 +4,6 @@ mod agreement;
 mod levels;
 mod recovery;
 mod resumed;
+mod sections;
 pub(crate) mod small;
 mod solver;

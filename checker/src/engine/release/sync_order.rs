@@ -5,8 +5,9 @@
 //! Algorithm: given the order of the synchronisation operations, happens-before is known, and so is what each [order of
 //! writes](arbitration) must contain. The history is consistent by that order iff this has no cycle (and no operation reads a
 //! later write, or reads the initial value too late). The order itself has to be found. We [build](build) one that the input
-//! suggests, and [repair](repair) it where it does not explain the reads. If that fails, we derive in rounds what every order
-//! must contain. The [forced](forced) order makes some operations happen before others for [certain](known). That forces orders
+//! suggests, and [repair](repair) it where it does not explain the reads. Without times, the reads of the critical [sections]
+//! suggest another. If that fails, we derive in rounds what every order must contain.
+//! The [forced](forced) order makes some operations happen before others for [certain](known). That forces orders
 //! of writes. These say which operations must [not](constraints) happen before which, and that forces orders of synchronisation
 //! operations. A contradiction is a violation, [explained](explain) by the operations from which it follows. When a round adds
 //! little, and again when it adds nothing, we build and repair an order that extends the necessary one.
@@ -35,6 +36,7 @@ mod known;
 pub(crate) mod labelled;
 mod locks;
 mod repair;
+mod sections;
 mod syncs;
 
 pub(crate) use labelled::labelled;
@@ -59,7 +61,7 @@ const LITTLE: usize = 8;
 
 /// A verdict of weak, release or entry, if one good order of the synchronisation operations gives a witness or none can.
 /// Every source must be known.
-pub(super) fn decide(Question { scope, registers, meter, .. }: Question<'_>) -> Found {
+pub(super) fn decide(Question { table, scope, registers, meter }: Question<'_>) -> Found {
     let moments = &Moments::new(scope.history, registers);
     let likely = &moments.order();
 
@@ -79,7 +81,10 @@ pub(super) fn decide(Question { scope, registers, meter, .. }: Question<'_>) -> 
 
     let scope = Scope { evidence: scope.evidence || is_unsure, ..scope };
     let (readers, syncs) = (&readers(registers), &Syncs::new(scope, registers));
-    match (Saturation { scope, registers, readers, syncs, moments, likely, meter }).decide(tried)? {
+    let may_schedule = !scope.history.is_timed() && registers.len() > table.budgets.few_operations;
+    match (Saturation { scope, registers, readers, syncs, moments, likely, meter })
+        .decide(tried, may_schedule)?
+    {
         Some(Finding { evidence: Err(refutation), .. }) if is_unsure => {
             confirm(scope, registers, syncs, &refutation.named(), meter)
         }
@@ -122,14 +127,25 @@ struct Saturation<'a> {
 }
 
 impl Saturation<'_> {
-    fn decide(&self, tried: Option<repair::Tried>) -> Result<Option<Finding>, Stop> {
+    fn decide(&self, tried: Option<repair::Tried>, may_schedule: bool) -> Result<Option<Finding>, Stop> {
         if let Some(pair) = self.syncs.again {
             return self.violated(Contradiction::Again(pair), &[]).map(Some);
         }
         if let found @ Some(_) = self.alone()? {
             return Ok(found);
         }
+
+        let schedules_first = may_schedule && self.is_out_of_order();
+        if schedules_first && let found @ Some(_) = self.order_sections()? {
+            return Ok(found);
+        }
         if let found @ Some(_) = self.repair(tried, &constraints::unreleased(self.registers, self.syncs))? {
+            return Ok(found);
+        }
+        if may_schedule
+            && !schedules_first
+            && let found @ Some(_) = self.order_sections()?
+        {
             return Ok(found);
         }
 

@@ -33,6 +33,15 @@ impl Moments {
         moments
     }
 
+    /// The places of the nodes in an order that extends program order.
+    pub(crate) fn of_order(order: &[u32]) -> Self {
+        let mut moments = vec![0; order.len()];
+        for (place, &node) in (0..).zip(order) {
+            moments[node as usize] = place;
+        }
+        Self(moments)
+    }
+
     #[inline]
     pub(crate) fn of(&self, node: u32) -> i64 {
         self.0[node as usize]
