@@ -14,8 +14,8 @@
 //! registers; for sets, lists and counters see [`replicated`](super::replicated).
 
 mod logs;
-mod monotonic;
-mod session;
+pub(super) mod monotonic;
+pub(super) mod session;
 
 use super::causal::{self, MANY_COUNTERS, arbitration, vector_clocks};
 use super::finding::Finding;

@@ -16,11 +16,13 @@
 //!
 //! So their violations are reported at the end, unless the caller knows that each value is written once
 //! ([`with_unique_values`](Online::with_unique_values)). Until then, a violation so far is only a [`doubt`](Online::doubt).
+//! These models are checked in batches, so a report names the first event that proves it, but may come with a later one, or in a
+//! [pause](Online::idle).
 //!
 //! # What is remembered
 //! - **linearizable**: the calls in flight, and the states that the objects may be in (`linearizable`).
 //! - **causal**, **causal-convergent**, **causal-weak**, **fifo** and the client-centric guarantees, where each value is written
-//!   once to a key: the writes that may still be read (`sessions`), and the values that were written (`written`).
+//!   once to a key: the recent operations (`window`), and the values that were written (`written`).
 //! - The other models, and values that repeat: the history (`recheck`).
 
 mod engine;
@@ -28,9 +30,9 @@ mod events;
 mod kinds;
 mod linearizable;
 mod recheck;
-mod sessions;
 mod status;
 mod values;
+mod window;
 mod written;
 
 #[doc(hidden)]
@@ -45,7 +47,7 @@ use crate::spec::SpecKind;
 use engine::Engine;
 use events::Held;
 use recheck::Recheck;
-use sessions::Sessions;
+use window::Window;
 use written::Written;
 
 enum Judge {
@@ -53,7 +55,7 @@ enum Judge {
     None,
     Stream(Box<dyn Engine>),
     /// The second checker takes over if values repeat. It is kept until operations are dropped.
-    Sessions(Box<Sessions>, Option<Box<Recheck>>),
+    Window(Box<Window>, Option<Box<Recheck>>),
     Recheck(Box<Recheck>),
 }
 
@@ -217,6 +219,13 @@ impl Online {
         self.standing.clone()
     }
 
+    /// Checks the events that wait for their window to fill, because the caller is about to give up the stream or its text.
+    #[doc(hidden)]
+    pub fn catch_up(&mut self, stream: &mut HistoryBuilder) -> Standing {
+        self.check_window(stream, Window::check);
+        self.standing.clone()
+    }
+
     /// The stream has ended.
     ///
     /// # Errors
@@ -233,7 +242,7 @@ impl Online {
     pub fn waiting(&self, stream: &mut HistoryBuilder) -> usize {
         match &self.judge {
             Judge::Recheck(recheck) => stream.lend(|history| recheck.waiting(history)),
-            Judge::Sessions(sessions, _) => sessions.waiting(),
+            Judge::Window(window, _) => window.waiting(),
             _ => 0,
         }
     }

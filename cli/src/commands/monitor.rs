@@ -219,7 +219,7 @@ impl<'a> Monitor<'a, '_> {
                     }
                 }
                 Came::Failed(why) => {
-                    if !self.check_kept()? {
+                    if !self.catch_up()? || !self.check_kept()? {
                         return Ok(());
                     }
                     self.tell_error(&Answer::Error {
@@ -252,16 +252,33 @@ impl<'a> Monitor<'a, '_> {
         let read =
             if self.passing { self.follower.pass(line, whole) } else { self.follower.line(line, whole) };
         let goes_on = self.hear(read)? && self.hear_held(false)?;
+        if !goes_on || !self.has_reached_bound() {
+            return Ok(goes_on);
+        }
+
+        let goes_on = self.catch_up()?;
         self.review_lines();
         Ok(goes_on)
     }
 
+    fn has_reached_bound(&self) -> bool {
+        let is_long = self.follower.transcript().is_some_and(|lines| lines.size() > self.bound.size());
+        is_long && !self.passing && self.kept.is_none()
+    }
+
+    /// Finds a violation that the events so far have proved, before the lines or the online check are given up. Returns false to stop.
+    fn catch_up(&mut self) -> Result<bool, Failure> {
+        if let Some(trial) = &mut self.trial {
+            trial.catch_up(self.follower.stream());
+        }
+        self.tell_if_decided()
+    }
+
     /// Decides what becomes of lines that have reached their bound.
     fn review_lines(&mut self) {
-        let Some(transcript) = self.follower.transcript() else { return };
-        if self.passing || self.kept.is_some() || transcript.size() <= self.bound.size() {
+        let Some(transcript) = self.follower.transcript().filter(|_| self.has_reached_bound()) else {
             return;
-        }
+        };
 
         let read = self.setting.read(transcript, transcript.count());
         if !self.bound.review(&mut self.follower, &read, &self.setting.judge.pipeline.reader, self.args.model)
@@ -295,6 +312,17 @@ impl<'a> Monitor<'a, '_> {
     }
 
     fn hear(&mut self, read: Result<Followed, FormatError>) -> Result<bool, Failure> {
+        if read.is_err() && self.trial.is_some() {
+            let goes_on = self.catch_up()?;
+            if self.passing {
+                return Ok(goes_on);
+            }
+            // The line of the error is not among those that were checked.
+            if let Some(claim) = self.kept.as_mut().and_then(|kept| kept.claim.as_mut()) {
+                claim.lines -= 1;
+            }
+        }
+
         match read {
             // An error before the first line is about the options.
             Err(error) if self.has_lines() && self.follower.line_number() > 0 => {

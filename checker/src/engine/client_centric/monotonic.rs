@@ -85,11 +85,11 @@ fn visibility(registers: &Registers, set: Guarantees) -> Vec<(u32, u32)> {
 }
 
 /// What the arbitration must contain.
-struct Orders<'a> {
+pub(crate) struct Orders<'a> {
     registers: &'a Registers,
     /// The predecessors of each vertex, by the edges that make writes visible.
     visibility: Csr,
-    edges: Vec<(u32, u32)>,
+    pub(crate) edges: Vec<(u32, u32)>,
     /// For each edge the read that forces it, or [`NONE`].
     because: Vec<u32>,
     /// By write: a later write of its process to its key, or [`NONE`].
@@ -99,7 +99,7 @@ struct Orders<'a> {
 }
 
 impl<'a> Orders<'a> {
-    fn new(registers: &'a Registers, set: Guarantees) -> Self {
+    pub(crate) fn new(registers: &'a Registers, set: Guarantees) -> Self {
         let mut edges = visibility(registers, set);
         let visibility = Csr::incoming(3 * registers.len(), &edges);
 
@@ -119,7 +119,7 @@ impl<'a> Orders<'a> {
     }
 
     /// Adds the edges that the reads of a chain force. The error is a write, and a read of the initial value that sees it.
-    fn add_reads(&mut self, chain: usize) -> Result<(), (u32, u32)> {
+    pub(crate) fn add_reads(&mut self, chain: usize) -> Result<(), (u32, u32)> {
         let registers = self.registers;
         // By key: the visible writes that no read has put before another one.
         let mut newest: FxHashMap<u32, Vec<u32>> = FxHashMap::default();

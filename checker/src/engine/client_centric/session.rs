@@ -88,10 +88,10 @@ pub(super) fn reasons(cycle: &[u32], edges: &[(u32, u32)], because: &[u32]) -> V
 }
 
 /// The edges while they are built. Node `len + i` stands for what led up to node `i`.
-struct Build<'a> {
+pub(crate) struct Build<'a> {
     registers: &'a Registers,
     set: Guarantees,
-    edges: Vec<(u32, u32)>,
+    pub(crate) edges: Vec<(u32, u32)>,
     /// For each edge the read that forces it, or [`NONE`].
     because: Vec<u32>,
     /// By key, for the chain at hand: the last read and the last write.
@@ -108,7 +108,7 @@ struct Last {
 }
 
 impl<'a> Build<'a> {
-    fn new(registers: &'a Registers, set: Guarantees) -> Self {
+    pub(crate) fn new(registers: &'a Registers, set: Guarantees) -> Self {
         let empty = Last { chain: NONE, read: NONE, write: NONE };
         Self {
             registers,
@@ -134,7 +134,7 @@ impl<'a> Build<'a> {
     }
 
     /// Adds the edges of a chain's operations. If one read is enough to show a violation, returns the nodes that show it.
-    fn chain(&mut self, chain: usize) -> Result<(), Vec<u32>> {
+    pub(crate) fn chain(&mut self, chain: usize) -> Result<(), Vec<u32>> {
         let registers = self.registers;
         let parent = registers.chains.parent(chain);
         // The last node before in program order that writes, and that reads from a write.

@@ -88,7 +88,7 @@ const KNOWN: Premise =
 
 impl Question<'_> {
     /// Asks one row after the other, and then the solver.
-    pub(super) fn decide(self, rows: &[Row]) -> Result<Finding, Stop> {
+    pub(crate) fn decide(self, rows: &[Row]) -> Result<Finding, Stop> {
         let Self { scope, registers, meter, .. } = self;
 
         for (at, row) in rows.iter().enumerate() {

@@ -4,13 +4,13 @@ use super::engine::Moment;
 use super::kinds::{appends, data_type, fits, has, may_need_all, needs_all, tells};
 use super::linearizable::linearizable;
 use super::recheck::{Found, Recheck};
-use super::sessions::{Sessions, Step as Deed};
+use super::window::{Checked, Window};
 use super::written::Written;
 use super::{Judge, Online, OnlineError, Standing, Step, Violation};
 use crate::engine::CheckError;
 use crate::history::{HistoryBuilder, OpId};
 use crate::isolation::level_of;
-use crate::limits::Stop;
+use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::spec::{SpecKind, content_is_known, infer};
 use std::sync::Arc;
@@ -20,6 +20,9 @@ const ROWS: usize = 1 << 16;
 
 /// Up to this many events whose functions fit several data types are held back, until an event reveals the type.
 const HELD: usize = 256;
+
+/// A check of a window: at once, or if a pause allows it.
+type WindowCheck = fn(&mut Window, &Meter) -> Result<Checked, Stop>;
 
 /// An event.
 #[derive(Clone, Copy, Debug)]
@@ -66,6 +69,8 @@ impl Online {
 
     /// Uses a pause in the stream.
     pub(super) fn rest(&mut self, stream: &mut HistoryBuilder) {
+        self.check_window(stream, Window::check_in_pause);
+
         let early = self.tells_early();
         let Judge::Recheck(recheck) = &mut self.judge else { return };
         if early && recheck.has_rested() {
@@ -80,6 +85,12 @@ impl Online {
     pub(super) fn conclude(&mut self, stream: &mut HistoryBuilder) -> Result<(), OnlineError> {
         if matches!(self.judge, Judge::None) {
             self.decide(stream, true)?;
+        }
+
+        self.check_window(stream, Window::check);
+        // A read of a failed write may have another source.
+        if self.written.repeats() && matches!(&self.judge, Judge::Window(window, _) if window.waiting() > 0) {
+            self.take_over(stream);
         }
         if !self.standing.is_fine() {
             return Ok(());
@@ -109,7 +120,7 @@ impl Online {
                 }
             }
             // No operation has written the awaited value.
-            Judge::Sessions(sessions, _) if sessions.waiting() > 0 => {
+            Judge::Window(window, _) if window.waiting() > 0 => {
                 let (operation, event) = self.last;
                 let prefix = if self.gone == 0 { stream.clone().finish().ok().map(Arc::new) } else { None };
                 self.standing = Standing::Violated(Violation { operation, event, prefix });
@@ -183,9 +194,8 @@ impl Online {
             Model::Linearizable if !whole => Judge::Stream(linearizable(kind)),
             model => {
                 let recheck = Box::new(Recheck::new(model, kind, self.options.clone()));
-                let has_registers = matches!(kind, SpecKind::Register | SpecKind::Custom);
-                match Sessions::new(model).filter(|_| has_registers) {
-                    Some(sessions) => Judge::Sessions(Box::new(sessions), Some(recheck)),
+                match Window::new(model, &self.options.limits, ROWS).filter(|_| kind == SpecKind::Register) {
+                    Some(window) => Judge::Window(Box::new(window), Some(recheck)),
                     None => Judge::Recheck(recheck),
                 }
             }
@@ -206,6 +216,10 @@ impl Online {
     fn tell(&mut self, stream: &mut HistoryBuilder, Held { at, is_answer }: Held) -> Result<(), OnlineError> {
         let (id, place) = (self.id(at.op), at.now.cast_unsigned());
         self.last = (id, place);
+        if matches!(self.judge, Judge::Window(..)) {
+            return self.tell_window(stream, at.op, is_answer);
+        }
+
         if self.spec == Some(SpecKind::Register) && !self.model.needs_times() {
             let written = &mut self.written;
             stream.lend(|history| {
@@ -219,9 +233,9 @@ impl Online {
             stream.lend(|history| has(history, kind, at.op))?;
         }
         let (early, parts) = (self.tells_early(), if self.is_certain() { 16 } else { 1 });
-        let (meter, doubted, repeats) = (&self.meter, self.doubt.is_some(), self.written.repeats());
+        let meter = &self.meter;
         match &mut self.judge {
-            Judge::None => {}
+            Judge::None | Judge::Window(..) => {}
             Judge::Stream(engine) => {
                 let step = stream.lend(|history| {
                     if is_answer {
@@ -233,28 +247,6 @@ impl Online {
                 match step.map_err(CheckError::from)? {
                     Ok(Step::Fine) => {}
                     Ok(Step::Violated) => self.violated(stream, id, place),
-                    Err(stop) => self.standing = Standing::Unknown(stop),
-                }
-            }
-            Judge::Sessions(sessions, all) => {
-                let step = stream.lend(|history| {
-                    if let Some(all) = all {
-                        all.note(history, at.op, id, place, is_answer);
-                    }
-                    match doubted {
-                        // All that matters is whether a value is written again.
-                        true => Ok(if repeats { Deed::Lost } else { Deed::Fine }),
-                        false => sessions.event(history, at.op, is_answer, meter),
-                    }
-                });
-                let prefers = all.is_some() && !doubted && sessions.prefers_a_check();
-                match step {
-                    Ok(Deed::Fine | Deed::Waits) if prefers => self.take_over(stream)?,
-                    Ok(Deed::Fine | Deed::Waits) => {}
-                    // It may have been read from the other write.
-                    Ok(Deed::Violated) if repeats => self.take_over(stream)?,
-                    Ok(Deed::Violated) => self.violated(stream, id, place),
-                    Ok(Deed::Lost) => self.take_over(stream)?,
                     Err(stop) => self.standing = Standing::Unknown(stop),
                 }
             }
@@ -272,6 +264,79 @@ impl Online {
             }
         }
         Ok(())
+    }
+
+    /// Passes the last event to the window.
+    fn tell_window(
+        &mut self,
+        stream: &mut HistoryBuilder,
+        op: OpId,
+        is_answer: bool,
+    ) -> Result<(), OnlineError> {
+        let was_certain = self.is_certain();
+        let Judge::Window(window, all) = &mut self.judge else { return Ok(()) };
+        let (id, place) = self.last;
+
+        let is_supported = stream.lend(|history| {
+            fits(history, op)?;
+            self.written.event(history, op, is_answer);
+            if let Some(all) = all {
+                all.note(history, op, id, place, is_answer);
+            }
+            // After a doubt, all that matters is whether a value is written again.
+            Ok::<_, CheckError>(self.doubt.is_some() || window.push(history, op, is_answer, &self.written))
+        });
+
+        // What the earlier events have proved stands, even if this one is an error or repeats a value.
+        let ends_certainty = was_certain && (is_supported != Ok(true) || self.written.repeats());
+        if (ends_certainty || is_supported == Ok(false))
+            && let Some(violation) = self.violation_in_window(stream, Window::check)
+        {
+            if was_certain && violation.event < place {
+                self.standing = Standing::Violated(violation);
+                return Ok(());
+            }
+            self.doubt = Some(violation);
+        }
+
+        let is_supported = is_supported?;
+        let needs_all = if self.doubt.is_some() { self.written.repeats() } else { !is_supported };
+        if needs_all {
+            self.take_over(stream);
+        } else if matches!(&self.judge, Judge::Window(window, _) if window.is_due()) {
+            self.check_window(stream, Window::check);
+        }
+        Ok(())
+    }
+
+    /// Checks the window, if there is one, and acts on the result.
+    pub(super) fn check_window(&mut self, stream: &mut HistoryBuilder, check: WindowCheck) {
+        match self.violation_in_window(stream, check) {
+            // A read may have had another source than the window chose.
+            Some(_) if self.written.repeats() => self.take_over(stream),
+            Some(violation) => self.take(violation),
+            None => {}
+        }
+    }
+
+    fn violation_in_window(&mut self, stream: &mut HistoryBuilder, check: WindowCheck) -> Option<Violation> {
+        let Judge::Window(window, all) = &mut self.judge else { return None };
+        if self.doubt.is_some() || !self.standing.is_fine() {
+            return None;
+        }
+
+        match check(window, &self.meter) {
+            Ok(Checked::Fine) => {}
+            Ok(Checked::Violated { operation, event }) => {
+                // Waiting operations would be mistaken for the violation.
+                let all = all.as_ref().filter(|_| window.waiting_after(event + 1) == 0);
+                let prefix = all.map(|all| Arc::new(stream.lend(|history| all.up_to(history, event))));
+                return Some(Violation { operation, event, prefix });
+            }
+            Ok(Checked::Forgotten) => self.standing = Standing::Unknown(Stop::Forgotten),
+            Err(stop) => self.standing = Standing::Unknown(stop),
+        }
+        None
     }
 
     /// Whether a prefix is checked as strictly as the whole. A read of a safe register that overlaps a write may return any value
@@ -303,10 +368,7 @@ impl Online {
 
     /// An event proves a violation.
     fn violated(&mut self, stream: &HistoryBuilder, operation: u64, event: u64) {
-        // Waiting operations would be mistaken for the violation.
-        let waits = matches!(&self.judge, Judge::Sessions(sessions, _) if sessions.waiting() > 0);
-        let whole = || stream.clone().finish().ok().map(Arc::new);
-        let prefix = if self.gone == 0 && !waits { whole() } else { None };
+        let prefix = if self.gone == 0 { stream.clone().finish().ok().map(Arc::new) } else { None };
         self.take(Violation { operation, event, prefix });
     }
 
@@ -327,17 +389,20 @@ impl Online {
     }
 
     /// Switches to checking the whole history, because values repeat or there is a cas.
-    fn take_over(&mut self, stream: &mut HistoryBuilder) -> Result<(), OnlineError> {
-        let Judge::Sessions(_, all) = &mut self.judge else { return Ok(()) };
+    fn take_over(&mut self, stream: &mut HistoryBuilder) {
+        let (Judge::Window(_, all), Standing::Fine) = (&mut self.judge, &self.standing) else { return };
         let Some(mut recheck) = all.take() else {
             self.standing = Standing::Unknown(Stop::Forgotten);
-            return Ok(());
+            return;
         };
+
         self.doubt = None;
         let found = stream.lend(|history| recheck.judge(history));
         self.judge = Judge::Recheck(recheck);
-        self.found(found?);
-        Ok(())
+        // The reason why a model does not apply is reported at the end.
+        if let Ok(found) = found {
+            self.found(found);
+        }
     }
 
     /// The id of an operation among all operations of the stream.
@@ -347,7 +412,7 @@ impl Online {
 
     /// Drops the answered operations.
     fn let_go(&mut self, stream: &mut HistoryBuilder) {
-        if let Judge::Sessions(_, all) = &mut self.judge {
+        if let Judge::Window(_, all) = &mut self.judge {
             *all = None;
         }
         self.held = None;

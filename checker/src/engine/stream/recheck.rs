@@ -197,17 +197,26 @@ impl Recheck {
         history: &History,
         events: usize,
     ) -> Result<(Result<bool, Stop>, Option<History>), CheckError> {
-        let until = events.checked_sub(1).map_or(-1, |last| self.events[last].until);
-        let begun: Vec<OpId> = history.ops().filter(|&op| history.start(op) <= until).collect();
-        let open: Vec<OpId> =
-            begun.iter().copied().filter(|&op| answered_after(history, op, until)).collect();
-        let prefix = history.subset(&begun, &open);
+        let prefix = self.first_events(history, events);
         let judged = if self.waits() { judgeable(&prefix) } else { prefix.ops().collect() };
         let whole = judged.len() == prefix.len();
         // A part has its own ids.
         let prefix = if whole { prefix } else { prefix.subset(&judged, &[]) };
         let violated = self.violates(&prefix)?;
         Ok((violated, whole.then_some(prefix)))
+    }
+
+    /// The history as it was after the event at this place among all events.
+    pub(super) fn up_to(&self, history: &History, place: u64) -> History {
+        self.first_events(history, self.events.partition_point(|event| event.place <= place))
+    }
+
+    fn first_events(&self, history: &History, events: usize) -> History {
+        let until = events.checked_sub(1).map_or(-1, |last| self.events[last].until);
+        let begun: Vec<OpId> = history.ops().filter(|&op| history.start(op) <= until).collect();
+        let open: Vec<OpId> =
+            begun.iter().copied().filter(|&op| answered_after(history, op, until)).collect();
+        history.subset(&begun, &open)
     }
 
     /// Whether operations may wait for what is recorded later.

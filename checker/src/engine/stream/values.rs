@@ -52,11 +52,6 @@ impl Values {
         let number = number(key, value);
         self.runs.iter().any(|run| run.contains(number))
     }
-
-    /// The bytes that it takes.
-    pub(super) fn size(&self) -> usize {
-        self.runs.iter().map(|run| run.bytes.capacity() + run.marks.capacity() * 48).sum()
-    }
 }
 
 fn number(key: u32, value: Value) -> u128 {
@@ -125,7 +120,8 @@ fn merge(one: impl Iterator<Item = (u128, u128)>, other: impl Iterator<Item = (u
     run
 }
 
-fn put(bytes: &mut Vec<u8>, mut number: u128) {
+/// Appends a number, seven bits per byte.
+pub(super) fn put(bytes: &mut Vec<u8>, mut number: u128) {
     while number >= 128 {
         bytes.push(number as u8 | 128);
         number >>= 7;
@@ -133,7 +129,8 @@ fn put(bytes: &mut Vec<u8>, mut number: u128) {
     bytes.push(number as u8);
 }
 
-fn take(bytes: &[u8], at: &mut usize) -> Option<u128> {
+/// Reads what [`put`] wrote.
+pub(super) fn take(bytes: &[u8], at: &mut usize) -> Option<u128> {
     let mut number = 0;
     for shift in (0..).step_by(7) {
         let byte = *bytes.get(*at)?;

@@ -15,6 +15,8 @@ type Pair = (u32, Value);
 pub(super) struct Written {
     recent: FxHashSet<Pair>,
     old: Values,
+    /// By key. Most values grow, and then need no look-up.
+    greatest: FxHashMap<u32, u64>,
     /// What each process is writing now.
     flight: FxHashMap<ProcessId, Pair>,
     repeats: bool,
@@ -27,7 +29,11 @@ impl Written {
         let process = history.process(op);
         if !is_answer {
             // A failed write counts too: an operation may have waited for the value, and another one may still write it.
-            let first = !self.old.contains(pair.0, pair.1) && self.recent.insert(pair);
+            let greatest = self.greatest.entry(pair.0).or_default();
+            let is_old = pair.1.bits() <= *greatest && self.old.contains(pair.0, pair.1);
+            *greatest = pair.1.bits().max(*greatest);
+
+            let first = !is_old && self.recent.insert(pair);
             self.repeats |= !first || pair.1 == history.initial(KeyId(pair.0));
             self.flight.insert(process, pair);
             if self.recent.len() >= RECENT {
@@ -39,6 +45,11 @@ impl Written {
             // A refused cas saw another value than it expected, perhaps one that is written later.
             self.repeats |= history.answer(op) == Some(false);
         }
+    }
+
+    /// Whether a write of the value to the key was invoked.
+    pub(super) fn contains(&self, key: u32, value: Value) -> bool {
+        self.recent.contains(&(key, value)) || self.old.contains(key, value)
     }
 
     /// Whether a value was written again, or the initial value was written, or the source of an operation is not known.

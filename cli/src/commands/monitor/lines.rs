@@ -3,7 +3,7 @@
 
 use super::tail::{Anew, Tail};
 use std::fs::File;
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, BufRead, ErrorKind, Read};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -107,7 +107,13 @@ impl Lines {
 
 /// The lines of a piece, without their line feeds.
 pub(super) fn split(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    bytes.strip_suffix(b"\n").unwrap_or(bytes).split(|&byte| byte == b'\n')
+    let mut rest = bytes;
+    std::iter::from_fn(move || {
+        // This searches a word at a time, which a split of the slice does not.
+        let start = rest;
+        let line = &start[..rest.skip_until(b'\n').ok().filter(|&length| length > 0)?];
+        Some(line.strip_suffix(b"\n").unwrap_or(line))
+    })
 }
 
 /// The reader's thread: ends with the caller.

@@ -86,6 +86,12 @@ impl Trial {
         self.hear(Ok(said));
     }
 
+    /// Checks the events that wait for a batch.
+    pub(super) fn catch_up(&mut self, stream: &mut HistoryBuilder) {
+        let said = self.online.catch_up(stream);
+        self.hear(Ok(said));
+    }
+
     /// Nothing more will come.
     pub(super) fn finish(&mut self, stream: &mut HistoryBuilder) {
         if self.answer.is_none() {
