@@ -88,7 +88,7 @@ fn visibility(registers: &Registers, set: Guarantees) -> Vec<(u32, u32)> {
 pub(crate) struct Orders<'a> {
     registers: &'a Registers,
     /// The predecessors of each vertex, by the edges that make writes visible.
-    visibility: Csr,
+    pub(crate) visibility: Csr,
     pub(crate) edges: Vec<(u32, u32)>,
     /// For each edge the read that forces it, or [`NONE`].
     because: Vec<u32>,

@@ -186,7 +186,7 @@ impl Window {
 
         let meter = &self.meter(meter)?;
         let part = Part::new(self.model, &self.recent, events, |read| self.past.is_shared_by(read), meter)?;
-        Ok(match part.suspects(meter)? {
+        Ok(match suspects(&part, meter)? {
             Some(suspects) => Probe::Fails(suspects.iter().map(|&at| self.recent[at].counts_since()).max()),
             None if self.past.views_extend(&self.recent, &part, meter)? => Probe::Holds(Box::new(part)),
             None => Probe::Fails(None),
@@ -196,7 +196,8 @@ impl Window {
     /// Whether the first `events` events are violated, whatever the past was.
     fn fails_by_itself(&self, events: u64, meter: &Meter) -> Result<bool, Stop> {
         let meter = &self.meter(meter)?;
-        Ok(Part::new(self.model, &self.recent, events, |_| false, meter)?.suspects(meter)?.is_some())
+        let part = Part::new(self.model, &self.recent, events, |_| false, meter)?;
+        Ok(suspects(&part, meter)?.is_some())
     }
 
     /// The first event with which a probe fails, if that of all events does. A right guess saves the bisection.
@@ -286,4 +287,12 @@ impl Window {
             (_, Some(_)) => Action::Abandon,
         })
     }
+}
+
+/// If a part is violated, the indices of the operations that are known to take part in that.
+fn suspects(part: &Part, meter: &Meter) -> Result<Option<Vec<u32>>, Stop> {
+    if arbitration::needs_solver(part.model) {
+        return Ok(arbitration::arbitration(part, meter)?.is_none().then(Vec::new));
+    }
+    part.suspects(meter)
 }

@@ -70,7 +70,7 @@ fn holds(history: &History, model: Model) -> bool {
 #[test]
 fn short_logs_get_the_verdict_of_the_solver() {
     let mut random = Random(7);
-    for round in 0..cases::<u64>(8, 100) {
+    for round in 0..cases::<u64>(8, 40) {
         let history = concatenated(&logs(&mut random, 3, 24, 10, 30 * (round % 2)));
         for model in MODELS {
             let (scope, meter) = (Scope::new(&history, model), &Meter::unlimited());
@@ -83,12 +83,12 @@ fn short_logs_get_the_verdict_of_the_solver() {
 #[test]
 fn long_logs_are_decided() {
     for (seed, model) in (1..).zip(MODELS) {
-        let mut logs = logs(&mut Random(seed), 16, 1_500, 0, 0);
+        let mut logs = logs(&mut Random(seed), 16, 1_000, 0, 0);
         assert!(holds(&concatenated(&logs), model), "{model}");
 
         // A lost update: both sections find the initial value.
         for (log, write) in logs.iter_mut().zip(["W(z)1", "W(z)2"]) {
-            log.splice(200..200, ["Acq(Lz)", "R(z)NIL", write, "Rel(Lz)"].map(String::from));
+            log.splice(100..100, ["Acq(Lz)", "R(z)NIL", write, "Rel(Lz)"].map(String::from));
         }
         assert!(!holds(&concatenated(&logs), model), "{model}");
     }

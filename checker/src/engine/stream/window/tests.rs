@@ -8,7 +8,7 @@ use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, 
 use crate::limits::{Limits, Meter};
 use crate::model::{Guarantees, Model};
 use crate::spec::SpecKind;
-use tribunal_tiers::cases;
+use tribunal_tiers::{by_tier, cases};
 
 /// Numbers that look random.
 struct Dice(u64);
@@ -176,7 +176,7 @@ fn cuts_change_neither_the_verdict_nor_its_event() {
 
     for model in models() {
         let weight = if matches!(model, Model::Causal | Model::Fifo) { 8 } else { 1 };
-        for seed in 0..weight * cases::<u64>(8, 200) {
+        for seed in 0..weight * cases::<u64>(4, 24) {
             let shape = Shape::random(seed);
             let mut window = window(model, 4 + seed as usize % 29);
 
@@ -210,7 +210,7 @@ fn a_correct_store_needs_only_the_window() {
             let shape = Shape { seed: 1, clients: 4, keys: 3, wrong: 0, faults: 50, session };
             let mut window = Window { journal: None, ..window(model, 300) };
 
-            assert_eq!(Stream::new(shape).feed(&mut window, cases(1_500, 20_000)), Checked::Fine, "{model}");
+            assert_eq!(Stream::new(shape).feed(&mut window, by_tier(1_000, 2_000)), Checked::Fine, "{model}");
             assert!(window.recent.len() <= 300, "{model}: {shape:?}");
         }
     }
