@@ -1,7 +1,7 @@
 //! The subject of a check: a history or a part of it, and a model.
 
 use super::judgement::CheckError;
-use crate::history::{History, OpId};
+use crate::history::{Function, History, OpId};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::problem::reads_from::Registers;
@@ -56,7 +56,12 @@ pub(super) fn fits(history: &History) -> Result<(), CheckError> {
 
     let fits = |decoder: &mut Decoder<'_>, block: usize| {
         let ops = (block * BLOCK..history.len()).take(BLOCK).map(OpId::from_index);
-        ops.filter(|&op| kept(history, SpecKind::Register, op))
+        let is_plain = |&op: &OpId| match history.function(op) {
+            Function::Write => history.micro(op).value.is_known(),
+            function => function == Function::Read,
+        };
+        ops.filter(|op| !is_plain(op))
+            .filter(|&op| kept(history, SpecKind::Register, op))
             .try_for_each(|op| Register::decode(decoder, op).map(drop))
     };
     crate::sync::try_map_with(history.len().div_ceil(BLOCK), || Decoder::new(history), fits)?;

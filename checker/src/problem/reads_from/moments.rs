@@ -4,7 +4,7 @@
 //! repair. The moments never affect a verdict.
 
 use super::{Kind, NONE, Registers, Stuck, UNKNOWN, walk};
-use crate::history::{Function, History, Outcome};
+use crate::history::{Function, History, OpId, Outcome};
 use tribunal_base::threads;
 
 /// So few operations are quick to repair from any order.
@@ -17,16 +17,17 @@ pub(crate) struct Moments(Vec<i64>);
 impl Moments {
     /// The recorded moments, unless the recording is a concatenation of logs. Then they follow from who read from whom.
     pub(crate) fn new(history: &History, registers: &Registers) -> Self {
-        let mut moments =
-            Self(threads::tabulate(registers.len(), |node| recorded(history, registers, node as u32)));
+        let mut moments = Self(recorded(history, registers));
 
         let are_binding = history.is_timed() && registers.kind.contains(&Kind::Sync);
         if registers.len() > FEW
             && !are_binding
             && moments.are_misleading(registers)
-            && let Some(depths) = causal_depths(registers)
+            && let Some(depths) = causal_depths(registers).map(Self)
+            && (!registers.sources.open.is_empty()
+                || depths.distances(registers) < moments.distances(registers))
         {
-            return Self(depths);
+            return depths;
         }
 
         moments.delay_unanswered_writes(registers);
@@ -70,6 +71,18 @@ impl Moments {
         4 * ahead > behind || !registers.sources.open.is_empty() && !self.interleave(registers)
     }
 
+    /// How far a sample of the reads is from its sources. Short sessions have too few causes to tell when they began.
+    fn distances(&self, registers: &Registers) -> usize {
+        let sample = registers.nodes().step_by((registers.len() / 4096) | 1);
+        let sorted = crate::sort::sorted(sample.clone().map(|node| self.of(node)), |moment| moment);
+        let distance = |read: u32| {
+            let (own, other) = (self.of(read), self.of(registers.source(read)));
+            sorted.partition_point(|&moment| moment <= own.max(other))
+                - sorted.partition_point(|&moment| moment < own.min(other))
+        };
+        sample.filter(|&node| registers.source(node) < UNKNOWN).map(distance).sum()
+    }
+
     /// Whether any two processes were recorded side by side.
     fn interleave(&self, registers: &Registers) -> bool {
         let chains = &registers.chains;
@@ -106,19 +119,32 @@ impl Moments {
     }
 }
 
-/// A release takes effect at its start. An acquire may have waited long, so it takes effect at its end. Other operations lie in
-/// between. Without times, an operation lasts until the next one of its process, in the order of the input.
-fn recorded(history: &History, registers: &Registers, node: u32) -> i64 {
-    let op = registers.op(node);
-    let (start, end) = if history.is_timed() {
-        // An end that includes the clock error may lie after the next operations of its process.
-        let error = if history.is_widened() { history.clock_error() } else { 0 };
-        (history.start(op), history.end(op).saturating_sub(error).max(history.start(op)))
-    } else {
-        let is_last = registers.chains.range(registers.chains.of(node)).end == node + 1;
-        (i64::from(op.0), i64::from(if is_last { op.0 } else { registers.op(node + 1).0 }))
-    };
+/// The recorded moment of each node. Without times, an operation lasts until the next one of its process, in the order of the input.
+fn recorded(history: &History, registers: &Registers) -> Vec<i64> {
+    if !history.is_timed() {
+        return threads::tabulate(registers.len(), |node| {
+            let is_last = registers.chains.range(registers.chains.of(node as u32)).end as usize == node + 1;
+            let (op, next) = (registers.op[node], registers.op[node + usize::from(!is_last)]);
+            within(history, op, op.0.into(), next.0.into())
+        });
+    }
 
+    // An end that includes the clock error may lie after the next operations of its process.
+    let error = if history.is_widened() { history.clock_error() } else { 0 };
+    let moment = |op: OpId| {
+        within(history, op, history.start(op), history.end(op).saturating_sub(error).max(history.start(op)))
+    };
+    if 2 * registers.len() < history.len() {
+        return threads::tabulate(registers.len(), |node| moment(registers.op[node]));
+    }
+
+    // The nodes jump through the history, which is cheaper in one column than in four.
+    let by_op = threads::tabulate(history.len(), |op| moment(OpId::from_index(op)));
+    threads::tabulate(registers.len(), |node| by_op[registers.op[node].index()])
+}
+
+/// A release takes effect at its start. An acquire may have waited long, so it takes effect at its end. Other operations lie in between.
+fn within(history: &History, op: OpId, start: i64, end: i64) -> i64 {
     match history.function(op) {
         _ if history.outcome(op) == Outcome::Info => start,
         Function::Release => start,

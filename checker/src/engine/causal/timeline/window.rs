@@ -163,8 +163,10 @@ impl<'a> Window<'a> {
 
     /// Prepares for the next window. If all steps were placed, the counters have gone back by themselves.
     fn reset(&mut self, is_ordered: bool) {
-        for &read in &self.reads {
-            self.holds[self.timeline.step(read).key as usize] = None;
+        if self.reads.len() > self.holds.len() {
+            self.holds.fill(None);
+        } else {
+            self.reads.iter().for_each(|&read| self.holds[self.timeline.step(read).key as usize] = None);
         }
 
         if !is_ordered {

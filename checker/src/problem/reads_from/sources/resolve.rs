@@ -34,13 +34,20 @@ pub(in crate::problem::reads_from) fn resolve(history: &History, draft: &mut Dra
 struct Writers<'a> {
     history: &'a History,
     draft: &'a Draft,
+    /// The writer of each number, or [`NONE`], if all written values are different small numbers. Then there are no tables.
+    by_number: Option<Vec<u32>>,
     /// A power of two of them. An entry also says whether other rows write the value.
     tables: Vec<HashTable<(u32, bool)>>,
 }
 
 impl<'a> Writers<'a> {
     fn new(history: &'a History, draft: &'a Draft) -> Self {
-        let mut writers = Self { history, draft, tables: Vec::new() };
+        let mut writers = Self { history, draft, by_number: None, tables: Vec::new() };
+        writers.by_number = writers.by_number();
+        if writers.by_number.is_some() {
+            return writers;
+        }
+
         let blocks = draft.len().div_ceil(BLOCK);
         let count = blocks.next_power_of_two().min(1 << 8);
 
@@ -72,6 +79,34 @@ impl<'a> Writers<'a> {
         writers
     }
 
+    /// Most tests write a counter. Its neighbouring values are read at about the same time, which a hash table would scatter.
+    fn by_number(&self) -> Option<Vec<u32>> {
+        let mut writers = Vec::new();
+        for at in 0..self.draft.len() as u32 {
+            let Some((_, value)) = self.written(at) else { continue };
+            let number = number(value).filter(|&number| number <= 2 * self.draft.len())?;
+            if number >= writers.len() {
+                writers.resize((number + 1).next_power_of_two(), NONE);
+            }
+            if std::mem::replace(&mut writers[number], at) != NONE {
+                return None;
+            }
+        }
+        Some(writers)
+    }
+
+    /// The first row that writes a value to a key, and whether there are others.
+    #[inline]
+    fn first(&self, cell: (u32, Value)) -> Option<(u32, bool)> {
+        let writes_it = |at: u32| at != NONE && self.written(at) == Some(cell);
+        if let Some(writers) = &self.by_number {
+            return writers.get(number(cell.1)?).filter(|&&at| writes_it(at)).map(|&at| (at, false));
+        }
+
+        let hash = hash(cell);
+        self.tables[table_of(hash, self.tables.len())].find(widen(hash), |entry| writes_it(entry.0)).copied()
+    }
+
     /// The key and the value that a row writes.
     #[inline]
     fn written(&self, at: u32) -> Option<(u32, Value)> {
@@ -86,17 +121,18 @@ impl<'a> Writers<'a> {
     /// The source of a row that reads, or [`UNKNOWN`] unless its value has exactly one writer.
     #[inline]
     fn only(&self, at: u32, row: Row) -> u32 {
-        let hash = hash((row.key, row.value));
-        let table = &self.tables[table_of(hash, self.tables.len())];
-        let entry = table.find(widen(hash), |entry| self.written(entry.0) == Some((row.key, row.value)));
-
-        match (entry, row.value == self.history.initial(KeyId(row.key))) {
+        match (self.first((row.key, row.value)), row.value == self.history.initial(KeyId(row.key))) {
             _ if row.is_mismatch => UNKNOWN,
             (None, true) => INITIAL,
-            (Some(&(writer, false)), false) if writer != at => writer,
+            (Some((writer, false)), false) if writer != at => writer,
             _ => UNKNOWN,
         }
     }
+}
+
+#[inline]
+fn number(value: Value) -> Option<usize> {
+    value.as_small_int()?.try_into().ok()
 }
 
 #[inline]
