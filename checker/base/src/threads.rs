@@ -9,7 +9,7 @@ mod grown;
 mod locks;
 mod share;
 
-pub use columns::{join_for, order_of, tabulate};
+pub use columns::{join_for, order_of, tabulate, try_map_for};
 pub use grown::Grown;
 pub use locks::{Mutex, RwLock};
 pub use share::{each, filter, filter_map, find_first, map_numbers, map_with, try_map, try_map_with};

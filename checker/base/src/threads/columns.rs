@@ -15,6 +15,24 @@ pub fn join_for<A: Send, B: Send>(
     if items < MANY { (a(), b()) } else { super::join(a, b) }
 }
 
+/// Like [`try_map_with`](super::try_map_with), where the work for each number passes over at most so many items.
+///
+/// # Errors
+/// The error of the smallest number that failed.
+pub fn try_map_for<S, R: Send, E: Send>(
+    items: usize,
+    count: usize,
+    state: impl Fn() -> S + Sync,
+    work: impl Fn(&mut S, usize) -> Result<R, E> + Sync,
+) -> Result<Vec<R>, E> {
+    if items >= MANY / 4 {
+        return super::try_map_with(count, state, work);
+    }
+
+    let mut state = state();
+    (0..count).map(|number| work(&mut state, number)).collect()
+}
+
 /// The item for each number below `count`, in order.
 pub fn tabulate<T: Send>(count: usize, item: impl Fn(usize) -> T + Sync) -> Vec<T> {
     if count < MANY {

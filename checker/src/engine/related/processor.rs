@@ -13,7 +13,7 @@
 //! Correct: orders with views are a witness by the definition. Not complete: it gives up when many orders in a row have no fewer
 //! conflicts than the best. The complete search then takes over, if the history is small enough.
 //!
-//! Complexity: O(n k) time for each attempt with n operations and k chains, O(n k) memory.
+//! Complexity: that of the views, for each attempt.
 
 mod slices;
 mod views;
@@ -24,10 +24,11 @@ use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::clauses::{Clauses, Literal, Pair};
 use crate::engine::reads_from::{Found, Question};
 use crate::engine::scope::Scope;
+use crate::engine::solver;
 use crate::evidence::{View, Witness};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
-use crate::problem::reads_from::{Kind, Moments, NONE, Registers, Runs, UNKNOWN};
+use crate::problem::reads_from::{Kind, Moments, NONE, Registers, UNKNOWN};
 use slices::Slice;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -35,8 +36,11 @@ use tribunal_base::csr::Csr;
 use tribunal_base::sort::Sort;
 use views::Shared;
 
-/// How many attempts in a row without fewer conflicts than the best.
+/// How many attempts in a row without fewer conflicts than the best. A history that is too long for the solver gets more.
 const PATIENCE: usize = 24;
+
+/// The work of an attempt for each operation, at the rate of the solver.
+const WORK: usize = 32;
 
 /// How a long history is cut.
 const SLICE: Slice = Slice { length: 1 << 14, margin: 1 << 11 };
@@ -72,33 +76,30 @@ fn mend(
     clauses: &mut Clauses,
     meter: &Meter,
 ) -> Result<Option<Option<Vec<View>>>, Stop> {
-    let runs = Runs::new(registers);
+    let last_reads = last_reads(registers, moments);
     let forced_pairs = forced(registers);
     let forced = Csr::incoming(registers.len(), &forced_pairs);
     let nodes: Vec<u32> = registers.nodes().collect();
     let writes = registers.nodes().filter(|&node| registers.kind(node) == Kind::Write).count();
     let (mut best, mut since) = (usize::MAX, 0);
-    while since < PATIENCE {
-        let literal = |wish| literal(moments, wish);
+    let patience = if registers.len() > solver::MOST_NODES { 4 * PATIENCE } else { PATIENCE };
+    while since < patience {
+        meter.spend(WORK * registers.len())?;
+        let literal = |wish| literal(moments, &last_reads, wish);
         let wishes = clauses.settle(registers.len(), &forced_pairs, &nodes, literal, meter)?;
         let edges: Vec<Pair> = forced_pairs.iter().copied().chain(wishes).collect();
-        let orders = sorted(registers, &runs, moments, &edges);
-        if orders.iter().map(Vec::len).sum::<usize>() < writes {
-            // Some edges contradict one another. The edges that cache forces never do.
+        let order = sorted(registers, moments, &edges);
+        if order.len() < writes {
+            // Some edges contradict one another.
             return Ok(None);
         }
-        let conflicts = match Shared::new(registers, &orders, meter)? {
-            Err(cycles) => cycles,
-            Ok(shared) => {
-                let conflicts = shared.conflicts(meter)?;
-                let views = if conflicts.is_empty() { shared.witness(scope, meter)? } else { None };
-                shared.refund(meter);
-                if conflicts.is_empty() {
-                    return Ok(Some(views));
-                }
-                conflicts
-            }
-        };
+
+        let shared = Shared::new(registers, order);
+        let conflicts = shared.conflicts(meter)?;
+        if conflicts.is_empty() {
+            return shared.witness(scope, meter).map(Some);
+        }
+
         since += 1;
         if conflicts.len() < best {
             (best, since) = (conflicts.len(), 0);
@@ -113,17 +114,29 @@ fn mend(
     Ok(None)
 }
 
-fn literal(moments: &[i64], (a, b): Pair) -> Literal {
+/// Putting `b` before `a` makes the readers of `b` stale, so it costs more the later they are.
+fn literal(moments: &[i64], last_reads: &[i64], (a, b): Pair) -> Literal {
     let distance = moments[b as usize].saturating_sub(moments[a as usize]);
-    Literal { cost: distance.max(1), holds: (a, b), instead: (b, a) }
+    let staleness = last_reads[b as usize].saturating_sub(moments[b as usize]);
+    Literal { cost: distance.max(1).saturating_add(staleness), holds: (a, b), instead: (b, a) }
 }
 
-/// The orders of two writes to a key that all views must have: those that one process reads or writes one after the other.
+/// For each write the moment of its last reader, or its own.
+fn last_reads(registers: &Registers, moments: &[i64]) -> Vec<i64> {
+    let mut last_reads = moments.to_vec();
+    for (&source, &moment) in registers.sources.all().iter().zip(moments) {
+        if let Some(last) = last_reads.get_mut(source as usize) {
+            *last = moment.max(*last);
+        }
+    }
+    last_reads
+}
+
+/// The orders that all views must have: program order, and that of two writes to a key which a process meets one after the other.
 fn forced(registers: &Registers) -> Vec<Pair> {
     let mut edges = Vec::new();
     let mut last = vec![NONE; registers.keys];
     for chain in 0..registers.chains.len() {
-        last.fill(NONE);
         for node in registers.chains.range(chain) {
             let write = if registers.kind(node) == Kind::Write { node } else { registers.source(node) };
             let last = std::mem::replace(&mut last[registers.key(node) as usize], write);
@@ -131,38 +144,40 @@ fn forced(registers: &Registers) -> Vec<Pair> {
                 edges.push((last, write));
             }
         }
+        registers.chains.range(chain).for_each(|node| last[registers.key(node) as usize] = NONE);
     }
+
+    let earlier =
+        registers.program_order_within(1, |node| (registers.kind(node) == Kind::Write).then_some(0));
+    edges.extend(earlier.into_iter().zip(0..).filter(|&(earlier, _)| earlier != NONE));
+
     edges.sort_by_rank();
     edges.dedup();
     edges
 }
 
-/// The writes to each key in an order that extends the edges, the earliest first.
-fn sorted(registers: &Registers, runs: &Runs, moments: &[i64], edges: &[Pair]) -> Vec<Vec<u32>> {
-    let flipped: Vec<Pair> = edges.iter().map(|&(from, to)| (to, from)).collect();
-    let after = Csr::incoming(registers.len(), &flipped);
+/// The writes in an order that extends the edges, the earliest first.
+fn sorted(registers: &Registers, moments: &[i64], edges: &[Pair]) -> Vec<u32> {
+    let after = Csr::outgoing(registers.len(), edges);
     let mut missing = vec![0_u32; registers.len()];
     for edge in edges {
         missing[edge.1 as usize] += 1;
     }
-    let mut orders = Vec::with_capacity(registers.keys);
-    #[expect(clippy::cast_possible_truncation, reason = "keys are numbered with 32 bits")]
-    for key in 0..registers.keys as u32 {
-        let writes = runs.writes(key);
-        let item = |write: u32| Reverse((moments[write as usize], write));
-        let first = writes.iter().filter(|&&write| missing[write as usize] == 0);
-        let mut ready: BinaryHeap<_> = first.map(|&write| item(write)).collect();
-        let mut order = Vec::with_capacity(writes.len());
-        while let Some(Reverse((_, write))) = ready.pop() {
-            order.push(write);
-            for &next in after.of(write) {
-                missing[next as usize] -= 1;
-                if missing[next as usize] == 0 {
-                    ready.push(item(next));
-                }
+
+    let item = |write: u32| Reverse((moments[write as usize], write));
+    let first =
+        registers.nodes().filter(|&node| registers.kind(node) == Kind::Write && missing[node as usize] == 0);
+    let mut ready: BinaryHeap<_> = first.map(item).collect();
+    let mut order = Vec::new();
+
+    while let Some(Reverse((_, write))) = ready.pop() {
+        order.push(write);
+        for &next in after.of(write) {
+            missing[next as usize] -= 1;
+            if missing[next as usize] == 0 {
+                ready.push(item(next));
             }
         }
-        orders.push(order);
     }
-    orders
+    order
 }

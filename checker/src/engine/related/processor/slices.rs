@@ -107,8 +107,9 @@ mod tests {
         let wishes = |length| {
             let slice = Slice { length, margin: 0 };
             let mut learnt = clauses(scope, &registers, &moments, slice, &meter).unwrap();
-            let wishes =
-                learnt.settle(nodes.len(), &[], &nodes, |wish| literal(&moments, wish), &meter).unwrap();
+            let wishes = learnt
+                .settle(nodes.len(), &[], &nodes, |wish| literal(&moments, &moments, wish), &meter)
+                .unwrap();
             wishes.into_iter().map(|(a, b)| (registers.op(a).0, registers.op(b).0)).collect::<Vec<_>>()
         };
         assert_eq!(wishes(6), [(2, 0), (8, 6)]);

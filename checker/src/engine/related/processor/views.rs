@@ -1,9 +1,9 @@
 //! The views of all processes, given the order of the writes to each key.
 //!
-//! Algorithm: program order of the writes and the given orders make one order B that every view contains. Each write has a vector
-//! of what is before it in B. At each operation, a process's view must hold the writes that the process wrote or read from so
-//! far, and everything before them. This set is closed under B, so it is a vector too. The view exists iff no read finds the
-//! successor of its source already in the set, and no operation finds a later write of its own process there.
+//! Algorithm: program order of the writes and the given orders make one order B that every view contains. At each operation, a
+//! process's view must hold the writes that the process wrote or read from so far, and everything before them in B. The view exists iff
+//! no read finds the successor of its source already in that set, nor a later write of its own process. The writes come in a total order
+//! that extends B, so the search for such a write ends at its place there.
 //!
 //! ```text
 //! the order of x: 1, 2
@@ -15,8 +15,7 @@
 //! that extends B, and then add the operation. A read sees the last write to its key so far. That is its source, because no
 //! successor has been added.
 //!
-//! Complexity: O(n k) time and memory for n operations and k chains, in vector operations. Each conflict also costs a walk
-//! through the writes in between.
+//! Complexity: linear, plus the writes between each stale read and the write that it missed. Processes cost nothing.
 
 use crate::engine::finding::MOST_ENTRIES;
 use crate::engine::reads_from::saturation::clauses::Pair;
@@ -25,16 +24,11 @@ use crate::evidence::View;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, UNKNOWN};
 use crate::sync;
-use rustc_hash::FxHashMap;
-use std::collections::VecDeque;
-use tribunal_base::graph::order_or_cycles;
-use tribunal_base::sort::Sort;
+use std::collections::BinaryHeap;
+use tribunal_base::threads;
 
 /// Orders of writes to a key that cannot hold together.
 pub(super) type Conflict = Vec<Pair>;
-
-/// How many writes are visited on the way from one write to another. Beyond that, a conflict is not reported.
-const FAR: usize = 1 << 13;
 
 /// How many conflicts of one process are reported.
 const MOST: usize = 1 << 12;
@@ -42,11 +36,8 @@ const MOST: usize = 1 << 12;
 /// What all views share.
 pub(super) struct Shared<'a> {
     registers: &'a Registers,
-    width: usize,
-    /// The vectors, `width` counters each: for each chain the end of its writes that are before this one or are it.
-    rows: Vec<u32>,
-    /// The row of each write.
-    row_of: Vec<u32>,
+    /// The place of each write in `sorted`.
+    places: Vec<u32>,
     /// The last write of the same process, and the neighbours in the order of the key's writes; or [`NONE`].
     own: Vec<u32>,
     earlier: Vec<u32>,
@@ -58,88 +49,30 @@ pub(super) struct Shared<'a> {
 }
 
 impl<'a> Shared<'a> {
-    /// Computes what is before each write, or returns cycles, each of which is a conflict.
-    ///
-    /// # Errors
-    /// If a limit is reached.
-    #[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
-    pub(super) fn new(
-        registers: &'a Registers,
-        orders: &[Vec<u32>],
-        meter: &Meter,
-    ) -> Result<Result<Self, Vec<Conflict>>, Stop> {
-        let (chains, width) = (&registers.chains, registers.chains.len());
-        let none = || vec![NONE; registers.len()];
-        let (mut own, mut earlier, mut later, mut row_of) = (none(), none(), none(), none());
-        let mut edges = Vec::new();
-        for chain in 0..width {
-            let mut last = NONE;
-            for node in chains.range(chain).filter(|&node| registers.kind(node) == Kind::Write) {
-                own[node as usize] = last;
-                edges.extend((last != NONE).then_some((last, node)));
-                last = node;
-            }
+    /// Takes the order of the writes to each key from an order of all writes, which extends program order.
+    pub(super) fn new(registers: &'a Registers, sorted: Vec<u32>) -> Self {
+        let [mut places, mut own, mut earlier, mut later] = [(); 4].map(|()| vec![NONE; registers.len()]);
+        let [mut first, mut last] = [(); 2].map(|()| vec![NONE; registers.keys]);
+        let mut last_own = vec![NONE; registers.chains.len()];
+
+        for (place, &write) in (0..).zip(&sorted) {
+            let (at, key) = (write as usize, registers.key(write) as usize);
+            places[at] = place;
+            own[at] = std::mem::replace(&mut last_own[registers.chains.of(write)], write);
+            earlier[at] = std::mem::replace(&mut last[key], write);
+            *later.get_mut(earlier[at] as usize).unwrap_or(&mut first[key]) = write;
         }
-        for pair in orders.iter().flat_map(|order| order.windows(2)) {
-            (later[pair[0] as usize], earlier[pair[1] as usize]) = (pair[1], pair[0]);
-            edges.push((pair[0], pair[1]));
-        }
-        let sorted = match order_or_cycles(registers.len(), &edges, MOST) {
-            Ok(order) => order,
-            Err(cycles) => {
-                let conflict = |mut cycle: Vec<u32>| {
-                    // Begins with a step of program order, so that no order on a key is cut in two.
-                    let turn =
-                        (0..cycle.len()).find(|&at| own[cycle[(at + 1) % cycle.len()] as usize] == cycle[at]);
-                    cycle.rotate_left(turn.unwrap_or(0));
-                    cycle.push(cycle[0]);
-                    pairs(registers, &own, &cycle)
-                };
-                return Ok(Err(cycles.into_iter().map(conflict).collect()));
-            }
-        };
-        let sorted: Vec<u32> =
-            sorted.into_iter().filter(|&node| registers.kind(node) == Kind::Write).collect();
-        meter.charge(sorted.len() * width * size_of::<u32>())?;
-        let mut rows: Vec<u32> = Vec::with_capacity(sorted.len() * width);
-        let empty: Vec<u32> = (0..width).map(|chain| chains.range(chain).start).collect();
-        for (at, &write) in sorted.iter().enumerate() {
-            meter.check_at(at)?;
-            let start = rows.len();
-            match own[write as usize] {
-                NONE => rows.extend_from_slice(&empty),
-                last => {
-                    let last = row_of[last as usize] as usize * width;
-                    rows.extend_from_within(last..last + width);
-                }
-            }
-            if earlier[write as usize] != NONE {
-                let (old, new) = rows.split_at_mut(start);
-                join(new, &old[row_of[earlier[write as usize] as usize] as usize * width..]);
-            }
-            rows[start + chains.of(write)] = write + 1;
-            row_of[write as usize] = at as u32;
-        }
-        let first = orders.iter().map(|order| order.first().copied().unwrap_or(NONE)).collect();
-        Ok(Ok(Self { registers, width, rows, row_of, own, earlier, later, first, sorted }))
+        Self { registers, places, own, earlier, later, first, sorted }
     }
 
-    /// Gives the memory back.
-    pub(super) fn refund(self, meter: &Meter) {
-        meter.refund(self.rows.len() * size_of::<u32>());
+    /// The writes directly before a write.
+    fn before(&self, write: u32) -> impl Iterator<Item = u32> + use<> {
+        [self.own[write as usize], self.earlier[write as usize]].into_iter().filter(|&before| before != NONE)
     }
 
-    fn row(&self, write: u32) -> &[u32] {
-        &self.rows[self.row_of[write as usize] as usize * self.width..][..self.width]
-    }
-
-    /// Whether one write is before another or is it.
-    fn holds(&self, a: u32, b: u32) -> bool {
-        self.row(b)[self.registers.chains.of(a)] > a
-    }
-
-    fn empty(&self) -> Vec<u32> {
-        (0..self.width).map(|chain| self.registers.chains.range(chain).start).collect()
+    /// The write that an operation brings into the view of its process.
+    fn write_of(&self, node: u32) -> u32 {
+        if self.registers.kind(node) == Kind::Write { node } else { self.registers.source(node) }
     }
 
     /// The conflicts that prevent views. There are none if all views exist.
@@ -147,88 +80,52 @@ impl<'a> Shared<'a> {
     /// # Errors
     /// If a limit is reached.
     pub(super) fn conflicts(&self, meter: &Meter) -> Result<Vec<Conflict>, Stop> {
-        let of = |chain| {
-            meter.check()?;
-            Ok(self.of_process(chain))
+        let length = self.registers.len();
+        let room =
+            || Past { reached_from: vec![NONE; length], reached: Vec::new(), unexplored: BinaryHeap::new() };
+        let of = |past: &mut Past, chain| {
+            let conflicts = self.of_process(chain, past);
+            if past.reached.len() > MOST {
+                meter.check()?;
+            }
+            Ok(conflicts)
         };
-        let found = sync::try_map(self.width, of)?;
+
+        let found = threads::try_map_for(length, self.registers.chains.len(), room, of)?;
         Ok(found.into_iter().flatten().collect())
     }
 
-    fn of_process(&self, chain: usize) -> Vec<Conflict> {
+    fn of_process(&self, chain: usize, past: &mut Past) -> Vec<Conflict> {
         let registers = self.registers;
-        let chains = &registers.chains;
-        let (mut there, mut because, mut conflicts) = (self.empty(), Vec::new(), Vec::new());
-        for node in chains.range(chain) {
-            let write = if registers.kind(node) == Kind::Write { node } else { registers.source(node) };
-            if write < UNKNOWN && there[chains.of(write)] <= write {
-                join(&mut there, self.row(write));
-                because.push(write);
+        let nodes = registers.chains.range(chain);
+        let mut own_writes = nodes.clone().filter(|&node| registers.kind(node) == Kind::Write).peekable();
+        let mut conflicts = Vec::new();
+        past.clear();
+
+        for node in nodes {
+            let write = self.write_of(node);
+            if write < UNKNOWN {
+                past.reach(write, write, self);
             }
-            if registers.kind(node) == Kind::Write || conflicts.len() >= MOST {
+            if own_writes.next_if_eq(&node).is_some() || conflicts.len() >= MOST {
                 continue;
             }
+
             let next = match write {
                 INITIAL => self.first[registers.key(node) as usize],
                 _ => self.later.get(write as usize).copied().unwrap_or(NONE),
             };
-            let ahead = (there[chain] > node).then(|| (there[chain] - 1, None));
-            let over = (next != NONE && there[chains.of(next)] > next)
-                .then(|| (next, (write < UNKNOWN).then_some((write, next))));
-            for (found, pair) in ahead.into_iter().chain(over) {
-                let Some(by) = self.first_with(&because, found) else { continue };
-                let Some(path) = self.path(found, by) else { continue };
+            let ahead = own_writes.peek().map(|&ahead| (ahead, None));
+            let over = (next != NONE).then(|| (next, (write < UNKNOWN).then_some((write, next))));
+
+            for (forbidden, pair) in ahead.into_iter().chain(over) {
+                let Some(path) = past.path_from(forbidden, self) else { continue };
                 let mut conflict = pairs(registers, &self.own, &path);
                 conflict.extend(pair);
                 conflicts.push(conflict);
             }
         }
         conflicts
-    }
-
-    /// Among the writes that a process reached, an early one that has `found` before it. The last ones do have it.
-    fn first_with(&self, because: &[u32], found: u32) -> Option<u32> {
-        const MISSES: usize = 32;
-        let (mut first, mut misses) = (None, 0);
-        for &write in because.iter().rev() {
-            if self.holds(found, write) {
-                (first, misses) = (Some(write), 0);
-            } else {
-                misses += 1;
-                if first.is_some() && misses > MISSES {
-                    break;
-                }
-            }
-        }
-        first
-    }
-
-    /// The writes on a shortest path from one write to another.
-    fn path(&self, from: u32, to: u32) -> Option<Vec<u32>> {
-        let mut next = FxHashMap::default();
-        next.insert(to, to);
-        let mut queue = VecDeque::from([to]);
-        while let Some(write) = queue.pop_front() {
-            if write == from {
-                let mut path = vec![from];
-                let mut at = from;
-                while at != to {
-                    at = next[&at];
-                    path.push(at);
-                }
-                return Some(path);
-            }
-            if next.len() > FAR {
-                return None;
-            }
-            for before in [self.own[write as usize], self.earlier[write as usize]] {
-                if before != NONE && self.holds(from, before) && !next.contains_key(&before) {
-                    next.insert(before, write);
-                    queue.push_back(before);
-                }
-            }
-        }
-        None
     }
 
     /// The views, unless they are too long.
@@ -239,8 +136,8 @@ impl<'a> Shared<'a> {
         let registers = self.registers;
         let reads =
             |&chain: &usize| registers.chains.range(chain).any(|node| registers.kind(node) == Kind::Read);
-        let readers: Vec<usize> = (0..self.width).filter(reads).collect();
-        if !scope.evidence || self.sorted.len().saturating_mul(readers.len()) > MOST_ENTRIES {
+        let readers: Vec<usize> = (0..registers.chains.len()).filter(reads).collect();
+        if !scope.wants_witness() || self.sorted.len().saturating_mul(readers.len()) > MOST_ENTRIES {
             return Ok(None);
         }
         let view = |reader: usize| {
@@ -253,26 +150,66 @@ impl<'a> Shared<'a> {
     }
 
     fn view(&self, chain: usize) -> Vec<u32> {
-        let (registers, chains) = (self.registers, &self.registers.chains);
-        let (mut there, mut order) = (self.empty(), Vec::new());
-        let ends: Vec<u32> = (0..self.width).map(|chain| chains.range(chain).end).collect();
-        let bring = |there: &mut Vec<u32>, order: &mut Vec<u32>, ends: &[u32]| {
-            let before = order.len();
-            for (there, &end) in there.iter_mut().zip(ends) {
-                order.extend((*there..end).filter(|&node| registers.kind(node) == Kind::Write));
-                *there = end.max(*there);
+        let mut is_in_view = vec![false; self.registers.len()];
+        let (mut order, mut wanted) = (Vec::new(), Vec::new());
+
+        for node in self.registers.chains.range(chain) {
+            wanted.extend(
+                Some(self.write_of(node)).filter(|&write| write < UNKNOWN && !is_in_view[write as usize]),
+            );
+            while let Some(&write) = wanted.last() {
+                if let Some(missing) = self.before(write).find(|&before| !is_in_view[before as usize]) {
+                    wanted.push(missing);
+                } else {
+                    is_in_view[write as usize] = true;
+                    order.extend(wanted.pop());
+                }
             }
-            order[before..].sort_by_rank_of(|&write| self.row_of[write as usize]);
-        };
-        for node in chains.range(chain) {
-            let write = if registers.kind(node) == Kind::Write { node } else { registers.source(node) };
-            if write < UNKNOWN && there[chains.of(write)] <= write {
-                bring(&mut there, &mut order, self.row(write));
-            }
-            order.extend((registers.kind(node) == Kind::Read).then_some(node));
+            order.extend((self.registers.kind(node) == Kind::Read).then_some(node));
         }
-        bring(&mut there, &mut order, &ends);
+
+        order.extend(self.sorted.iter().filter(|&&write| !is_in_view[write as usize]));
         order
+    }
+}
+
+/// The writes that a view must hold so far. They are explored only as far back as a read needs.
+struct Past {
+    /// By write: the later write that brought it in, itself if the process did, or [`NONE`].
+    reached_from: Vec<u32>,
+    reached: Vec<u32>,
+    /// The places of the writes whose predecessors are not reached yet.
+    unexplored: BinaryHeap<u32>,
+}
+
+impl Past {
+    fn clear(&mut self) {
+        self.reached.drain(..).for_each(|write| self.reached_from[write as usize] = NONE);
+        self.unexplored.clear();
+    }
+
+    fn reach(&mut self, write: u32, from: u32, shared: &Shared<'_>) {
+        let known = &mut self.reached_from[write as usize];
+        if *known == NONE {
+            self.reached.push(write);
+            self.unexplored.push(shared.places[write as usize]);
+        }
+        if *known == NONE || from == write {
+            *known = from;
+        }
+    }
+
+    /// The writes that lead from one in the view to one that the process wrote or read.
+    fn path_from(&mut self, start: u32, shared: &Shared<'_>) -> Option<Vec<u32>> {
+        while self.reached_from[start as usize] == NONE {
+            let &place = self.unexplored.peek().filter(|&&place| place > shared.places[start as usize])?;
+            let write = shared.sorted[place as usize];
+            self.unexplored.pop();
+            shared.before(write).for_each(|before| self.reach(before, write, shared));
+        }
+
+        let next = |&write: &u32| Some(self.reached_from[write as usize]).filter(|&from| from != write);
+        Some(std::iter::successors(Some(start), next).collect())
     }
 }
 
@@ -295,10 +232,4 @@ fn pairs(registers: &Registers, own: &[u32], path: &[u32]) -> Conflict {
         pairs.push((path[start], path[path.len() - 1]));
     }
     pairs
-}
-
-fn join(into: &mut [u32], from: &[u32]) {
-    for (into, &from) in into.iter_mut().zip(from) {
-        *into = (*into).max(from);
-    }
 }
