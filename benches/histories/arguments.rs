@@ -9,6 +9,7 @@ pub(crate) enum What {
     Scaling,
     Models,
     Stores,
+    Shapes,
     Ladder,
     Repeated,
     Cliffs,
@@ -30,11 +31,12 @@ pub(crate) struct Arguments {
     pub(crate) threads: usize,
 }
 
-const NAMES: [(&str, What); 9] = [
+const NAMES: [(&str, What); 10] = [
     ("parse", What::Parse),
     ("scaling", What::Scaling),
     ("models", What::Models),
     ("stores", What::Stores),
+    ("shapes", What::Shapes),
     ("ladder", What::Ladder),
     ("repeated", What::Repeated),
     ("cliffs", What::Cliffs),

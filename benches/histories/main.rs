@@ -1,7 +1,7 @@
 //! The benchmarks: how fast histories are read and checked, how the time grows, and how much memory it takes.
 //!
 //! ```text
-//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [ladder] [repeated] [cliffs] [threads] [corpora]
+//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [shapes] [ladder] [repeated] [cliffs] [threads] [corpora]
 //!     [--full] [--only TEXT]… [--timeout SECONDS] [--threads N]
 //! ```
 //!
@@ -22,6 +22,7 @@ mod models;
 mod parse;
 mod repeated;
 mod scaling;
+mod shapes;
 mod skewed;
 mod stores;
 mod table;
@@ -56,6 +57,7 @@ fn main() -> ExitCode {
             What::Scaling => scaling::run(&arguments),
             What::Models => models::run(&arguments),
             What::Stores => stores::run(&arguments),
+            What::Shapes => shapes::run(&arguments),
             What::Ladder => ladder::run(&arguments),
             What::Repeated => repeated::run(&arguments),
             What::Cliffs => cliffs::run(&arguments),

@@ -12,7 +12,7 @@ use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
 use tribunal_corpus::Generate;
 
-const MODELS: [Model; 7] = [
+pub(crate) const MODELS: [Model; 7] = [
     Model::Linearizable,
     Model::Sequential,
     Model::Causal,
@@ -76,7 +76,7 @@ fn measure(name: &str, store: &Generate, [short, long]: [usize; 2], arguments: &
     );
 }
 
-fn record(store: &Generate, operations: usize) -> Temporary {
+pub(crate) fn record(store: &Generate, operations: usize) -> Temporary {
     let options = Generate { operations, ..store.clone() };
     match store.model {
         // The generator's own skew grows with the number of names, and the order of its lines gives the witness away.
@@ -85,7 +85,7 @@ fn record(store: &Generate, operations: usize) -> Temporary {
     }
 }
 
-fn fastest(file: &Temporary, model: Model, arguments: &Arguments) -> Cost {
+pub(crate) fn fastest(file: &Temporary, model: Model, arguments: &Arguments) -> Cost {
     let run = || judge_file(file.path(), Some(model), arguments);
     let first = run();
     if !first.is_known() {
@@ -96,7 +96,7 @@ fn fastest(file: &Temporary, model: Model, arguments: &Arguments) -> Cost {
     others.fold(first, |best, next| std::cmp::min_by_key(best, next, total))
 }
 
-fn total(cost: &Cost) -> Duration {
+pub(crate) fn total(cost: &Cost) -> Duration {
     cost.read + cost.check
 }
 
