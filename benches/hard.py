@@ -129,11 +129,10 @@ PROCEDURES = [
     ("forced-orders", "sequential", f"{ONCE} --spec queue -m sequential --violation swapped-removals"),
     ("plain-search", "sequential", "-n 200 -p 6 --values 3 --spec bag --untimed"),
     ("stronger-model", "causal", "-n 50000 -p 10 -k 10 --values 5"),
-    ("nearly-linearizable", "causal", f"-n 20000 -p 10 -k 3 --values 5 {STALE}"),
+    ("nearly-linearizable", "processor", f"-n 20000 -p 10 -k 3 --values 5 {STALE}"),
     ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
     ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
-    ("assumed-sources", "causal", "-n 1000 -p 5 -k 5 --values 5 -m causal"),
-    ("solver-windows", "causal", "-n 10000 -p 5 -k 20 --values 5 -m causal"),
+    ("assumed-sources", "causal", "-n 10000 -p 5 -k 20 --values 5 -m causal"),
     (
         "serial-order",
         "strong-session-serializable",

@@ -16,10 +16,16 @@ pub(super) mod arbitration;
 pub(super) mod timeline;
 pub(super) mod vector_clocks;
 
-use super::reads_from::Row::{Guess, Known};
-use super::reads_from::rows::{self, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, WHOLE};
-use super::reads_from::{Premise, Table};
+use super::reads_from::Row::{Guess, Known, Turns};
+use super::reads_from::rows::{
+    self, ALL_KEYS, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, UNCHECKED, WHOLE,
+};
+use super::reads_from::{Premise, Question, Table};
+use super::scope::{Scope, fits};
+use crate::history::{History, OpId};
+use crate::limits::Meter;
 use crate::model::Model;
+use crate::problem::contains::Lattice;
 
 #[rustfmt::skip]
 pub(super) const TABLE: Table = Table {
@@ -30,11 +36,10 @@ pub(super) const TABLE: Table = Table {
         // It gives up once it has cost as much as the vector clocks would.
         Known("arbitration",     &[PASTS, MANY_COUNTERS],                    arbitration::decide),
         Known("vector-clocks",   &[PASTS],                                   vector_clocks::decide),
-        Guess("assumed-sources", &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD], rows::assume_briefly),
-        Guess("solver-windows",  &[REPEATED, LARGE, WHOLE, CHECKABLE],       rows::solve_windows),
-        Guess("assumed-sources", &[REPEATED, LARGE, NO_CAS],                 rows::assume_patiently),
+        Guess("known-reads",     &[LARGE, UNCHECKED],                        rows::known_reads),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD, CHECKABLE],     rows::assume),
+        Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
     ],
-    conflicts: |asked| if has_views(asked.scope.model) { timeline::conflicts(asked) } else { Ok(Vec::new()) },
     ..Table::SOLVER
 };
 
@@ -48,6 +53,23 @@ pub(super) const MANY_COUNTERS: Premise = Premise {
     holds: |asked| vector_clocks::counters(asked.registers) > asked.table.budgets.few_counters,
     otherwise: "there are few operations",
 };
+
+/// Operations that are not sequential by themselves, because they violate causal or causal-convergent.
+pub(super) fn refute_sequential(history: &History, meter: &Meter) -> Option<Vec<OpId>> {
+    fits(history).ok()?;
+    let registers = &Scope::new(history, Model::Causal).registers(meter).ok()?;
+    if !registers.sources.thin_air.is_empty() || history.has_latest() {
+        return None;
+    }
+
+    let lattice = Lattice::of(history);
+    let weaker = [Model::CausalConvergent, Model::Causal];
+    weaker.into_iter().filter(|&model| lattice.implies(Model::Sequential, model)).find_map(|model| {
+        let asked = Question { table: &TABLE, scope: Scope::new(history, model), registers, meter };
+        let named = rows::known_reads(asked).ok()??.evidence.err()?.named();
+        Some(registers.ops(&registers.with_their_sources(registers.nodes_of(named))))
+    })
+}
 
 fn has_views(model: Model) -> bool {
     matches!(model, Model::Causal | Model::Fifo)

@@ -19,8 +19,8 @@ pub(super) mod session;
 
 use super::causal::{self, MANY_COUNTERS, arbitration, vector_clocks};
 use super::finding::Finding;
-use super::reads_from::Row::{ByKey, Guess, Known};
-use super::reads_from::rows::{self, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, WHOLE};
+use super::reads_from::Row::{ByKey, Guess, Known, Turns};
+use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, WHOLE};
 use super::reads_from::{Found, Premise, Question, Table, scanned};
 use super::scope::Scope;
 use crate::model::{Guarantees, Model};
@@ -36,9 +36,9 @@ pub(super) const TABLE: Table = Table {
         Known("vector-clocks",   &[ALL_FOUR],                                vector_clocks::decide),
         Known("all-guarantees",  &[FEWER],                                   by_all_four),
         Known("monotonic-graph", &[FEWER, MONOTONIC],                        by_monotonic),
-        Guess("assumed-sources", &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD], rows::assume_briefly),
-        Guess("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
-        Guess("assumed-sources", &[REPEATED, LARGE, NO_CAS],                 rows::assume_patiently),
+        Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume),
+        Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
     ],
     ..Table::SOLVER
 };

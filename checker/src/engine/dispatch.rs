@@ -12,6 +12,7 @@ use crate::history::{History, OpId};
 use crate::isolation::has_lists;
 use crate::limits::{Meter, Purpose, SavedSearches, Stop};
 use crate::model::{Guarantees, Model, clocks};
+use crate::problem::contains::Lattice;
 use crate::problem::plan::{Family, Plan, Task};
 use crate::spec::{self, SpecKind};
 use crate::verdict::{Unknown, Verdict};
@@ -91,9 +92,16 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
     let of_verdict = |(verdict, method)| Judgement::new(model, spec, verdict, method);
 
     match family {
+        Family::Plain if is_implied_by_columns(subject) => {
+            let judgement = of_verdict((Verdict::Consistent(Witness::Omitted), "columns"));
+            Ok(Judgement { vacuous: reads_from::is_vacuous_without_cas(model), ..judgement })
+        }
         Family::Plain => match route(model, spec) {
             Route::Linearizable => linearizable::decide(subject, &linearizable::BUDGETS).map(of_verdict),
-            Route::Sequential => sequential::decide(subject, &sequential::BUDGETS).map(of_verdict),
+            Route::Sequential => {
+                sequential::decide(subject, Some(causal::refute_sequential), &sequential::BUDGETS)
+                    .map(of_verdict)
+            }
             Route::Registers(table) => solve_registers(table, task, options, saving),
             Route::Replicated => replicated::judge(history, model, spec, options, &meter),
             Route::Convergence => convergence::judge(history, spec, options),
@@ -110,6 +118,29 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
         }
         Family::Isolation(level) => isolation::judge(history, model, level, spec, saved, &meter),
     }
+}
+
+/// Whether a model holds because one pass shows that the history is linearizable. That pass costs a small part of any other procedure.
+fn is_implied_by_columns(Subject { history, kind, model, meter }: Subject<'_>) -> bool {
+    /// A shorter history takes no time anyway.
+    const LONG: usize = 1 << 12;
+
+    // A pass of the other models also tells a bound, or whether the history is properly labelled.
+    let is_weaker = matches!(
+        model,
+        Model::Sequential
+            | Model::Causal
+            | Model::CausalWeak
+            | Model::CausalConvergent
+            | Model::Fifo
+            | Model::Session(_)
+    );
+
+    is_weaker
+        && history.len() >= LONG
+        && !meter.purpose().wants_witness
+        && linearizable::holds_by_columns(history, Model::Linearizable, Some(kind), meter) == Ok(true)
+        && Lattice::of(history).implies(Model::Linearizable, model)
 }
 
 fn solve_registers(

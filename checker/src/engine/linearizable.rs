@@ -247,12 +247,20 @@ pub(crate) fn decide_in_turns(
 
 /// The answer of a few turns, with one view of everything. A linearizable history satisfies many other models.
 pub(crate) fn attempt(subject: Subject<'_>, budgets: &Budgets) -> Option<Answer<Refutation>> {
-    let history = subject.history;
-    if !history.is_timed() || history.has_latest() {
+    let most = budgets.full_turn * budgets.growth * (1 + subject.history.len() as u64 / 512);
+    attempt_within(subject, most, budgets)
+}
+
+/// The same without turns of more than `most` work.
+pub(crate) fn attempt_within(
+    subject: Subject<'_>,
+    most: u64,
+    budgets: &Budgets,
+) -> Option<Answer<Refutation>> {
+    if !subject.history.is_timed() || subject.history.has_latest() {
         return None;
     }
 
-    let most = budgets.full_turn * budgets.growth * (1 + history.len() as u64 / 512);
     let (answer, _) = turns::run(subject, most, budgets).ok()?;
     Some(answer.map_order(|views| subject.merge(&views)))
 }

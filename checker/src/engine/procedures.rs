@@ -34,7 +34,7 @@ const SOURCES: &str = "known sources of all reads";
 pub const PROCEDURES: &[Procedure] = &[
     procedure(
         "columns",
-        "linearizable registers, without a view",
+        "linearizable registers and the models that follow, without a view",
         "small numbers, each written once, and no compare-and-set",
     ),
     procedure("thin-air", "that a value was read which nobody wrote", "such a value"),
@@ -135,6 +135,11 @@ pub const PROCEDURES: &[Procedure] = &[
     procedure("version-order", "sequential consistency, in the order of the versions", "versions, and times"),
     procedure("linearization", "sequential consistency, of what is linearizable", "times"),
     procedure(
+        "weaker-model",
+        "that registers are not sequentially consistent, because they are not causal",
+        "a violation among reads with known sources",
+    ),
+    procedure(
         "reads-from",
         "sequential consistency, by who read from whom",
         "registers whose values nearly never repeat",
@@ -143,11 +148,6 @@ pub const PROCEDURES: &[Procedure] = &[
         "solver",
         "sequential consistency, by clause learning",
         "registers, and some hundred operations",
-    ),
-    procedure(
-        "solver-windows",
-        "weaker models where values repeat or are sums, window by window",
-        "a consistent history",
     ),
     procedure(
         "forced-orders",
@@ -165,7 +165,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "weaker models, of what satisfies a stronger one",
         "a stronger model that is quick to check",
     ),
-    procedure("nearly-linearizable", "the same, where a few reads were stale", "a linearizable rest"),
+    procedure(
+        "nearly-linearizable",
+        "processor consistency, where a few reads were stale",
+        "a linearizable rest",
+    ),
     scan("logs", "session guarantees, by the logs of the replicas"),
     scan("scan", "eventual, regular and safe, in one pass"),
     procedure(
@@ -193,9 +197,14 @@ pub const PROCEDURES: &[Procedure] = &[
         "a first order that is nearly right",
     ),
     procedure(
+        "known-reads",
+        "that a weaker model is violated, although values repeat",
+        "a violation among reads with known sources",
+    ),
+    procedure(
         "assumed-sources",
         "weaker models of registers whose values repeat, by assumed sources",
-        "few reads that could have several",
+        "a recorded order that is nearly right",
     ),
     search("search-of-views", "weaker models, by clause learning"),
     procedure(
@@ -213,7 +222,7 @@ pub const PROCEDURES: &[Procedure] = &[
 
 /// Procedures that releases had. `--without` still accepts their names.
 #[doc(hidden)]
-pub const RETIRED: &[Procedure] = &[retired("deadlines"), retired("greedy")];
+pub const RETIRED: &[Procedure] = &[retired("deadlines"), retired("greedy"), retired("solver-windows")];
 
 const fn retired(name: &'static str) -> Procedure {
     procedure(name, "nothing: it was removed", "nothing")

@@ -5,7 +5,7 @@
 
 pub(crate) mod assume;
 pub(crate) mod by_key;
-mod nearly;
+pub(crate) mod known_reads;
 pub(crate) mod rows;
 pub(crate) mod saturation;
 mod stronger;
@@ -46,12 +46,14 @@ pub(crate) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<F
         finding.labelling = (table.label)(scope, registers, sync_order, meter)?;
     }
 
-    // What clients observe never violates it. Only a cas, or a value that nobody wrote, can.
-    finding.vacuous |= scope.model == Model::Session(Guarantees::MONOTONIC_WRITES)
-        && registers.cas == 0
-        && finding.evidence.is_ok();
+    finding.vacuous |= is_vacuous_without_cas(scope.model) && registers.cas == 0 && finding.evidence.is_ok();
     finding.notes.extend(registers.notes());
     Ok(finding)
+}
+
+/// What clients observe never violates such a model. Only a cas, or a value that nobody wrote, can.
+pub(crate) fn is_vacuous_without_cas(model: Model) -> bool {
+    model == Model::Session(Guarantees::MONOTONIC_WRITES)
 }
 
 /// Runs the [scan](Table::scan) of a table under its name.

@@ -4,13 +4,16 @@ pub(super) mod buffered;
 mod cache;
 pub(super) mod convergence;
 mod eventual;
+mod nearly;
 mod processor;
 mod slow;
 pub(super) mod staleness;
 mod write_orders;
 
-use super::reads_from::Row::{ByKey, Guess, Known};
-use super::reads_from::rows::{self, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, WHOLE};
+use super::reads_from::Row::{ByKey, Guess, Known, Turns};
+use super::reads_from::rows::{
+    self, ALL_KEYS, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, UNCHECKED, WHOLE,
+};
 use super::reads_from::{Found, Premise, Question, Table, scanned};
 use crate::model::Model;
 use crate::problem::reads_from::Runs;
@@ -24,10 +27,11 @@ pub(super) const MEMORIES: Table = Table {
         Known("cache-orders",    &[CACHE],                                     by_cache),
         Known("slow-views",      &[SLOW, NO_CAS],                              by_slow),
         Known("processor-views", &[PROCESSOR, NO_CAS],                         processor::decide),
+        Guess("nearly-linearizable", &[REPEATED, LONG, PROCESSOR, MAY_HOLD],   by_nearly),
         Guess("write-orders",    &[REPEATED, LONG, PROCESSOR, WHOLE, CERTAIN], by_write_orders),
-        Guess("assumed-sources", &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD],   rows::assume_briefly),
-        Guess("solver-windows",  &[REPEATED, LARGE, WHOLE, CHECKABLE],         rows::solve_windows),
-        Guess("assumed-sources", &[REPEATED, LARGE, NO_CAS],                   rows::assume_patiently),
+        Guess("known-reads",     &[LARGE, UNCHECKED],                          rows::known_reads),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD, CHECKABLE],       rows::assume),
+        Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],        rows::sequential),
     ],
     ..Table::SOLVER
 };
@@ -56,6 +60,10 @@ fn by_cache(asked: Question<'_>) -> Found {
 
 fn by_slow(asked: Question<'_>) -> Found {
     slow::slow(asked.scope, asked.registers, &Runs::new(asked.registers), asked.meter).map(Some)
+}
+
+fn by_nearly(asked: Question<'_>) -> Found {
+    nearly::holds(asked.scope, asked.meter)
 }
 
 fn by_write_orders(asked: Question<'_>) -> Found {

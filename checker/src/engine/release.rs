@@ -13,9 +13,9 @@
 mod lock_notes;
 mod sync_order;
 
-use super::reads_from::Row::{Guess, Known};
+use super::reads_from::Row::{Guess, Known, Turns};
 use super::reads_from::Table;
-use super::reads_from::rows::{self, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, WHOLE};
+use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, WHOLE};
 
 pub(super) use lock_notes::notes;
 
@@ -25,9 +25,9 @@ pub(super) const TABLE: Table = Table {
         Guess("stronger-model",  &[LONG, REPEATED, WHOLE, MAY_HOLD],         rows::stronger),
         // It passes if no order that it tries explains the reads, although none is ruled out.
         Known("sync-order",      &[],                                        sync_order::decide),
-        Guess("assumed-sources", &[REPEATED, LONG, WHOLE, NO_CAS, MAY_HOLD], rows::assume_briefly),
-        Guess("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
-        Guess("assumed-sources", &[REPEATED, LARGE, NO_CAS],                 rows::assume_patiently),
+        Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume),
+        Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
     ],
     label: sync_order::labelled,
     ..Table::SOLVER

@@ -136,7 +136,7 @@ impl Question<'_> {
                 meter: &Meter::start(&limits).for_purpose(purpose),
             };
             match model {
-                Model::Sequential => sequential::decide(subject, &sequential::BUDGETS),
+                Model::Sequential => sequential::decide(subject, None, &sequential::BUDGETS),
                 _ => linearizable::decide(subject, &linearizable::BUDGETS),
             }
         };

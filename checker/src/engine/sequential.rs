@@ -4,8 +4,9 @@
 //! A history is *sequential* if one legal order of its operations, a view, respects program order (Lamport 1979). It needs no times.
 //!
 //! # Procedures
-//! The model is not local, and NP-complete even if each read names its write. But most recordings are better than it asks for, so
-//! some [`SHORTCUTS`] come first. Otherwise the history is split into components, which share no object, and these take [`turns`].
+//! The model is not local, and NP-complete even if each read names its write. But most recordings are better than it asks for, or
+//! violate a weaker model too. So some [`SHORTCUTS`] come first, each for a few passes.
+//! Otherwise the history is split into components, which share no object, and these take [`turns`].
 //! In its turn, a component goes down its [table](COMPONENT) until a row has an answer.
 //!
 //! A row has a name, data types, [`premises`], a [`Share`] of the [`Budgets`], and a function in [`rows`].
@@ -25,15 +26,16 @@ use super::total_order::part::{Ask, Part};
 use super::total_order::{Pace, SEARCH, Subject};
 use super::work::{self, Budget, STEP};
 use crate::evidence::{Refutation, Witness};
-use crate::limits::search_by;
+use crate::history::{History, OpId};
+use crate::limits::{Meter, search_by};
 use crate::minimise::total_order::{self, Oracle, Violation};
 use crate::model::Model;
 use crate::sort;
 use crate::spec::SpecKind::{AppendList, Bank, MultiRegister, PriorityQueue, Queue, Register, Set, Stack};
 use crate::verdict::Verdict;
 use premises::{
-    CERTAIN, EVIDENCE, FITS_PLAIN_SEARCH, FITS_SOLVER, LATER_TURN, LONG, PATIENT, TIMES, VERSIONS,
-    WORTH_A_PASS,
+    ANY_CORE, CERTAIN, EVIDENCE, FEW_COUNTERS, FITS_PLAIN_SEARCH, FITS_SOLVER, LATER_TURN, LONG, PATIENT,
+    TIMES, VERSIONS, WORTH_A_PASS,
 };
 use rustc_hash::FxHashMap;
 use table::{Question, Row, Share};
@@ -50,19 +52,29 @@ macro_rules! row {
     };
 }
 
+const SCHEDULE: Row = row!("schedule", Register, [ANY_CORE], Short, schedule);
+
 /// For the whole history, before any search.
 #[rustfmt::skip]
 const SHORTCUTS: &[Row] = &[
-    row!("schedule",      Register, [EVIDENCE, LONG],      Own, schedule),
+    SCHEDULE,
     row!("version-order", _,        [EVIDENCE, VERSIONS],  Own, version_order),
     row!("linearization", _,        [TIMES, WORTH_A_PASS], Own, linearization),
+    row!("weaker-model",  Register, [EVIDENCE, LONG],      Own, weaker),
+];
+
+/// For the whole history, in each turn.
+#[rustfmt::skip]
+const WHOLE: &[Row] = &[
+    row!("schedule",      Register, [LONG],  Fourfold, schedule),
+    row!("linearization", _,        [TIMES], Asked,    linearization_in_turns),
 ];
 
 /// For a component, or one of its objects, in each turn.
 #[rustfmt::skip]
 const COMPONENT: &[Row] = &[
     row!("thin-air",          _,                        [EVIDENCE],                   Own,      thin_air),
-    row!("reads-from",        Register | MultiRegister, [],                           Eighth,   reads_from),
+    row!("reads-from",        Register | MultiRegister, [FEW_COUNTERS],               Eighth,   reads_from),
     // A short turn of the complete search decides most histories before the incomplete ones are tried.
     row!("search-by-process", Register | MultiRegister | Bank | Set | Queue | Stack | PriorityQueue | AppendList,
                                                         [CERTAIN, PATIENT],           Short,    chains),
@@ -80,8 +92,8 @@ const COMPONENT: &[Row] = &[
 /// Once, for a component that is still open after its first turn.
 const FLOOR: &[Row] = &[row!("plain-search", _, [FITS_PLAIN_SEARCH], Own, plain)];
 
-/// For the whole history, if a full turn does not decide. It may be linearizable, and that check has fewer choices.
-const BEFORE_LONG_TURNS: &[Row] = &[row!("linearization", _, [TIMES], Own, linearization_in_turns)];
+/// Finds operations that violate a weaker model by themselves. The weaker models use this one, so the caller brings them.
+pub(crate) type Weaker = fn(&History, &Meter) -> Option<Vec<OpId>>;
 
 /// How much [work] the procedures get, and from how many operations on they pay.
 pub(crate) struct Budgets {
@@ -89,6 +101,10 @@ pub(crate) struct Budgets {
     pub full_turn: Budget,
     /// Each turn has this many times the work of the previous one.
     pub growth: u64,
+    /// The solver and the search by process share so many turns after the first. Then the solver has no bound, and can be resumed.
+    pub shared_turns: u32,
+    /// A row for the whole history gets no turn after one of this length.
+    pub longest_shortcut: Budget,
     /// Each search, for a caller that has another question to ask if this one is hard.
     pub quick: u64,
     /// A search that other rows follow.
@@ -107,7 +123,9 @@ pub(crate) struct Budgets {
 
 pub(crate) const BUDGETS: Budgets = Budgets {
     full_turn: Budget { fixed: STEP << 16, each: 4 * STEP },
-    growth: 16,
+    growth: 4,
+    shared_turns: 2,
+    longest_shortcut: Budget { fixed: STEP << 20, each: STEP << 10 },
     quick: 20_000 * STEP,
     short_search: Budget { fixed: STEP << 10, each: STEP },
     forced_orders: STEP << 22,
@@ -122,30 +140,30 @@ pub(crate) const BUDGETS: Budgets = Budgets {
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(crate) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict, &'static str), CheckError> {
-    Ok((answer(subject, budgets)?.verdict(Witness::View), SEARCH))
+pub(crate) fn decide(
+    subject: Subject<'_>,
+    weaker: Option<Weaker>,
+    budgets: &Budgets,
+) -> Result<(Verdict, &'static str), CheckError> {
+    Ok((answer(subject, weaker, budgets)?.verdict(Witness::View), SEARCH))
 }
 
-fn answer(subject: Subject<'_>, budgets: &Budgets) -> Result<Answer<Refutation>, CheckError> {
+fn answer(
+    subject: Subject<'_>,
+    weaker: Option<Weaker>,
+    budgets: &Budgets,
+) -> Result<Answer<Refutation>, CheckError> {
     debug_assert_eq!(subject.model, Model::Sequential);
     let no_ties = FxHashMap::default();
     let whole = subject.part(&[], &no_ties, &budgets.pace);
-    let mut question = Question::new(whole, Ask::Verdict, budgets);
+    let mut question = Question { weaker, ..Question::new(whole, Ask::Verdict, budgets) };
     if let Some(answer) = question.put_to(SHORTCUTS)? {
         return Ok(answer.map_conflict(|clue| refute(whole, clue, budgets)));
     }
 
     let mut components = components(subject.history, subject.kind);
     sort::by(&mut components, |a, b| a.len().cmp(&b.len()));
-    let mut answers = turns::run(whole, &components, turns::Phase::Short, budgets)?;
-
-    if answers.iter().any(Answer::is_out_of_budget) {
-        if let Some(Answer::Order(view)) = question.put_to(BEFORE_LONG_TURNS)? {
-            return Ok(Answer::Order(view));
-        }
-        answers = turns::run(whole, &components, turns::Phase::Long, budgets)?;
-    }
-    Ok(Answer::of_all(answers).map_order(|views| views.concat()))
+    turns::run(whole, &components, budgets)
 }
 
 /// Decides typed calls. They have no history, so only the complete search applies.
@@ -157,8 +175,8 @@ pub(crate) fn decide_typed(search: impl FnOnce() -> Answer<DeadEnd>) -> Answer<D
 pub(crate) fn violates(subject: Subject<'_>, budgets: &Budgets) -> (Option<bool>, u64) {
     let no_ties = FxHashMap::default();
     let whole = subject.part(&[], &no_ties, &budgets.pace);
-    if let Ok(Some(Answer::Order(_))) = Question::new(whole, Ask::Existence, budgets).put_to(SHORTCUTS) {
-        return (Some(false), subject.history.len() as u64);
+    if let Ok(Some(answer)) = Question::new(whole, Ask::Existence, budgets).put_to(SHORTCUTS) {
+        return (Some(matches!(answer, Answer::Conflict(_))), subject.history.len() as u64);
     }
 
     let mut steps = 0;
@@ -179,8 +197,12 @@ pub(crate) fn violates(subject: Subject<'_>, budgets: &Budgets) -> (Option<bool>
 /// A witness, if a few steps find one. Meant for callers that can try something else otherwise.
 pub(crate) fn find(subject: Subject<'_>, budgets: &Budgets) -> Option<Witness> {
     let no_ties = FxHashMap::default();
-    let mut view = Vec::new();
+    let whole = subject.part(&[], &no_ties, &budgets.pace);
+    if let Some(answer) = Question::new(whole, Ask::View, budgets).put_to(&[SCHEDULE]).ok()? {
+        return answer.order().map(Witness::View);
+    }
 
+    let mut view = Vec::new();
     for ops in &components(subject.history, subject.kind) {
         let part = subject.part(ops, &no_ties, &budgets.pace);
         view.extend(Question::new(part, Ask::View, budgets).decide().ok()?.order()?);

@@ -5,5 +5,6 @@ mod levels;
 mod recovery;
 mod resumed;
 mod sections;
+mod services;
 pub(crate) mod small;
 mod solver;

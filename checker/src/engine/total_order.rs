@@ -19,7 +19,6 @@ pub(crate) use interval_search::context::Context;
 pub(crate) use interval_search::lost_values::Tokens;
 pub(crate) use interval_search::portfolio::{NO_EARLY_REFUTATION, Searched, exists, search};
 pub(crate) use part::Subject;
-pub(crate) use saving::{Reader, Writer};
 
 /// How reports name the log-linear procedures.
 pub(crate) const DIRECT: &str = "monitor";

@@ -9,6 +9,15 @@ pub(crate) const STEP: u64 = 8;
 /// What the solver counts in the time of a step: words of closures, and propagated literals.
 pub(crate) const SOLVER_STEP: u64 = 64;
 
+/// The waits that the schedule looks at in the time of a step.
+pub(crate) const SCHEDULE_STEP: u64 = 16;
+
+/// The counters of vector clocks that are derived in the time of a step.
+pub(crate) const CLOCK_STEP: u64 = 64;
+
+/// The processes that the search by process looks at in the time of a step.
+pub(crate) const PROCESS_STEP: u64 = 32;
+
 /// What the incomplete searches count in the time of a step.
 pub(crate) const HEURISTIC_STEP: u64 = 256;
 

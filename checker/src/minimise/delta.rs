@@ -104,25 +104,6 @@ pub(crate) fn smallest<P: AsRef<[OpId]>>(
     leaving.part
 }
 
-/// Tries each item once, starting with the last. Leaves it out if `can_go` allows it and the rest is `violated`. This suits few
-/// items, most of which are needed.
-///
-/// # Errors
-/// The first error that `violated` returns.
-pub(crate) fn one_by_one<T: Copy, E>(
-    items: &mut Vec<T>,
-    can_go: impl Fn(T) -> bool,
-    mut violated: impl FnMut(&[T]) -> Result<bool, E>,
-) -> Result<(), E> {
-    for at in (0..items.len()).rev().filter(|&at| can_go(items[at])).collect::<Vec<_>>() {
-        let gone = items.remove(at);
-        if !violated(items)? {
-            items.insert(at, gone);
-        }
-    }
-    Ok(())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -18,6 +18,7 @@ use crate::sync;
 use graph::Graph;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use trace::trace;
+use tribunal_base::threads;
 use window::Window;
 
 /// Windows with more entries than this are omitted from a witness.
@@ -34,7 +35,8 @@ pub(crate) fn decide(Question { table, scope, registers, meter }: Question<'_>) 
     }
 
     let entries = AtomicUsize::new(0);
-    let built = sync::try_map_with(
+    let built = threads::try_map_for(
+        registers.len(),
         views.readers.len(),
         || views.window(),
         |window, reader| {
@@ -61,25 +63,6 @@ pub(crate) fn decide(Question { table, scope, registers, meter }: Question<'_>) 
     };
     let witness = windows.map(|windows| views.witness(&windows, table.budgets.most_in_views));
     Ok(Some(Finding::holds(witness.unwrap_or(Witness::Omitted))))
-}
-
-/// For each process without a view, the nodes from which that follows. There are none if the causal order has a cycle.
-pub(super) fn conflicts(
-    Question { scope, registers, meter, .. }: Question<'_>,
-) -> Result<Vec<Vec<u32>>, Stop> {
-    let views = Views::new(scope, registers);
-    if views.graph.is_causal && !views.timeline.is_acyclic {
-        return Ok(Vec::new());
-    }
-
-    let found = sync::try_map_with(
-        views.readers.len(),
-        || views.window(),
-        |window, reader| {
-            meter.check().map(|()| (!window.has_view(views.reads(reader))).then(|| trace(registers, window)))
-        },
-    );
-    Ok(found?.into_iter().flatten().collect())
 }
 
 enum Failure {

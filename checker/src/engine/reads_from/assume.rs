@@ -1,260 +1,223 @@
-//! Large register histories whose values repeat: assumes a source for each read, and learns from contradictions.
+//! Registers whose values repeat: assumes a source for each read in the recorded order, and repairs the assumptions locally.
 //!
-//! Problem: a value that was written several times may have been read from any of its writes. If the source were known,
-//! [saturation](super::saturation) would decide the model.
-//!
-//! Algorithm: a [sweep](sweep) finds the reads that have one possible source. For each other read it assumes the most harmless
-//! source. Then the whole history is checked as if the sources were known. A contradiction names operations, which are reduced to
-//! as few as possible. The assumptions among them cannot all be true, so [the last of them is given up](nogoods).
+//! # Algorithm
+//! Each read takes the source that [costs](estimate) least. After some reads, a window of the latest operations is checked by the model's
+//! procedure for known sources. A violation names a few reads. Their sources become dearer, just enough that one of them takes another,
+//! and the pass continues from that read.
 //!
 //! ```text
 //! P   W(x)1 ── W(x)2
-//! Q   R(x)2 ── R(x)1     assumed to read from P; but then 2 was overwritten by what came before it: a conflict
-//! R   W(x)1              so it read from R
+//! Q   R(x)2 ── R(x)1     assumed to read from P, but P has overwritten that write
+//! R   W(x)1              so it reads from R
 //! ```
 //!
-//! Correct: a witness is valid whatever assumptions led to it. Each conflict is checked: its operations violate the model by
-//! themselves, with their assumed sources, and adding other operations cannot repair that. So if no assumption is left, the
-//! history is violated. The search terminates, but perhaps not soon (the problem is NP-complete).
+//! If the same reads are named again and again, the solver gets them alone, with all their possible sources. If it finds no
+//! violation, the latest reads begin again with other costs.
 //!
-//! Complexity: that of the saturation for each assumption that is checked. Recorded histories need few.
+//! # Why it is correct
+//! The last window is the whole history, and its witness is valid whatever assumptions led to it. Reads that violate the model with all
+//! their possible sources also violate it among other operations. In any other case there is no verdict.
+//!
+//! # Complexity
+//! Linear, and one window for each repair.
 
-mod clocks;
 mod estimate;
-mod learnt;
-mod nogoods;
-mod order;
+mod knowledge;
 
-use super::saturation::happens_before::{HappensBefore, nodes_of};
-use super::table::{Found, Question, Table};
+use super::table::{Found, Question};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
-use crate::evidence::Witness;
-use crate::history::{Function, Mixer, OpId};
-use crate::limits::{Meter, Running, Stop};
-use crate::minimise::delta::one_by_one;
-use crate::model::{Guarantees, Model};
-use crate::problem::reads_from::{NONE, Parts, Registers, Runs, UNKNOWN, releases};
-use clocks::Knows;
-use estimate::{Agree, Assumed, Sweep};
-use learnt::Learnt;
-use rustc_hash::FxHashMap;
-use std::ops::ControlFlow;
+use crate::engine::solver;
+use crate::history::Function;
+use crate::limits::{Charged, Stop};
+use crate::problem::reads_from::{Kind, Moments, NONE, Parts, UNKNOWN, releases};
+use estimate::Estimate;
+use std::ops::Range;
 use tribunal_base::sort::Sort;
 
-/// The maximum number of counters kept for the clocks.
-const ROOM: usize = 1 << 28;
+/// The work for an operation in a window, at the rate of the solver.
+const WORK: usize = 64;
 
-/// A conflict with more operations than this is not shrunk.
-const SHRINKABLE: usize = 100;
+/// A window begins at least so many operations before those that are new.
+const CONTEXT: u32 = 192;
 
-/// A verdict on a history with open reads, if `patience` rounds find one. For slow and cache it must be of one key.
+/// So many operations are new after a repair. Each window that holds doubles the number.
+const STRIDE: u32 = 32;
+
+/// The repairs are stuck after so many without progress, and again after each power of two up to the patience.
+const STUCK: u32 = 1 << 4;
+const PATIENCE: u32 = 1 << 10;
+
+/// A verdict on a history with open reads, if the repairs lead to one.
 ///
 /// # Errors
-/// The limit that was reached.
-pub(crate) fn decide(asked: Question<'_>, patience: u32) -> Found {
+/// The limit that was reached, or [`Stop::Budget`].
+pub(crate) fn decide(asked: Question<'_>) -> Found {
     let Question { scope, registers, meter, .. } = asked;
-    let width = registers.chains.len();
-    if width.saturating_mul(width.max(registers.len())) > ROOM {
-        return Ok(None);
+    let mut memory = Charged::new(meter);
+    memory.now(registers.len() * Estimate::BYTES)?;
+
+    let estimate = Estimate::new(scope.model, registers, Moments::new(scope.history, registers).order());
+    Repair {
+        asked,
+        estimate,
+        parts: Parts::new(registers, registers.sources.all()),
+        is_taken: vec![false; registers.len()],
     }
-    let runs = Runs::new(registers);
-    let (certain, likely, agree) = manner(scope.model);
-    let mut sweep = Sweep::new(registers, &runs, certain, likely, agree);
-    let mut known: Vec<u32> = registers.nodes().map(|node| registers.source(node)).collect();
-    // Some sets of guarantees let a process read what it writes later, or has overwritten.
-    if !matches!(scope.model, Model::Session(set) if set != Guarantees::ALL) {
+    .run()
+}
+
+struct Repair<'a> {
+    asked: Question<'a>,
+    estimate: Estimate<'a>,
+    parts: Parts<'a>,
+    /// By node, while a window is collected.
+    is_taken: Vec<bool>,
+}
+
+enum Checked {
+    /// The window holds, or its procedure has no answer.
+    Passed(Option<Finding>),
+    /// These nodes cannot all have their assumed sources.
+    Conflict(Vec<u32>),
+}
+
+/// Where the windows last got a context further, and the conflicts since then.
+#[derive(Default)]
+struct Progress {
+    end: u32,
+    repairs: u32,
+    suspects: Vec<u32>,
+}
+
+impl Repair<'_> {
+    fn run(&mut self) -> Found {
+        let registers = self.asked.registers;
+        let length = registers.len() as u32;
+        let (mut new, mut context) = (0..length.min(STRIDE), CONTEXT);
+        let mut progress = Progress::default();
+
         loop {
-            match sweep.run(&known, None, meter)? {
-                Ok(found) if found == known => break,
-                Ok(found) => known = found,
-                Err(read) => return Ok(Some(Finding::suspects(vec![registers.op(read)]))),
+            self.estimate.choose(new.clone());
+
+            // A conflict that is longer than the context must not wait for the end of the history.
+            let is_whole = new.start == length || new.end.leading_zeros() < progress.end.leading_zeros();
+            let window = if is_whole { 0 } else { new.start.saturating_sub(context) }..new.end;
+
+            let conflict = match self.check(window.clone())? {
+                Checked::Conflict(conflict) => conflict,
+                Checked::Passed(found) if window == (0..length) => return Ok(found),
+                Checked::Passed(_) => {
+                    if new.end > progress.end.saturating_add(CONTEXT) {
+                        progress = Progress { end: new.end, ..Progress::default() };
+                    }
+                    new = new.end..length.min(new.end.saturating_add(2 * new.len() as u32));
+                    continue;
+                }
+            };
+
+            let reads = conflict.iter().filter(|&&node| registers.kind(node).reads());
+            let places = reads.map(|&read| self.estimate.place(read)).filter(|place| window.contains(place));
+            let (first, last) = (places.clone().min().unwrap_or(0), places.max().unwrap_or(0));
+            if is_whole {
+                context = context.max(last - first);
+            }
+
+            progress.repairs += 1;
+            progress.suspects.extend(&conflict);
+            let Some(mut start) = self.estimate.blame(&conflict, window) else {
+                return self.refute(&progress);
+            };
+
+            if progress.repairs >= STUCK && progress.repairs.is_power_of_two() {
+                let found = self.refute(&progress)?;
+                if found.is_some() || progress.repairs == PATIENCE {
+                    return Ok(found);
+                }
+                start = first.saturating_sub(CONTEXT + 4 * progress.repairs);
+                self.estimate.restart(start..length.min(last.saturating_add(context)));
+            }
+            new = start..length.min(start.saturating_add(STRIDE).max(last + 1));
+        }
+    }
+
+    /// Checks the operations at some places, with their assumed sources.
+    fn check(&mut self, places: Range<u32>) -> Result<Checked, Stop> {
+        let Question { table, scope, registers, meter } = self.asked;
+        let estimate = &self.estimate;
+        let source = |node: u32| places.contains(&estimate.place(node)).then(|| estimate.source(node));
+
+        let mut wanted: Vec<u32> =
+            estimate.nodes(places.clone()).filter(|&node| !registers.is_optional(node)).collect();
+        let mut nodes = Vec::with_capacity(wanted.len());
+        while let Some(node) = wanted.pop() {
+            if node < UNKNOWN && !std::mem::replace(&mut self.is_taken[node as usize], true) {
+                nodes.push(node);
+                wanted.extend(source(node));
+                wanted.extend(self.releases(node));
             }
         }
-    }
-    let open = sweep.order.iter().copied().filter(|&node| known[node as usize] == UNKNOWN).collect();
-    let assuming = Assuming::new(asked, (known, open), patience);
-    if scope.model.is_synchronised() {
-        // The other reads show in which order the processes synchronised.
-        match assuming.without_open()? {
-            Some(Finding { evidence: Ok(Witness::Synchronised { sync_order, .. }), .. }) => {
-                sweep.before =
-                    Some(HappensBefore::new(scope, registers, &nodes_of(registers, &sync_order), meter)?);
-            }
-            finding => return Ok(finding.filter(|finding| finding.evidence.is_err())),
-        }
-    }
-    assuming.decide(&sweep)
-}
-
-/// What the processes certainly know, what they probably know, and what they agree on.
-fn manner(model: Model) -> (Knows, Knows, Agree) {
-    match model {
-        Model::Causal => (Knows::Causes, Knows::Causes, Agree::Each),
-        Model::CausalWeak => (Knows::Causes, Knows::Causes, Agree::Not),
-        Model::CausalConvergent | Model::Session(_) => (Knows::Causes, Knows::Causes, Agree::All),
-        Model::Fifo | Model::Slow => (Knows::Program, Knows::Program, Agree::Each),
-        Model::Processor | Model::Cache => (Knows::Program, Knows::Keys, Agree::All),
-        _ => (Knows::Told, Knows::Told, Agree::All),
-    }
-}
-
-struct Assuming<'a> {
-    table: &'a Table,
-    scope: Scope<'a>,
-    registers: &'a Registers,
-    /// What each node reads from, where that is certain.
-    known: Vec<u32>,
-    /// The reads whose source is not certain, in the order of the sweep.
-    open: Vec<u32>,
-    /// The place of each of these reads.
-    places: FxHashMap<u32, usize>,
-    node_of: FxHashMap<OpId, u32>,
-    patience: u32,
-    meter: &'a Meter,
-}
-
-impl<'a> Assuming<'a> {
-    fn new(asked: Question<'a>, (known, open): (Vec<u32>, Vec<u32>), patience: u32) -> Self {
-        let Question { table, scope, registers, meter } = asked;
-        let places = open.iter().copied().zip(0..).collect();
-        let node_of = registers.nodes().map(|node| (registers.op(node), node)).collect();
-        Self { table, scope, registers, known, open, places, node_of, patience, meter }
-    }
-
-    fn decide(&self, sweep: &Sweep<'_>) -> Result<Option<Finding>, Stop> {
-        let search = self.meter.saved().map(|searches| (Running::begin(searches, self.name()), searches));
-        let before = search.as_ref().and_then(|(running, searches)| running.before(searches));
-        let before = before.and_then(|state| Learnt::read(&state));
-        let mut learnt = before.unwrap_or_else(|| Learnt::new(self.open.len()));
-        loop {
-            // A round that is stopped by a limit starts again.
-            let known = search.as_ref().map(|_| learnt.clone());
-            let ended = self.round(sweep, &mut learnt);
-            if let (Some((running, searches)), Some(known)) = (&search, known)
-                && (ended.is_err() || running.is_asked(searches))
-            {
-                running.save(searches, || known.bytes());
-            }
-            if let ControlFlow::Break(finding) = ended? {
-                return Ok(finding);
-            }
-        }
-    }
-
-    /// An id for this search: the same in every run, and almost certainly different for any other search.
-    fn name(&self) -> u128 {
-        let mut name = Mixer::new();
-        name.add_bytes(&self.scope.history.fingerprint().to_le_bytes());
-        name.add_bytes(format!("assume {:?} {}", self.scope.model, self.patience).as_bytes());
-        self.registers.nodes().for_each(|node| name.add(self.registers.op(node).0.into()));
-        name.sum()
-    }
-
-    /// Checks the current assumptions, and learns from contradictions. `Break` ends the search, with or without a verdict.
-    fn round(&self, sweep: &Sweep<'_>, learnt: &mut Learnt) -> Result<ControlFlow<Option<Finding>>, Stop> {
-        let Self { scope, registers, open, meter, places, .. } = self;
-        // The operations that contradict an assumption are needed even if the evidence does not matter.
-        let naming = Scope { evidence: true, ..*scope };
-        let Learnt { nogoods, met, last, rounds } = learnt;
-        let choices = |place: usize| {
-            let class = registers.sources.class_of(open[place]);
-            class.map_or(0, |class| registers.sources.class(class).len())
-        };
-        let assumed = Assumed { nogoods, places, last: last.as_deref() };
-        let Ok(sources) = sweep.run(&self.known, Some(assumed), meter)? else {
-            return Ok(ControlFlow::Break(None));
-        };
-        let assumed = registers.with_sources(sources.clone());
-        let refutation = match self.saturate(naming, &assumed)? {
-            None => return Ok(ControlFlow::Break(None)),
-            Some(Finding { evidence: Err(refutation), .. }) => refutation,
-            Some(finding) => return Ok(ControlFlow::Break(Some(finding))),
-        };
-        if *rounds == 0
-            && let Some(finding) = self.without_open()?.filter(|finding| finding.evidence.is_err())
-        {
-            return Ok(ControlFlow::Break(Some(finding)));
-        }
-        let mut conflicts = (self.table.conflicts)(Question {
-            table: self.table,
-            scope: naming,
-            registers: &assumed,
-            meter,
-        })?;
-        if conflicts.is_empty() {
-            let named = refutation.named();
-            conflicts.push(named.iter().filter_map(|op| self.node_of.get(op).copied()).collect());
-        }
-        let (mut learned, source) = (false, |place: usize| sources[open[place] as usize]);
-        for named in conflicts {
-            let Some(conflict) = self.conflict(&sources, named)? else { continue };
-            let mut blamed: Vec<usize> =
-                conflict.iter().filter_map(|node| places.get(node).copied()).collect();
-            blamed.sort_by_rank();
-            if !blamed.iter().all(|&place| nogoods.allows(place, source(place))) {
-                // One of them already needs a new assumption.
-                continue;
-            }
-            met.extend(registers.ops(&conflict));
-            learned = true;
-            if !nogoods.learn(blamed, source, choices) {
-                met.sort_by_rank();
-                met.dedup();
-                return Ok(ControlFlow::Break(Some(Finding::suspects(std::mem::take(met)))));
-            }
-        }
-        if !learned || *rounds >= self.patience {
-            return Ok(ControlFlow::Break(None));
-        }
-        *last = Some(sources);
-        *rounds += 1;
-        Ok(ControlFlow::Continue(()))
-    }
-
-    fn saturate(&self, scope: Scope<'_>, registers: &Registers) -> Found {
-        Question { table: self.table, scope, registers, meter: self.meter }.saturate(self.table.rows)
-    }
-
-    /// Checks only the reads whose values identify their sources.
-    fn without_open(&self) -> Result<Option<Finding>, Stop> {
-        let registers = self.registers;
-        let sources: Vec<u32> = registers.nodes().map(|node| registers.source(node)).collect();
-        let nodes: Vec<u32> = registers.nodes().filter(|&node| sources[node as usize] != UNKNOWN).collect();
-        let part = Parts::new(registers, &sources).take(&nodes);
-        self.saturate(Scope { witness: true, ..self.scope }, &part)
-    }
-
-    /// Reduces these nodes and their sources to as few as possible that violate the model by themselves. `None` if they do not
-    /// violate it.
-    fn conflict(&self, sources: &[u32], mut nodes: Vec<u32>) -> Result<Option<Vec<u32>>, Stop> {
-        let read: Vec<u32> =
-            nodes.iter().map(|&node| sources[node as usize]).filter(|&node| node < UNKNOWN).collect();
-        nodes.extend(read);
-        nodes.extend(self.releases(&nodes));
+        nodes.iter().for_each(|&node| self.is_taken[node as usize] = false);
         nodes.sort_by_rank();
-        nodes.dedup();
-        let mut parts = Parts::new(self.registers, sources);
-        let mut violated = |nodes: &[u32]| -> Result<bool, Stop> {
-            let part = parts.take(nodes);
-            let finding = self.saturate(Scope { evidence: false, ..self.scope }, &part)?;
-            Ok(finding.is_some_and(|finding| finding.evidence.is_err()))
-        };
-        if !violated(&nodes)? {
+
+        // Without times, the order of the locks is repaired anew in each window.
+        let rounds = if scope.model.is_synchronised() && !scope.history.is_timed() { 8 } else { 1 };
+        meter.spend(rounds * WORK * nodes.len() + registers.keys)?;
+
+        // A cas of unknown outcome whose value nobody wrote did not happen.
+        let is_impossible = |&node: &u32| registers.kind(node).reads() && source(node) == Some(NONE);
+        let mut conflict = Vec::from_iter(nodes.iter().copied().find(is_impossible));
+
+        if conflict.is_empty() {
+            let witness =
+                (scope.wants_witness() || scope.model.is_synchronised()) && places.len() == registers.len();
+            let (scope, part) =
+                (Scope { evidence: true, witness, ..scope }, self.parts.assuming(&nodes, source));
+
+            conflict = match (Question { scope, registers: &part, ..self.asked }).saturate(table.rows)? {
+                Some(Finding { evidence: Err(refutation), .. }) => {
+                    part.nodes_of(refutation.named()).iter().map(|&number| nodes[number as usize]).collect()
+                }
+                found => return Ok(Checked::Passed(found)),
+            };
+        }
+
+        // Whoever reads an optional cas makes it happen.
+        let mut at = 0;
+        while let Some(&node) = conflict.get(at) {
+            if registers.kind(node) == Kind::Cas && registers.is_optional(node) {
+                let reader =
+                    nodes.iter().find(|&reader| source(*reader) == Some(node) && !conflict.contains(reader));
+                conflict.extend(reader);
+            }
+            at += 1;
+        }
+        Ok(Checked::Conflict(conflict))
+    }
+
+    /// A violation of these nodes, whatever their sources are. The solver gets about as much work as the repairs have taken.
+    fn refute(&mut self, progress: &Progress) -> Found {
+        let &Progress { repairs, ref suspects, .. } = progress;
+        let registers = self.asked.registers;
+        let releases = suspects.iter().flat_map(|&node| self.releases(node));
+        let nodes = registers.with_their_sources(releases.chain(suspects.iter().copied()).collect());
+
+        // The solver has turns of its own at a short history. That a cas happened may follow from a read outside these nodes.
+        if registers.len() <= solver::FEW_NODES || nodes.len() > 4 * solver::FEW_NODES || registers.cas > 0 {
             return Ok(None);
         }
-        if nodes.len() > SHRINKABLE {
-            return Ok(Some(nodes));
-        }
-        one_by_one(&mut nodes, |node| sources[node as usize] != NONE, violated)?;
-        Ok(Some(nodes))
+
+        let asked = Question { registers: &self.parts.take(&nodes), ..self.asked };
+        let found = asked
+            .within(u64::from(repairs.max(STUCK) * CONTEXT) * WORK as u64, |asked| asked.solve().map(Some))?;
+        Ok(found.flatten().filter(|found| found.evidence.is_err()))
     }
 
-    /// The operations that may end the holds that some of these nodes begin.
-    fn releases(&self, nodes: &[u32]) -> Vec<u32> {
-        let (registers, history) = (self.registers, self.scope.history);
-        let acquires =
-            nodes.iter().filter(|&&node| history.function(registers.op(node)) == Function::Acquire);
-        acquires.flat_map(|&acquire| releases(history, registers, acquire)).collect()
+    /// The operations that may end a hold, if a node begins one.
+    fn releases(&self, node: u32) -> Vec<u32> {
+        let Question { scope, registers, .. } = self.asked;
+        let is_acquire = registers.kind(node) == Kind::Sync
+            && scope.history.function(registers.op(node)) == Function::Acquire;
+        if is_acquire { releases(scope.history, registers, node) } else { Vec::new() }
     }
 }

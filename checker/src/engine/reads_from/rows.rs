@@ -1,11 +1,13 @@
 //! The premises and the guesses that several tables have.
 
-use super::assume;
-use super::table::{Found, Premise, Question};
+use super::by_key;
+use super::table::Premise;
 use crate::engine::solver;
 use crate::model::Model;
 
-pub(crate) use super::stronger::holds as stronger;
+pub(crate) use super::assume::decide as assume;
+pub(crate) use super::known_reads::refute as known_reads;
+pub(crate) use super::stronger::{holds as stronger, sequential};
 
 pub(crate) const REPEATED: Premise = Premise {
     holds: |asked| !asked.registers.sources.open.is_empty(),
@@ -43,32 +45,18 @@ pub(crate) const CHECKABLE: Premise = Premise {
     otherwise: "every view must explain each compare-and-set",
 };
 
-pub(crate) const HARD: Premise = Premise {
-    holds: |asked| {
-        (REPEATED.holds)(asked) || !(CHECKABLE.holds)(asked) || asked.scope.model == Model::Processor
-    },
-    otherwise: "the sources of the reads decide this sooner",
+/// Otherwise the rows for known sources have seen all operations.
+pub(crate) const UNCHECKED: Premise = Premise {
+    holds: |asked| (REPEATED.holds)(asked) || !(CHECKABLE.holds)(asked),
+    otherwise: "each read names its write",
 };
 
-/// Where the first guess is nearly right, this is many times quicker than the solver.
-pub(crate) fn assume_briefly(asked: Question<'_>) -> Found {
-    // The more reads are open, the less is gained by correcting a few in each round.
-    let worthwhile = 8 * asked.registers.len() / asked.registers.sources.open.len();
-    let found =
-        assume::decide(asked, asked.table.budgets.rounds.min(worthwhile.try_into().unwrap_or(u32::MAX)))?;
+pub(crate) const ALL_KEYS: Premise = Premise {
+    holds: |asked| (WHOLE.holds)(asked) && !by_key::is_local(asked.scope.model),
+    otherwise: "only a part is checked",
+};
 
-    // The solver tells better which operations a violation needs.
-    Ok(found.filter(|found| found.evidence.is_ok() || (LARGE.holds)(asked)))
-}
-
-pub(crate) fn assume_patiently(asked: Question<'_>) -> Found {
-    let fits_solver = asked.registers.len() <= solver::MOST_NODES;
-    assume::decide(asked, if fits_solver { asked.table.budgets.rounds } else { u32::MAX })
-}
-
-pub(crate) fn solve_windows(asked: Question<'_>) -> Found {
-    solver::windows::guess(asked.scope, asked.registers, asked.meter, &|registers| {
-        let found = Question { registers, ..asked }.saturate(asked.table.rows)?;
-        Ok(found.filter(|found| found.evidence.is_ok()))
-    })
-}
+pub(crate) const HARD: Premise = Premise {
+    holds: |asked| (UNCHECKED.holds)(asked) || asked.scope.model == Model::Processor,
+    otherwise: "the sources of the reads decide this sooner",
+};

@@ -5,5 +5,3 @@ pub(crate) mod arbiter;
 pub(crate) mod clauses;
 pub(crate) mod explain;
 pub(crate) mod happens_before;
-
-pub(in crate::engine) use happens_before::HappensBefore;

@@ -6,7 +6,7 @@
 //!
 //! # Algorithm
 //! Before searching for the answer, we try a stronger model with one view, within a small budget: linearizable if times were
-//! recorded, then an order of [nearly everything](super::nearly), then sequential. Its view, cut down, is the witness.
+//! recorded, and then sequential. Its view, cut down, is the witness.
 //!
 //! # Why it is correct
 //! By the lattice, the stronger model implies the requested one for this history. A test checks that the witness is verified. If
@@ -22,42 +22,45 @@ use crate::engine::total_order::Subject;
 use crate::engine::weaken::weaken;
 use crate::engine::{linearizable, sequential};
 use crate::evidence::Witness;
-use crate::limits::try_ask;
 use crate::model::Model;
 use crate::problem::contains::Lattice;
 use crate::spec::SpecKind;
 
-/// Finds that a history satisfies the model, if a quick check shows that it satisfies a stronger one.
+/// Finds that a history satisfies the model, if a few passes show that it satisfies a stronger one.
 ///
 /// # Errors
 /// The limit that was reached.
-pub(crate) fn holds(Question { scope, meter, .. }: Question<'_>) -> Found {
-    let (history, kind) = (scope.history, SpecKind::Register);
-    let lattice = Lattice::of(history);
-    for model in [Model::Linearizable, Model::Sequential] {
-        if !lattice.implies(model, scope.model) || model.needs_times() && !history.is_timed() {
-            continue;
-        }
-        let subject = Subject { history, kind, model, meter };
-        let found = match model {
-            Model::Sequential => sequential::find(subject, &sequential::BUDGETS),
-            _ => linearizable::find(subject, &linearizable::BUDGETS),
-        };
-        if let Some(witness) = found
-            && let Some(witness) = if scope.evidence {
-                weaken(history, &witness, model, scope.model)
-            } else {
-                Some(Witness::Omitted)
-            }
-        {
-            return Ok(Some(Finding::holds(witness)));
-        }
-        meter.check()?;
-        if model == Model::Linearizable
-            && let Some(finding) = try_ask("nearly-linearizable", || super::nearly::holds(scope, meter))?
-        {
-            return Ok(Some(finding));
-        }
+pub(crate) fn holds(asked: Question<'_>) -> Found {
+    match implied_by(Model::Linearizable, asked)? {
+        None if asked.registers.sources.open.is_empty() => sequential(asked),
+        found => Ok(found),
     }
-    Ok(None)
+}
+
+/// The same by sequential consistency alone. Where values repeat, that takes a search.
+///
+/// # Errors
+/// The limit that was reached.
+pub(crate) fn sequential(asked: Question<'_>) -> Found {
+    implied_by(Model::Sequential, asked)
+}
+
+fn implied_by(model: Model, Question { scope, meter, .. }: Question<'_>) -> Found {
+    let history = scope.history;
+    if !Lattice::of(history).implies(model, scope.model) || model.needs_times() && !history.is_timed() {
+        return Ok(None);
+    }
+
+    let subject = Subject { history, kind: SpecKind::Register, model, meter };
+    let found = match model {
+        Model::Sequential => sequential::find(subject, &sequential::BUDGETS),
+        _ => linearizable::find(subject, &linearizable::BUDGETS),
+    };
+    let Some(witness) = found else { return meter.check().map(|()| None) };
+
+    // The labelling of a pass needs its order of the synchronisation operations.
+    let is_needed = scope.wants_witness() || scope.evidence && scope.model.is_synchronised();
+    let witness =
+        if is_needed { weaken(history, &witness, model, scope.model) } else { Some(Witness::Omitted) };
+    Ok(witness.map(Finding::holds))
 }

@@ -5,6 +5,7 @@ use crate::engine::finding::Finding;
 use crate::engine::labelling::Labelling;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
+use crate::engine::work::Budget;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop, applies, is_left_out, search_by, try_ask};
 use crate::problem::reads_from::Registers;
@@ -15,7 +16,6 @@ pub(crate) type Found = Result<Option<Finding>, Stop>;
 pub(crate) type Premise = crate::limits::Premise<fn(Question<'_>) -> bool>;
 
 type Scan = fn(Scope<'_>) -> Option<Finding>;
-type Conflicts = fn(Question<'_>) -> Result<Vec<Vec<u32>>, Stop>;
 type Label = fn(Scope<'_>, &Registers, &[OpId], &Meter) -> Result<Option<Labelling>, Stop>;
 
 /// How some models of registers are decided.
@@ -26,8 +26,6 @@ pub(crate) struct Table {
     /// The complete solver comes after the last row.
     pub(crate) rows: &'static [Row],
     pub(crate) budgets: Budgets,
-    /// Several violations at once, if the sources are known. A guess learns from all of them.
-    pub(crate) conflicts: Conflicts,
     /// Whether an order of the synchronisation operations leaves a race.
     pub(crate) label: Label,
 }
@@ -36,8 +34,10 @@ pub(crate) struct Table {
 pub(crate) enum Row {
     /// It needs the source of each read, and takes polynomial time. `--without saturation` leaves out all of these.
     Known(&'static str, &'static [Premise], fn(Question<'_>) -> Found),
-    /// It tries the likely choices.
+    /// It tries the likely choices, at the cost of a few passes.
     Guess(&'static str, &'static [Premise], fn(Question<'_>) -> Found),
+    /// It searches. Such rows take turns with the solver, until they pass the question on within their budget.
+    Turns(&'static str, &'static [Premise], fn(Question<'_>) -> Found),
     /// If the model checks each key by itself, the rows below get the hard keys one by one.
     ByKey,
 }
@@ -51,8 +51,10 @@ pub(crate) struct Budgets {
     pub(crate) few_counters: usize,
     /// The work of an arbitration for each counter that vector clocks would need.
     pub(crate) work_per_counter: u64,
-    /// The rounds of assumed sources that take about as long as the solver.
-    pub(crate) rounds: u32,
+    /// The work of each search in the first turn.
+    pub(crate) first_turn: Budget,
+    /// Each turn has this many times the work of the previous one.
+    pub(crate) growth: u64,
     /// Views with more entries than this are written as windows.
     pub(crate) most_in_views: usize,
 }
@@ -66,10 +68,10 @@ impl Table {
             few_operations: 24,
             few_counters: 1 << 12,
             work_per_counter: 2,
-            rounds: 200,
+            first_turn: Budget { fixed: 1 << 16, each: 1 << 12 },
+            growth: 4,
             most_in_views: crate::engine::finding::MOST_ENTRIES,
         },
-        conflicts: |_| Ok(Vec::new()),
         label: |_, _, _, _| Ok(None),
     };
 }
@@ -89,7 +91,7 @@ const KNOWN: Premise =
 impl Question<'_> {
     /// Asks one row after the other, and then the solver.
     pub(crate) fn decide(self, rows: &[Row]) -> Result<Finding, Stop> {
-        let Self { scope, registers, meter, .. } = self;
+        let Self { scope, registers, .. } = self;
 
         for (at, row) in rows.iter().enumerate() {
             let found = match *row {
@@ -102,14 +104,66 @@ impl Question<'_> {
                         Question { registers, ..self }.decide(&rows[at + 1..])
                     })?)
                 }
-                Row::ByKey => None,
+                Row::ByKey | Row::Turns(..) => None,
             };
             if let Some(finding) = found {
                 return Ok(finding);
             }
         }
 
-        search_by("search-of-views", Result::is_ok, || solver::decide(scope, registers, meter))
+        self.take_turns(rows)
+    }
+
+    /// Gives each search the same work, and then several times as much. So none of them costs much more than the quickest.
+    fn take_turns(self, rows: &[Row]) -> Result<Finding, Stop> {
+        let length = self.registers.len();
+        let mut open: Vec<&Row> = rows.iter().collect();
+        let mut work = self.table.budgets.first_turn.work(length);
+
+        loop {
+            for row in std::mem::take(&mut open) {
+                let Row::Turns(name, premises, decide) = *row else { continue };
+                match self.within(work, |asked| asked.ask(name, premises, decide))? {
+                    Some(Some(finding)) => return Ok(finding),
+                    Some(None) => {}
+                    None => open.push(row),
+                }
+            }
+            if open.is_empty() {
+                return self.solve();
+            }
+
+            // The solver fills tables of quadratic size before its first step.
+            if (length as u64).pow(2) <= work
+                && let Some(Some(finding)) = self.within(work, |asked| asked.solve().map(Some))?
+            {
+                return Ok(finding);
+            }
+            work = work.saturating_mul(self.table.budgets.growth);
+        }
+    }
+
+    /// What a search finds with so much work, or `None` if it needs more. One that runs out of memory finds nothing.
+    #[expect(clippy::option_option, reason = "the inner one is that of `Found`")]
+    pub(super) fn within(
+        self,
+        work: u64,
+        search: impl FnOnce(Question<'_>) -> Found,
+    ) -> Result<Option<Option<Finding>>, Stop> {
+        let meter = &self.meter.with_work(work.min(self.meter.work_left()));
+        let found = search(Question { meter, ..self });
+        let spent = self.meter.spend(meter.worked() as usize);
+
+        match found {
+            Ok(found) => Ok(Some(found)),
+            Err(Stop::Memory) => Ok(Some(None)),
+            Err(Stop::Budget) => spent.map(|()| None),
+            Err(stop) => Err(stop),
+        }
+    }
+
+    pub(super) fn solve(self) -> Result<Finding, Stop> {
+        search_by("search-of-views", Result::is_ok, || solver::decide(self.scope, self.registers, self.meter))
     }
 
     /// Asks only the rows that need known sources. This is how a guess is checked.

@@ -1,11 +1,12 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
 use super::table::{Premise, Share};
-use crate::engine::total_order::part::Ask;
+use crate::engine::total_order::part::{Ask, Part};
 use crate::engine::total_order::plain_search;
 use crate::engine::{solver, work};
 use crate::problem::leases::end_by_themselves;
 use crate::problem::version_order;
+use crate::spec::SpecKind;
 
 pub(super) const CERTAIN: Premise =
     Premise { holds: |asked| !asked.part.is_in_doubt(), otherwise: "a crash has cut off an operation" };
@@ -19,9 +20,24 @@ pub(super) const PATIENT: Premise = Premise {
 };
 
 /// The counterexamples of the schedule may span more keys than they need.
+pub(super) const ANY_CORE: Premise = Premise {
+    holds: |asked| (LONG.holds)(asked) || !asked.part.meter.purpose().wants_small_evidence,
+    otherwise: "the history has few operations",
+};
+
 pub(super) const LONG: Premise = Premise {
     holds: |asked| asked.part.history.len() > asked.budgets.few_operations,
     otherwise: "the history has few operations",
+};
+
+/// The counters are derived before the first choice, so a budget of choices does not bound that work.
+pub(super) const FEW_COUNTERS: Premise = Premise {
+    holds: |asked| {
+        let length = asked.part.ops.len();
+        let steps = asked.steps_for(Share::Asked).max(asked.budgets.full_turn.steps(length));
+        length as u64 * asked.part.processes_in(work::CLOCK_STEP) <= steps
+    },
+    otherwise: "the turn is too short for so many processes",
 };
 
 pub(super) const WORTH_A_PASS: Premise = Premise {
@@ -43,7 +59,7 @@ pub(super) const TIMES: Premise = Premise {
 
 /// Its formula grows with the square of the length. A caller that only hopes for a view has no use for a refutation.
 pub(super) const FITS_SOLVER: Premise = Premise {
-    holds: |asked| asked.ask != Ask::View && asked.part.ops.len() <= 2 * solver::FEW_NODES,
+    holds: |asked| asked.ask != Ask::View && fits_solver(&asked.part),
     otherwise: "the search by process is quicker for so many operations",
 };
 
@@ -63,3 +79,7 @@ pub(super) const FITS_PLAIN_SEARCH: Premise = Premise {
     },
     otherwise: "the history is too long, has leases, or has a user-defined type",
 };
+
+pub(super) fn fits_solver(part: &Part<'_>) -> bool {
+    part.kind == SpecKind::Register && part.ops.len() <= 2 * solver::FEW_NODES
+}

@@ -5,25 +5,29 @@ use crate::engine::scope::{Scope, fits};
 use crate::engine::solver;
 use crate::engine::total_order::answer::{Answer, Clue};
 use crate::engine::total_order::part::Part;
-use crate::engine::work::{SHRINKING_STEP, SOLVER_STEP};
+use crate::engine::work::{SCHEDULE_STEP, SHRINKING_STEP, SOLVER_STEP};
 use crate::evidence::Witness;
 use crate::history::{Function, History, OpId, Outcome};
-use crate::limits::Meter;
+use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::problem::leases::end_by_themselves;
 use crate::problem::reads_from::Registers;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_base::sort::Sort;
 
-/// Decides a whole history, if each read names its write and the [schedule] does not give up.
-pub(super) fn by_schedule(history: &History, meter: &Meter) -> Option<Answer> {
+/// Decides a whole history, if each read names its write. The [schedule] gets so many steps.
+pub(super) fn by_schedule(history: &History, steps: u64, meter: &Meter) -> Option<Answer> {
     // A cas that mismatched does not name its write. A weak model sets it aside, without listing all that it may have read.
     let registers = registers_of(history, Model::Causal, None, meter)?;
     if registers.set_aside > 0 || !registers.sources.open.is_empty() {
         return None;
     }
 
-    Some(schedule::decide(history, &registers, meter).ok()?.map_conflict(among))
+    match schedule::decide(history, &registers, &meter.with_work(steps.saturating_mul(SCHEDULE_STEP))) {
+        Ok(answer) => Some(answer.map_conflict(among)),
+        Err(Stop::Budget) => Some(Answer::Open(Stop::Budget, String::new())),
+        Err(_) => None,
+    }
 }
 
 /// Decides a part by the [solver], if that takes at most `budget` steps. Adds what that costs a shrinker to `steps`.
@@ -47,7 +51,7 @@ pub(super) fn by_solver(
     }
 }
 
-fn among(mut ops: Vec<OpId>) -> Clue {
+pub(super) fn among(mut ops: Vec<OpId>) -> Clue {
     ops.sort_by_rank();
     Clue::Among(ops)
 }

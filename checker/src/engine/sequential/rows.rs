@@ -1,21 +1,29 @@
 //! The functions of the rows. Each calls one procedure, and makes an [`Answer`] of what it finds.
 
 use super::registers;
-use super::table::{Passes, Question};
+use super::table::{Passes, Question, Share};
 use crate::engine::heuristic::Operations;
 use crate::engine::linearizable;
 use crate::engine::total_order::answer::{Answer, Clue, of_search};
 use crate::engine::total_order::part::{Part, Subject};
 use crate::engine::total_order::{chain_search, known_reads_from, plain_search, thin_air};
-use crate::engine::work::{self, HEURISTIC_STEP};
+use crate::engine::work::{self, HEURISTIC_STEP, PROCESS_STEP, STEP};
 use crate::history::{History, OpId};
+use crate::limits::{Purpose, Stop};
 use crate::minimise::total_order::{Oracle, refute};
 use crate::model::Model;
 use crate::problem::version_order;
 use crate::spec::{Decoder, kept};
 
-pub(super) fn schedule(asked: &mut Question<'_>, _: u64) -> Passes {
-    Ok(registers::by_schedule(asked.part.history, asked.part.meter))
+pub(super) fn schedule(asked: &mut Question<'_>, steps: u64) -> Passes {
+    let Part { history, meter, .. } = asked.part;
+    let is_last = steps >= asked.budgets.longest_shortcut.steps(history.len());
+    Ok(registers::by_schedule(history, steps, meter).filter(|answer| !(is_last && answer.is_open())))
+}
+
+pub(super) fn weaker(asked: &mut Question<'_>, _: u64) -> Passes {
+    let suspects = asked.weaker.and_then(|refute| refute(asked.part.history, asked.part.meter));
+    Ok(suspects.map(|ops| Answer::Conflict(registers::among(ops))))
 }
 
 pub(super) fn version_order(asked: &mut Question<'_>, _: u64) -> Passes {
@@ -34,10 +42,25 @@ fn linearized(asked: &Question<'_>, history: &History) -> Option<Answer> {
     Some(Answer::Order(subject.merge(&views)))
 }
 
-pub(super) fn linearization_in_turns(asked: &mut Question<'_>, _: u64) -> Passes {
-    let subject = Subject { model: Model::Linearizable, ..asked.part.subject() };
-    let answer = linearizable::attempt(subject, &asked.budgets.linearization);
-    Ok(answer.and_then(Answer::order).map(Answer::Order))
+pub(super) fn linearization_in_turns(asked: &mut Question<'_>, steps: u64) -> Passes {
+    let Part { history, meter, .. } = asked.part;
+    let is_last = steps >= asked.budgets.longest_shortcut.steps(history.len());
+
+    // Nobody reads why the history is not linearizable.
+    let meter =
+        &meter.with_work(u64::MAX).for_purpose(Purpose { wants_small_evidence: false, ..meter.purpose() });
+    let subject = Subject { model: Model::Linearizable, meter, ..asked.part.subject() };
+
+    Ok(
+        match linearizable::attempt_within(subject, steps.saturating_mul(STEP), &asked.budgets.linearization)
+        {
+            Some(Answer::Order(view)) => Some(Answer::Order(view)),
+            Some(Answer::Open(Stop::Budget, progress)) if !is_last => {
+                Some(Answer::Open(Stop::Budget, progress))
+            }
+            _ => None,
+        },
+    )
 }
 
 pub(super) fn thin_air(asked: &mut Question<'_>, _: u64) -> Passes {
@@ -54,11 +77,20 @@ pub(super) fn solver(asked: &mut Question<'_>, steps: u64) -> Passes {
 }
 
 pub(super) fn chains(asked: &mut Question<'_>, steps: u64) -> Passes {
-    Ok(Some(of_search(chain_search::interleave(&asked.part, steps)?)))
+    let cost = if steps == u64::MAX { 1 } else { asked.part.processes_in(PROCESS_STEP).max(1) };
+    let choices = steps / cost;
+
+    // Its preparation costs as much as a choice for each operation.
+    if cost > 1 && choices < asked.part.ops.len() as u64 {
+        return Ok(Some(Answer::Open(Stop::Budget, "before the search of a view began".into())));
+    }
+    Ok(Some(of_search(chain_search::interleave(&asked.part, choices)?)))
 }
 
 pub(super) fn local(asked: &mut Question<'_>, steps: u64) -> Passes {
-    let patience = steps.saturating_mul(HEURISTIC_STEP);
+    // It makes several attempts, and each has this patience again whenever it gets closer.
+    let least = asked.steps_for(Share::Short).saturating_mul(4);
+    let patience = (steps / 8).max(steps.min(least)).saturating_mul(HEURISTIC_STEP);
     Ok(asked.part.operations().order_by_process(true, patience).map(Answer::Order))
 }
 

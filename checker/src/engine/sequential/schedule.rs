@@ -12,10 +12,14 @@
 //! P        W(x)2 ── R(x)1     the write waits for the read, and the read for the write: W(x)1 is not before W(x)2
 //! ```
 //!
+//! A wrong choice may show only at a distant reader. Placing that reader first would drag thousands of operations out of their order.
+//! So a write is assumed to move ahead by at most some *slack*, and one that is further away waits, too. A nogood that rests on this
+//! holds only for a small slack. If such a nogood has no pairs, the slack grows. It shrinks again as the order advances.
+//!
 //! # Why it is correct
 //! A write is placed only when the old value has no readers left, so every read returns its source. In a deadlock, each operation
 //! needs another one of them first in every order in which the pairs hold, so no legal order has all these pairs. A nogood without
-//! pairs is therefore a violation.
+//! pairs that holds for every slack is therefore a violation.
 //!
 //! # Complexity
 //! Linear where the timeline is nearly right. It gives up after a budget of steps.
@@ -26,6 +30,9 @@ use crate::limits::{Charged, Meter, Stop};
 use crate::problem::reads_from::{Moments, NONE, Registers, Timeline};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
+
+/// The slack is halved whenever the order has advanced by so many steps, so that one late write does not slow down all the rest.
+const STRETCH: u32 = 1 << 11;
 
 /// A legal order, or operations that have none. Every source must be known.
 ///
@@ -40,10 +47,8 @@ pub(crate) fn decide(
     memory.now(registers.len() * Timeline::BYTES)?;
     let timeline = &Timeline::causal(registers, &Moments::new(history, registers).order());
 
-    // The search with vector clocks comes next, and would take about as long.
-    let budget = registers.len() as u64 * (32 + 4 * registers.chains.len().min(1 << 10) as u64);
     let mut schedule = Schedule::new(timeline);
-    if schedule.run(&meter.with_work(budget))? {
+    if schedule.run(meter)? {
         return Ok(Answer::Order(timeline.ops(registers, &schedule.order)));
     }
 
@@ -68,12 +73,15 @@ enum Wait {
     Reader(u32),
     /// For one of its partners in this nogood.
     Nogood(u32),
+    /// For the goal, which it would overtake by more than the slack.
+    Goal,
 }
 
 /// Pairs of writes that are not all in this order, and what that follows from.
-#[derive(Default)]
 struct Nogood {
     pairs: Vec<(u32, u32)>,
+    /// It holds while the slack is less than this. [`NONE`] means always.
+    below: u32,
     steps: Vec<u32>,
     nogoods: Vec<u32>,
 }
@@ -84,6 +92,8 @@ struct Slot {
     position: u32,
     /// The version that it replaced.
     replaced: u32,
+    /// The last write in its causal past, which may be itself. Reads may lag by any amount, so their own places do not count.
+    last_write: u32,
     is_pulled: bool,
     has_nogoods: bool,
 }
@@ -103,6 +113,7 @@ struct Schedule<'a> {
     current: Vec<Current>,
     /// All steps before this one are placed.
     goal: u32,
+    slack: u32,
     nogoods: Vec<Nogood>,
     /// For each write, the nogoods in which it is the first of a pair.
     nogoods_of: FxHashMap<u32, Vec<u32>>,
@@ -113,13 +124,28 @@ struct Schedule<'a> {
 impl<'a> Schedule<'a> {
     fn new(timeline: &'a Timeline) -> Self {
         let current = |version| Current { version, reader: timeline.first_reader(version) };
-        let unplaced = Slot { position: NONE, replaced: NONE, is_pulled: false, has_nogoods: false };
+
+        let mut slots: Vec<Slot> = Vec::with_capacity(timeline.steps.len());
+        for (place, step) in (0..).zip(&timeline.steps) {
+            let inherited = |from: u32| slots.get(from as usize).map_or(0, |slot| slot.last_write);
+            let last_write =
+                if step.kind.writes() { place } else { inherited(step.previous).max(inherited(step.cause)) };
+            slots.push(Slot {
+                position: NONE,
+                replaced: NONE,
+                last_write,
+                is_pulled: false,
+                has_nogoods: false,
+            });
+        }
+
         Self {
             timeline,
             order: Vec::with_capacity(timeline.steps.len()),
-            slots: vec![unplaced; timeline.steps.len()],
+            slots,
             current: timeline.initial_versions().map(current).collect(),
             goal: 0,
+            slack: 0,
             nogoods: Vec::new(),
             nogoods_of: FxHashMap::default(),
             nogood_bytes: 0,
@@ -131,6 +157,7 @@ impl<'a> Schedule<'a> {
     fn run(&mut self, meter: &Meter) -> Result<bool, Stop> {
         let mut memory = Charged::new(meter);
         let mut pulled = Vec::new();
+        let mut end_of_stretch = STRETCH;
 
         while self.goal < self.timeline.len() {
             if self.work > 1 << 12 {
@@ -141,6 +168,10 @@ impl<'a> Schedule<'a> {
             let place = pulled.last().copied().unwrap_or(self.goal);
             if !self.is_missing(place) {
                 self.goal += 1;
+                if self.goal == end_of_stretch {
+                    self.slack /= 2;
+                    end_of_stretch = end_of_stretch.saturating_add(STRETCH);
+                }
                 continue;
             }
             let Some(wait) = self.wait(place) else {
@@ -160,11 +191,14 @@ impl<'a> Schedule<'a> {
             }
             match self.way_out(place) {
                 Ok(ready) => self.place(ready),
-                Err(nogood) if nogood.pairs.is_empty() => {
+                Err(nogood) if !nogood.pairs.is_empty() => self.learn(nogood),
+                Err(Nogood { below, .. }) if below != NONE => {
+                    self.slack = below.saturating_add(below / 4).min(self.timeline.len());
+                }
+                Err(nogood) => {
                     self.nogoods.push(nogood);
                     return Ok(false);
                 }
-                Err(nogood) => self.learn(nogood),
             }
         }
         Ok(true)
@@ -181,10 +215,19 @@ impl<'a> Schedule<'a> {
         self.slots.get(place as usize).is_some_and(|slot| slot.position == NONE)
     }
 
+    /// The slack that a step needs to be placed now.
+    #[inline]
+    fn lead(&self, place: u32) -> u32 {
+        self.slots[place as usize].last_write.saturating_sub(self.goal)
+    }
+
     #[inline]
     fn wait(&mut self, place: u32) -> Option<Wait> {
         let step = self.timeline.step(place);
         self.work += 1;
+        if self.lead(place) > self.slack {
+            return Some(Wait::Goal);
+        }
         if self.is_missing(step.previous) {
             return Some(Wait::Previous(step.previous));
         }
@@ -204,8 +247,8 @@ impl<'a> Schedule<'a> {
                 }
             };
             let nogoods = &self.nogoods_of[&place];
-            let found =
-                nogoods.iter().find(|&&nogood| self.nogoods[nogood as usize].pairs.iter().all(would_hold));
+            let forbids = |nogood: &Nogood| self.slack < nogood.below && nogood.pairs.iter().all(would_hold);
+            let found = nogoods.iter().find(|&&nogood| forbids(&self.nogoods[nogood as usize]));
             self.work += nogoods.len();
             if let Some(&nogood) = found {
                 return Some(Wait::Nogood(nogood));
@@ -226,6 +269,7 @@ impl<'a> Schedule<'a> {
     fn awaited(&self, place: u32, wait: Wait) -> impl Iterator<Item = u32> {
         let (step, pairs) = match wait {
             Wait::Previous(step) | Wait::Source(step) | Wait::Reader(step) => (Some(step), &[][..]),
+            Wait::Goal => (Some(self.goal), &[][..]),
             Wait::Nogood(nogood) => (None, &self.nogoods[nogood as usize].pairs[..]),
         };
         step.into_iter().chain(pairs.iter().filter(move |pair| pair.0 == place).map(|pair| pair.1))
@@ -246,7 +290,7 @@ impl<'a> Schedule<'a> {
 
     /// Follows all waits from a step. Returns one that does not wait, or the nogood of the deadlock.
     fn way_out(&mut self, start: u32) -> Result<u32, Nogood> {
-        let mut nogood = Nogood::default();
+        let mut nogood = Nogood { pairs: Vec::new(), below: NONE, steps: Vec::new(), nogoods: Vec::new() };
         let mut seen = FxHashSet::from_iter([start]);
         let mut stack = vec![start];
 
@@ -256,6 +300,7 @@ impl<'a> Schedule<'a> {
 
             match wait {
                 Wait::Previous(_) => {}
+                Wait::Goal => nogood.below = nogood.below.min(self.lead(place)),
                 Wait::Source(_) => nogood.steps.push(place),
                 Wait::Reader(read) => {
                     let version = self.timeline.step(read).source;
@@ -264,6 +309,7 @@ impl<'a> Schedule<'a> {
                 }
                 Wait::Nogood(earlier) => {
                     nogood.nogoods.push(earlier);
+                    nogood.below = nogood.below.min(self.nogoods[earlier as usize].below);
                     nogood
                         .pairs
                         .extend(self.nogoods[earlier as usize].pairs.iter().filter(|pair| pair.0 != place));

@@ -1,75 +1,138 @@
-//! The turns of a component: each of its objects alone, and then all together, with growing budgets.
+//! Turns with growing budgets, so that no procedure and no component keeps a cheaper one waiting.
 //!
-//! A view of a component gives a view of each object. So a violated object refutes the component, and is much easier to search.
+//! In a turn, every open component gets the same number of steps: each of its objects alone, and then all together. A view of a
+//! component gives a view of each object. So a violated object refutes the component, and is much easier to search. The procedures
+//! for the whole history get as many steps. When only one question is left, it gets whatever the limits allow.
 
-use super::table::Question;
-use super::{Budgets, FLOOR, refute};
+use super::premises::fits_solver;
+use super::table::{Question, Row};
+use super::{Budgets, FLOOR, WHOLE, refute};
 use crate::engine::judgement::CheckError;
 use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::evidence::Refutation;
 use crate::history::OpId;
+use crate::limits::Stop;
 use crate::spec::{Object, object_of};
 use crate::{sort, sync};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// Which turns are taken.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Phase {
-    /// Those up to the first full one.
-    Short,
-    /// Those from the first full one on, until a limit is reached.
-    Long,
-}
-
-/// The answer for each component, or only for the first violated one.
+/// A view of everything, or the refutation of the first violated component.
 ///
 /// # Errors
 /// If the history does not fit the data type.
 pub(super) fn run(
     whole: Part<'_>,
     components: &[Vec<OpId>],
-    phase: Phase,
     budgets: &Budgets,
-) -> Result<Vec<Answer<Refutation>>, CheckError> {
-    let mut answers = Vec::with_capacity(components.len());
-    for ops in components {
-        match component(Part { ops, ..whole }, phase, budgets)? {
-            conflict @ Answer::Conflict(_) => return Ok(vec![conflict]),
-            answer => answers.push(answer),
+) -> Result<Answer<Refutation>, CheckError> {
+    let mut components: Vec<_> = components.iter().map(|ops| Component::new(Part { ops, ..whole })).collect();
+    let mut rows: Vec<&Row> = WHOLE.iter().collect();
+    let mut steps = budgets.full_turn.steps(whole.history.len());
+
+    for turn in 0_u32.. {
+        let open = components.iter().filter(|component| component.is_open).count();
+        if open == 0 {
+            break;
         }
-    }
-    Ok(answers)
-}
 
-fn component(part: Part<'_>, phase: Phase, budgets: &Budgets) -> Result<Answer<Refutation>, CheckError> {
-    let full = budgets.full_turn.steps(part.history.len());
-    let most = if phase == Phase::Short { full } else { u64::MAX };
-    let mut has_floor = phase == Phase::Short;
-    let mut open = objects(part);
-
-    // The incomplete searches of a full turn may take many times as long as the plain search of few operations.
-    let starts_short = has_floor && part.ops.len() <= budgets.few_operations;
-    let mut steps = if starts_short { full.div_ceil(budgets.growth) } else { full };
-
-    loop {
-        if let Some(answer) = each_alone(part, &mut open, steps, budgets)? {
+        // The first turn decides nearly every short history.
+        if (turn > 0 || whole.history.len() > budgets.few_operations)
+            && let Some(answer) = all_at_once(whole, &mut rows, steps, budgets)?
+        {
             return Ok(answer);
         }
 
-        let ask = if open.is_empty() && phase == Phase::Long { Ask::Verdict } else { Ask::Within(steps) };
-        let mut question = Question::new(part, ask, budgets);
+        let is_alone = turn > 0 && open == 1 && rows.is_empty();
+        for component in components.iter_mut().filter(|component| component.is_open) {
+            let is_last = is_alone && (turn > budgets.shared_turns || !fits_solver(&component.part));
+            match component.take_turn(steps, is_last, budgets)? {
+                conflict @ Answer::Conflict(_) => return Ok(conflict),
+                answer => component.answer = answer,
+            }
+        }
+        steps = steps.saturating_mul(budgets.growth);
+    }
+
+    let answers = components.into_iter().map(|component| component.answer);
+    Ok(Answer::of_all(answers).map_order(|views| views.concat()))
+}
+
+/// Asks the rows for the whole history, and keeps those that may have an answer in a longer turn.
+fn all_at_once(
+    whole: Part<'_>,
+    rows: &mut Vec<&Row>,
+    steps: u64,
+    budgets: &Budgets,
+) -> Result<Option<Answer<Refutation>>, CheckError> {
+    for row in std::mem::take(rows) {
+        match Question::new(whole, Ask::Within(steps), budgets).put_to_row(row)? {
+            Some(answer) if answer.is_out_of_budget() => rows.push(row),
+            Some(answer) => return Ok(Some(answer.map_conflict(|clue| refute(whole, clue, budgets)))),
+            None => {}
+        }
+    }
+    Ok(None)
+}
+
+struct Component<'a> {
+    part: Part<'a>,
+    open_objects: Vec<Vec<OpId>>,
+    is_new: bool,
+    /// Whether a longer turn may decide it.
+    is_open: bool,
+    answer: Answer<Refutation>,
+}
+
+impl<'a> Component<'a> {
+    fn new(part: Part<'a>) -> Self {
+        Self {
+            part,
+            open_objects: objects(part),
+            is_new: true,
+            is_open: true,
+            answer: Answer::Open(Stop::Budget, String::new()),
+        }
+    }
+
+    fn take_turn(
+        &mut self,
+        steps: u64,
+        is_last: bool,
+        budgets: &Budgets,
+    ) -> Result<Answer<Refutation>, CheckError> {
+        // The incomplete searches of a full turn may take many times as long as the plain search of few operations.
+        if self.is_new && self.part.ops.len() <= budgets.few_operations {
+            let answer = self.decide(steps.div_ceil(budgets.growth.pow(2)), false, budgets)?;
+            if !answer.is_out_of_budget() {
+                return Ok(answer);
+            }
+        }
+        self.decide(steps, is_last, budgets)
+    }
+
+    fn decide(
+        &mut self,
+        steps: u64,
+        is_last: bool,
+        budgets: &Budgets,
+    ) -> Result<Answer<Refutation>, CheckError> {
+        if let Some(answer) = each_alone(self.part, &mut self.open_objects, steps, budgets)? {
+            self.is_open = false;
+            return Ok(answer);
+        }
+
+        let ask = if is_last && self.open_objects.is_empty() { Ask::Verdict } else { Ask::Within(steps) };
+        let mut question = Question::new(self.part, ask, budgets);
         let mut answer = question.decide()?;
-        if std::mem::take(&mut has_floor) && answer.is_out_of_budget() {
+        if std::mem::take(&mut self.is_new) && answer.is_out_of_budget() {
             answer = question.put_to(FLOOR)?.unwrap_or(answer);
         }
 
-        if !answer.is_out_of_budget() || ask.steps(budgets.quick) >= most {
-            return Ok(answer.map_conflict(|clue| refute(part, clue, budgets)));
-        }
-        steps = steps.saturating_mul(budgets.growth);
+        self.is_open = answer.is_out_of_budget() && ask.steps(budgets.quick) < u64::MAX;
+        Ok(answer.map_conflict(|clue| refute(self.part, clue, budgets)))
     }
 }
 

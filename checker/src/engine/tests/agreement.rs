@@ -256,12 +256,17 @@ proptest! {
     }
 }
 
-/// Assumptions about open reads lead to the definition's verdict, or to none, and to evidence that is not refuted.
+/// The known reads, and assumptions about open ones, lead to the definition's verdict, or to none, and to evidence that is not refuted.
 #[test]
 fn assumptions_agree_with_the_definition() {
     let recipe =
         Recipe { operations: 10, processes: 3, keys: 2, values: 2, cas: 0, info: 8, syncs: 0, timed: false };
-    let recipes = [recipe, Recipe { keys: 1, ..recipe }, Recipe { syncs: 30, info: 0, ..recipe }];
+    let recipes = [
+        recipe,
+        Recipe { keys: 1, ..recipe },
+        Recipe { syncs: 30, info: 0, ..recipe },
+        Recipe { operations: 8, cas: 30, info: 20, ..recipe },
+    ];
     let mut decided = [0, 0];
     for (at, recipe) in recipes.into_iter().enumerate() {
         let mut numbers = Random(0x9FB2_1C65_1E98_DF25 + at as u64);
@@ -275,7 +280,10 @@ fn assumptions_agree_with_the_definition() {
                     continue;
                 }
                 let asked = Question { table: &table(model), scope, registers: &registers, meter: &meter };
-                let Some(found) = assume::decide(asked, 200).unwrap() else {
+                let briefly = Question { meter: &meter.with_work(1 << 15), ..asked };
+                let Some(found) =
+                    rows::known_reads(asked).unwrap().or_else(|| assume::decide(briefly).ok()?)
+                else {
                     continue;
                 };
                 let found = with_core(&table(model), scope, found, &meter).unwrap();

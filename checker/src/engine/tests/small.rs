@@ -89,7 +89,7 @@ fn decide(
         return None;
     };
     let decide: fn(Subject<'_>) -> _ = match (task.family, task.model) {
-        (Family::Plain, Model::Sequential) => |subject| sequential::decide(subject, &SEQUENTIAL),
+        (Family::Plain, Model::Sequential) => |subject| sequential::decide(subject, None, &SEQUENTIAL),
         (Family::Plain | Family::Levels, Model::Linearizable | Model::Strict) => {
             |subject| linearizable::decide(subject, &LINEARIZABLE)
         }

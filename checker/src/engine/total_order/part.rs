@@ -68,6 +68,14 @@ impl<'a> Part<'a> {
         self.history.has_latest() && self.ops.iter().any(|&op| self.history.is_doubtful(op))
     }
 
+    /// How many full groups of this size its processes make.
+    pub(crate) fn processes_in(&self, group: u64) -> u64 {
+        if (self.history.process_count().min(self.ops.len()) as u64) < group {
+            return 0;
+        }
+        self.ops.iter().map(|&op| self.history.process(op)).collect::<FxHashSet<_>>().len() as u64 / group
+    }
+
     /// Its calls and returns.
     ///
     /// # Errors

@@ -1,4 +1,4 @@
-//! Some nodes of a history as registers of their own, and registers with assumed sources for their open reads.
+//! Some nodes of a history as registers of their own, with their own sources or with assumed ones.
 
 use super::draft::Kind;
 use super::{Chains, NONE, Registers, Sources, UNKNOWN};
@@ -23,8 +23,27 @@ impl<'a> Parts<'a> {
     ///
     /// # Complexity
     /// Linear in the part, and in what its open reads may have read from.
-    #[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
     pub(crate) fn take(&mut self, nodes: &[u32]) -> Registers {
+        let sources = self.sources;
+        self.take_with(nodes, |node| sources[node as usize])
+    }
+
+    /// The same with other sources. A cas without one becomes a plain write.
+    pub(crate) fn assuming(&mut self, nodes: &[u32], source: impl Fn(u32) -> Option<u32>) -> Registers {
+        let mut part = self.take_with(nodes, |node| source(node).unwrap_or(NONE));
+        part.sources.optional.clear();
+
+        for (kind, &source) in part.kind.iter_mut().zip(part.sources.all()) {
+            if *kind == Kind::Cas && source == NONE {
+                *kind = Kind::Write;
+                part.cas -= 1;
+            }
+        }
+        part
+    }
+
+    #[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
+    fn take_with(&mut self, nodes: &[u32], source: impl Fn(u32) -> u32) -> Registers {
         let registers = self.registers;
         for (number, &node) in (0..).zip(nodes) {
             self.number[node as usize] = number;
@@ -37,11 +56,11 @@ impl<'a> Parts<'a> {
         });
         let open: Vec<(u32, u32)> = (0..)
             .zip(nodes)
-            .filter(|&(_, &node)| self.sources[node as usize] == UNKNOWN)
+            .filter(|&(_, &node)| source(node) == UNKNOWN)
             .filter_map(|(number, &node)| Some((number, registers.sources.class_of(node)?)))
             .collect();
-        let sources = nodes.iter().map(|&node| number(self.sources[node as usize])).collect();
-        let optional = nodes.iter().filter(|node| registers.sources.optional.binary_search(node).is_ok());
+        let sources = nodes.iter().map(|&node| number(source(node))).collect();
+        let optional = nodes.iter().filter(|&&node| registers.is_optional(node));
         let optional = optional.map(|&node| number(node)).collect();
         let part = Registers {
             chains: Chains::new(chains),

@@ -65,11 +65,10 @@ impl Registers {
 
         let (op, chains, unanswered) = number(history, &draft);
         let columns = || {
-            let kind = threads::tabulate(op.len(), |node| {
-                draft[op[node].index()].map_or(Kind::Sync, |row| row.kind)
-            });
-            let key = threads::tabulate(op.len(), |node| draft[op[node].index()].map_or(0, |row| row.key));
-            (kind, key)
+            // One visit of each row, because the processes jump through the history.
+            let row =
+                |node: usize| draft[op[node].index()].map_or((Kind::Sync, 0), |row| (row.kind, row.key));
+            threads::tabulate(op.len(), row).into_iter().unzip::<_, _, Vec<Kind>, Vec<u32>>()
         };
         let (sources, (kind, key)) = threads::join_for(op.len(), || sources.renumber(&op), columns);
 
@@ -109,6 +108,11 @@ impl Registers {
     #[inline]
     pub(crate) fn is_unanswered(&self, node: u32) -> bool {
         self.unanswered[node as usize]
+    }
+
+    /// Whether a node happened only if an open read returned its value.
+    pub(crate) fn is_optional(&self, node: u32) -> bool {
+        self.is_unanswered(node) && self.sources.optional.binary_search(&node).is_ok()
     }
 
     /// The node directly before this one in program order, or [`NONE`].
@@ -179,6 +183,12 @@ impl Registers {
     /// The operations of nodes.
     pub(crate) fn ops(&self, nodes: &[u32]) -> Vec<OpId> {
         nodes.iter().map(|&node| self.op(node)).collect()
+    }
+
+    /// The nodes of some operations, ascending.
+    pub(crate) fn nodes_of(&self, mut ops: Vec<OpId>) -> Vec<u32> {
+        ops.sort_by_rank();
+        self.nodes().filter(|&node| ops.binary_search(&self.op(node)).is_ok()).collect()
     }
 
     /// Every node.

@@ -126,11 +126,6 @@ impl Runs {
         }
         below.checked_sub(1).map(|last| slice[last])
     }
-
-    /// The number of runs of all keys.
-    pub(crate) fn len(&self) -> usize {
-        self.runs.len()
-    }
 }
 
 /// How many elements of an ascending slice are below `bound`: walks a few steps from `hint`, then bisects.

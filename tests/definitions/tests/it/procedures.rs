@@ -57,6 +57,7 @@ const LONG: &[(&str, &str)] = &[
     ("-n 600 -p 4 -k 8 --untimed -m fifo --values 30", "fifo"),
     ("-n 600 -p 3 -k 4 --untimed -m sequential", "sequential"),
     ("-n 100 -p 10 -k 3 --untimed -m fifo --values 8", "sequential"),
+    ("-n 60 -p 3 -k 2 --values 4 --violation stale-read", "processor"),
     ("-n 40 -p 3 --spec set", "causal"),
     ("-n 40 -p 3", "eventual"),
 ];

@@ -69,7 +69,7 @@ pub(crate) fn decide(
     let counts = counts(history, model);
     let plain = Subject { history: &history.without_versions(), kind, model, meter };
     let decide_plain = || match model {
-        Model::Sequential => sequential::decide(plain, &sequential::BUDGETS),
+        Model::Sequential => sequential::decide(plain, None, &sequential::BUDGETS),
         _ => linearizable::decide(plain, &BUDGETS),
     };
 

@@ -1,389 +1,375 @@
-//! Estimates the source of a read that has several possible sources.
+//! Chooses the cheapest source for each read, in the likely order of the operations.
 //!
-//! The operations are visited roughly in the order in which they happened. Each process has a clock of what it knows. For causal
-//! models that is its causal past. For models with a view for each process, it is the writes that its view must hold. An open
-//! read takes the source that teaches its process least, preferably a write that the process knows and does not know to be
-//! overwritten. If all processes agree on one order of the writes, that is assumed to be the order of the visits.
-//!
-//! The same sweep, without assumptions, finds reads with one possible source: all other writes come after the read, or are
-//! overwritten by a write that the reader knows.
-//!
-//! Complexity: O(n k) for the clocks of n operations and k chains, and O(k²) for each open read.
+//! A source costs more the longer ago it was replaced, and much more if its reader knows that it was overwritten. Conflicts add to
+//! these costs. All this is only an estimate, on which no verdict rests.
 
-use super::clocks::{Clocks, Knows};
-use super::nogoods::Nogoods;
-use super::order::met;
-use crate::engine::reads_from::saturation::HappensBefore;
-use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, Runs, UNKNOWN};
+use super::knowledge::{HORIZON, Knowledge};
+use crate::model::Model;
+use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, UNKNOWN};
 use rustc_hash::FxHashMap;
+use std::ops::Range;
+use tribunal_base::csr::Csr;
+use tribunal_base::sort::Sort;
 
-/// Which order of writes the processes agree on.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Agree {
-    /// On none.
-    Not,
-    /// Each has one of its own.
-    Each,
-    /// On one.
-    All,
-}
-
-/// The cost of a source (lower is better): its kind, how much it teaches, and its age.
-type Cost = (u8, u64, u32);
-
-/// What sweeps have in common.
-pub(super) struct Sweep<'a> {
-    pub(super) registers: &'a Registers,
-    pub(super) runs: &'a Runs,
-    /// What the processes know for certain, and what they probably know.
-    pub(super) certain: Knows,
-    pub(super) likely: Knows,
-    /// What probably happens before each operation.
-    pub(super) before: Option<HappensBefore>,
-    pub(super) agree: Agree,
-    /// The nodes in the order of their visits, and the place of each.
-    pub(super) order: Vec<u32>,
-    place: Vec<u32>,
-    /// For each class of writers its chains, each with its part of the class.
-    groups: Vec<Vec<(usize, usize, usize)>>,
-    /// The keys with open reads.
-    open: Vec<bool>,
-}
-
-/// The input for a new round of assumptions.
+/// What makes a source dear.
 #[derive(Clone, Copy)]
-pub(super) struct Assumed<'a> {
-    pub(super) nogoods: &'a Nogoods,
-    /// The place of each open read.
-    pub(super) places: &'a FxHashMap<u32, usize>,
-    /// The previous assumptions. They are kept where there is no doubt.
-    pub(super) last: Option<&'a [u32]>,
+struct Prices {
+    /// For each write since it was replaced.
+    staleness: u64,
+    /// For each write that its reader learns from it.
+    news: u64,
+    /// If it comes after the read.
+    future: u64,
+    /// If its reader knows a later write to the key, which would have to be ordered before it.
+    reordered: u64,
+    overwritten: u64,
 }
 
-/// What a sweep found: the source of each node, [`UNKNOWN`] where none was assumed; or a read that has none.
-pub(super) type Found = Result<Vec<u32>, u32>;
+/// Where the repairs get stuck with some prices, they begin again with the next ones.
+const PRICES: [Prices; 4] = [
+    // Most reads of real stores are fresh.
+    Prices { staleness: 8, news: 0, future: 500, reordered: 160, overwritten: 3200 },
+    // If the recorded order is far off, a process that knows little has the most choices left.
+    Prices { staleness: 2, news: 8, future: 500, reordered: 160, overwritten: 3200 },
+    // The order of the writes is right, however stale the reads are.
+    Prices { staleness: 2, news: 0, future: 2400, reordered: 1600, overwritten: 8000 },
+    // Under a single session guarantee, a process knows much less than it is taken to.
+    Prices { staleness: 8, news: 0, future: 2400, reordered: 0, overwritten: 0 },
+];
 
-impl<'a> Sweep<'a> {
-    /// Puts the operations in order, by the input as far as causes come before effects.
-    pub(super) fn new(
-        registers: &'a Registers,
-        runs: &'a Runs,
-        certain: Knows,
-        likely: Knows,
-        agree: Agree,
-    ) -> Self {
-        let classes = registers.sources.open.iter().map(|open| open.1 as usize + 1).max().unwrap_or(0);
-        let order = met(registers, certain == Knows::Causes);
-        let mut place = vec![0; registers.len()];
-        for (at, &node) in (0..).zip(&order) {
-            place[node as usize] = at;
+/// The price for each write that a future or reordered source has to overtake.
+const OVERTAKEN: u64 = 32;
+
+/// The price for leaving the source of the last pass. A conflict adds it once more for each earlier conflict of its reads.
+const CHANGE: u64 = 80;
+
+/// No more writes than this are looked at, for the candidates of a read or the past of a future write.
+const MOST: usize = 32;
+
+/// What a write brings with it into a view.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Brings {
+    Nothing,
+    /// The earlier writes of its process.
+    Program,
+    /// Those, and the earlier writes to its key.
+    Key,
+    /// Its causal past.
+    Causes,
+}
+
+/// Who has an order of the concurrent writes to a key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Orders {
+    Nobody,
+    EachProcess,
+    AllTogether,
+}
+
+#[derive(Clone, Copy)]
+struct Choice {
+    source: u32,
+    /// How much more the next source costs, if there is one.
+    margin: Option<u64>,
+    conflicts: u32,
+}
+
+pub(super) struct Estimate<'a> {
+    registers: &'a Registers,
+    brings: Brings,
+    orders: Orders,
+    /// The nodes in their likely order.
+    likely: Vec<u32>,
+    /// The writers of each class, and the writes to each key, in that order.
+    writers: Csr,
+    writes: Csr,
+
+    // All these are by node.
+    places: Vec<u32>,
+    /// How many writes come before it.
+    numbers: Vec<u32>,
+    /// The last operation of its process on its key.
+    previous_on_key: Vec<u32>,
+    /// The number of the next write to its key. The initial values come after the nodes.
+    replaced_at: Vec<u32>,
+    choices: Vec<Choice>,
+    /// What its process knows after it.
+    knows: Vec<Knowledge>,
+    /// What its process passes on with a write, unless that is all it knows.
+    tells: Vec<Knowledge>,
+
+    /// By read and source.
+    penalties: FxHashMap<(u32, u32), u64>,
+    /// The writes to a key that the present reader knows, and does not know to be overwritten. The latest comes first.
+    latest: Vec<u32>,
+    restarts: usize,
+}
+
+impl<'a> Estimate<'a> {
+    /// The bytes for each operation.
+    pub(super) const BYTES: usize = 2 * size_of::<Knowledge>() + 56;
+
+    pub(super) fn new(model: Model, registers: &'a Registers, likely: Vec<u32>) -> Self {
+        let (brings, orders) = match model {
+            Model::Causal => (Brings::Causes, Orders::EachProcess),
+            Model::CausalWeak => (Brings::Causes, Orders::Nobody),
+            Model::CausalConvergent | Model::Session(_) => (Brings::Causes, Orders::AllTogether),
+            Model::Fifo | Model::Slow => (Brings::Program, Orders::EachProcess),
+            Model::Processor | Model::Cache => (Brings::Key, Orders::AllTogether),
+            _ => (Brings::Nothing, Orders::AllTogether),
+        };
+
+        let length = registers.len();
+        let (mut places, mut numbers, mut count) = (vec![0; length], vec![0; length], 0);
+        for (place, &node) in (0..).zip(&likely) {
+            (places[node as usize], numbers[node as usize]) = (place, count);
+            count += u32::from(registers.kind(node).writes());
         }
-        let groups = (0..classes).map(|class| {
-            let writers = registers.sources.class(class as u32);
-            let writers = &writers[..writers.partition_point(|&writer| writer < UNKNOWN)];
-            let mut start = 0;
-            let of_chain = |group: &[u32]| {
-                start += group.len();
-                (registers.chains.of(group[0]), start - group.len(), start)
-            };
+
+        let classes = registers.sources.open.iter().map(|open| open.1 + 1).max().unwrap_or(0);
+        let of_class = |class: u32| registers.sources.class(class).iter().map(move |&writer| (class, writer));
+        let mut writers = Csr::new(classes as usize, (0..classes).flat_map(of_class));
+        for class in 0..classes {
             writers
-                .chunk_by(|&a, &b| registers.chains.of(a) == registers.chains.of(b))
-                .map(of_chain)
-                .collect()
-        });
-        let groups = groups.collect();
-        let mut open = vec![false; registers.keys];
-        for &(read, _) in &registers.sources.open {
-            open[registers.key(read) as usize] = true;
+                .of_mut(class)
+                .sort_by_rank_of(|&writer| places.get(writer as usize).map_or(0, |place| place + 1));
         }
-        Self { registers, runs, certain, likely, before: None, agree, order, place, groups, open }
+
+        let writes = likely.iter().filter(|&&node| registers.kind(node).writes());
+        let mut replaced_at = vec![NONE; length + registers.keys];
+        for &write in writes.clone().rev() {
+            let first = &mut replaced_at[length + registers.key(write) as usize];
+            replaced_at[write as usize] = std::mem::replace(first, numbers[write as usize]);
+        }
+
+        let key = |node: u32| (registers.kind(node) != Kind::Sync).then(|| registers.key(node));
+        let choice = |&source: &u32| Choice { source, margin: None, conflicts: 0 };
+        Self {
+            registers,
+            brings,
+            orders,
+            writers,
+            writes: Csr::new(registers.keys, writes.map(|&node| (registers.key(node), node))),
+            likely,
+            places,
+            numbers,
+            replaced_at,
+            previous_on_key: registers.program_order_within(registers.keys, key),
+            choices: registers.sources.all().iter().map(choice).collect(),
+            knows: vec![Knowledge::default(); length],
+            tells: vec![Knowledge::default(); if brings == Brings::Causes { 0 } else { length }],
+            penalties: FxHashMap::default(),
+            latest: Vec::new(),
+            restarts: 0,
+        }
     }
 
-    /// With `nogoods`, assumes a source for each open read that has none in `known`. Without, finds the reads that have only one
-    /// source.
-    ///
-    /// # Errors
-    /// The limit that was reached.
-    pub(super) fn run(
-        &self,
-        known: &[u32],
-        nogoods: Option<Assumed<'_>>,
-        meter: &Meter,
-    ) -> Result<Found, Stop> {
-        let width = self.registers.chains.len();
-        let bytes = width * width * size_of::<u32>();
-        meter.charge(bytes)?;
-        let knows = if nogoods.is_some() { self.likely } else { self.certain };
-        let before = self.before.as_ref().filter(|_| nogoods.is_some());
-        let mut state = State {
-            sweep: self,
-            clocks: Clocks::new(self.registers, knows, before),
-            nearest: knows == Knows::Told,
-            saw: FxHashMap::default(),
-            hints: vec![0; self.runs.len()],
-            sources: known.to_vec(),
+    pub(super) fn nodes(&self, places: Range<u32>) -> impl Iterator<Item = u32> {
+        places.map(|place| self.likely[place as usize])
+    }
+
+    pub(super) fn place(&self, node: u32) -> u32 {
+        self.places[node as usize]
+    }
+
+    pub(super) fn source(&self, node: u32) -> u32 {
+        self.choices[node as usize].source
+    }
+
+    fn number(&self, node: u32) -> u32 {
+        self.numbers[node as usize]
+    }
+
+    fn told_by(&self, node: u32) -> &Knowledge {
+        self.tells.get(node as usize).unwrap_or(&self.knows[node as usize])
+    }
+
+    /// Makes the sources in a conflict dearer. Returns the place of the first read that will take another one, if any has a choice.
+    pub(super) fn blame(&mut self, conflict: &[u32], places: Range<u32>) -> Option<u32> {
+        let inside = conflict.iter().filter(|&&node| places.contains(&self.place(node)));
+        let reads: Vec<(u32, u64)> =
+            inside.filter_map(|&node| Some((node, self.choices[node as usize].margin?))).collect();
+
+        let to_change = |&(read, margin): &(u32, u64)| {
+            margin + CHANGE * u64::from(1 + self.choices[read as usize].conflicts)
         };
-        let mut charged = 0;
-        let mut outcome = Ok(None);
-        for (at, &node) in self.order.iter().enumerate() {
-            if at.is_multiple_of(1 << 10) {
-                let grown = state.clocks.bytes() - charged;
-                charged += grown;
-                let taken = meter.charge(grown);
-                if let Err(stop) = meter.check().and(taken) {
-                    outcome = Err(stop);
-                    break;
-                }
+        let penalty = reads.iter().map(to_change).min()?;
+
+        for &(read, margin) in &reads {
+            let choice = &mut self.choices[read as usize];
+            choice.margin = Some(margin.saturating_sub(penalty));
+            choice.conflicts += 1;
+            *self.penalties.entry((read, choice.source)).or_default() += penalty;
+        }
+        reads.iter().filter(|&&(_, margin)| margin < penalty).map(|&(read, _)| self.place(read)).min()
+    }
+
+    /// Forgets the choices and conflicts at some places, and takes other prices.
+    pub(super) fn restart(&mut self, places: Range<u32>) {
+        self.restarts += 1;
+        self.penalties.retain(|&(read, _), _| !places.contains(&self.places[read as usize]));
+
+        for node in places.map(|place| self.likely[place as usize]) {
+            self.choices[node as usize] =
+                Choice { source: self.registers.source(node), margin: None, conflicts: 0 };
+        }
+    }
+
+    /// Chooses the sources of the reads at some places. Those before them are chosen.
+    pub(super) fn choose(&mut self, places: Range<u32>) {
+        let registers = self.registers;
+        for place in places {
+            let node = self.likely[place as usize];
+            let mut knows = Knowledge::after(self.number(node));
+            let mut tells = knows;
+
+            let previous = registers.previous(node);
+            if previous != NONE {
+                knows.join(&self.knows[previous as usize]);
+                tells.join(self.told_by(previous));
             }
-            if !state.meet(node, nogoods) {
-                outcome = Ok(Some(node));
+
+            if registers.source(node) == UNKNOWN {
+                self.find_latest(node, &knows);
+                self.choices[node as usize] = self.cheapest(node, &knows);
+            }
+            if self.source(node) < UNKNOWN {
+                knows.join(&self.lesson(self.source(node), node));
+            }
+
+            if registers.kind(node).writes() {
+                if self.brings == Brings::Key
+                    && let Some(&replaced) = self.earlier_writes(node).last()
+                {
+                    tells.join(self.told_by(replaced));
+                }
+                tells.insert(self.number(node));
+                knows.join(&tells);
+            }
+
+            self.knows[node as usize] = knows;
+            if let Some(told) = self.tells.get_mut(node as usize) {
+                *told = tells;
+            }
+        }
+    }
+
+    fn earlier_writes(&self, node: u32) -> &[u32] {
+        let writes = self.writes.of(self.registers.key(node));
+        &writes[..writes.partition_point(|&write| self.place(write) < self.place(node))]
+    }
+
+    /// What a read learns from a write. If the write is still to come, so are some reads of its process, and those are left out.
+    fn lesson(&self, write: u32, read: u32) -> Knowledge {
+        let mut lesson = Knowledge::after(self.number(read));
+        let earlier = |&node: &u32| Some(self.registers.previous(node)).filter(|&previous| previous != NONE);
+
+        for node in std::iter::successors(Some(write), earlier).take(MOST) {
+            if self.place(node) < self.place(read) {
+                lesson.join(self.told_by(node));
                 break;
             }
-        }
-        meter.refund(bytes + charged);
-        Ok(match outcome? {
-            Some(read) => Err(read),
-            None => Ok(state.sources),
-        })
-    }
-}
-
-/// A sweep that is under way.
-struct State<'a, 'b> {
-    sweep: &'b Sweep<'a>,
-    clocks: Clocks<'b>,
-    /// Whether the latest write is the best source, because no write teaches anything.
-    nearest: bool,
-    /// By chain and key: the write that the chain's last operation on the key was about, and the row of what the chain knew then.
-    saw: FxHashMap<(usize, u32), (u32, u32)>,
-    hints: Vec<u32>,
-    sources: Vec<u32>,
-}
-
-impl State<'_, '_> {
-    /// Visits a node. Returns false if it is a read without a source.
-    fn meet(&mut self, node: u32, nogoods: Option<Assumed<'_>>) -> bool {
-        let registers = self.sweep.registers;
-        let (chain, key) = (registers.chains.of(node), registers.key(node));
-        match registers.kind(node) {
-            Kind::Sync => return true,
-            Kind::Write | Kind::Cas => {
-                self.clocks.write(node);
-                self.look(chain, key, node);
-                return true;
-            }
-            Kind::Read => self.clocks.reach(node),
-        }
-        if self.sources[node as usize] == UNKNOWN {
-            self.clocks.hear(node);
-            self.sources[node as usize] = match nogoods {
-                Some(Assumed { nogoods, places, last }) => {
-                    let allows = |source| nogoods.allows(places[&node], source);
-                    let last = last.map(|last| last[node as usize]);
-                    last.filter(|&last| allows(last)).unwrap_or_else(|| self.pick(node, allows))
-                }
-                None => match self.only(node) {
-                    Ok(source) => source,
-                    Err(()) => return false,
-                },
-            };
-        }
-        let source = self.sources[node as usize];
-        if source < UNKNOWN {
-            self.clocks.learn(chain, source);
-        }
-        if source != UNKNOWN {
-            self.look(chain, key, source);
-        }
-        true
-    }
-
-    /// Records that a chain's view of a key has reached a write.
-    fn look(&mut self, chain: usize, key: u32, write: u32) {
-        if self.sweep.agree == Agree::Each && self.sweep.open[key as usize] {
-            let row = self.clocks.row(chain);
-            self.saw.insert((chain, key), (write, row));
-        }
-    }
-
-    /// The last write of a run below a bound.
-    fn last_below(&mut self, run: usize, bound: u32) -> Option<u32> {
-        self.sweep.runs.last_below_from(run, &mut self.hints[run], bound)
-    }
-
-    /// Whether a write that the chain knows is overwritten there, as far as the chain knows.
-    fn is_overwritten(&mut self, chain: usize, write: u32) -> bool {
-        let (registers, runs) = (self.sweep.registers, self.sweep.runs);
-        let home = registers.chains.of(write);
-        runs.of_key(registers.key(write)).any(|run| {
-            let other = runs.chain(run);
-            let last = self.last_below(run, self.clocks.end(chain, other));
-            last.is_some_and(|last| {
-                let knew = || self.clocks.lesson(last).is_some_and(|row| row[home] > write);
-                if other == home { last > write } else { knew() }
-            })
-        })
-    }
-
-    /// Whether the chain knows of any write to a key.
-    fn knows_any(&self, chain: usize, key: u32) -> bool {
-        let runs = self.sweep.runs;
-        runs.of_key(key).any(|run| runs.first(run) < self.clocks.end(chain, runs.chain(run)))
-    }
-
-    /// The only source that a read can have, [`UNKNOWN`] if there are several.
-    fn only(&mut self, read: u32) -> Result<u32, ()> {
-        let sweep = self.sweep;
-        let registers = sweep.registers;
-        let (chain, key) = (registers.chains.of(read), registers.key(read));
-        let Some(class) = registers.sources.class_of(read) else { return Ok(NONE) };
-        let writers = registers.sources.class(class);
-        let (mut count, mut found) = (0, UNKNOWN);
-        if writers.last() == Some(&INITIAL) && !self.knows_any(chain, key) {
-            (count, found) = (1, INITIAL);
-        }
-        for &(other, start, end) in &sweep.groups[class as usize] {
-            let group = &writers[start..end];
-            let known = group.partition_point(|&write| write < self.clocks.end(chain, other));
-            if other != chain && known < group.len() {
-                count += group.len() - known;
-                found = group[known];
-            }
-            if count < 2 && known > 0 && !self.is_overwritten(chain, group[known - 1]) {
-                count += 1;
-                found = group[known - 1];
-            }
-            if count > 1 {
-                return Ok(UNKNOWN);
+            if self.registers.kind(node).writes() {
+                lesson.insert(self.number(node));
             }
         }
-        if count == 1 { Ok(found) } else { Err(()) }
+        lesson
     }
 
-    /// The best of the sources that a read is allowed.
-    fn pick(&mut self, read: u32, allows: impl Fn(u32) -> bool) -> u32 {
-        let sweep = self.sweep;
-        let registers = sweep.registers;
-        let (chain, key) = (registers.chains.of(read), registers.key(read));
-        let Some(class) = registers.sources.class_of(read) else { return NONE };
-        let writers = registers.sources.class(class);
-        let reading = Reading {
-            chain,
-            now: sweep.place[read as usize],
-            saw: self.saw.get(&(chain, key)).copied(),
-            newest: if sweep.agree == Agree::All { self.newest(chain, key) } else { None },
+    fn find_latest(&mut self, read: u32, knows: &Knowledge) {
+        let mut latest = std::mem::take(&mut self.latest);
+        latest.clear();
+
+        for &write in self.earlier_writes(read).iter().rev() {
+            let number = self.number(write);
+            let is_old = self.number(read) - number > HORIZON;
+            if is_old && !latest.is_empty() {
+                break;
+            }
+            if knows.has(number)
+                && !(is_old && self.registers.is_unanswered(write))
+                && !latest.iter().any(|&later| self.told_by(later).has(number))
+            {
+                latest.push(write);
+            }
+        }
+        self.latest = latest;
+    }
+
+    /// The candidates are the recent writes of the value, and a few on either side. Each conflict adds some.
+    fn cheapest(&self, read: u32, knows: &Knowledge) -> Choice {
+        let class = self.registers.sources.class_of(read).expect("the read is open");
+        let (writers, choice) = (self.writers.of(class), self.choices[read as usize]);
+        let before = |number: u32| {
+            writers.partition_point(|&writer| writer == INITIAL || self.number(writer) < number)
         };
-        let mut best = Best(None);
-        if writers.last() == Some(&INITIAL) && allows(INITIAL) {
-            best.offer((if self.knows_any(chain, key) { 9 } else { 0 }, 0, 0), INITIAL);
-        }
-        for &(other, start, end) in &sweep.groups[class as usize] {
-            let group = &writers[start..end];
-            let (known, news) =
-                group.split_at(group.partition_point(|&write| write < self.clocks.end(chain, other)));
-            if let Some(&write) = known.iter().rev().find(|&&write| allows(write)) {
-                let (way, lesson) = self.known(reading, other, write);
-                best.offer((way, lesson, reading.ago(sweep, write)), write);
-            }
-            if other == chain {
-                // It comes after the read.
-                if let Some(&write) = news.iter().find(|&&write| allows(write)) {
-                    best.offer((9, 0, reading.ago(sweep, write)), write);
-                }
-            } else {
-                self.offer_news(reading, news, &allows, &mut best);
+
+        let (present, extra) = (before(self.number(read)), 2 + choice.conflicts as usize / 2);
+        let recent = before(self.number(read).saturating_sub(HORIZON)).max(present.saturating_sub(MOST));
+        let candidates = &writers[recent.saturating_sub(extra)..writers.len().min(present + extra)];
+
+        let (mut best, mut least, mut second) = (NONE, u64::MAX, u64::MAX);
+        for &source in candidates.iter().rev().filter(|&&source| source != read) {
+            let penalty = (choice.conflicts > 0).then(|| self.penalties.get(&(read, source))).flatten();
+            let change = if source == choice.source { 0 } else { CHANGE };
+            let cost = self.cost(read, source, knows) + penalty.unwrap_or(&0) + change;
+
+            second = second.min(cost.max(least));
+            if cost < least {
+                (best, least) = (source, cost);
             }
         }
-        best.0.map_or(NONE, |best| best.1)
+        Choice { source: best, margin: (second < u64::MAX).then(|| second - least), ..choice }
     }
 
-    /// For a known write of another chain: which kind of source it would be for the reader, and how much it teaches.
-    fn known(&mut self, reading: Reading, other: usize, write: u32) -> (u8, u64) {
-        let Reading { chain, saw, newest, .. } = reading;
-        let place = self.sweep.place[write as usize];
-        match (self.sweep.agree, saw) {
-            _ if self.is_overwritten(chain, write) => (8, 0),
-            (Agree::All, _) if newest != Some(place) => (3, reading.age(place)),
-            (Agree::All | Agree::Not, _) => (0, 0),
-            (Agree::Each, Some((last, _))) if last == write => (0, 0),
-            (Agree::Each, Some((_, row))) if other == chain || self.clocks.knew(row, other, write) => (7, 0),
-            (Agree::Each, _) => (1, 0),
+    fn cost(&self, read: u32, source: u32, knows: &Knowledge) -> u64 {
+        let (prices, now) = (PRICES[self.restarts % PRICES.len()], self.number(read));
+        let staleness = prices.staleness * u64::from(now.saturating_sub(self.replaced_at(read, source)));
+        if source == INITIAL {
+            return staleness + if self.latest.is_empty() { 0 } else { prices.overwritten };
         }
+
+        let then = self.number(source);
+        let news = || match prices.news {
+            0 => 0,
+            price => price * u64::from(knows.news(&self.lesson(source, read))),
+        };
+
+        if self.place(source) > self.place(read) {
+            let is_own = self.registers.chains.ordered(read, source);
+            let price = if is_own { 64 * prices.future } else { prices.future };
+            return price + OVERTAKEN * u64::from(then - now) + news();
+        }
+        if self.brings == Brings::Nothing {
+            return staleness;
+        }
+        if knows.has(then) && self.is_overwritten(read, source) {
+            return prices.overwritten + staleness;
+        }
+
+        let newest = self.latest.first().map_or(0, |&newest| self.number(newest));
+        let is_reordered = self.orders == Orders::AllTogether && newest > then;
+        staleness
+            + news()
+            + if is_reordered { prices.reordered + OVERTAKEN * u64::from(newest - then) } else { 0 }
     }
 
-    /// Offers writes of another chain that the reader does not know yet.
-    fn offer_news(
-        &mut self,
-        reading: Reading,
-        mut news: &[u32],
-        allows: &impl Fn(u32) -> bool,
-        best: &mut Best,
-    ) {
-        let sweep = self.sweep;
-        let place = |write: &u32| sweep.place[*write as usize];
-        if sweep.agree == Agree::All {
-            let older = news.partition_point(|write| Some(place(write)) < reading.newest);
-            if let Some(&write) = news[..older].iter().rev().find(|&&write| allows(write)) {
-                best.offer((3, reading.age(place(&write)), reading.ago(sweep, write)), write);
-            }
-            news = &news[older..];
-        }
-        let past = news.partition_point(|write| place(write) < reading.now);
-        let mut first = news.iter().find(|&&write| allows(write));
-        if self.nearest {
-            first = news[..past].iter().rev().find(|&&write| allows(write)).or(first);
-        }
-        if let Some(&write) = first {
-            let way = if place(&write) < reading.now { 2 } else { 4 };
-            best.offer((way, self.clocks.news(reading.chain, write), reading.ago(sweep, write)), write);
-        }
+    /// The number of the first write to a read's key after a source, or [`NONE`].
+    fn replaced_at(&self, read: u32, source: u32) -> u32 {
+        let initial = self.likely.len() + self.registers.key(read) as usize;
+        self.replaced_at[if source == INITIAL { initial } else { source as usize }]
     }
 
-    /// The place of the last write to a key that a chain knows.
-    fn newest(&mut self, chain: usize, key: u32) -> Option<u32> {
-        let sweep = self.sweep;
-        let mut newest = None;
-        for run in sweep.runs.of_key(key) {
-            let last = self.last_below(run, self.clocks.end(chain, sweep.runs.chain(run)));
-            newest = newest.max(last.map(|last| sweep.place[last as usize]));
-        }
-        newest
-    }
-}
+    /// Whether a reader knows a write to be overwritten, or has gone past it in its own order.
+    fn is_overwritten(&self, read: u32, write: u32) -> bool {
+        let number = self.number(write);
+        let previous = self.previous_on_key[read as usize];
+        let has_passed = || {
+            let seen = if self.registers.kind(previous).writes() { previous } else { self.source(previous) };
+            seen != write && self.knows[previous as usize].has(number)
+        };
 
-/// A read that needs a source.
-#[derive(Clone, Copy)]
-struct Reading {
-    chain: usize,
-    /// Its place among the nodes.
-    now: u32,
-    /// What its chain saw last of the key, as in [`State::saw`].
-    saw: Option<(u32, u32)>,
-    /// The place of the last write to the key that its chain knows, if all agree on one order.
-    newest: Option<u32>,
-}
-
-impl Reading {
-    /// The age of a write. A future write counts as older than any past one.
-    fn ago(self, sweep: &Sweep<'_>, write: u32) -> u32 {
-        let then = sweep.place[write as usize];
-        if then < self.now { self.now - then } else { u32::MAX / 2 + (then - self.now) }
-    }
-
-    /// How far a place is from that of the newest write.
-    fn age(self, place: u32) -> u64 {
-        u64::from(self.newest.unwrap_or(0).abs_diff(place))
-    }
-}
-
-/// The best source so far.
-struct Best(Option<(Cost, u32)>);
-
-impl Best {
-    fn offer(&mut self, cost: Cost, source: u32) {
-        if self.0.is_none_or(|best| (cost, source) < best) {
-            self.0 = Some((cost, source));
-        }
+        self.latest.iter().any(|&later| later != write && self.told_by(later).has(number))
+            || self.orders != Orders::Nobody && previous != NONE && has_passed()
     }
 }

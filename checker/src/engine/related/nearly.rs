@@ -1,7 +1,7 @@
 //! Registers that are linearizable except for a few reads: every process sees the writes in that order, but some see them later.
 //!
 //! # Problem
-//! A history has one stale read. Is it causal, or processor consistent? If values repeat, that is hard to decide, although [one
+//! A history has one stale read. Is it processor consistent? If values repeat, that is hard to decide, although [one
 //! order](crate::engine::linearizable::nearly) explains nearly all of the history.
 //!
 //! # Algorithm
@@ -17,8 +17,7 @@
 //! # Why it is correct
 //! The knowledge of a process is closed: with a write it knows the earlier writes to that key, and all that their writers knew.
 //! So each process's view is the writes in the order in which it learnt them, and its reads are right. All views have the same
-//! order of the writes to each key, and respect causality. That is both causal and processor consistency, and the given order of
-//! the writes is an arbitration. If a read finds no write of its value, there is no verdict.
+//! order of the writes to each key. That is processor consistency. If a read finds no write of its value, there is no verdict.
 //!
 //! # Complexity
 //! O(n k) for n operations on k keys.
@@ -26,49 +25,31 @@
 use crate::engine::finding::{Finding, MOST_ENTRIES};
 use crate::engine::linearizable;
 use crate::engine::scope::Scope;
-use crate::engine::weaken::weaken;
-use crate::evidence::{ReadsFrom, View, Witness};
+use crate::evidence::{View, Witness};
 use crate::history::{Function, History, OpId, Outcome, ProcessId, Value};
 use crate::limits::{Meter, Stop};
-use crate::model::Model;
 use rustc_hash::FxHashMap;
-use tribunal_base::sort::Sort;
 
 /// The maximum number of counters.
 const ROOM: usize = 1 << 26;
 
-/// Finds that a history satisfies a model of registers, if that follows from an order of nearly all operations.
+/// Finds that a history is processor consistent, if that follows from an order of nearly all operations.
 ///
 /// # Errors
 /// The limit that was reached.
 pub(crate) fn holds(scope: Scope<'_>, meter: &Meter) -> Result<Option<Finding>, Stop> {
-    let Scope { history, model, .. } = scope;
+    let history = scope.history;
     let has_cas = || history.has_latest() || history.ops().any(|op| history.function(op) == Function::Cas);
     let room = history.len().saturating_mul(history.key_count());
-    if scope.keep.is_some() || !history.is_timed() || model.is_synchronised() || room > ROOM || has_cas() {
+    if scope.keep.is_some() || !history.is_timed() || room > ROOM || has_cas() {
         return Ok(None);
     }
     let Some(order) = linearizable::nearly::order(history, meter, &linearizable::BUDGETS) else {
         return meter.check().map(|()| None);
     };
     let Some(replay) = Replay::new(history).run(&order) else { return Ok(None) };
-    let witness = match model {
-        _ if !scope.evidence => Some(Witness::Omitted),
-        Model::CausalConvergent | Model::Session(_) => {
-            let writes = order.iter().copied().filter(|&op| history.effect(op).left.is_some());
-            Some(Witness::Arbitrated { reads_from: replay.reads_from(), arbitration: writes.collect() })
-        }
-        Model::CausalWeak => Some(Witness::ReadsFrom(replay.reads_from())),
-        _ => match replay.views(&order) {
-            None => Some(Witness::Omitted),
-            Some(views) if model == Model::Causal => {
-                Some(Witness::Causal { views, reads_from: replay.reads_from() })
-            }
-            Some(views) if model == Model::Processor => Some(Witness::Views(views)),
-            Some(views) => weaken(history, &Witness::Views(views), Model::Processor, model),
-        },
-    };
-    Ok(witness.map(Finding::holds))
+    let views = if scope.wants_witness() { replay.views(&order) } else { None };
+    Ok(Some(Finding::holds(views.map_or(Witness::Omitted, Witness::Views))))
 }
 
 /// A write or read of a process, and how many writes to each key the process knew then.
@@ -89,8 +70,6 @@ struct Replay<'a> {
     knows: Vec<Vec<u32>>,
     next: Vec<usize>,
     did: Vec<Vec<Moment>>,
-    /// What each read read from.
-    sources: ReadsFrom,
 }
 
 impl<'a> Replay<'a> {
@@ -104,7 +83,6 @@ impl<'a> Replay<'a> {
             knows: vec![vec![0; keys]; processes],
             next: vec![0; processes],
             did: (0..processes).map(|_| Vec::new()).collect(),
-            sources: Vec::new(),
         }
     }
 
@@ -129,7 +107,6 @@ impl<'a> Replay<'a> {
                 self.left_out(process, op)?;
             }
         }
-        self.sources.sort_by_rank();
         Some(self)
     }
 
@@ -142,7 +119,7 @@ impl<'a> Replay<'a> {
     }
 
     fn replay(&mut self, process: ProcessId, op: OpId) -> Option<()> {
-        let Self { history, writes, of_value, with, knows, did, sources, .. } = self;
+        let Self { history, writes, of_value, with, knows, did, .. } = self;
         let (effect, key) = (history.effect(op), history.micro(op).key()?);
         let (key_id, key) = (key, key.index());
         let knows = &mut knows[process.index()];
@@ -161,25 +138,17 @@ impl<'a> Replay<'a> {
             with.insert(op, knows.as_slice().into());
         } else if let Some(value) = effect.found {
             let holds = knows[key].checked_sub(1);
-            let source = if holds.is_none() && value == history.initial(key_id) {
-                None
-            } else {
+            if holds.is_some() || value != history.initial(key_id) {
                 let places = of_value.get(&(key, value))?;
                 let first = places.partition_point(|&place| place < holds.unwrap_or(0));
                 let write = writes[key][*places.get(first)? as usize];
                 learn(knows, write);
-                Some(write)
-            };
-            sources.push((op, source));
+            }
         } else {
             return Some(());
         }
         did[process.index()].push(Moment { op, knew: knows.as_slice().into() });
         Some(())
-    }
-
-    fn reads_from(&self) -> ReadsFrom {
-        self.sources.clone()
     }
 
     /// For each process that reads: the writes in the order in which it learnt them. `None` if that is too long.
@@ -226,33 +195,22 @@ impl<'a> Replay<'a> {
 mod tests {
     use super::*;
     use crate::evidence::Certificate;
+    use crate::model::Model;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
     use tribunal_tiers::cases;
     use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
-    const MODELS: [Model; 7] = [
-        Model::Causal,
-        Model::CausalConvergent,
-        Model::CausalWeak,
-        Model::Processor,
-        Model::Fifo,
-        Model::Cache,
-        Model::Slow,
-    ];
+    fn explained(history: &History) -> bool {
+        let found = holds(Scope::new(history, Model::Processor), &Meter::unlimited()).expect("no limits");
+        let Some(Finding { evidence: Ok(witness), .. }) = found else { return false };
 
-    fn explained(history: &History) -> usize {
-        let explained = MODELS.iter().filter(|&&model| {
-            let found = holds(Scope::new(history, model), &Meter::unlimited()).expect("no limits");
-            let Some(Finding { evidence: Ok(witness), .. }) = found else { return false };
-            let certificate = Certificate::Witness(witness);
-            let verified =
-                verify(history, model, SpecKind::Register, &certificate, &VerifyOptions::default());
-            assert_eq!(verified, Ok(Verification::Verified), "{model} {certificate:?}\n{history:#?}");
-            true
-        });
-        explained.count()
+        let certificate = Certificate::Witness(witness);
+        let verified =
+            verify(history, Model::Processor, SpecKind::Register, &certificate, &VerifyOptions::default());
+        assert_eq!(verified, Ok(Verification::Verified), "{certificate:?}\n{history:#?}");
+        true
     }
 
     #[test]
@@ -260,11 +218,11 @@ mod tests {
         // Linearizable except for the last read, whose value was written many times.
         let writes = "P: W(x)1@1-2 W(x)2@3-4 W(x)1@5-6 W(x)2@7-8 W(y)1@9-10";
         let text = |last: &str| format!("{writes}\nQ: R(y)1@11-12 R(x){last}@13-14");
-        assert_eq!(explained(&history(&text("2"))), MODELS.len());
+        assert!(explained(&history(&text("2"))));
         // Q knows the second 2 by then.
-        assert_eq!(explained(&history(&text("1"))), 0);
+        assert!(!explained(&history(&text("1"))));
         let behind = "P: W(x)1@1-2 W(x)2@3-4\nQ: R(x)1@11-12 R(x)2@13-14";
-        assert_eq!(explained(&history(behind)), MODELS.len());
+        assert!(explained(&history(behind)));
     }
 
     proptest! {
