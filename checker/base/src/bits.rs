@@ -157,20 +157,6 @@ pub fn join(set: &mut [u64], other: &[u64]) {
     }
 }
 
-/// Takes every member of the other set out of this one.
-#[inline]
-pub fn subtract(set: &mut [u64], other: &[u64]) {
-    for (word, &less) in set.iter_mut().zip(other) {
-        *word &= !less;
-    }
-}
-
-/// Whether two sets have a common member.
-#[inline]
-pub fn meet(a: &[u64], b: &[u64]) -> bool {
-    a.iter().zip(b).any(|(a, b)| a & b != 0)
-}
-
 /// The common members of two sets.
 #[inline]
 pub fn common(a: &[u64], b: &[u64]) -> Vec<u64> {
@@ -239,6 +225,6 @@ mod tests {
         })
         .unwrap();
         assert_eq!(apart, [63, 190]);
-        assert!(is_within(&[1, 1, 0], &set) && !is_within(&[2, 0, 0], &set) && meet(&set, &[0, 1, 0]));
+        assert!(is_within(&[1, 1, 0], &set) && !is_within(&[2, 0, 0], &set));
     }
 }

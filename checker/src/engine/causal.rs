@@ -54,7 +54,7 @@ pub(super) const MANY_COUNTERS: Premise = Premise {
     otherwise: "there are few operations",
 };
 
-/// Operations that are not sequential by themselves, because they violate causal or causal-convergent.
+/// Operations that violate causal or causal-convergent by themselves, and therefore sequential consistency.
 pub(super) fn refute_sequential(history: &History, meter: &Meter) -> Option<Vec<OpId>> {
     fits(history).ok()?;
     let registers = &Scope::new(history, Model::Causal).registers(meter).ok()?;

@@ -22,16 +22,16 @@ use crate::problem::reads_from::Runs;
 #[rustfmt::skip]
 pub(super) const MEMORIES: Table = Table {
     rows: &[
-        Guess("stronger-model",  &[LONG, HARD, WHOLE, MAY_HOLD],               rows::stronger),
+        Guess("stronger-model",      &[LONG, HARD, WHOLE, MAY_HOLD],               rows::stronger),
         ByKey,
-        Known("cache-orders",    &[CACHE],                                     by_cache),
-        Known("slow-views",      &[SLOW, NO_CAS],                              by_slow),
-        Known("processor-views", &[PROCESSOR, NO_CAS],                         processor::decide),
-        Guess("nearly-linearizable", &[REPEATED, LONG, PROCESSOR, MAY_HOLD],   by_nearly),
-        Guess("write-orders",    &[REPEATED, LONG, PROCESSOR, WHOLE, CERTAIN], by_write_orders),
-        Guess("known-reads",     &[LARGE, UNCHECKED],                          rows::known_reads),
-        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD, CHECKABLE],       rows::assume),
-        Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],        rows::sequential),
+        Known("cache-orders",        &[CACHE],                                     by_cache),
+        Known("slow-views",          &[SLOW, NO_CAS],                              by_slow),
+        Known("processor-views",     &[PROCESSOR, NO_CAS],                         processor::decide),
+        Guess("known-reads",         &[LARGE, UNCHECKED],                          rows::known_reads),
+        Guess("nearly-linearizable", &[REPEATED, LONG, PROCESSOR, MAY_HOLD],       by_nearly),
+        Guess("write-orders",        &[REPEATED, LONG, PROCESSOR, WHOLE, CERTAIN], by_write_orders),
+        Turns("assumed-sources",     &[REPEATED, LONG, MAY_HOLD, CHECKABLE],       rows::assume),
+        Turns("stronger-model",      &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],        rows::sequential),
     ],
     ..Table::SOLVER
 };

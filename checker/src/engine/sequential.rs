@@ -5,9 +5,9 @@
 //!
 //! # Procedures
 //! The model is not local, and NP-complete even if each read names its write. But most recordings are better than it asks for, or
-//! violate a weaker model too. So some [`SHORTCUTS`] come first, each for a few passes.
-//! Otherwise the history is split into components, which share no object, and these take [`turns`].
-//! In its turn, a component goes down its [table](COMPONENT) until a row has an answer.
+//! violate a weaker model too. So some [`SHORTCUTS`] come first, each for a few passes. Otherwise the history is split into
+//! components, which share no object, and these take [`turns`]. In its turn, a component goes down its [table](COMPONENT) until a row
+//! has an answer.
 //!
 //! A row has a name, data types, [`premises`], a [`Share`] of the [`Budgets`], and a function in [`rows`].
 

@@ -86,6 +86,9 @@ use std::sync::Arc;
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 
+/// Inference asks whether something occurs up to this many times, so as many records of each class are kept whole.
+const EXAMPLES: usize = 3;
+
 /// A call and its answer, by their positions in the history. For an operation on one line, both are that line.
 #[derive(Clone, Copy, Debug)]
 struct Op {

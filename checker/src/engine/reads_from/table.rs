@@ -143,7 +143,7 @@ impl Question<'_> {
         }
     }
 
-    /// What a search finds with so much work, or `None` if it needs more. One that runs out of memory finds nothing.
+    /// What a search finds with so much work, or `None` if it needs more. One that reaches a bound of its own finds nothing.
     #[expect(clippy::option_option, reason = "the inner one is that of `Found`")]
     pub(super) fn within(
         self,
@@ -157,6 +157,7 @@ impl Question<'_> {
         match found {
             Ok(found) => Ok(Some(found)),
             Err(Stop::Memory) => Ok(Some(None)),
+            Err(Stop::Budget) if meter.work_left() > 0 => Ok(Some(None)),
             Err(Stop::Budget) => spent.map(|()| None),
             Err(stop) => Err(stop),
         }

@@ -254,7 +254,7 @@ impl Window {
     }
 
     fn apply(&mut self, event: Event) {
-        self.recent.push(event, |key| self.past.version(event.process, key));
+        self.recent.push(event, |key| self.past.version_of(event.process, key));
     }
 
     fn action(&self, history: &History, op: OpId, is_response: bool, written: &Written) -> Option<Action> {

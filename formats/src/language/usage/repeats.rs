@@ -14,6 +14,7 @@ mod signature;
 
 pub(super) use signature::{Classes, Role, is_word};
 
+use super::EXAMPLES;
 use super::said::Name;
 use super::{Said, Told, Usage};
 use crate::clock::Typed;
@@ -26,9 +27,6 @@ use std::fmt::Write;
 use std::ops::RangeBounds;
 use std::sync::Arc;
 use tribunal_history::history::Datum;
-
-/// Inference asks whether something occurs up to this many times, so as many records of each class are kept whole.
-pub(super) const EXAMPLES: usize = 3;
 
 /// A history of this many records is not worth classifying.
 const SHORT: usize = 32;

@@ -2,6 +2,8 @@
 //!
 //! Writes are numbered in their likely order. The set has a bit for each write near the present, and takes all older ones as known.
 
+use tribunal_base::bits;
+
 const WORDS: u32 = 12;
 
 /// The words for the present and the near future.
@@ -30,12 +32,12 @@ impl Knowledge {
     }
 
     pub(super) fn has(&self, write: u32) -> bool {
-        self.word(write / u64::BITS) >> (write % u64::BITS) & 1 == 1
+        bits::has(self.word(write / u64::BITS), (write % u64::BITS) as usize)
     }
 
     pub(super) fn insert(&mut self, write: u32) {
         if let Some(word) = self.words.get_mut((write / u64::BITS).wrapping_sub(self.first) as usize) {
-            *word |= 1 << (write % u64::BITS);
+            *word = bits::with(*word, (write % u64::BITS) as usize);
         }
     }
 

@@ -38,10 +38,10 @@ type Changes = FxHashMap<u32, Option<View>>;
 
 impl Past {
     /// What the past has left in a key, for a process.
-    pub(super) fn version(&self, process: u32, key: u32) -> Version {
+    pub(super) fn version_of(&self, process: u32, key: u32) -> Version {
         match self.views.get(&process) {
-            Some(view) => view.version(key, &self.snapshot),
-            None => self.snapshot.version(key),
+            Some(view) => view.version_of(key, &self.snapshot),
+            None => self.snapshot.version_of(key),
         }
     }
 
@@ -55,7 +55,7 @@ impl Past {
         let is_unexplained = |read: &&Access| match read.role {
             Role::ReadOfForgotten => true,
             _ if self.retired.get(read.process as usize).is_some_and(|is_retired| *is_retired) => true,
-            Role::ReadOfPast(id) => self.is_shared_by(read) && id != self.snapshot.version(read.key).id,
+            Role::ReadOfPast(id) => self.is_shared_by(read) && id != self.snapshot.version_of(read.key).id,
             _ => false,
         };
 
@@ -92,7 +92,7 @@ impl Past {
         for index in places.into_iter().map(|place| indices[place as usize]) {
             is_past[index as usize] = true;
             if recent[index].role == Role::Write {
-                last.0.insert(recent[index].key, recent[index].version());
+                last.0.insert(recent[index].key, recent[index].as_version());
             }
         }
 
@@ -187,7 +187,9 @@ fn taken(part: &Part, cut: Cut, meter: &Meter) -> Result<Option<Vec<u32>>, Stop>
 /// Whether an operation reads a version that is overwritten in the past, once `last` is part of it.
 fn is_overwritten(access: &Access, recent: &Recent, is_past: &[bool], last: &Snapshot) -> bool {
     match access.role {
-        Role::Read(write) => is_past[write as usize] && last.version(access.key) != recent[write].version(),
+        Role::Read(write) => {
+            is_past[write as usize] && last.version_of(access.key) != recent[write].as_version()
+        }
         Role::ReadOfPast(_) => last.0.contains_key(&access.key),
         _ => false,
     }

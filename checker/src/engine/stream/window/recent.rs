@@ -60,7 +60,7 @@ impl Access {
         !matches!(self.role, Role::Nothing | Role::Write)
     }
 
-    pub(super) fn version(&self) -> Version {
+    pub(super) fn as_version(&self) -> Version {
         Version { id: self.id, value: self.value }
     }
 

@@ -23,7 +23,7 @@ use rustc_hash::FxHashMap;
 pub(super) struct Snapshot(pub(super) FxHashMap<u32, Version>);
 
 impl Snapshot {
-    pub(super) fn version(&self, key: u32) -> Version {
+    pub(super) fn version_of(&self, key: u32) -> Version {
         self.0.get(&key).copied().unwrap_or(Version::INITIAL)
     }
 }
@@ -48,14 +48,14 @@ pub(super) struct View {
 }
 
 impl View {
-    pub(super) fn version(&self, key: u32, past: &Snapshot) -> Version {
-        self.differences.get(&key).copied().unwrap_or_else(|| past.version(key))
+    pub(super) fn version_of(&self, key: u32, past: &Snapshot) -> Version {
+        self.differences.get(&key).copied().unwrap_or_else(|| past.version_of(key))
     }
 
     /// Follows a cut, which adds `last` to the past and moves the operations of the window.
     pub(super) fn rebase(&mut self, past: &Snapshot, last: &Snapshot, moved_to: &[Option<u32>]) {
         for (&key, &version) in &last.0 {
-            let own = self.differences.remove(&key).unwrap_or_else(|| past.version(key));
+            let own = self.differences.remove(&key).unwrap_or_else(|| past.version_of(key));
             if own != version {
                 self.differences.insert(key, own);
             }
@@ -170,7 +170,7 @@ impl<'a> Graph<'a> {
         }
 
         let writes = last[1..].iter().filter(|&&place| place != NONE).map(|&place| self.access(place));
-        view.differences.extend(writes.map(|write| (write.key, write.version())));
+        view.differences.extend(writes.map(|write| (write.key, write.as_version())));
         Some(view)
     }
 
@@ -291,7 +291,7 @@ impl<'a> Suffix<'a> {
 
     /// Whether it is complete, and legal after a prefix.
     fn follows(&self, prefix: &View) -> bool {
-        let is_left = |source: &Source| prefix.version(source.key, self.graph.past).id == source.id;
+        let is_left = |source: &Source| prefix.version_of(source.key, self.graph.past).id == source.id;
         self.placed.len() == self.len && self.holds.iter().flatten().all(is_left)
     }
 }

@@ -14,7 +14,7 @@ use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
 /// A result that is the same this many times, and never another, says nothing about any one operation.
-const CONSTANT: usize = super::super::repeats::EXAMPLES;
+const CONSTANT: usize = super::super::EXAMPLES;
 
 /// The result of an operation.
 #[derive(Clone, Copy)]
