@@ -82,7 +82,7 @@ enum Checked {
     Conflict(Vec<u32>),
 }
 
-/// Where the windows last got a context further, and the conflicts since then.
+/// The end of the furthest window that passed, and the conflicts since then.
 #[derive(Default)]
 struct Progress {
     end: u32,
@@ -108,7 +108,7 @@ impl Repair<'_> {
                 Checked::Conflict(conflict) => conflict,
                 Checked::Passed(found) if window == (0..length) => return Ok(found),
                 Checked::Passed(_) => {
-                    if new.end > progress.end.saturating_add(CONTEXT) {
+                    if new.end > progress.end {
                         progress = Progress { end: new.end, ..Progress::default() };
                     }
                     new = new.end..length.min(new.end.saturating_add(2 * new.len() as u32));
@@ -161,7 +161,7 @@ impl Repair<'_> {
         nodes.sort_by_rank();
 
         // Without times, the order of the locks is repaired anew in each window.
-        let rounds = if scope.model.is_synchronised() && !scope.history.is_timed() { 8 } else { 1 };
+        let rounds = if scope.model.is_synchronised() && !scope.history.is_timed() { 2 } else { 1 };
         meter.spend(rounds * WORK * nodes.len() + registers.keys)?;
 
         // A cas of unknown outcome whose value nobody wrote did not happen.

@@ -1,5 +1,6 @@
 //! The functions of the rows. Each calls one procedure, and makes an [`Answer`] of what it finds.
 
+use super::premises::fits_solver;
 use super::registers;
 use super::table::{Passes, Question, Share};
 use crate::engine::heuristic::Operations;
@@ -88,8 +89,8 @@ pub(super) fn chains(asked: &mut Question<'_>, steps: u64) -> Passes {
 }
 
 pub(super) fn local(asked: &mut Question<'_>, steps: u64) -> Passes {
-    // It makes several attempts, and each has this patience again whenever it gets closer.
-    let least = asked.steps_for(Share::Short).saturating_mul(4);
+    // It makes several attempts with this patience, which would keep both complete searches of a short history waiting.
+    let least = if fits_solver(&asked.part) { 4 * asked.steps_for(Share::Short) } else { steps };
     let patience = (steps / 8).max(steps.min(least)).saturating_mul(HEURISTIC_STEP);
     Ok(asked.part.operations().order_by_process(true, patience).map(Answer::Order))
 }

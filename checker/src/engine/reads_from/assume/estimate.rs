@@ -26,15 +26,13 @@ struct Prices {
 }
 
 /// Where the repairs get stuck with some prices, they begin again with the next ones.
-const PRICES: [Prices; 4] = [
+const PRICES: [Prices; 3] = [
     // Most reads of real stores are fresh.
     Prices { staleness: 8, news: 0, future: 500, reordered: 160, overwritten: 3200 },
     // If the recorded order is far off, a process that knows little has the most choices left.
     Prices { staleness: 2, news: 8, future: 500, reordered: 160, overwritten: 3200 },
     // The order of the writes is right, however stale the reads are.
     Prices { staleness: 2, news: 0, future: 2400, reordered: 1600, overwritten: 8000 },
-    // Under a single session guarantee, a process knows much less than it is taken to.
-    Prices { staleness: 8, news: 0, future: 2400, reordered: 0, overwritten: 0 },
 ];
 
 /// The price for each write that a future or reordered source has to overtake.
@@ -337,7 +335,7 @@ impl<'a> Estimate<'a> {
 
         if self.place(source) > self.place(read) {
             let is_own = self.registers.chains.ordered(read, source);
-            let price = if is_own { 64 * prices.future } else { prices.future };
+            let price = if is_own { 8 * prices.overwritten } else { prices.future };
             return price + OVERTAKEN * u64::from(then - now) + news();
         }
         if self.brings == Brings::Nothing {
