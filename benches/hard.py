@@ -132,7 +132,7 @@ PROCEDURES = [
     ("nearly-linearizable", "processor", f"-n 20000 -p 10 -k 3 --values 5 {STALE}"),
     ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
     ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
-    ("assumed-sources", "causal", "-n 10000 -p 5 -k 20 --values 5 -m causal"),
+    ("assumed-sources", "causal", "-n 10000 -p 16 -k 20 --values 5 -m causal"),
     (
         "serial-order",
         "strong-session-serializable",

@@ -37,8 +37,10 @@ pub(super) const TABLE: Table = Table {
         Known("arbitration",     &[PASTS, MANY_COUNTERS],                    arbitration::decide),
         Known("vector-clocks",   &[PASTS],                                   vector_clocks::decide),
         Guess("known-reads",     &[LARGE, UNCHECKED],                        rows::known_reads),
-        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD, CHECKABLE],     rows::assume),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD, CHECKABLE],     rows::assume_briefly),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
+        Turns("solver-windows",  &[REPEATED, LARGE, WHOLE, CHECKABLE],       rows::solve_windows),
+        Turns("assumed-sources", &[REPEATED, LARGE, CHECKABLE],              rows::assume_patiently),
     ],
     ..Table::SOLVER
 };

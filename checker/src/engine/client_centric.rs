@@ -37,8 +37,10 @@ pub(super) const TABLE: Table = Table {
         Known("all-guarantees",  &[FEWER],                                   by_all_four),
         Known("monotonic-graph", &[FEWER, MONOTONIC],                        by_monotonic),
         Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
-        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
+        Turns("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
+        Turns("assumed-sources", &[REPEATED, LARGE],                         rows::assume_patiently),
     ],
     ..Table::SOLVER
 };

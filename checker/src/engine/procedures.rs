@@ -150,6 +150,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "registers, and some hundred operations",
     ),
     procedure(
+        "solver-windows",
+        "weaker models where values repeat or are sums, window by window",
+        "a consistent history",
+    ),
+    procedure(
         "forced-orders",
         "that queues, stacks, sets and lists are not sequentially consistent, by a cycle",
         "a violation among values that are put in once",
@@ -222,7 +227,7 @@ pub const PROCEDURES: &[Procedure] = &[
 
 /// Procedures that releases had. `--without` still accepts their names.
 #[doc(hidden)]
-pub const RETIRED: &[Procedure] = &[retired("deadlines"), retired("greedy"), retired("solver-windows")];
+pub const RETIRED: &[Procedure] = &[retired("deadlines"), retired("greedy")];
 
 const fn retired(name: &'static str) -> Procedure {
     procedure(name, "nothing: it was removed", "nothing")

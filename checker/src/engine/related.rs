@@ -30,8 +30,10 @@ pub(super) const MEMORIES: Table = Table {
         Guess("known-reads",         &[LARGE, UNCHECKED],                          rows::known_reads),
         Guess("nearly-linearizable", &[REPEATED, LONG, PROCESSOR, MAY_HOLD],       by_nearly),
         Guess("write-orders",        &[REPEATED, LONG, PROCESSOR, WHOLE, CERTAIN], by_write_orders),
-        Turns("assumed-sources",     &[REPEATED, LONG, MAY_HOLD, CHECKABLE],       rows::assume),
+        Turns("assumed-sources",     &[REPEATED, LONG, MAY_HOLD, CHECKABLE],       rows::assume_briefly),
         Turns("stronger-model",      &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],        rows::sequential),
+        Turns("solver-windows",      &[REPEATED, LARGE, WHOLE, CHECKABLE],         rows::solve_windows),
+        Turns("assumed-sources",     &[REPEATED, LARGE, CHECKABLE],                rows::assume_patiently),
     ],
     ..Table::SOLVER
 };

@@ -26,8 +26,10 @@ pub(super) const TABLE: Table = Table {
         // It passes if no order that it tries explains the reads, although none is ruled out.
         Known("sync-order",      &[],                                        sync_order::decide),
         Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
-        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume),
+        Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
+        Turns("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
+        Turns("assumed-sources", &[REPEATED, LARGE],                         rows::assume_patiently),
     ],
     label: sync_order::labelled,
     ..Table::SOLVER

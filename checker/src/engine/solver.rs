@@ -14,6 +14,8 @@
 //! assignment   W(x)1  W(x)2  R(x)1     clause: the read has another source, or W(x)2 is before W(x)1, or it is after the read
 //! ```
 //!
+//! Long histories are first solved [window by window](windows).
+//!
 //! # Why it is correct
 //! Every clause follows from the model's definition, so an unsatisfiable formula is a violation. An assignment is accepted only if
 //! its replay breaks no rule. There are finitely many instances, and each is added once.
@@ -29,6 +31,7 @@ mod locks;
 mod replay;
 pub(super) mod replicated;
 mod theory;
+pub(super) mod windows;
 mod witness;
 
 use super::finding::Finding;
@@ -42,7 +45,7 @@ use encoding::{Encoding, Problem};
 /// The graphs of more operations than this would not fit.
 pub(super) const MOST_NODES: usize = 1 << 15;
 
-/// Up to this many operations, a formula is quick to build and to shrink.
+/// Up to this many operations, one formula for all of them is as quick as a window.
 pub(super) const FEW_NODES: usize = 1 << 9;
 
 /// The work for finding the operations that a violation needs, beside as much as its verdict took.

@@ -46,13 +46,12 @@ const STRIDE: u32 = 32;
 
 /// The repairs are stuck after so many without progress, and again after each power of two up to the patience.
 const STUCK: u32 = 1 << 4;
-const PATIENCE: u32 = 1 << 10;
 
-/// A verdict on a history with open reads, if the repairs lead to one.
+/// A verdict on a history with open reads, if the repairs lead to one. They end after `patience` of them without progress.
 ///
 /// # Errors
 /// The limit that was reached, or [`Stop::Budget`].
-pub(crate) fn decide(asked: Question<'_>) -> Found {
+pub(crate) fn decide(asked: Question<'_>, patience: u32) -> Found {
     let Question { scope, registers, meter, .. } = asked;
     let mut memory = Charged::new(meter);
     memory.now(registers.len() * Estimate::BYTES)?;
@@ -64,7 +63,7 @@ pub(crate) fn decide(asked: Question<'_>) -> Found {
         parts: Parts::new(registers, registers.sources.all()),
         is_taken: vec![false; registers.len()],
     }
-    .run()
+    .run(patience)
 }
 
 struct Repair<'a> {
@@ -91,7 +90,7 @@ struct Progress {
 }
 
 impl Repair<'_> {
-    fn run(&mut self) -> Found {
+    fn run(&mut self, patience: u32) -> Found {
         let registers = self.asked.registers;
         let length = registers.len() as u32;
         let (mut new, mut context) = (0..length.min(STRIDE), CONTEXT);
@@ -131,7 +130,7 @@ impl Repair<'_> {
 
             if progress.repairs >= STUCK && progress.repairs.is_power_of_two() {
                 let found = self.refute(&progress)?;
-                if found.is_some() || progress.repairs == PATIENCE {
+                if found.is_some() || progress.repairs >= patience {
                     return Ok(found);
                 }
                 start = first.saturating_sub(CONTEXT + 4 * progress.repairs);

@@ -1,11 +1,10 @@
 //! The premises and the guesses that several tables have.
 
-use super::by_key;
-use super::table::Premise;
+use super::table::{Found, Premise, Question};
+use super::{assume, by_key};
 use crate::engine::solver;
 use crate::model::Model;
 
-pub(crate) use super::assume::decide as assume;
 pub(crate) use super::known_reads::refute as known_reads;
 pub(crate) use super::stronger::{holds as stronger, sequential};
 
@@ -60,3 +59,20 @@ pub(crate) const HARD: Premise = Premise {
     holds: |asked| (UNCHECKED.holds)(asked) || asked.scope.model == Model::Processor,
     otherwise: "the sources of the reads decide this sooner",
 };
+
+/// Enough repairs at one place to try all prices.
+pub(crate) fn assume_briefly(asked: Question<'_>) -> Found {
+    assume::decide(asked, 1 << 6)
+}
+
+pub(crate) fn assume_patiently(asked: Question<'_>) -> Found {
+    assume::decide(asked, 1 << 10)
+}
+
+/// Few clients with very stale reads leave so little choice that local repairs do not converge.
+pub(crate) fn solve_windows(asked: Question<'_>) -> Found {
+    solver::windows::guess(asked.scope, asked.registers, asked.meter, &|registers| {
+        let found = Question { registers, ..asked }.saturate(asked.table.rows)?;
+        Ok(found.filter(|found| found.evidence.is_ok()))
+    })
+}

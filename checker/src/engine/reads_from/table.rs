@@ -68,7 +68,7 @@ impl Table {
             few_operations: 24,
             few_counters: 1 << 12,
             work_per_counter: 2,
-            first_turn: Budget { fixed: 1 << 16, each: 1 << 12 },
+            first_turn: Budget { fixed: 1 << 16, each: 1 << 13 },
             growth: 4,
             most_in_views: crate::engine::finding::MOST_ENTRIES,
         },

@@ -282,7 +282,7 @@ fn assumptions_agree_with_the_definition() {
                 let asked = Question { table: &table(model), scope, registers: &registers, meter: &meter };
                 let briefly = Question { meter: &meter.with_work(1 << 15), ..asked };
                 let Some(found) =
-                    rows::known_reads(asked).unwrap().or_else(|| assume::decide(briefly).ok()?)
+                    rows::known_reads(asked).unwrap().or_else(|| assume::decide(briefly, 64).ok()?)
                 else {
                     continue;
                 };

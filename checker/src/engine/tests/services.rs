@@ -220,7 +220,7 @@ fn a_search_that_never_ends_costs_a_small_multiple_of_one_that_does() {
             asked.meter.spend(1 << 10)?;
         }
     });
-    const ASSUME: Row = Row::Turns("assumed-sources", &[], rows::assume);
+    const ASSUME: Row = Row::Turns("assumed-sources", &[], rows::assume_patiently);
     const TIMELINE: Row = Row::Known("timeline", &[], timeline::decide);
 
     let random = &mut Random(0xE703_7ED1_A0B4_28DB);

@@ -289,6 +289,19 @@ fn a_history_of_several_blocks_gets_its_witness() {
     assert!(judgement.method == "arbitration" && is_verified(&history, judgement.model, witness));
 }
 
+#[test]
+fn windows_find_the_sources_of_a_correct_store() {
+    let history =
+        simulate(Store { operations: 800, values: 29, ..CORRECT }, &mut Random(0x5899_65CC_7537_4CC3));
+    for model in [Model::Fifo, Model::CausalConvergent] {
+        let (scope, meter) = (Scope::new(&history, model), &Meter::unlimited());
+        let check =
+            |guessed: &Registers| Ok(by_timeline(scope, guessed).and_then(|found| found.evidence.ok()));
+        let witness = solver::windows::guess(scope, &scope.registers(meter).unwrap(), meter, &check).unwrap();
+        assert!(witness.is_some_and(|witness| is_verified(&history, model, witness)), "{model}");
+    }
+}
+
 /// Whatever is done to the windows of a witness, they are verified only if the whole views that they stand for are.
 #[test]
 fn forged_windows_are_refuted() {
