@@ -243,7 +243,9 @@ fn a_verdict_alone_is_not_minimised() {
         other => panic!("{other:?}"),
     };
 
-    assert!(size(Purpose::VERDICT) > size(Purpose::FULL));
+    // The conflict of the schedule is small without being minimised.
+    let searches = tribunal_checker::limits::Procedures::without(vec!["schedule".into()]);
+    searches.during(|| assert!(size(Purpose::VERDICT) > size(Purpose::FULL)));
 }
 
 #[test]
