@@ -142,9 +142,11 @@ impl Saturation<'_> {
         if let found @ Some(_) = self.repair(tried, &constraints::unreleased(self.registers, self.syncs))? {
             return Ok(found);
         }
+
+        // In an input that is nearly in order, the forced orders find violations whose proofs are easier to verify.
         if may_schedule
             && !schedules_first
-            && let found @ Some(_) = self.order_sections()?
+            && let found @ Some(Finding { evidence: Ok(_), .. }) = self.order_sections()?
         {
             return Ok(found);
         }
