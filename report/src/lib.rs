@@ -33,6 +33,7 @@ mod outcome;
 mod piece;
 mod problem;
 mod profile;
+pub mod rates;
 mod record;
 mod script;
 
@@ -50,6 +51,7 @@ pub use {
     piece::{Piece, Renderer},
     problem::{Problem, ProblemKind},
     record::{Carried, Kind, Record},
+    tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},
     tribunal_history::remark::Remark,
 };
 

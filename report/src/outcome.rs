@@ -4,6 +4,7 @@ use crate::{Explanation, Note, Problem};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tribunal_explain::{Justification, Labelling, Missing};
+use tribunal_history::anomalies::Anomalies;
 use tribunal_history::evidence::{Refutation, Staleness, Witness};
 use tribunal_history::history::{Clock, History};
 use tribunal_history::model::Model;
@@ -21,6 +22,8 @@ pub struct Outcome {
     pub size: Size,
 
     pub reads: Option<Reads>,
+    /// The reads that returned old values. One result of a profile has them for the whole history.
+    pub anomalies: Option<Box<Anomalies>>,
     pub machines: Machines,
     /// The procedure that found the answer.
     pub method: Option<&'static str>,
@@ -95,6 +98,7 @@ impl Outcome {
             answer,
             size: Size::default(),
             reads: None,
+            anomalies: None,
             machines: Machines::default(),
             method: None,
             elapsed: Duration::ZERO,

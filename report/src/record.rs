@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal_base::limits::Stop;
 use tribunal_explain::{Justification, Labelling, Missing};
+use tribunal_history::anomalies::Anomalies;
 use tribunal_history::evidence::Staleness;
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
@@ -31,6 +32,8 @@ pub struct Record {
     pub(crate) tribunal: u8,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) reads: Option<Reads>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub anomalies: Option<Box<Anomalies>>,
     #[serde(default, skip_serializing_if = "Machines::is_one")]
     pub(crate) machines: Machines,
     /// For `unknown`: the limit that was reached. For `inapplicable`: what the history lacks.
@@ -211,6 +214,7 @@ impl Record {
             elapsed_ms: (outcome.elapsed.as_secs_f64() * 1e6).round() / 1e3,
             tribunal: 1,
             reads: outcome.checked_reads(),
+            anomalies: outcome.anomalies.clone(),
             machines: outcome.machines.clone(),
             reason: match &outcome.answer {
                 Answer::Unknown { reason, .. } | Answer::Inapplicable { reason, .. } => {

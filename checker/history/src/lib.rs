@@ -3,6 +3,7 @@
 //!
 //! This crate is internal, and has no stable API of its own. Use `tribunal` or `tribunal-checker`, which re-export its modules.
 
+pub mod anomalies;
 pub mod evidence;
 pub mod history;
 pub mod isolation;
