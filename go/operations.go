@@ -7,6 +7,7 @@ import (
 	"math"
 	"reflect"
 	"sort"
+	"strconv"
 )
 
 // Operations makes a history of porcupine's operations. They are taken as they are: values of any struct type with the fields
@@ -106,7 +107,7 @@ func assignProcesses(spans []span, next int) int {
 			next++
 		}
 		for _, call := range s.calls {
-			call.process = next
+			call.process = strconv.Itoa(next)
 		}
 	}
 	return next + 1

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"strconv"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -31,18 +32,44 @@ type Recorder struct {
 	lock      sync.Mutex
 	calls     []*Call
 	processes int
+	sessions  map[string]*Client
 	err       error
 }
 
 // Client returns a new client. A client does one thing at a time, so each goroutine takes its own.
 func (r *Recorder) Client() *Client { return &Client{recorder: r} }
 
+// Session returns the client of this name, which stays one process across timeouts. Use it for models without real time, such as
+// read-your-writes: they miss a stale read after a timeout if the client has become a new process.
+//
+// A session does one thing at a time, so each goroutine needs its own name. A name that is not UTF-8 makes the check fail, and so
+// does "nemesis", whose events are read as faults.
+func (r *Recorder) Session(name string) *Client {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if session := r.sessions[name]; session != nil {
+		return session
+	}
+
+	session := &Client{recorder: r, name: quote(name)}
+	if name == "nemesis" || !utf8.ValidString(name) {
+		session.name = refused
+		r.keep(fmt.Errorf(`the session %q needs another name: any in UTF-8 but "nemesis"`, name))
+	}
+
+	if r.sessions == nil {
+		r.sessions = map[string]*Client{}
+	}
+	r.sessions[name] = session
+	return session
+}
+
 // WriteTo writes the history in JSON Lines: one operation a line. A call that has not ended is of unknown outcome.
 func (r *Recorder) WriteTo(w io.Writer) (int64, error) {
 	var lines bytes.Buffer
 	r.lock.Lock()
 	for _, call := range r.calls {
-		fmt.Fprintf(&lines, `{"process":%d%s,"start":%d`, call.process, call.members, call.start)
+		fmt.Fprintf(&lines, `{"process":%s%s,"start":%d`, call.process, call.members, call.start)
 		switch call.outcome {
 		case "ok":
 			fmt.Fprintf(&lines, `,"end":%d`, call.end)
@@ -67,7 +94,7 @@ func (r *Recorder) stream(event string, call *Call, time int64) {
 	if r.Stream == nil {
 		return
 	}
-	_, err := fmt.Fprintf(r.Stream, `{"type":"%s","process":%d%s,"time":%d}`+"\n", event, call.process, call.members, time)
+	_, err := fmt.Fprintf(r.Stream, `{"type":"%s","process":%s%s,"time":%d}`+"\n", event, call.process, call.members, time)
 	r.keep(err)
 }
 
@@ -81,9 +108,9 @@ func (r *Recorder) keep(err error) {
 // A Client makes one call at a time.
 type Client struct {
 	recorder *Recorder
-	process  int
-	// Whether the process may make the next call. If its last call has no known end, that call may still be running.
-	free bool
+	// The name of a session in JSON; empty for other clients.
+	name string
+	last *Call
 }
 
 // Call begins a call. The function f, the key and the value have the names and the meaning that they have in the history:
@@ -96,7 +123,8 @@ type Client struct {
 // Several values are a list. Where there is only one object, the key may be nil. Values are recorded as they are now.
 // A value that cannot be recorded faithfully, such as NaN or a struct with data in unexported fields, makes the check fail.
 //
-// If the client's last call has no known end, the client goes on as a new process.
+// If the client's last call has no known end, the client goes on as a new process. A session keeps its process: if its last call
+// has not ended, that call ends now, with an unknown outcome.
 func (c *Client) Call(f string, key any, value ...any) *Call {
 	r := c.recorder
 
@@ -122,17 +150,32 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	r.keep(asked.err)
-	if !c.free {
-		c.process = r.processes
-		r.processes++
+	if c.name != "" && c.last != nil && c.last.outcome == "" {
+		// The calls of one process must not overlap.
+		c.last.outcome = "info"
+		r.stream("info", c.last, now())
 	}
-	c.free = false
-	call := &Call{client: c, process: c.process, members: asked.text}
+
+	call := &Call{client: c, process: c.nextProcess(), members: asked.text}
+	c.last = call
 	r.calls = append(r.calls, call)
 	r.stream("invoke", call, now())
 	// Take the time as late as possible, because the work above is not part of the call.
 	call.start = now()
 	return call
+}
+
+// nextProcess returns the process of the client's next call. The caller has the lock.
+func (c *Client) nextProcess() string {
+	if c.name != "" {
+		return c.name
+	}
+	if c.last != nil && (c.last.outcome == "ok" || c.last.outcome == "fail") {
+		return c.last.process
+	}
+
+	c.recorder.processes++
+	return strconv.Itoa(c.recorder.processes - 1)
 }
 
 // A Call is a call that has begun. End it when the system has answered:
@@ -150,7 +193,7 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 // A call that nobody ends is of unknown outcome. Only the first end of a call counts.
 type Call struct {
 	client     *Client
-	process    int
+	process    string // in JSON
 	members    []byte
 	start, end int64
 	// What the history calls the outcome; empty until the call ends.
@@ -198,10 +241,6 @@ func (c *Call) finish(end int64, result any, err error) {
 	c.end, c.outcome = end, outcome
 	c.members = append(c.members, answered.text...)
 	r.stream(outcome, c, end)
-	// A client that did not wait for this answer has continued as a new process, and keeps that process.
-	if outcome != "info" && c.client.process == c.process {
-		c.client.free = true
-	}
 }
 
 // Members are further members of an operation, by the names that they have in the history. They may appear among the values of

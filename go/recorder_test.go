@@ -159,6 +159,70 @@ func TestTimeoutMayTakeEffect(t *testing.T) {
 	}
 }
 
+func TestOnlyASessionKeepsItsOrderAcrossATimeout(t *testing.T) {
+	needProgram(t)
+	for name, one := range map[string]struct {
+		isSession bool
+		reads     []any
+		want      string
+	}{
+		"stale session": {true, []any{nil}, "violated violated"},
+		"stale client":  {false, []any{nil}, "consistent consistent"},
+		"late effect":   {true, []any{1, 2}, "consistent consistent"},
+	} {
+		for _, isAbandoned := range []bool{false, true} {
+			var stream bytes.Buffer
+			recorder := &tribunal.Recorder{Stream: &stream}
+			ann := recorder.Client()
+			if one.isSession {
+				ann = recorder.Session("ann")
+			}
+
+			ann.Call("write", "x", 1).Done(nil)
+			slow := ann.Call("write", "x", 2)
+			if !isAbandoned {
+				slow.Done(errors.New("timeout"))
+			}
+			for _, value := range one.reads {
+				ann.Call("read", "x").Returns(value, nil)
+			}
+			slow.Done(nil)
+
+			for _, history := range []string{text(t, recorder), stream.String()} {
+				if got := verdicts(t, strings.NewReader(history), "--model=read-your-writes,sequential"); got != one.want {
+					t.Errorf("%s: %s\n%s", name, got, history)
+				}
+			}
+		}
+	}
+}
+
+func TestANameIsOneProcess(t *testing.T) {
+	var recorder tribunal.Recorder
+	if ann := recorder.Session("ann"); ann != recorder.Session("ann") || ann == recorder.Session("bob") {
+		t.Error("sessions and names do not correspond")
+	}
+
+	for name, want := range map[string]string{"0": `"0"`, "": `""`, `a"b`: `"a\"b"`} {
+		recorder.Session(name).Call("write", "x", 1).Done(nil)
+		if history := text(t, &recorder); !strings.Contains(history, `{"process":`+want+",") {
+			t.Errorf("no process %s in\n%s", want, history)
+		}
+	}
+}
+
+func TestNamesThatWouldBeMisreadAreRefused(t *testing.T) {
+	for _, name := range []string{"nemesis", "\xff"} {
+		var recorder tribunal.Recorder
+		recorder.Session(name).Call("write", "x", 1).Done(nil)
+
+		var saved bytes.Buffer
+		if _, err := recorder.WriteTo(&saved); err == nil || json.Valid(saved.Bytes()) {
+			t.Errorf("%q: %v\n%s", name, err, saved.String())
+		}
+	}
+}
+
 type name string
 
 func TestValues(t *testing.T) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -202,8 +203,8 @@ public final class Tribunal {
      *
      * <ul>
      *   <li>It returned: it took effect.
-     *   <li>It threw: nobody knows whether it took effect, as after a timeout. Its process makes no more calls, and the client
-     *       goes on as a new process.
+     *   <li>It threw: nobody knows whether it took effect, as after a timeout. The client goes on as a new process, unless
+     *       it is a {@link #session session}.
      *   <li>It threw one of the exceptions that the constructor was given: it certainly had no effect.
      * </ul>
      *
@@ -225,6 +226,7 @@ public final class Tribunal {
     public static final class Recorder {
         private final Queue<Call> calls;
         private final AtomicInteger processes;
+        private final Map<String, Client> sessions;
         private final Class<?>[] fails;
         private final Supplier<Client> client;
 
@@ -236,13 +238,15 @@ public final class Tribunal {
         public Recorder(Class<?>... fails) {
             this.calls = new ConcurrentLinkedQueue<>();
             this.processes = new AtomicInteger();
+            this.sessions = new ConcurrentHashMap<>();
             this.fails = fails.clone();
-            this.client = ThreadLocal.withInitial(Client::new)::get;
+            this.client = ThreadLocal.withInitial(() -> new Client(null))::get;
         }
 
         private Recorder(Recorder whole, Client client) {
             this.calls = whole.calls;
             this.processes = whole.processes;
+            this.sessions = whole.sessions;
             this.fails = whole.fails;
             this.client = () -> client;
         }
@@ -253,7 +257,17 @@ public final class Tribunal {
          * <p>You need it only where a thread does the work of several clients, or a client moves from thread to thread.
          */
         public Recorder client() {
-            return new Recorder(this, new Client());
+            return new Recorder(this, new Client(null));
+        }
+
+        /**
+         * Returns the client of this name, which stays one process across timeouts, whatever threads make its calls.
+         *
+         * <p>Use it for models without real time, such as read-your-writes: they miss a stale read after a timeout if the client
+         * has become a new process.
+         */
+        public Recorder session(String name) {
+            return new Recorder(this, sessions.computeIfAbsent(quote(name), Client::new));
         }
 
         /** Makes a call without a value, and records it: {@code run("delete", "x", () -> store.remove("x"))}. */
@@ -365,7 +379,7 @@ public final class Tribunal {
     public static final class Call implements AutoCloseable {
         private final StringBuilder members = new StringBuilder();
         private Client client;
-        private int process;
+        private String process;
         /**
          * Below zero until the call starts. It is volatile so that nothing which the call reads is read before the time is
          * taken.
@@ -448,18 +462,25 @@ public final class Tribunal {
 
     /** A client, which makes one call at a time. */
     private static final class Client {
+        /** The name of a session in JSON; null for other clients. */
+        private final String name;
         private boolean isBusy;
-        /** None before the first call, and none after a call of unknown outcome: that call may still take effect. */
-        private Integer process;
+        /** In JSON. None before the first call, and none after a call of unknown outcome: that call may still take effect. */
+        private String process;
 
-        synchronized int begin(AtomicInteger processes) {
+        Client(String name) {
+            this.name = name;
+        }
+
+        synchronized String begin(AtomicInteger processes) {
             if (isBusy) {
+                String how = name == null ? "client()" : "a name other than " + name;
                 throw new IllegalStateException(
-                        "a client does one thing at a time, and its last call has not ended: take another one with client()");
+                        "a client does one thing at a time, and its last call has not ended: take another one with " + how);
             }
             isBusy = true;
             if (process == null) {
-                process = processes.getAndIncrement();
+                process = name != null ? name : Integer.toString(processes.getAndIncrement());
             }
             return process;
         }

@@ -42,6 +42,8 @@ class TribunalTest {
         tests.put("a stale read fails", TribunalTest::staleRead);
         tests.put("a lost update fails", TribunalTest::lostUpdate);
         tests.put("a timeout is unknown, and its client goes on as a new process", TribunalTest::timeout);
+        tests.put("only a session keeps its order across a timeout", TribunalTest::session);
+        tests.put("a name is one process", TribunalTest::sessionNames);
         tests.put("a refused call had no effect", TribunalTest::refused);
         tests.put("a call may end in another thread", TribunalTest::asynchronous);
         tests.put("a client does one thing at a time", TribunalTest::oneThing);
@@ -150,6 +152,39 @@ class TribunalTest {
         matches(lines.get(3), "\\{\"process\":1,.*\"outcome\":\"info\"\\}");
         matches(lines.get(4), "\\{\"process\":2,.*");
         Tribunal.check(recorder);
+    }
+
+    static void session() throws Exception {
+        equal(Verdict.VIOLATED, readAfterTimeout(new Recorder().session("ann"), null));
+        equal(Verdict.CONSISTENT, readAfterTimeout(new Recorder().client(), null));
+        // The write that timed out may or may not have taken effect.
+        equal(Verdict.CONSISTENT, readAfterTimeout(new Recorder().session("ann"), 1));
+        equal(Verdict.CONSISTENT, readAfterTimeout(new Recorder().session("ann"), 2));
+    }
+
+    static Verdict readAfterTimeout(Recorder client, Integer value) throws Exception {
+        client.run("write", "x", 1, () -> {});
+        thrown(TimeoutException.class, () -> client.run("write", "x", 2, () -> {
+            throw new TimeoutException();
+        }));
+        client.call("read", "x", () -> value);
+
+        return Tribunal.result(client, "--model", "read-your-writes").verdict();
+    }
+
+    static void sessionNames() throws Exception {
+        var recorder = new Recorder();
+        var call = recorder.session("0").start("write", "x", 1);
+        thrown(IllegalStateException.class, () -> recorder.client().session("0").start("read", "x"));
+        call.close();
+
+        inThreads(1, thread -> recorder.session("0").run("write", "x", 2, () -> {}));
+        recorder.run("write", "x", 3, () -> {});
+
+        var lines = lines(recorder);
+        contains(lines.get(0), "{\"process\":\"0\",");
+        contains(lines.get(1), "{\"process\":\"0\",");
+        contains(lines.get(2), "{\"process\":0,");
     }
 
     static void refused() throws Exception {

@@ -50,6 +50,48 @@ def test_how_calls_end():
     assert history[4]["ok"] is False
 
 
+@pytest.mark.parametrize("model", ["read-your-writes", "causal", "sequential"])
+@pytest.mark.parametrize(
+    ("is_session", "reads", "verdict"),
+    [
+        (True, [None], "violated"),
+        (False, [None], "consistent"),
+        # The write that timed out may take effect late.
+        (True, [1, 2], "consistent"),
+    ],
+)
+def test_only_a_session_keeps_its_order_across_a_timeout(model, is_session, reads, verdict, tmp_path):
+    stream = tmp_path / "stream.jsonl"
+    recorder = tribunal.Recorder(stream=stream)
+    ann = recorder.session("ann") if is_session else recorder.client()
+
+    with ann.call("write", "x", 1):
+        pass
+    with pytest.raises(TimeoutError), ann.call("write", "x", 2):
+        raise TimeoutError
+    for value in reads:
+        with ann.call("read", "x") as call:
+            call.returns(value)
+    recorder.close()
+
+    assert recorder.check(model).verdict == verdict
+    assert tribunal.check(stream, model).verdict == verdict
+
+
+def test_a_name_is_one_process():
+    recorder = tribunal.Recorder()
+    for client in recorder.session("ann"), recorder.client(), recorder.session(0), recorder.session("ann"):
+        with client.call("write", "x", 1):
+            pass
+    assert [one["process"] for one in recorder.history()] == ["ann", 0, "0", "ann"]
+
+    with recorder.session("ann").call("write", "x", 2):
+        with pytest.raises(RuntimeError, match="other than 'ann'"), recorder.session("ann").call("read", "x"):
+            pass
+    with pytest.raises(ValueError, match="another name"):
+        recorder.session("nemesis")
+
+
 def test_misuse_is_told():
     client = tribunal.Recorder().client()
     with client.call("write", "x", 1) as call:

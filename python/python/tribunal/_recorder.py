@@ -49,7 +49,7 @@ class Recorder:
     2
 
     Each thread and each asyncio task is a separate client. If one of them does the work of several clients, take
-    a ``client`` for each.
+    a ``client`` for each. For models without real time, such as ``causal``, take a ``session`` for each.
 
     ``stream`` is a file that is written as the test runs: it outlives a process that is killed.
     """
@@ -71,12 +71,27 @@ class Recorder:
         self._processes = 0
         self._lock = threading.Lock()
         self._clients: weakref.WeakKeyDictionary[Any, Client] = weakref.WeakKeyDictionary()
+        self._sessions: dict[str, Client] = {}
         self._stream = None if stream is None else open(stream, "w", encoding="utf-8", buffering=1)  # noqa: SIM115
         self._write({"tribunal": 1, **header})
 
     def client(self) -> Client:
-        """Take a new client: it does one thing at a time."""
+        """Take a new client: it does one thing at a time, and is a new process after each unknown outcome."""
         return Client(self)
+
+    def session(self, name: str) -> Client:
+        """Return the client of this name, which stays one process across timeouts.
+
+        Use it for models without real time, such as ``read-your-writes``: they do not order the calls of a ``client``
+        after a timeout behind those before it. The name ``nemesis`` is reserved for faults.
+        """
+        # A number would share its process with an unnamed client.
+        name = str(name)
+        if name == "nemesis":
+            raise ValueError('the events of "nemesis" are read as faults: give the session another name')
+
+        with self._lock:
+            return self._sessions.setdefault(name, Client(self, name))
 
     def call(self, f: str, key: Any = None, value: Any = _NOTHING, **members: Any) -> Call:
         """Record a call by the client of this thread or task: see ``Client.call``."""
@@ -130,9 +145,10 @@ class Recorder:
 class Client:
     """A client, which makes one call at a time."""
 
-    def __init__(self, recorder: Recorder) -> None:
+    def __init__(self, recorder: Recorder, name: Optional[str] = None) -> None:
         self._recorder = recorder
-        self._process: Optional[int] = None
+        self._name = name
+        self._process: Union[int, str, None] = name
         self._running: Optional[Call] = None
 
     def call(self, f: str, key: Any = None, value: Any = _NOTHING, **members: Any) -> Call:
@@ -147,9 +163,10 @@ class Client:
             operation["value"] = _as_it_is(value)
         return Call(self._recorder, self, operation)
 
-    def _begin(self, call: Call) -> int:
+    def _begin(self, call: Call) -> Union[int, str]:
         if self._running is not None:
-            raise RuntimeError("a client does one thing at a time: take another one with Recorder.client()")
+            how = "Recorder.client()" if self._name is None else f"a name other than {self._name!r}"
+            raise RuntimeError(f"a client does one thing at a time: take another one with {how}")
         self._running = call
         if self._process is None:
             self._process = self._recorder._process()
@@ -157,7 +174,7 @@ class Client:
 
     def _end(self, is_known: bool) -> None:
         self._running = None
-        if not is_known:
+        if not is_known and self._name is None:
             # Its call may still take effect, so the client continues as a new process.
             self._process = None
 
@@ -171,7 +188,7 @@ class Call:
         self._recorder = recorder
         self._client = client
         self._operation = operation
-        self._process = -1
+        self._process: Union[int, str] = -1
         self._outcome: Optional[str] = None
         self._start = 0
         self._end: Optional[int] = None
