@@ -31,8 +31,12 @@ impl<S: SequentialSpec> Judged<S> for Calls<S> {
     type Error = CallError;
 
     fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
-        crate::harness::verdict(self, spec, model, limits)
+        self.erased(spec, |recording| verdict(&recording, model, limits))
     }
+}
+
+fn verdict(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
+    tribunal_base::threads::on_large_stack(|| engine::check_recording(recording, model, limits))
 }
 
 impl Judged<SpecKind> for History {
@@ -88,7 +92,8 @@ impl Judged<Options> for History {
 /// Registers, queues, sets, locks and the other types of [`SpecKind`] need no specification, and registers are checked by
 /// every model. Build the history with a [`HistoryBuilder`](crate::HistoryBuilder), or read it from a file with `formats` (feature `formats`):
 /// ```
-/// use tribunal::{Function, HistoryBuilder, Limits, Micro, Model, Operation, SpecKind, Verdict, check};
+/// use tribunal::checker::history::{Function, Micro, Operation};
+/// use tribunal::{HistoryBuilder, Limits, Model, SpecKind, Verdict, check};
 ///
 /// let mut builder = HistoryBuilder::new();
 /// let (x, one) = (builder.key_text("x"), builder.int(1));

@@ -2,7 +2,9 @@
 
 #[cfg(feature = "formats")]
 use crate::formats::{Format, Mapping};
-use crate::{Datum, History, Limits, Model, Report, SpecKind};
+use crate::checker::engine::Recording;
+use crate::harness::{Context, entry};
+use crate::{Calls, Datum, History, Limits, Model, Report, SequentialSpec, SpecKind};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -35,21 +37,39 @@ use tribunal_pipeline::{Case, Detail, HistoryReport, INLINE, Pipeline, Question,
 pub struct Check {
     pipeline: Pipeline,
     limits: Limits,
+    has_sparse_versions: bool,
 }
 
 impl Check {
     /// A check by this model.
     pub fn new(model: Model) -> Self {
-        let pipeline =
-            Pipeline { witnesses_up_to: Some(INLINE), ..Pipeline::new(Question::of_models(&[model])) };
-        Self { pipeline, limits: Limits::default() }
+        Self::asking(Question::of_models(&[model]))
+    }
+
+    /// A check by all models, as `tribunal profile` makes it. A violation counts for the exit code only if you require its model
+    /// with [`models`](Self::models).
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::{Check, Model};
+    ///
+    /// let report = Check::profile().models([Model::Fifo]).bytes("P1: W(x)1 R(y)NIL\nP2: W(y)1 R(x)NIL\n");
+    /// report.assert_ok();
+    /// assert!(report.results().any(|result| result.is_strongest() && result.model() == Model::Causal));
+    /// ```
+    pub fn profile() -> Self {
+        Self::asking(Question::Profile { required: Vec::new(), has_instants: true })
+    }
+
+    fn asking(question: Question) -> Self {
+        let pipeline = Pipeline { witnesses_up_to: Some(INLINE), ..Pipeline::new(question) };
+        Self { pipeline, limits: Limits::default(), has_sparse_versions: false }
     }
 
     /// Checks these models too. Each gets one result for each history.
     pub fn models(mut self, models: impl IntoIterator<Item = Model>) -> Self {
-        if let Question::Models(all) = &mut self.pipeline.question {
-            all.extend(models);
-        }
+        let (Question::Models(all) | Question::Profile { required: all, .. }) = &mut self.pipeline.question;
+        all.extend(models);
         self
     }
 
@@ -108,6 +128,12 @@ impl Check {
     /// and for seconds with a fraction.
     pub fn clock_error(mut self, time: u64) -> Self {
         self.pipeline.reader.clock_error = Some(Length::Ticks(time.try_into().unwrap_or(i64::MAX)));
+        self
+    }
+
+    /// Allows the versions of typed [`calls`](Self::calls) to skip numbers, because the system counts more than these calls.
+    pub fn sparse_versions(mut self) -> Self {
+        self.has_sparse_versions = true;
         self
     }
 
@@ -180,7 +206,7 @@ impl Check {
 
     /// Checks a history, such as one from a [`HistoryBuilder`](crate::HistoryBuilder).
     pub fn history(&self, history: &History) -> Report {
-        let Self { pipeline, limits } = self;
+        let Self { pipeline, limits, .. } = self;
         let name = if history.name().is_empty() { "history" } else { history.name() };
 
         self.run(&|| {
@@ -192,6 +218,28 @@ impl Check {
             });
             vec![report.unwrap_or_else(|fault| pipeline.without_history(name, &error(fault)))]
         })
+    }
+
+    /// Checks the calls of a [`Recorder`](crate::Recorder) or a [`Log`](crate::Log) against a built-in [spec](crate::spec) or your
+    /// own. In the report, the id of an operation is the index of its call.
+    ///
+    /// [`spec`](Self::spec), [`initial`](Self::initial) and [`clock_error`](Self::clock_error) give an error where the steps of your
+    /// own spec decide the model.
+    ///
+    /// # Panics
+    /// If the spec does.
+    pub fn calls<S: SequentialSpec>(&self, calls: &Calls<S>, spec: &S) -> Report {
+        calls.erased(spec, |recording| self.recording(recording, &calls.context))
+    }
+
+    fn recording(&self, mut recording: Recording<'_>, context: &Context) -> Report {
+        let Self { pipeline, limits, has_sparse_versions } = self;
+        recording.has_sparse_versions = *has_sparse_versions;
+
+        let (report, _) = entry::on_own_thread(recording.calls.len(), || {
+            in_pool(limits.threads, || entry::report(pipeline.clone(), &mut recording, context, limits))
+        });
+        Report::new(vec![report], pipeline.explains_passes)
     }
 
     fn run(&self, work: &(dyn Fn() -> Vec<HistoryReport> + Sync)) -> Report {

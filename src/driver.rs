@@ -3,11 +3,12 @@
 //! [`exploring`] is the loop of one test. [`generating`] makes scenarios from [`workloads`], and [`shrinking`] makes them smaller,
 //! within the rules of [`admission`].
 //! [`checking`] gives one to an [`executor`], which is [`threads`] or shuttle, and checks its runs. If calls do not return, [`stall`]
-//! says whether they are only slow, and [`waiting`] whether the spec lets them wait.
+//! says whether they are only slow, and [`waiting`] whether the spec lets them wait. All but the executors work on [`erased`] types.
 
 mod admission;
 mod checking;
 mod crew;
+mod erased;
 mod executor;
 mod exploring;
 mod generating;
@@ -31,15 +32,16 @@ pub use roles::Role;
 pub use scenario::Scenario;
 pub use workloads::Workload;
 
+use crate::checker::engine::Adapter;
+use erased::{Boxed, Boxing, Unbox};
+use std::any::type_name;
 use crate::{Failure, Model, SequentialSpec, Trial};
 use executor::Executor;
-use exploring::Test;
-use generating::{Draw, Drawn, Freedom, Request, fixed};
+use generating::{Drawn, Freedom, Request, fixed};
 use report::SEED;
 use roles::{Filter, Roles, Shared};
 use std::fmt;
 use std::hash::{BuildHasher, RandomState};
-use std::sync::Arc;
 use std::time::Duration;
 use threads::Threads;
 
@@ -70,11 +72,20 @@ use threads::Threads;
 /// ```
 pub struct Driver<S: SequentialSpec> {
     spec: S,
-    draw: Box<Draw<S>>,
+    draw: Box<DrawFor<S>>,
+    settings: Settings,
+}
+
+type DrawFor<S> = dyn Fn(&S, &Request<'_>) -> Vec<Box<dyn Drawn<Boxed>>>;
+
+/// The part of a driver that does not depend on its types.
+struct Settings {
+    /// The type of the spec.
+    spec: &'static str,
     freedom: Freedom,
-    only: Vec<Filter<S::Op>>,
-    once: Vec<Filter<S::Op>>,
-    fixed: Vec<Scenario<S::Op>>,
+    only: Vec<Filter<Boxed>>,
+    once: Vec<Filter<Boxed>>,
+    fixed: Vec<Scenario<Boxed>>,
     model: Model,
     trial: Trial,
     threads: Option<usize>,
@@ -86,16 +97,13 @@ pub struct Driver<S: SequentialSpec> {
     shrink_for: Option<Duration>,
 }
 
-// As in the releases, this does not depend on the operations that fixed scenarios hold. No field is ever pinned.
-impl<S: SequentialSpec + Unpin> Unpin for Driver<S> {}
-
 impl<S: Workload<Op: 'static> + 'static> Driver<S> {
     /// A driver with the built-in workload of a spec.
     #[must_use]
     pub fn new(spec: S) -> Self {
-        let driver = Self::drawing(spec, |spec, request| spec.draw(request).into_iter().map(fixed).collect());
-        let freedom = if S::IS_UNCONSTRAINED { Freedom::Unconstrained } else { Freedom::OwnThread };
-        Self { freedom, prefill: S::PREFILL, ..driver }
+        let mut driver = Self::drawing(spec, |spec, request| spec.draw(request).into_iter().map(|op| fixed(Boxed::new(op))).collect());
+        driver.settings.freedom = if S::IS_UNCONSTRAINED { Freedom::Unconstrained } else { Freedom::OwnThread };
+        driver.prefill(S::PREFILL)
     }
 }
 
@@ -107,23 +115,15 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     #[must_use]
     #[track_caller]
     pub fn with_operations(spec: S, operations: impl IntoIterator<Item = S::Op>) -> Self {
-        let operations: Vec<S::Op> = operations.into_iter().collect();
+        let operations: Vec<Boxed> = operations.into_iter().map(Boxed::new).collect();
         assert!(!operations.is_empty(), "the driver needs at least one operation");
 
-        Self::drawing(spec, move |_, request| {
-            let mut random = fastrand::Rng::with_seed(request.round_seed());
-            request
-                .threads
-                .iter()
-                .map(|_| fixed(operations[random.usize(..operations.len())].clone()))
-                .collect()
-        })
+        Self::drawing(spec, move |_, request| generating::choose(&operations, request))
     }
 
-    fn drawing(spec: S, draw: impl Fn(&S, &Request<'_>) -> Vec<Box<dyn Drawn<S::Op>>> + 'static) -> Self {
-        Self {
-            spec,
-            draw: Box::new(draw),
+    fn drawing(spec: S, draw: impl Fn(&S, &Request<'_>) -> Vec<Box<dyn Drawn<Boxed>>> + 'static) -> Self {
+        let settings = Settings {
+            spec: type_name::<S>(),
             freedom: Freedom::AnyThread,
             only: Vec::new(),
             once: Vec::new(),
@@ -137,13 +137,14 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
             seed: None,
             hang: None,
             shrink_for: None,
-        }
+        };
+        Self { spec, draw: Box::new(draw), settings }
     }
 
     /// Generates only the operations that `filter` accepts.
     #[must_use]
     pub fn only(mut self, filter: impl Fn(&S::Op) -> bool + Send + Sync + 'static) -> Self {
-        self.only.push(Arc::new(filter));
+        self.settings.only.push(erased::filter(filter));
         self
     }
 
@@ -151,33 +152,37 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// call of this method makes a separate group.
     #[must_use]
     pub fn once(mut self, filter: impl Fn(&S::Op) -> bool + Send + Sync + 'static) -> Self {
-        self.once.push(Arc::new(filter));
+        self.settings.once.push(erased::filter(filter));
         self
     }
 
     /// Runs this scenario instead of generated ones, as often as all of those would run. It is not shrunk. Further calls add more.
     #[must_use]
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn scenario(mut self, scenario: Scenario<S::Op>) -> Self {
-        self.fixed.push(scenario);
+        self.settings.fixed.push(erased::convert(&scenario, |op| Boxed::new(op.clone())));
         self
     }
 
     /// Sets the model. The default is linearizability.
     #[must_use]
-    pub fn model(self, model: Model) -> Self {
-        Self { model, ..self }
+    pub fn model(mut self, model: Model) -> Self {
+        self.settings.model = model;
+        self
     }
 
     /// Sets the number of threads, at least 2. By default, scenarios have 2 and 3 in turn. Roles bring their own threads.
     #[must_use]
-    pub fn threads(self, threads: usize) -> Self {
-        Self { threads: Some(threads.max(2)), ..self }
+    pub fn threads(mut self, threads: usize) -> Self {
+        self.settings.threads = Some(threads.max(2));
+        self
     }
 
     /// Sets the number of operations of each thread, at least 1. The default is 4.
     #[must_use]
-    pub fn operations(self, operations: usize) -> Self {
-        Self { operations: operations.max(1), ..self }
+    pub fn operations(mut self, operations: usize) -> Self {
+        self.settings.operations = operations.max(1);
+        self
     }
 
     /// Starts a third of the scenarios with up to this many operations that fill the object, so that tables resize and trees split.
@@ -185,20 +190,23 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// scenarios use only the keys 0 and 1, which suits an object of limited capacity. Your own operations are drawn for this as for
     /// the rest.
     #[must_use]
-    pub fn prefill(self, prefill: usize) -> Self {
-        Self { prefill, ..self }
+    pub fn prefill(mut self, prefill: usize) -> Self {
+        self.settings.prefill = prefill;
+        self
     }
 
     /// Sets the number of scenarios. The default is 100.
     #[must_use]
-    pub fn scenarios(self, scenarios: usize) -> Self {
-        Self { scenarios, ..self }
+    pub fn scenarios(mut self, scenarios: usize) -> Self {
+        self.settings.scenarios = scenarios;
+        self
     }
 
     /// Sets the seed of the scenarios. By default it is random. `TRIBUNAL_SEED` overrides it.
     #[must_use]
-    pub fn seed(self, seed: u64) -> Self {
-        Self { seed: Some(seed), ..self }
+    pub fn seed(mut self, seed: u64) -> Self {
+        self.settings.seed = Some(seed);
+        self
     }
 
     /// Sets after how long without progress the object counts as deadlocked. On Linux, the time that any thread of the process waits
@@ -208,15 +216,17 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// timeout. Then it is 3 s with blocking calls, and under a second if no other thread of the process could wake them. Set this if
     /// a call may have to wait longer for a background thread.
     #[must_use]
-    pub fn hang_after(self, hang: Duration) -> Self {
-        Self { hang: Some(hang), ..self }
+    pub fn hang_after(mut self, hang: Duration) -> Self {
+        self.settings.hang = Some(hang);
+        self
     }
 
     /// Sets how long a failure is shrunk at most. The default is 20 s. Under shuttle it is a number of runs, so that a seed always
     /// gives the same scenario.
     #[must_use]
-    pub fn shrink_for(self, time: Duration) -> Self {
-        Self { shrink_for: Some(time), ..self }
+    pub fn shrink_for(mut self, time: Duration) -> Self {
+        self.settings.shrink_for = Some(time);
+        self
     }
 
     /// Tests objects made by `new`. `apply` does one operation, and returns its result.
@@ -230,7 +240,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         apply: impl Fn(&T, S::Op) -> S::Ret + Send + Sync + 'static,
     ) {
         let factory = Shared::new(new, move |object, op, _| Some(apply(object, op)));
-        self.assert(&Threads::new(&factory, self.hang));
+        self.assert(&Threads::new(&factory, self.settings.hang));
     }
 
     /// Like [`run`](Self::run), for an async `apply`. Each thread polls its own futures, so they must not need the timers or the
@@ -246,7 +256,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     ) {
         let factory =
             Shared::new(new, move |object, op, block_on| roles::finish(apply(object, op), block_on));
-        self.assert(&Threads::new(&factory, self.hang));
+        self.assert(&Threads::new(&factory, self.settings.hang));
     }
 
     /// Like [`run`](Self::run), for an object whose threads have different [roles](Role). `new` makes an object, and returns its
@@ -271,7 +281,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// ```
     #[track_caller]
     pub fn run_roles<const N: usize>(&self, new: impl Fn() -> [Role<S::Op, S::Ret>; N]) {
-        self.assert(&Threads::new(&Roles(new), self.hang));
+        self.assert(&Threads::new(&Roles(new), self.settings.hang));
     }
 
     /// Like [`run`](Self::run), but returns the failure. It prints and saves nothing.
@@ -284,7 +294,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         apply: impl Fn(&T, S::Op) -> S::Ret + Send + Sync + 'static,
     ) -> Result<(), Failure> {
         let factory = Shared::new(new, move |object, op, _| Some(apply(object, op)));
-        self.verdict(&Threads::new(&factory, self.hang))
+        self.verdict(&Threads::new(&factory, self.settings.hang))
     }
 
     /// Like [`run_roles`](Self::run_roles), but returns the failure.
@@ -295,21 +305,28 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
         &self,
         new: impl Fn() -> [Role<S::Op, S::Ret>; N],
     ) -> Result<(), Failure> {
-        self.verdict(&Threads::new(&Roles(new), self.hang))
+        self.verdict(&Threads::new(&Roles(new), self.settings.hang))
     }
 
     #[track_caller]
     fn assert(&self, executor: &dyn Executor<S::Op, S::Ret>) {
-        if let Err(failure) = self.chosen_seed().and_then(|seed| Test::new(self, executor, seed, true).run())
-        {
+        if let Err(failure) = self.test(executor, true) {
             panic!("{failure}");
         }
     }
 
     fn verdict(&self, executor: &dyn Executor<S::Op, S::Ret>) -> Result<(), Failure> {
-        Test::new(self, executor, self.chosen_seed()?, false).run()
+        self.test(executor, false)
     }
 
+    fn test(&self, executor: &dyn Executor<S::Op, S::Ret>, is_loud: bool) -> Result<(), Failure> {
+        let adapter = Adapter::new(&self.spec, &Unbox);
+        let draw = |request: &Request<'_>| (self.draw)(&self.spec, request);
+        exploring::test(&self.settings, &adapter.erased(), &draw, &Boxing(executor), is_loud)
+    }
+}
+
+impl Settings {
     fn chosen_seed(&self) -> Result<u64, Failure> {
         let Ok(text) = std::env::var(SEED) else {
             return Ok(self.seed.unwrap_or_else(|| RandomState::new().hash_one(()) >> 32));
@@ -323,8 +340,8 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
 impl<S: SequentialSpec> fmt::Debug for Driver<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Driver")
-            .field("model", &self.model)
-            .field("scenarios", &self.scenarios)
+            .field("model", &self.settings.model)
+            .field("scenarios", &self.settings.scenarios)
             .finish_non_exhaustive()
     }
 }

@@ -1,62 +1,34 @@
 //! Checks whether what the clients of a system did and saw is linearizable, or satisfies another consistency model.
 //!
-//! A [`Check`] takes a file, bytes or a built history, and its [`Report`] says what the program `tribunal` would.
+//! Record the calls of your test, and give them to a [`Check`]. Its [`Report`] says what the program `tribunal` would.
 //! ```
-//! use std::time::Duration;
-//! use tribunal::{Check, Model};
-//!
-//! let check = Check::new(Model::Causal).timeout(Duration::from_secs(60));
-//! let report = check.file("examples/histories/register.jsonl"); // needs the feature `formats`
-//! println!("{report}");
-//! report.assert_ok();
-//! ```
-//!
-//! With the feature `quorum`, it checks replica configurations. Of four replicas, the two that a read asks may miss the two that a
-//! write has reached:
-//! ```
-//! use tribunal::checker::quorum::{Limits, Protocol, QuorumSystem, Replica, Verdict, judge};
-//!
-//! let system = QuorumSystem::from_votes(Replica::numbered(4), &[1; 4], 2, 2)?;
-//! let judgement = judge(&system, &Protocol::Register.into(), &Limits::default())?;
-//! assert_eq!(judgement.verdict, Verdict::Unsafe);
-//! # Ok::<(), Box<dyn std::error::Error>>(())
-//! ```
-//!
-//! In a test, a [`Recorder`] records the calls, and [`assert_consistent!`] checks them. A failure shows the few calls that matter.
-//! ```
-//! use std::sync::{Barrier, Mutex};
 //! use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-//! use tribunal::{Model, Recorder, assert_consistent};
+//! use tribunal::{Check, Model, Recorder};
 //!
-//! let (register, start) = (Mutex::new(None), Barrier::new(2));
 //! let recorder = Recorder::<Registers<String, u64>>::default();
-//! std::thread::scope(|scope| {
-//!     for value in 1..=2 {
-//!         let (mut client, register, start) = (recorder.client(), &register, &start);
-//!         scope.spawn(move || {
-//!             let write = client.invoke(RegistersOp::write("x", value));
-//!             start.wait();
-//!             *register.lock().unwrap() = Some(value);
-//!             write.ok(RegistersRet::Written);
+//! let mut ann = recorder.session("ann"); // keeps its name and its order across timeouts
+//! ann.invoke(RegistersOp::write("x", 1)).ok(RegistersRet::Written);
+//! ann.invoke(RegistersOp::read("x")).ok(RegistersRet::read(1));
+//! drop(ann);
 //!
-//!             let read = client.invoke(RegistersOp::read("x"));
-//!             read.ok(RegistersRet::read(*register.lock().unwrap()));
-//!         });
-//!     }
-//! });
-//! assert_consistent!(recorder.finish(), Registers::new(), Model::Linearizable);
+//! let report = Check::new(Model::READ_YOUR_WRITES).calls(&recorder.finish(), &Registers::new());
+//! report.assert_ok();
+//!
+//! let judgement = tribunal::quorum::check(5, 2, 3)?; // N, N_R, N_W; needs the feature `quorum`
+//! assert!(!judgement.is_safe());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
 //! | to | see |
 //! | --- | --- |
-//! | test a concurrent object, without writing threads | [`Driver`] |
+//! | record threads or tasks | [`Recorder`] |
+//! | record an event loop or a simulator | [`Log`] |
 //! | describe your system: a store, a database, a type of your own | [`spec`] |
-//! | set limits, or say what a history must have to prove something | [`Trial`], [`Require`] |
-//! | check while the test runs | [`Recorder::watch`] |
-//! | look at the verdicts, notes and explanations of a report | [`report`] |
-//! | get the engine's bare verdict, also for recorded calls | [`check`] |
-//! | read history files | `formats` |
-//! | verify certificates, shrink violations, check all models at once | [`checker`] |
+//! | check a file, a built [`History`], or all models at once | [`Check`] |
+//! | look at verdicts, notes and the calls of a violation | [`report`] |
+//! | save the history of a failure, and check it again later | [`assert_consistent!`] |
+//! | test a concurrent object, without writing threads | [`Driver`] |
+//! | verify certificates, or call the engine directly | [`checker`] |
 //!
 //! A harness should set `default-features = false`, which leaves out the program. The feature `formats` adds history files, and
 //! `quorum` quorum configurations. No async runtime is needed, and any will do. It needs Rust 1.88 or later; raising that minimum is a
@@ -66,50 +38,60 @@ mod check;
 mod checking;
 mod driver;
 mod harness;
+#[cfg(feature = "quorum")]
+pub mod quorum;
 pub mod report;
 pub mod spec;
 
 pub use tribunal_checker as checker;
-#[cfg(feature = "verdict")]
-#[doc(inline)]
-pub use tribunal_cli as cli;
 #[cfg(feature = "formats")]
 pub use tribunal_formats as formats;
-pub use tribunal_versions as versions;
 
-pub use check::{Judged, check};
-#[doc(hidden)]
-pub use checker::certificate::{Certificate, Refutation, Witness};
-#[doc(hidden)]
-pub use checker::engine::online;
-pub use checker::engine::{Call, CallError};
-#[doc(hidden)]
-pub use checker::engine::{CallCrash, CheckError, Judgement, Options, check_calls};
-#[doc(hidden)]
-pub use checker::history::{Datum, Function, HistoryError, Micro, OpId, Operation, Value};
-pub use checker::history::{History, HistoryBuilder, Outcome};
-pub use checker::limits::Limits;
-#[doc(hidden)]
-pub use checker::limits::Stop;
+pub use checker::history::{History, HistoryBuilder};
 pub use checker::model::Model;
-#[doc(hidden)]
-pub use checker::shrink::{ShrinkOptions, Shrunk, shrink};
-#[doc(hidden)]
-pub use checker::spec::{RegisterCall, RegisterCalls};
-pub use checker::spec::{SequentialSpec, SpecKind};
-#[doc(hidden)]
-pub use checker::verdict::Unknown;
+/// The engine's bare verdict. The results of a [`Report`] have a [`report::Verdict`].
+///
 pub use checker::verdict::Verdict;
 pub use checking::Check;
-pub use driver::{Driver, Role, Scenario, Workload};
-#[doc(no_inline)]
-pub use harness::Census as Statistics;
-pub use harness::{
-    Annotation, Calls, Census, Client, Clock, During, Failure, Passed, Pending, Place, Recorder, Require,
-    Saved, SavedError, SavedSpec, Seen, Trial, Watch, replay,
-};
+pub use driver::Driver;
+pub use harness::{Log, Recorder};
 #[doc(inline)]
 pub use report::Report;
+
+/// What a [`Recorder`] or a [`Log`] hands out and returns.
+pub mod record {
+    pub use crate::checker::engine::{Call, CallCrash, CallError};
+    pub use crate::checker::history::Outcome;
+    pub use crate::harness::{
+        Annotation, CallId, Calls, Client, Clock, During, Pending, Saved, SavedError, SavedSpec, Seen, Watch,
+    };
+}
+
+/// The settings and results of [`assert_consistent!`] and [`Driver`], and the engine's bare verdict.
+pub mod testing {
+    pub use crate::check::{Judged, check};
+    pub use crate::checker::limits::Limits;
+    pub use crate::driver::{Role, Scenario, Workload};
+    pub use crate::harness::{Census, Failure, Passed, Place, Require, Trial, replay};
+}
+
+// These paths are released. Their items are documented in the modules above, in `spec`, or in `checker`.
+#[cfg(feature = "verdict")]
+#[doc(hidden)]
+pub use tribunal_cli as cli;
+#[doc(hidden)]
+pub use {
+    checker::certificate::{Certificate, Refutation, Witness},
+    checker::engine::{CheckError, Judgement, Options, check_calls, online},
+    checker::history::{Datum, Function, HistoryError, Micro, OpId, Operation, Value},
+    checker::limits::Stop,
+    checker::shrink::{ShrinkOptions, Shrunk, shrink},
+    checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind},
+    checker::verdict::Unknown,
+    record::{Annotation, Call, CallCrash, CallError, Calls, Client, Clock, During, Outcome, Pending, Saved, SavedError, SavedSpec, Seen, Watch},
+    testing::{Census, Census as Statistics, Failure, Judged, Limits, Passed, Place, Require, Role, Scenario, Trial, Workload, check, replay},
+    tribunal_versions as versions,
+};
 
 /// Runs the README's examples as doctests.
 #[cfg(doctest)]

@@ -3,7 +3,7 @@
 mod result;
 
 pub use result::{Explanation, ModelResult, Verdict};
-pub use tribunal_report::{Mistake, Note, Problem, ProblemKind, Reads, Remark};
+pub use tribunal_report::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted, Mistake, Note, Problem, ProblemKind, Reads, Remark};
 
 use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;
@@ -36,6 +36,12 @@ impl Report {
         self.histories.iter().flat_map(|report| {
             report.outcomes.iter().map(|outcome| ModelResult { outcome, history: report.history.as_ref() })
         })
+    }
+
+    /// For a [profile](crate::Check::profile): the name of each history whose reads were counted, with how many are stale or go
+    /// against a session guarantee.
+    pub fn anomalies(&self) -> impl Iterator<Item = (&str, &Anomalies)> {
+        self.results().filter_map(|result| Some((result.name(), result.outcome.anomalies.as_deref()?)))
     }
 
     /// The program's exit code, which is the first of these that applies. A [`Problem`] counts as its [kind](ProblemKind) says.

@@ -34,7 +34,10 @@ mod work;
 #[doc(hidden)]
 pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};
 #[doc(hidden)]
-pub use crate::problem::calls::built_in_history;
+pub use crate::problem::calls::{
+    Adapter, CallFeatures, Erased, Lens, RecordedCall, Recording, Searched, Translation,
+    require_synchronisation, with_recording,
+};
 #[doc(hidden)]
 pub use crate::problem::calls::{
     Attempt, Attempts, VersionClash, calls_after, register_history, register_history_after, register_kind,
@@ -42,14 +45,12 @@ pub use crate::problem::calls::{
 };
 pub use crate::problem::calls::{Call, CallCrash, CallError};
 #[doc(hidden)]
-pub use crate::problem::calls::{CallFeatures, CallPlan};
-#[doc(hidden)]
 pub use crate::problem::contains::Lattice;
 #[doc(hidden)]
 pub use crate::problem::crashes::{Crashed, crashed};
-#[doc(hidden)]
-pub use calls::check_calls_within;
 pub use calls::{check_calls, check_calls_after};
+#[doc(hidden)]
+pub use calls::{check_recording, judge_recording};
 pub use check::{answer, applies, check};
 #[doc(hidden)]
 pub use check::{check_for, resume};

@@ -9,7 +9,7 @@ use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::SpecError;
+use tribunal_checker::spec::{SpecError, SpecKind};
 use tribunal_checker::verdict::Verdict;
 use tribunal_report::{Answer, Kind, Machines, Note, Outcome, Size};
 
@@ -80,6 +80,11 @@ impl Pipeline {
 pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, String)> {
     let of_clocks = clock_error::refusal(history, model).map(|why| ("clock error", why));
     of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?)))
+}
+
+/// Whether the steps of a typed spec gave a result. Its history then has no definition of the data type.
+pub(crate) fn is_by_steps(outcome: &Outcome, history: &History) -> bool {
+    outcome.spec == Some(SpecKind::Custom) && history.custom_type().is_none()
 }
 
 /// Puts a verdict and the engine's other information into a result.

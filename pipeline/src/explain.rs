@@ -7,7 +7,7 @@ pub(crate) mod unsupported;
 
 use crate::caught;
 use crate::clocked::clocked;
-use crate::decide::unreported;
+use crate::decide::{is_by_steps, unreported};
 use crate::pipeline::{Case, Detail, Pipeline};
 use std::borrow::Cow;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
@@ -129,7 +129,7 @@ impl Pipeline {
     /// Explains a violation in the time that is left. Its verdict took so many `looks` of an [`Allowance`].
     pub(crate) fn explain(&self, outcome: &mut Outcome, case: Case<'_>, looks: i64) {
         let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
-        if self.detail == Detail::Verdicts {
+        if self.detail == Detail::Verdicts || is_by_steps(outcome, case.history) {
             return;
         }
         let (mut limits, _guard) = case.supervisor.begin();

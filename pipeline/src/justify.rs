@@ -2,6 +2,7 @@
 
 use crate::caught;
 use crate::clocked::clocked;
+use crate::decide::is_by_steps;
 use crate::explain::note_fault;
 use crate::pipeline::{Case, Pipeline};
 use tribunal_checker::certificate::{Certificate, Witness};
@@ -13,7 +14,7 @@ impl Pipeline {
     pub(crate) fn justify(&self, outcome: &mut Outcome, case: Case<'_>) {
         let (Answer::Consistent(witness), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
         // The log of a protocol has no witness. Its events are drawn instead.
-        if !self.justifies() || case.history.is_protocol() {
+        if !self.justifies() || case.history.is_protocol() || is_by_steps(outcome, case.history) {
             return;
         }
 

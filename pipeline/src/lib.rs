@@ -16,6 +16,7 @@
 
 mod bank;
 mod bounds;
+mod calls;
 mod clock_error;
 mod clocked;
 mod conclude;
@@ -34,6 +35,7 @@ mod stages;
 mod supervisor;
 
 pub use bounds::settle_ticks;
+pub use calls::CallFacts;
 pub use clocked::{as_checked, clocked};
 pub use conclude::{Requirements, conclusion};
 #[cfg(feature = "formats")]

@@ -51,7 +51,7 @@ impl Unpaired {
     }
 
     /// The refutation of the pair, if a short check finds one and monotonic reads hold.
-    pub fn refutation(self, history: &History, spec: SpecKind, limits: &Limits) -> Option<Refutation> {
+    fn refutation(self, history: &History, spec: SpecKind, limits: &Limits) -> Option<Refutation> {
         let meter = Meter::start(limits);
         let memory = limits.memory.unwrap_or(u64::MAX).min(MEMORY.0 + MEMORY.1 * history.len() as u64);
         let verdict = |model: Model, purpose: Purpose| {

@@ -19,6 +19,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         let warnings = warnings[usize::from(needs_times)]
             .get_or_insert_with(|| coverage::warnings(history, needs_times));
         outcome.notes.extend_from_slice(warnings);
+        outcome.notes.extend(coverage::split_clients(history, outcome.model));
         outcome.notes.extend(coverage::of_machines(history, outcome.model));
     }
 

@@ -6,6 +6,7 @@ mod expectations;
 mod input;
 
 use crate::bounds::meant;
+use crate::decide::is_by_steps;
 use crate::explain::note_fault;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::{caught, remarks};
@@ -68,6 +69,7 @@ impl Pipeline {
         self.justify(&mut outcome, case);
         self.check_pair(&mut outcome, case);
         if self.detail != Detail::Verdicts
+            && !is_by_steps(&outcome, case.history)
             && let Err(fault) = caught(|| self.survey(&mut outcome, case))
         {
             note_fault(&mut outcome, &fault);

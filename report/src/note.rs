@@ -67,6 +67,8 @@ pub enum Note {
     Info(String),
     /// The model orders reads by time alone, so the clock error also counted between the operations of one process.
     ClockErrorWithinProcess,
+    /// This many processes end in a timeout before a new one begins, as when a recorder renames its clients.
+    SplitClients(usize),
 }
 
 impl Note {
@@ -79,6 +81,7 @@ impl Note {
                 | Self::Excused(_)
                 | Self::AbsentResults(_)
                 | Self::NoOrder
+                | Self::SplitClients(_)
                 | Self::NoUpdates
                 | Self::LongClockError
                 | Self::AssumedTimeUnit
@@ -158,6 +161,12 @@ impl fmt::Display for Note {
             Self::NoOrder => {
                 f.write_str("each process has one operation, and no times order them, so no order was tested")
             }
+            Self::SplitClients(splits) => write!(
+                f,
+                "{} may have split a client into two processes, so its order was not tested there; if \
+                 clients go on after a timeout, record each under one name, as `session` does",
+                count(*splits, "timeout")
+            ),
             Self::NoUpdates => {
                 f.write_str("the excerpt has no update, so its reads may have returned anything")
             }

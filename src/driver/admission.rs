@@ -10,7 +10,7 @@ use super::orders::{Finishes, can_finish, can_finish_legally};
 use super::scenario::{Phase, Scenario};
 use crate::SequentialSpec;
 use std::collections::HashSet;
-use std::mem::{Discriminant, discriminant};
+use super::erased::Boxed;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The number of generated scenarios from which a protocol is learned.
@@ -22,19 +22,19 @@ pub(super) struct Admission<'a, S: SequentialSpec> {
     has_roles: bool,
     /// The generated scenario that failed.
     original: Scenario<S::Op>,
-    protocol: HashSet<Succession<S::Op>>,
+    protocol: HashSet<Succession>,
 }
 
 /// Two consecutive calls of a thread, by their variants. `None` is the start or the end.
 #[derive(PartialEq, Eq, Hash)]
-struct Succession<Op> {
+struct Succession {
     thread: u32,
     /// Only thread 0 has one, because what it may leave behind differs before and after the others.
     phase: Option<Phase>,
-    calls: [Option<Discriminant<Op>>; 2],
+    calls: [Option<u64>; 2],
 }
 
-impl<'a, S: SequentialSpec> Admission<'a, S> {
+impl<'a, S: SequentialSpec<Op = Boxed>> Admission<'a, S> {
     /// `sample` generates a scenario like the original from a seed.
     pub(super) fn new(
         spec: &'a S,
@@ -84,17 +84,17 @@ impl<'a, S: SequentialSpec> Admission<'a, S> {
             && self.successions(scenario).iter().all(|succession| self.protocol.contains(succession))
     }
 
-    fn successions(&self, scenario: &Scenario<S::Op>) -> Vec<Succession<S::Op>> {
+    fn successions(&self, scenario: &Scenario<S::Op>) -> Vec<Succession> {
         if self.has_roles { successions_in_threads(scenario) } else { successions_in_lanes(scenario) }
     }
 }
 
 /// A role's handle keeps its state through all phases, and is dropped with its object. So a thread may stop after any call.
-fn successions_in_threads<Op>(scenario: &Scenario<Op>) -> Vec<Succession<Op>> {
+fn successions_in_threads(scenario: &Scenario<Boxed>) -> Vec<Succession> {
     let mut found = Vec::new();
     for thread in scenario.threads() {
         let mut last = None;
-        for call in calls_of(scenario, thread).map(|op| Some(discriminant(op))) {
+        for call in calls_of(scenario, thread).map(|op| Some(op.variant())) {
             found.push(Succession { thread, phase: None, calls: [last, call] });
             last = call;
         }
@@ -104,12 +104,12 @@ fn successions_in_threads<Op>(scenario: &Scenario<Op>) -> Vec<Succession<Op>> {
 
 /// Without a handle, a thread keeps its state in thread-local variables, and it does each lane on many objects in a row. So it also
 /// matters how a lane ends.
-fn successions_in_lanes<Op>(scenario: &Scenario<Op>) -> Vec<Succession<Op>> {
+fn successions_in_lanes(scenario: &Scenario<Boxed>) -> Vec<Succession> {
     let mut found = Vec::new();
     for lane in scenario.lanes() {
         let phase = (lane.thread == 0).then_some(lane.phase);
         let mut last = None;
-        for call in scenario.steps[lane.steps].iter().map(|step| Some(discriminant(&step.op))).chain([None]) {
+        for call in scenario.steps[lane.steps].iter().map(|step| Some(step.op.variant())).chain([None]) {
             found.push(Succession { thread: lane.thread, phase, calls: [last, call] });
             last = call;
         }

@@ -5,7 +5,8 @@ use super::orders::{self, Finishes};
 use super::scenario::Scenario;
 use super::waiting;
 use crate::harness::finding::Finding;
-use crate::{Call, CallError, Calls, Failure, Model, Require, SequentialSpec, Trial, Verdict, check_calls};
+use crate::checker::engine::{CallFeatures, with_recording};
+use crate::{Call, CallError, Failure, Model, SequentialSpec, Trial};
 use std::cell::Cell;
 use std::collections::HashMap;
 use std::time::Duration;
@@ -129,15 +130,10 @@ impl<S: SequentialSpec> Checker<'_, S> {
             .map_or(Ok(()), |message| Err(Failure::Malformed(CallError::Spec { message }).into()))
     }
 
-    /// Asks the engine, which also explains a violation.
+    /// Asks the pipeline, which also explains a violation.
     fn check_results(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Result<(), Finding> {
         let calls = waiting::calls(scenario, run);
-        if let Ok(Verdict::Consistent(_)) = check_calls(self.spec, &calls, self.model, &self.trial.limits) {
-            return Ok(());
-        }
-
-        let trial = self.trial.clone().require(Require::nothing());
-        trial.examine(&Calls::new(calls), self.spec, self.model).map(drop)
+        with_recording(self.spec, &calls, &CallFeatures::default(), |recording| self.trial.examine_run(recording, self.model))
     }
 
     fn check_waiting(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Result<(), Failure> {

@@ -1,10 +1,12 @@
 //! One test: runs scenarios until one fails, and makes sure that a pass has proved something.
 
-use super::Driver;
+use super::Settings;
+use super::erased::Boxed;
+use crate::checker::engine::Erased;
 use super::admission::Admission;
 use super::checking::{Checker, Effort, Failed};
 use super::executor::Executor;
-use super::generating::{self, Draft, Rules, Shape};
+use super::generating::{self, Draft, Draw, Rules, Shape};
 use super::orders::{Finishes, can_finish};
 use super::report;
 use super::scenario::{Phase, Scenario, describe};
@@ -27,8 +29,9 @@ const FILLED_EVERY: usize = 3;
 /// Scenarios whose calls are right to wait for ever are not repeated once this many threads may have been left behind.
 const LEFT_BEHIND: usize = 16;
 
-pub(super) struct Test<'a, S: SequentialSpec> {
-    driver: &'a Driver<S>,
+struct Test<'a, S: SequentialSpec> {
+    driver: &'a Settings,
+    draw: &'a Draw<'a>,
     checker: Checker<'a, S>,
     rules: Rules<'a, S::Op>,
     seed: u64,
@@ -36,19 +39,15 @@ pub(super) struct Test<'a, S: SequentialSpec> {
     is_loud: bool,
 }
 
-impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
-    pub(super) fn new(
-        driver: &'a Driver<S>,
-        executor: &'a dyn Executor<S::Op, S::Ret>,
-        seed: u64,
-        is_loud: bool,
-    ) -> Self {
-        let Driver { spec, model, trial, only, once, .. } = driver;
-        let checker = Checker { spec, model: *model, trial, executor, left_behind: Cell::new(0) };
-        Self { driver, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud }
-    }
+pub(super) fn test(driver: &Settings, spec: &Erased<'_, Boxed>, draw: &Draw<'_>, executor: &dyn Executor<Boxed, Boxed>, is_loud: bool) -> Result<(), Failure> {
+    let Settings { model, trial, only, once, .. } = driver;
+    let seed = driver.chosen_seed()?;
+    let checker = Checker { spec, model: *model, trial, executor, left_behind: Cell::new(0) };
+    Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud }.run()
+}
 
-    pub(super) fn run(&self) -> Result<(), Failure> {
+impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {
+    fn run(&self) -> Result<(), Failure> {
         if !self.driver.fixed.is_empty() {
             return self.driver.fixed.iter().try_for_each(|scenario| self.run_fixed(scenario));
         }
@@ -79,7 +78,7 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
             });
         }
 
-        let finishes = can_finish(&self.driver.spec, scenario);
+        let finishes = can_finish(self.checker.spec, scenario);
         let mut random = fastrand::Rng::with_seed(self.seed);
         let mut rounds = Rounds::new(self.driver.scenarios.max(1));
         let mut is_concurrent = !scenario.is_concurrent();
@@ -98,9 +97,8 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
 
     /// Runs scenarios without endless waits in the phases up to `last`. Returns whether any had operations for two threads.
     fn run_generated(&self, last: Phase) -> Result<bool, Failure> {
-        let Driver { spec, draw, scenarios, .. } = self.driver;
         let mut random = fastrand::Rng::with_seed(self.seed);
-        let mut rounds = Rounds::new((*scenarios).max(1));
+        let mut rounds = Rounds::new(self.driver.scenarios.max(1));
         let mut busy_threads = BTreeSet::new();
         let (mut can_overlap, mut has_overlapped) = (false, false);
 
@@ -108,10 +106,10 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
         while let Some(number) = rounds.next(has_overlapped || !can_overlap && rounds.done >= UNFILLED) {
             let seed = random.u64(..);
             let shape = self.shape(number, &mut random);
-            let mut draft = generating::generate(spec, &**draw, &self.rules, shape, seed);
+            let mut draft = generating::generate(self.draw, &self.rules, shape, seed);
             busy_threads.extend(draft.0.iter().map(|entry| entry.step.thread));
 
-            let finishes = draft.remove_endless_waits(spec, last);
+            let finishes = draft.remove_endless_waits(self.checker.spec, last);
             let scenario = draft.scenario();
             let may_leave_threads = finishes != Finishes::Always;
             if scenario.steps.is_empty() || may_leave_threads && self.checker.left_behind.get() >= LEFT_BEHIND
@@ -134,7 +132,7 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
     }
 
     fn shape(&self, number: usize, random: &mut fastrand::Rng) -> Shape {
-        let Driver { threads, operations, prefill, .. } = *self.driver;
+        let Settings { threads, operations, prefill, .. } = *self.driver;
         let is_filled =
             number >= UNFILLED.min(self.driver.scenarios / 2) && number.is_multiple_of(FILLED_EVERY);
         let filling = if is_filled { generating::filling(prefill, random) } else { 0 };
@@ -158,9 +156,9 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
             }
         };
 
-        let Driver { spec, draw, freedom, .. } = self.driver;
-        let sample = |seed| generating::generate(spec, &**draw, &self.rules, shape, seed).scenario();
-        let admission = Admission::new(spec, *freedom, self.rules.owners.is_some(), &failed.scenario, sample);
+        let (spec, freedom) = (self.checker.spec, self.driver.freedom);
+        let sample = |seed| generating::generate(self.draw, &self.rules, shape, seed).scenario();
+        let admission = Admission::new(spec, freedom, self.rules.owners.is_some(), &failed.scenario, sample);
 
         let shrinker = Shrinker {
             checker: &self.checker,
@@ -182,7 +180,7 @@ impl<'a, S: SequentialSpec<Op: 'static, Ret: 'static>> Test<'a, S> {
 
     /// The whole message of a run that failed.
     fn failure(&self, failed: &Failed<S>, about: &str) -> Failure {
-        let saved = if self.is_loud { report::save(&self.driver.trial, failed) } else { String::new() };
+        let saved = if self.is_loud { report::save(&self.driver.trial, self.driver.spec, failed) } else { String::new() };
         let failure = report::add(failed.finding.failure.clone(), about);
         report::add(failure, &(report::seed(self.seed) + &saved))
     }

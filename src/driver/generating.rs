@@ -1,5 +1,6 @@
 //! Makes random scenarios that keep the user's rules.
 
+use super::erased::Boxed;
 use super::orders::{Finishes, can_finish};
 use super::roles::Filter;
 use super::scenario::{Phase, Scenario, Step};
@@ -60,7 +61,13 @@ pub(super) fn fixed<Op: Clone + 'static>(op: Op) -> Box<dyn Drawn<Op>> {
     Box::new(Fixed(op))
 }
 
-pub(super) type Draw<S> = dyn Fn(&S, &Request<'_>) -> Vec<Box<dyn Drawn<<S as SequentialSpec>::Op>>>;
+/// Answers a request with some of these operations.
+pub(super) fn choose(operations: &[Boxed], request: &Request<'_>) -> Vec<Box<dyn Drawn<Boxed>>> {
+    let mut random = fastrand::Rng::with_seed(request.round_seed());
+    request.threads.iter().map(|_| fixed(operations[random.usize(..operations.len())].clone())).collect()
+}
+
+pub(super) type Draw<'a> = dyn Fn(&Request<'_>) -> Vec<Box<dyn Drawn<Boxed>>> + 'a;
 
 /// Where an operation may go once it is drawn.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -149,16 +156,14 @@ pub(super) struct Shape {
     pub(super) filling: usize,
 }
 
-pub(super) fn generate<S: SequentialSpec>(
-    spec: &S,
-    draw: &Draw<S>,
-    rules: &Rules<'_, S::Op>,
+pub(super) fn generate(draw: &Draw<'_>,
+    rules: &Rules<'_, Boxed>,
     shape: Shape,
     seed: u64,
-) -> Draft<S::Op> {
+) -> Draft<Boxed> {
     let mut random = fastrand::Rng::with_seed(!seed);
     let filler = rules.owners.as_ref().filter(|_| shape.filling > 0).map_or(0, |owners| {
-        let first = draw(spec, &Request { seed, round: 0, threads: &[1], filling: 1 });
+        let first = draw(&Request { seed, round: 0, threads: &[1], filling: 1 });
         let owner = owners.iter().position(|owns| first.iter().all(|drawn| owns(&drawn.current())));
         owner.map_or(1, |index| index as u32 + 1)
     });
@@ -171,10 +176,10 @@ pub(super) fn generate<S: SequentialSpec>(
     random.shuffle(&mut empty);
     empty.sort_by_rank_of(|&place| places[place].0 != Phase::Parallel);
 
-    let mut entries: Vec<Option<Entry<S::Op>>> = places.iter().map(|_| None).collect();
+    let mut entries: Vec<Option<Entry<Boxed>>> = places.iter().map(|_| None).collect();
     for round in 0..ROUNDS {
         let request = Request { seed, round, threads: &threads, filling: shape.filling };
-        let mut drawn: Vec<_> = draw(spec, &request).into_iter().map(Some).collect();
+        let mut drawn: Vec<_> = draw(&request).into_iter().map(Some).collect();
 
         empty.retain(|&place| {
             let Some(drawn) = drawn.get_mut(place).and_then(Option::take) else { return false };

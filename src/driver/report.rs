@@ -1,5 +1,6 @@
 //! The message of a failure, and its saved history.
 
+use super::erased::Boxed;
 use super::checking::Failed;
 use super::scenario::describe;
 use super::source;
@@ -10,15 +11,14 @@ use crate::spec::{
 };
 use crate::{Call, Failure, SequentialSpec, Trial};
 use serde_json::Value;
-use std::any::{Any, type_name};
-use std::fmt::Debug;
+use std::any::Any;
 use std::io::Write as _;
 
 /// The variable that holds the seed of a run to repeat.
 pub(super) const SEED: &str = "TRIBUNAL_SEED";
 
 /// The scenario of a failure that was shrunk, and its code.
-pub(super) fn smallest<S: SequentialSpec>(failed: &Failed<S>) -> String {
+pub(super) fn smallest<S: SequentialSpec<Op = Boxed>>(failed: &Failed<S>) -> String {
     format!(
         "  smallest scenario:\n{}\n  to keep it as a regression test, add this to the driver:\n{}",
         describe(&failed.scenario),
@@ -48,8 +48,7 @@ pub(super) fn announce(text: &str) {
 }
 
 /// Saves the history of a failure. Returns the lines that say where.
-pub(super) fn save<S: SequentialSpec<Op: 'static, Ret: 'static>>(
-    trial: &Trial,
+pub(super) fn save<S: SequentialSpec<Op = Boxed, Ret = Boxed>>(trial: &Trial, spec: &str,
     failed: &Failed<S>,
 ) -> String {
     let call = |call: &Call<S::Op, S::Ret>| Call {
@@ -60,13 +59,13 @@ pub(super) fn save<S: SequentialSpec<Op: 'static, Ret: 'static>>(
         start: call.start,
         end: call.end,
     };
-    save_run(trial, type_name::<S>(), &failed.calls.iter().map(call).collect::<Vec<_>>(), &failed.finding)
+    save_run(trial, spec, &failed.calls.iter().map(call).collect::<Vec<_>>(), &failed.finding)
 }
 
 /// The driver does not ask for serde. So the types of the built-in workloads are saved as they serialize, and any other as its
 /// `Debug` form.
-fn json<T: Any + Debug>(value: &T) -> Value {
-    serialized(value).unwrap_or_else(|| format!("{value:?}").into())
+fn json(value: &Boxed) -> Value {
+    serialized(value.any()).unwrap_or_else(|| format!("{value:?}").into())
 }
 
 fn serialized(value: &dyn Any) -> Option<Value> {

@@ -2,6 +2,7 @@
 //!
 //! A stall is only suspected here, because being sure takes seconds. The last one is confirmed before it is reported.
 
+use super::erased::Boxed;
 use super::admission::Admission;
 use super::checking::{Checker, Effort, Failed};
 use super::generating::{Draft, Entry, Rules};
@@ -69,7 +70,7 @@ pub(super) struct Shrinker<'a, S: SequentialSpec> {
     pub(super) progress: &'a dyn Fn(usize, Duration),
 }
 
-impl<S: SequentialSpec> Shrinker<'_, S> {
+impl<S: SequentialSpec<Op = Boxed>> Shrinker<'_, S> {
     /// The failure of the smallest scenario found, and why shrinking ended early, if it did.
     pub(super) fn shrink(
         &self,
@@ -134,7 +135,7 @@ struct Shrinking<'a, S: SequentialSpec> {
     ended: Option<&'static str>,
 }
 
-impl<S: SequentialSpec> Shrinking<'_, S> {
+impl<S: SequentialSpec<Op = Boxed>> Shrinking<'_, S> {
     /// The failure of the draft.
     fn last(&self) -> &Failed<S> {
         self.unproven.as_ref().or(self.suspected.as_ref()).unwrap_or(&self.certain)

@@ -3,13 +3,13 @@
 //! Operations are written from their `Debug` forms. That is exact for the specs of this crate, and for derived forms of plain data.
 
 use super::scenario::{Phase, Scenario};
-use std::any::type_name;
-use std::fmt::{Debug, Write};
+use super::erased::Boxed;
+use std::fmt::Write;
 
 /// A call of `Driver::scenario`, indented for a message. It needs no import but that of the user's own types.
-pub(super) fn scenario<Op: Debug>(scenario: &Scenario<Op>) -> String {
+pub(super) fn scenario(scenario: &Scenario<Boxed>) -> String {
     let mut code = String::from("    .scenario({\n");
-    if let Some(name) = built_in_enum::<Op>() {
+    if let Some(name) = scenario.steps.first().and_then(|step| built_in_enum(&step.op)) {
         _ = writeln!(code, "        use tribunal::spec::{name}::*;");
     }
 
@@ -28,24 +28,24 @@ pub(super) fn scenario<Op: Debug>(scenario: &Scenario<Op>) -> String {
 }
 
 /// The name of a type, without its path and its parameters.
-fn short_name<Op>() -> &'static str {
-    let path = type_name::<Op>().split('<').next().unwrap_or_default();
+fn short_name(op: &Boxed) -> &'static str {
+    let path = op.type_name().split('<').next().unwrap_or_default();
     path.rsplit("::").next().unwrap_or_default()
 }
 
-fn built_in_enum<Op>() -> Option<&'static str> {
-    Some(short_name::<Op>())
-        .filter(|name| type_name::<Op>().starts_with("tribunal::spec::") && name.ends_with("Op"))
+fn built_in_enum(op: &Boxed) -> Option<&'static str> {
+    Some(short_name(op))
+        .filter(|name| op.type_name().starts_with("tribunal::spec::") && name.ends_with("Op"))
 }
 
-fn operation<Op: Debug>(op: &Op) -> String {
-    let name = short_name::<Op>();
+fn operation(op: &Boxed) -> String {
+    let name = short_name(op);
     // The flag asks the operations of this crate for their long forms.
     let text = with_conversions(&format!("{op:-?}"));
 
     let first_word = text.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();
     let is_variant = first_word.starts_with(char::is_uppercase) && first_word != name;
-    if is_variant && built_in_enum::<Op>().is_none() { format!("{name}::{text}") } else { text }
+    if is_variant && built_in_enum(op).is_none() { format!("{name}::{text}") } else { text }
 }
 
 /// Adds `.into()` to each string and list, because `Debug` does not tell a `String` from a `&str`, or a `Vec` from an array.

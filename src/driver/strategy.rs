@@ -1,5 +1,7 @@
 //! Operations from a proptest strategy.
 
+use super::erased::Boxed;
+use crate::spec::SpecValue;
 use super::Driver;
 use super::generating::Drawn;
 use crate::SequentialSpec;
@@ -19,7 +21,7 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
             let mut runner =
                 TestRunner::new_with_rng(Config { failure_persistence: None, ..Config::default() }, random);
 
-            let draw = |_| -> Box<dyn Drawn<S::Op>> {
+            let draw = |_| -> Box<dyn Drawn<Boxed>> {
                 Box::new(Tree(
                     strategy
                         .new_tree(&mut runner)
@@ -33,9 +35,9 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
 
 struct Tree<T>(T);
 
-impl<T: ValueTree> Drawn<T::Value> for Tree<T> {
-    fn current(&self) -> T::Value {
-        self.0.current()
+impl<T: ValueTree<Value: SpecValue + 'static>> Drawn<Boxed> for Tree<T> {
+    fn current(&self) -> Boxed {
+        Boxed::new(self.0.current())
     }
 
     fn simplify(&mut self) -> bool {

@@ -88,7 +88,7 @@ where
         let hired = Hired(Arc::new(Crew::new(job.scenario, objects, self.cores, job.can_wait)));
         for (index, handles) in handles.into_iter().enumerate() {
             let (crew, seed) = (Arc::clone(&hired.0), job.seed.rotate_left(32).wrapping_add(index as u64));
-            std::thread::spawn(move || crew.work(index, handles, seed));
+            spawn_boxed(Box::new(move || crew.work(index, handles, seed)));
         }
         hired
     }
@@ -176,6 +176,11 @@ where
     fn patience(&self) -> Duration {
         self.hang.unwrap_or_default().max(HANG)
     }
+}
+
+/// The code for a thread is long, and would be compiled again for each spec.
+fn spawn_boxed(work: Box<dyn FnOnce() + Send>) {
+    std::thread::spawn(work);
 }
 
 fn unfinished<Ret>(run: Run<Ret>, stop: Stop, left_behind: usize) -> Batch<Ret> {

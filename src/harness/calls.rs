@@ -3,13 +3,15 @@
 use crate::checker::history::OperationLevel;
 use crate::{Call, CallCrash, Outcome, SequentialSpec};
 use std::fmt;
-use std::ops::{Bound, RangeBounds};
+use super::context::{Annotation, Context};
+use crate::checker::engine::{Recording, with_recording};
 use tribunal_base::sort::Sort;
 
 /// A call and its version: its position in the order, as the system reports it.
 pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>, Option<i64>);
 
-/// The calls that the clients of a system made, with their results, sorted by start time.
+/// The calls that the clients of a system made, with their results, sorted by start time. Those of a
+/// [`Log`](crate::Log) stay in the order in which they were invoked.
 ///
 /// # Examples
 /// ```
@@ -24,87 +26,70 @@ pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as Sequential
 /// ```
 pub struct Calls<S: SequentialSpec> {
     pub(super) calls: Vec<Call<S::Op, S::Ret>>,
-    /// The version of each call. Empty if the system reports none.
-    pub(super) versions: Vec<Option<i64>>,
-    /// The consistency level that each call requested. Empty if all requested linearizable.
-    pub(super) levels: Vec<OperationLevel>,
-    pub(super) annotations: Vec<Annotation>,
-    pub(super) crashes: Vec<CallCrash>,
-    pub(super) warnings: Vec<String>,
-}
-
-/// A remark about a span of time: a partition, a crash, a change of leader.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub struct Annotation {
-    /// The remark.
-    pub text: String,
-    /// When it began, on the recorder's clock.
-    pub start: i64,
-    /// When it ended, or `None` if it did not end.
-    pub end: Option<i64>,
-}
-
-impl Annotation {
-    pub(super) fn new(text: &str, span: &impl RangeBounds<i64>) -> Self {
-        let start = match span.start_bound() {
-            Bound::Included(&start) => start,
-            Bound::Excluded(&start) => start.saturating_add(1),
-            Bound::Unbounded => 0,
-        };
-        let end = match span.end_bound() {
-            Bound::Included(&end) => Some(end),
-            Bound::Excluded(&end) => Some(end.saturating_sub(1).max(start)),
-            Bound::Unbounded => None,
-        };
-        Self { text: text.into(), start, end }
-    }
+    pub(crate) context: Context,
 }
 
 impl<S: SequentialSpec> Calls<S> {
     /// Calls that were recorded by other means; sorts them by start.
     #[must_use]
     pub fn new(calls: Vec<Call<S::Op, S::Ret>>) -> Self {
-        Self::versioned(calls.into_iter().map(|call| (call, None)).collect())
+        Self::sorted(calls, Context::default())
+    }
+
+    pub(super) fn sorted(mut calls: Vec<Call<S::Op, S::Ret>>, context: Context) -> Self {
+        calls.sort_by_rank_of(|call| call.start);
+        Self { calls, context }
     }
 
     /// Calls that were recorded by other means, with the versions that the system reported. See [`ok_at`](crate::Pending::ok_at).
     #[must_use]
-    pub fn versioned(mut calls: Vec<Versioned<S>>) -> Self {
-        calls.sort_by_rank_of(|(call, _)| call.start);
-        let (calls, mut versions): (Vec<_>, Vec<_>) = calls.into_iter().unzip();
-        if versions.iter().all(Option::is_none) {
-            versions = Vec::new();
-        }
-        let (annotations, crashes, warnings) = (Vec::new(), Vec::new(), Vec::new());
-        Self { calls, versions, levels: Vec::new(), annotations, crashes, warnings }
+    pub fn versioned(calls: Vec<Versioned<S>>) -> Self {
+        let mut context = Context::default();
+        context.set_details(calls.iter().map(|(call, version)| (call.start, *version, OperationLevel::default())).collect());
+        Self::sorted(calls.into_iter().map(|(call, _)| call).collect(), context)
+    }
+
+    /// Gives `work` the calls and their spec without their types.
+    pub(crate) fn erased<T>(&self, spec: &S, work: impl FnOnce(Recording<'_>) -> T) -> T {
+        with_recording(spec, &self.calls, &self.context.features, work)
+    }
+
+    /// The name of a call's process, if it was a [session](crate::Recorder::session) or a client of a [`Log`](crate::Log).
+    #[must_use]
+    pub fn name(&self, process: u64) -> Option<&str> {
+        self.context.features.names.get(&process).map(String::as_str)
     }
 
     /// The version of a call: its position in the order, as the system reports it.
     #[must_use]
     pub fn version(&self, call: usize) -> Option<i64> {
-        self.versions.get(call).copied().flatten()
+        self.context.version(call)
     }
 
     /// Sets the consistency level that each call requested, in the order of the calls. Calls without an entry are linearizable.
     /// See [`at`](crate::Pending::at).
     #[must_use]
-    pub fn with_levels(self, levels: Vec<OperationLevel>) -> Self {
-        let is_weak = levels.iter().any(|&level| level != OperationLevel::Linearizable);
-        Self { levels: if is_weak { levels } else { Vec::new() }, ..self }
+    pub fn with_levels(mut self, levels: Vec<OperationLevel>) -> Self {
+        self.context.set_levels(levels);
+        self
     }
 
     /// The consistency level that a call requested.
     #[must_use]
     pub fn level(&self, call: usize) -> OperationLevel {
-        self.levels.get(call).copied().unwrap_or_default()
+        self.context.level(call)
     }
 
-    /// Sets the crashes of the system, for the models of systems that crash.
+    /// Sets the crashes of the system, for the models of systems that crash. A crash has only a time, so the order of a
+    /// [`Log`](crate::Log) then breaks no ties.
     #[must_use]
-    pub fn with_crashes(self, mut crashes: Vec<CallCrash>) -> Self {
+    pub fn with_crashes(mut self, mut crashes: Vec<CallCrash>) -> Self {
         crashes.sort_by_rank_of(|crash| crash.time);
-        Self { crashes, ..self }
+        if !crashes.is_empty() {
+            self.context.features.places.clear();
+        }
+        self.context.features.crashes = crashes;
+        self
     }
 
     /// The crashes, by time.
@@ -127,20 +112,20 @@ impl<S: SequentialSpec> Calls<S> {
     /// ```
     #[must_use]
     pub fn crashes(&self) -> &[CallCrash] {
-        &self.crashes
+        &self.context.features.crashes
     }
 
     /// The events around the calls, sorted by start time.
     #[must_use]
     pub fn annotations(&self) -> &[Annotation] {
-        &self.annotations
+        &self.context.annotations
     }
 
     /// Warnings for the reader of the verdict, such as a truncated last line that was ignored, or a file that could not be
     /// written.
     #[must_use]
     pub fn warnings(&self) -> &[String] {
-        &self.warnings
+        &self.context.warnings
     }
 
     /// The number of calls with each outcome: ok, failed, unknown.
@@ -161,14 +146,7 @@ impl<S: SequentialSpec> std::ops::Deref for Calls<S> {
 
 impl<S: SequentialSpec> Clone for Calls<S> {
     fn clone(&self) -> Self {
-        Self {
-            calls: self.calls.clone(),
-            versions: self.versions.clone(),
-            levels: self.levels.clone(),
-            annotations: self.annotations.clone(),
-            crashes: self.crashes.clone(),
-            warnings: self.warnings.clone(),
-        }
+        Self { calls: self.calls.clone(), context: self.context.clone() }
     }
 }
 
@@ -176,12 +154,12 @@ impl<S: SequentialSpec> PartialEq for Calls<S> {
     /// Compares everything that was recorded, except the time at which a call without an answer was given up.
     fn eq(&self, other: &Self) -> bool {
         let is_same = |(a, b): (&Call<_, _>, &Call<_, _>)| {
-            a == b || a.outcome == Outcome::Info && *a == Call { end: a.end, ..b.clone() }
+            let end = if a.outcome == Outcome::Info { a.end } else { b.end };
+            self.context.process(a.process) == other.context.process(b.process) && *a == Call { process: a.process, end, ..b.clone() }
         };
         self.calls.len() == other.calls.len()
             && self.calls.iter().zip(&other.calls).all(is_same)
-            && (&self.versions, &self.levels) == (&other.versions, &other.levels)
-            && (&self.annotations, &self.crashes) == (&other.annotations, &other.crashes)
+            && self.context.is_like(&other.context)
     }
 }
 
@@ -189,11 +167,7 @@ impl<S: SequentialSpec> fmt::Debug for Calls<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Calls")
             .field("calls", &self.calls)
-            .field("versions", &self.versions)
-            .field("levels", &self.levels)
-            .field("crashes", &self.crashes)
-            .field("annotations", &self.annotations)
-            .field("warnings", &self.warnings)
+.field("context", &self.context)
             .finish()
     }
 }

@@ -6,7 +6,8 @@
 //! the slots up to the first empty one. Nothing is ever moved.
 
 use crate::checker::history::OperationLevel;
-use crate::{Outcome, SequentialSpec};
+use super::context::Detail;
+use crate::{Call, Outcome, SequentialSpec};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The sizes of a client's first chunk, and of its largest.
@@ -50,6 +51,26 @@ impl<S: SequentialSpec> Lane<S> {
     pub(super) fn chunk(&self, index: usize) -> Option<Chunk<S>> {
         self.chunks.lock().unwrap_or_else(PoisonError::into_inner).get(index).cloned()
     }
+
+    /// Adds the calls that began before `cut`. Those that had no answer by then are of unknown outcome.
+    pub(super) fn copy_before(&self, cut: i64, calls: &mut Vec<Call<S::Op, S::Ret>>, details: &mut Vec<Detail>) {
+        for index in 0.. {
+            let Some(chunk) = self.chunk(index) else { return };
+            for slot in &*chunk {
+                let (process, op, start) = match slot.invoked.get() {
+                    Some(call) if call.start < cut => (call.process, call.op.clone(), call.start),
+                    _ => return,
+                };
+
+                let (ret, outcome, end, version, level) = match slot.answered.get() {
+                    Some(&Answered { outcome, ref ret, end, version, level }) if end < cut => (ret.clone(), outcome, end, version, level),
+                    _ => (None, Outcome::Info, start, None, OperationLevel::Linearizable),
+                };
+                calls.push(Call { process, op, ret, outcome, start, end });
+                details.push((start, version, level));
+            }
+        }
+    }
 }
 
 /// The client's end of a lane.
@@ -60,7 +81,11 @@ pub(super) struct Writer<S: SequentialSpec> {
 }
 
 fn slots<S: SequentialSpec>(length: usize) -> Chunk<S> {
-    (0..length).map(|_| Slot { invoked: OnceLock::new(), answered: OnceLock::new() }).collect()
+    let mut slots = Vec::with_capacity(length);
+    for _ in 0..length {
+        slots.push(Slot { invoked: OnceLock::new(), answered: OnceLock::new() });
+    }
+    slots.into()
 }
 
 impl<S: SequentialSpec> Writer<S> {

@@ -19,6 +19,12 @@ pub(crate) struct Violation {
     pub(super) explanation: Explanation,
 }
 
+impl Finding {
+    pub(super) fn into_failure(self) -> Failure {
+        self.failure
+    }
+}
+
 impl From<Failure> for Finding {
     fn from(failure: Failure) -> Self {
         Self { failure, violation: None }

@@ -1,53 +1,19 @@
-//! Checks what a test recorded.
+//! Holds the pipeline's report to what a test requires.
 
 use super::calls::Calls;
-use super::finding::Finding;
+use super::context::Context;
+use super::entry::{on_own_thread, report};
+use super::finding::{Finding, Violation};
 use super::replay::Evidence;
 use super::statistics::Census;
 use super::trial::{Failure, Passed, Place, Trial};
-use super::{SavedSpec, message, registers};
-use crate::checker::engine::{
-    Attempts, CallFeatures, CallPlan, calls_after, check_calls_after, settle_calls,
-};
-use crate::{CallError, Limits, Model, OpId, Refutation, SequentialSpec, Verdict, Witness, check_calls};
-use tribunal_base::threads::on_large_stack;
-use tribunal_explain::make::{ExplainedCalls, explain_calls, explain_clash, printed};
-use tribunal_pipeline::Unpaired;
-
-fn plan<S: SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> CallPlan {
-    let features = CallFeatures { crashes: &calls.crashes, levels: &calls.levels, versions: &calls.versions };
-    CallPlan::new(spec, calls, features, model)
-}
-
-/// The engine's verdict on recorded calls, with their levels, versions and crashes.
-pub(crate) fn verdict<S: SequentialSpec>(
-    calls: &Calls<S>,
-    spec: &S,
-    model: Model,
-    limits: &Limits,
-) -> Result<Verdict, CallError> {
-    on_large_stack(|| match plan(calls, spec, model) {
-        CallPlan::Search | CallPlan::BuiltIn | CallPlan::CutOff => {
-            check_calls_after(spec, calls, calls.crashes(), model, limits)
-        }
-        CallPlan::Registers => {
-            let trial = Trial::new().limits(limits.clone());
-            Ok(registers::judge(&trial, calls, spec, model)?.judgement.verdict)
-        }
-        CallPlan::Versioned => match settle_calls(spec, calls, &calls.versions, false).transpose() {
-            Ok(settled) => check_calls(spec, settled.as_deref().unwrap_or(calls), model, limits),
-            Err(clash) => Ok(Verdict::Violated(Refutation::Versions {
-                operations: clash.calls.into_iter().map(OpId::from_index).collect(),
-                revision: -1,
-                text: clash.text.into(),
-            })),
-        },
-    })
-}
-
-fn violated<S: SequentialSpec>(calls: &Calls<S>, model: Model, explained: ExplainedCalls) -> Finding {
-    message::violation(calls, model, explained.outline, explained.explanation)
-}
+use super::{SavedSpec, message};
+use crate::checker::engine::{Recording, require_synchronisation};
+use crate::report::{Note, ProblemKind};
+use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
+use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
+use tribunal_checker::history::units::Length;
+use tribunal_report::{Answer, Outcome};
 
 impl Trial {
     /// Checks a history; nothing is written anywhere.
@@ -56,23 +22,18 @@ impl Trial {
     /// If it violates the model, cannot be checked, reaches a limit, or proves too little.
     ///
     /// # Complexity
-    /// The same as [`check_calls`]. Explaining a violation may take more checks, within a budget of steps.
+    /// The same as [`Check::calls`](crate::Check::calls). Explaining a violation may take more checks, within a budget of steps.
     pub fn check<S: SequentialSpec>(
         &self,
         calls: &Calls<S>,
         spec: &S,
         model: Model,
     ) -> Result<Passed, Failure> {
-        self.examine(calls, spec, model).map_err(|finding| finding.failure)
+        self.examine(calls, spec, model).map_err(Finding::into_failure)
     }
 
-    pub(crate) fn examine<S: SequentialSpec>(
-        &self,
-        calls: &Calls<S>,
-        spec: &S,
-        model: Model,
-    ) -> Result<Passed, Finding> {
-        on_large_stack(|| self.judge_here(calls, spec, model))
+    fn examine<S: SequentialSpec>(&self, calls: &Calls<S>, spec: &S, model: Model) -> Result<Passed, Finding> {
+        calls.erased(spec, |recording| self.examine_erased(recording, &calls.context, model))
     }
 
     /// The same as [`check`](Self::check).
@@ -88,101 +49,68 @@ impl Trial {
         self.check(calls, spec, model)
     }
 
-    fn judge_here<S: SequentialSpec>(
-        &self,
-        calls: &Calls<S>,
-        spec: &S,
-        model: Model,
-    ) -> Result<Passed, Finding> {
-        let plan = plan(calls, spec, model);
-        if plan != CallPlan::CutOff {
-            return self.judge_calls(calls, spec, model, plan);
-        }
+    fn examine_erased(&self, mut recording: Recording<'_>, context: &Context, model: Model) -> Result<Passed, Finding> {
+        on_own_thread(recording.calls.len(), || {
+            let (verdict, outcome, telling) = self.verdict(&mut recording, context, model)?;
+            let census = Census { telling, ..Census::of_recording(&recording) };
 
-        let after = Calls {
-            calls: calls_after(spec, calls, calls.crashes(), model),
-            versions: Vec::new(),
-            levels: Vec::new(),
-            annotations: calls.annotations.clone(),
-            crashes: calls.crashes.clone(),
-            warnings: Vec::new(),
-        };
-        let spec = Attempts(spec);
-        let mut passed = self.judge_calls(&after, &spec, model, CallPlan::Search)?;
-        if let Verdict::Consistent(Witness::View(view)) = &mut passed.verdict {
-            *view = spec.happened(&after, view);
-        }
-        Ok(passed)
+            let mut lacking = self.require.for_model(model).lacking(&census);
+            if self.require.telling > 0 && census.operations > 0 {
+                require_pair(&outcome)?;
+                if outcome.vacuous && (telling != Some(0) || !model.is_one_view()) {
+                    lacking.push(why_vacuous(&outcome));
+                }
+            }
+            if !lacking.is_empty() {
+                return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
+            }
+            Ok(Passed { verdict, census, notes: outcome.notes.iter().map(Note::to_string).collect() })
+        })
     }
 
-    /// Checks calls. The model decides how to treat calls that a crash cut off.
-    fn judge_calls<S: SequentialSpec>(
-        &self,
-        calls: &Calls<S>,
-        spec: &S,
-        model: Model,
-        plan: CallPlan,
-    ) -> Result<Passed, Finding> {
-        // Order the calls by their versions, if every call has one.
-        let settled = match plan == CallPlan::Versioned {
-            true => settle_calls(spec, calls, &calls.versions, self.sparse_versions),
-            false => None,
-        };
-        let settled = settled.transpose().map_err(|clash| {
-            violated(calls, Model::Linearizable, explain_clash(&printed(calls), &calls.versions, &clash))
-        })?;
-        let judged = settled.as_deref().unwrap_or(calls);
-        let registers = match plan {
-            CallPlan::Registers => registers::judge(self, calls, spec, model).map(Some),
-            CallPlan::BuiltIn => registers::judge_built_in(self, calls, spec, model),
-            _ => Ok(None),
-        };
-        let registers = registers.map_err(Failure::Malformed)?;
-        let verdict = match &registers {
-            Some(registers) => registers.judgement.verdict.clone(),
-            None => check_calls(spec, judged, model, &self.limits).map_err(Failure::Malformed)?,
-        };
-        let mut census = Census::of(calls, spec);
-        match (&verdict, &registers) {
-            // For registers, the state is reported as the program reports it.
-            (Verdict::Violated(_), None)
-                if spec.registers(&[]).is_some()
-                    && let Ok(told) = registers::judge(self, calls, spec, model)
-                    && let Verdict::Violated(refutation) = &told.judgement.verdict =>
-            {
-                return Err(told.violation(self, spec, calls, told.judgement.model, refutation));
-            }
-            (Verdict::Violated(refutation), None) => {
-                return Err(violated(calls, model, explain_calls(spec, model, calls, judged, refutation)));
-            }
-            (Verdict::Violated(refutation), Some(judged)) => {
-                return Err(judged.violation(self, spec, calls, judged.judgement.model, refutation));
-            }
-            (Verdict::Unknown(unknown), _) if !self.allow_unknown => {
-                return Err(
-                    Failure::Unknown { message: message::unknown(calls.len(), model, unknown) }.into()
-                );
-            }
-            (Verdict::Consistent(Witness::View(view)), None) => census.tell(calls, spec, view),
-            (Verdict::Consistent(_), Some(judged)) => census.telling = Some(judged.telling()),
-            _ => {}
+    /// Checks one run of a driver, which need not prove anything by itself.
+    pub(crate) fn examine_run(&self, mut recording: Recording<'_>, model: Model) -> Result<(), Finding> {
+        let (_, outcome, _) = self.verdict(&mut recording, &Context::default(), model)?;
+        outcome.problems.first().map_or(Ok(()), |pair| Err(Failure::Violated { message: pair.message.clone() }.into()))
+    }
+
+    /// A verdict that may pass, with its result and the number of telling calls.
+    fn verdict(&self, recording: &mut Recording<'_>, context: &Context, model: Model) -> Result<(Verdict, Outcome, Option<usize>), Finding> {
+        let mut pipeline = Pipeline::new(Question::Models(vec![model]));
+        pipeline.witnesses_up_to = Some(usize::MAX);
+        pipeline.settle = Length::Ticks(self.settle);
+        pipeline.reader.guards.clone_from(&self.guards);
+        recording.has_sparse_versions = self.sparse_versions;
+
+        let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) = report(pipeline, recording, context, &self.limits);
+        if let Some(error) = error.or_else(|| require_synchronisation(history.as_ref()?, model).err()) {
+            return Err(Failure::Malformed(error).into());
         }
 
-        let must_tell = registers.as_ref().filter(|_| self.require.telling > 0 && !calls.is_empty());
-        if let Some(finding) = must_tell.and_then(|judged| judged.without_pair(self, spec, calls)) {
-            return Err(finding);
-        }
-        let mut lacking = self.require.for_model(model).lacking(&census);
-        if let Some(judged) = must_tell.filter(|judged| judged.judgement.vacuous) {
-            lacking.push(judged.nothing_to_judge().into());
-        }
-        if !lacking.is_empty() {
-            return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
-        }
-
-        let mut notes = registers.map_or(Vec::new(), |judged| judged.judgement.notes);
-        notes.extend(Unpaired::of(model).map(Unpaired::advice));
-        Ok(Passed { verdict, census, notes })
+        let mut outcome = outcomes.swap_remove(0);
+        let verdict = match &mut outcome.answer {
+            Answer::Consistent(witness) => Verdict::Consistent(std::mem::replace(witness, Witness::Omitted)),
+            // Only an empty history is inapplicable.
+            Answer::Inapplicable { .. } => Verdict::Consistent(Witness::View(Vec::new())),
+            Answer::Unknown { progress, .. } => {
+                let unknown = Unknown { reason: stop.unwrap_or(Stop::Interrupted), progress: progress.clone() };
+                if !self.allow_unknown {
+                    return Err(Failure::Unknown { message: message::unknown(recording.calls.len(), model, &unknown) }.into());
+                }
+                Verdict::Unknown(unknown)
+            }
+            Answer::Violated(_) => {
+                let (model, explanation) = (outcome.model, outcome.explanation.unwrap_or_default());
+                let history = history.expect("only a history can be violated");
+                let message = message::violation(recording, &context.annotations, model, &history, &explanation);
+                let violation = Some(Box::new(Violation { model, history, explanation }));
+                return Err(Finding { failure: Failure::Violated { message }, violation });
+            }
+            Answer::Error { message, .. } => {
+                return Err(Failure::Malformed(CallError::Check(CheckError::Definition(message.clone()))).into());
+            }
+        };
+        Ok((verdict, outcome, telling))
     }
 
     /// Checks a history. If the check fails, saves the history and panics. [`assert_consistent!`](crate::assert_consistent) does
@@ -195,9 +123,36 @@ impl Trial {
         match self.examine(calls, spec, model) {
             Ok(passed) => passed,
             Err(finding) => {
-                let message = Evidence::new(self, place).message(calls, &finding);
+                let message = Evidence::new(self, place).message(&calls.savable(), &finding);
                 panic!("{message}")
             }
         }
+    }
+}
+
+/// Refuses a pass of guarantees that show nothing without monotonic reads.
+fn require_pair(outcome: &Outcome) -> Result<(), Failure> {
+    let Some(unpaired) = Unpaired::of(outcome.model) else { return Ok(()) };
+    let mut message = format!("the history is {}, but that proves too little\n\n  {}\n", outcome.model, unpaired.advice());
+
+    match outcome.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
+        Some(pair) => message += &format!("\n  {}\n", pair.message.replace('\n', "\n  ")),
+        // A set without reads is vacuous too, but there the test can do more.
+        None if outcome.vacuous && outcome.spec == Some(SpecKind::Register) => {}
+        None => return Ok(()),
+    }
+    Err(Failure::Vacuous { message })
+}
+
+fn why_vacuous(outcome: &Outcome) -> String {
+    if let Some(Note::Unguarded(held)) = outcome.notes.iter().find(|note| matches!(note, Note::Unguarded(_))) {
+        return format!("no lock guards a key; name the guards with `Trial::guards({held:?})`");
+    }
+
+    match outcome.model {
+        Model::Eventual => {
+            "no read is final: none began after every write to its key had ended (let the system rest, and read again)".into()
+        }
+        _ => "the model forbids nothing that clients can see".into(),
     }
 }

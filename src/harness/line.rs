@@ -4,10 +4,8 @@
 //! The line is then in the native format. Any other operation is written as `"f":"call","op":…`. A result that is an object is
 //! added member by member. Any other result is `value`, or `ret` if the operation has a `value`.
 
-use super::SavedSpec;
-use super::chunk::Answered;
 use crate::checker::history::OperationLevel;
-use crate::{Call, Outcome, SequentialSpec};
+use crate::Outcome;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::fmt::Write as _;
@@ -35,13 +33,31 @@ const CALL: &str = "call";
 
 type Members = Map<String, Value>;
 
+/// An operation or a result of any type.
+pub(crate) trait Json {
+    fn json(&self) -> serde_json::Result<Value>;
+}
+
+impl<T: Serialize> Json for T {
+    fn json(&self) -> serde_json::Result<Value> {
+        serde_json::to_value(self)
+    }
+}
+
+/// How a call ended.
+pub(super) struct Answer<'a> {
+    pub(super) outcome: Outcome,
+    pub(super) ret: Option<&'a dyn Json>,
+    pub(super) end: i64,
+    pub(super) version: Option<i64>,
+    pub(super) level: OperationLevel,
+}
+
 /// The line of an invocation, in a file that declares versions.
-pub(super) fn invoked<S: SavedSpec>(
-    text: &mut Vec<u8>,
-    process: u64,
-    op: &S::Op,
-    time: i64,
-) -> Result<(), String> {
+pub(super) fn invoked(text: &mut Vec<u8>, process: &Value, op: &dyn Json, time: i64) -> Result<(), String> {
+    if process == "nemesis" {
+        return Err("a file takes the events of \"nemesis\" for faults; give the client another name".into());
+    }
     text.clear();
     _ = write!(text, "{{\"type\":\"invoke\",\"process\":{process}");
     members(text, &op_members(op, true)?);
@@ -50,12 +66,7 @@ pub(super) fn invoked<S: SavedSpec>(
 }
 
 /// The line of an answer, in a file that declares versions. It repeats the function and has the result.
-pub(super) fn answered<S: SavedSpec>(
-    text: &mut Vec<u8>,
-    process: u64,
-    op: &S::Op,
-    answer: &Answered<S>,
-) -> Result<(), String> {
+pub(super) fn answered(text: &mut Vec<u8>, process: &Value, op: &dyn Json, answer: &Answer<'_>) -> Result<(), String> {
     let op = op_members(op, true)?;
     text.clear();
     _ = write!(text, "{{\"type\":\"{}\",\"process\":{process}", answer.outcome.name());
@@ -63,7 +74,7 @@ pub(super) fn answered<S: SavedSpec>(
     if let Some(key) = op.get("key").filter(|_| !op.contains_key("op")) {
         _ = write!(text, ",\"key\":{key}");
     }
-    if let Some(ret) = answer.ret.as_ref().filter(|_| answer.outcome == Outcome::Ok) {
+    if let Some(ret) = answer.ret.filter(|_| answer.outcome == Outcome::Ok) {
         members(text, &ret_members(&op, ret, true)?);
     }
     if let Some(version) = answer.version {
@@ -82,31 +93,32 @@ fn level(level: OperationLevel) -> String {
 }
 
 /// The line of a whole call. `versions` and `levels` say whether the header declares them.
-pub(super) fn whole<S: SavedSpec>(
-    call: &Call<S::Op, S::Ret>,
-    version: Option<i64>,
+pub(super) fn whole(
+    process: &Value,
+    op: &dyn Json,
+    start: i64,
+    &Answer { outcome, ret, end, version, level }: &Answer<'_>,
     versions: bool,
-    level: OperationLevel,
     levels: bool,
 ) -> Result<String, String> {
-    let mut op = op_members(&call.op, versions)?;
+    let mut op = op_members(op, versions)?;
     if levels && op.contains_key(LEVEL) {
         op = as_a_whole(op.into());
     }
-    let mut text = format!("{{\"process\":{}", call.process).into_bytes();
+    let mut text = format!("{{\"process\":{process}").into_bytes();
     members(&mut text, &op);
-    if let Some(ret) = call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok) {
+    if let Some(ret) = ret.filter(|_| outcome == Outcome::Ok) {
         members(&mut text, &ret_members(&op, ret, versions)?);
     }
-    let mut rest = format!("{},\"start\":{}", self::level(level), call.start);
-    if call.outcome != Outcome::Info {
-        _ = write!(rest, ",\"end\":{}", call.end);
+    let mut rest = format!("{},\"start\":{start}", self::level(level));
+    if outcome != Outcome::Info {
+        _ = write!(rest, ",\"end\":{end}");
     }
     if let Some(version) = version {
         _ = write!(rest, ",\"{VERSION}\":{version}");
     }
-    if call.outcome != Outcome::Ok {
-        _ = write!(rest, ",\"outcome\":\"{}\"", call.outcome.name());
+    if outcome != Outcome::Ok {
+        _ = write!(rest, ",\"outcome\":\"{}\"", outcome.name());
     }
     let text = String::from_utf8(text).map_err(|error| error.to_string())?;
     Ok(format!("{text}{rest}}}\n"))
@@ -122,11 +134,11 @@ fn members(text: &mut Vec<u8>, members: &Members) {
     }
 }
 
-fn value(what: &str, of: &impl Serialize) -> Result<Value, String> {
-    serde_json::to_value(of).map_err(|error| format!("JSON has no form for {what}: {error}"))
+fn value(what: &str, of: &dyn Json) -> Result<Value, String> {
+    of.json().map_err(|error| format!("JSON has no form for {what}: {error}"))
 }
 
-fn op_members(op: &impl Serialize, versions: bool) -> Result<Members, String> {
+fn op_members(op: &dyn Json, versions: bool) -> Result<Members, String> {
     match value("an operation", op)? {
         Value::Object(members)
             if members.get("f").is_some_and(Value::is_string)
@@ -143,7 +155,7 @@ fn as_a_whole(op: Value) -> Members {
     Members::from_iter([("f".to_owned(), CALL.into()), ("op".to_owned(), op)])
 }
 
-fn ret_members(op: &Members, ret: &impl Serialize, versions: bool) -> Result<Members, String> {
+fn ret_members(op: &Members, ret: &dyn Json, versions: bool) -> Result<Members, String> {
     let one = |name: &str, value| Members::from_iter([(name.to_owned(), value)]);
     Ok(match value("a result", ret)? {
         ret if op.contains_key("op") => one("ret", ret),
@@ -159,12 +171,8 @@ fn ret_members(op: &Members, ret: &impl Serialize, versions: bool) -> Result<Mem
 }
 
 /// The operation that a line is about.
-pub(super) fn op<S: SavedSpec>(line: &Members) -> Result<S::Op, String> {
-    let op = match line.get("op") {
-        Some(op) => op.clone(),
-        None => Value::Object(line.clone()),
-    };
-    serde_json::from_value(op).map_err(|error| format!("no operation of {}: {error}", name::<S>()))
+pub(super) fn op(line: &Members) -> Value {
+    line.get("op").cloned().unwrap_or_else(|| Value::Object(line.clone()))
 }
 
 /// The version of a call, as the system reports it.
@@ -172,8 +180,9 @@ pub(super) fn version(line: &Members) -> Option<i64> {
     line.get(VERSION).and_then(Value::as_i64)
 }
 
-/// Reads the result of an operation from a line. `versions` says whether the header declares them.
-pub(super) fn ret<S: SavedSpec>(line: &Members, op: &S::Op, versions: bool) -> Result<S::Ret, String> {
+/// Reads the result of an operation from a line. `parse` makes a candidate the result, and returns how that would be written.
+/// `versions` says whether the header declares them.
+pub(super) fn ret(line: &Members, op: &Value, versions: bool, parse: &mut dyn FnMut(Value) -> Result<Value, String>) -> Result<(), String> {
     let op = match line.get("op") {
         Some(op) => as_a_whole(op.clone()),
         None => op_members(op, versions)?,
@@ -185,24 +194,12 @@ pub(super) fn ret<S: SavedSpec>(line: &Members, op: &S::Op, versions: bool) -> R
         .map(|(name, value)| (name.clone(), value.clone()))
         .collect();
     let own = rest.get("ret").or(rest.get("value")).cloned().unwrap_or(Value::Null);
-    let mut error = None;
-    let mut candidates = Vec::new();
-    for candidate in [Value::Object(rest.clone()), own] {
-        match serde_json::from_value::<S::Ret>(candidate) {
-            Ok(ret) => candidates.push(ret),
-            Err(why) => error = Some(why.to_string()),
-        }
-    }
-    // Prefer the candidate that would be written exactly like this.
-    let exact = candidates
-        .iter()
-        .position(|ret| ret_members(&op, ret, versions).is_ok_and(|members| members == rest));
-    if candidates.is_empty() {
-        return Err(format!("no result of {}: {}", name::<S>(), error.unwrap_or_default()));
-    }
-    Ok(candidates.swap_remove(exact.unwrap_or(0)))
-}
 
-fn name<S: SequentialSpec>() -> &'static str {
-    std::any::type_name::<S>()
+    // Prefer the candidate that would be written exactly like this.
+    let is_exact = |ret: &Value| ret_members(&op, ret, versions).is_ok_and(|members| members == rest);
+    match parse(Value::Object(rest.clone())) {
+        Err(_) => parse(own).map(drop),
+        Ok(ret) if is_exact(&ret) || parse(own).is_ok_and(|ret| is_exact(&ret)) => Ok(()),
+        Ok(_) => parse(Value::Object(rest.clone())).map(drop),
+    }
 }

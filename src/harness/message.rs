@@ -1,14 +1,12 @@
 //! The text of a violation: one sentence, a small picture, the calls, and how to see them again.
 
-use super::calls::{Annotation, Calls};
-use super::finding::{Finding, Violation};
+use super::context::Annotation;
+use crate::checker::engine::Recording;
 use super::statistics::Census;
-use super::trial::Failure;
-use crate::{History, Model, Outcome, SequentialSpec, Unknown};
+use crate::{History, Model, Outcome, Unknown};
 use std::fmt::Write as _;
-use tribunal_explain::make::{PrintedCall, printed};
 use tribunal_explain::{Explanation, call_text};
-use tribunal_report::{Look, draw, draw_proof, wrap};
+use tribunal_report::{Look, draw, draw_proof, who, wrap};
 
 /// The longest text of an operation or a result in the list.
 const LONG: usize = 200;
@@ -16,47 +14,35 @@ const LONG: usize = 200;
 /// The widest line of a paragraph.
 const WIDTH: usize = 100;
 
-/// Draws an explanation. `history` has the processes and times of the calls; without it there is no diagram.
-pub(super) fn violation<S: SequentialSpec>(
-    calls: &Calls<S>,
-    model: Model,
-    history: Option<History>,
-    explanation: Explanation,
-) -> Finding {
-    let message = text(&printed(calls), calls.annotations(), model, history.as_ref(), &explanation);
-    let violation = history.map(|history| Box::new(Violation { model, history, explanation }));
-    Finding { failure: Failure::Violated { message }, violation }
-}
-
-fn text(
-    calls: &[PrintedCall<'_>],
+/// Draws an explanation. `history` has the processes and times of the calls.
+pub(super) fn violation(
+    recording: &Recording<'_>,
     annotations: &[Annotation],
     model: Model,
-    history: Option<&History>,
+    history: &History,
     explanation: &Explanation,
 ) -> String {
     let mut message = format!("the history is not {model}: {}\n\n", explanation.headline());
 
-    if let Some(history) = history {
-        let look = Look { color: false, unicode: true, width: WIDTH };
-        if explanation.cycles().next().is_some() {
-            _ = writeln!(message, "{}\n", draw_proof(explanation, &look).join("\n"));
-        }
-        draw(history, explanation, &look).iter().for_each(|line| _ = writeln!(message, "{line}"));
-        message.push('\n');
+    let look = Look { color: false, unicode: true, width: WIDTH };
+    if explanation.cycles().next().is_some() {
+        _ = writeln!(message, "{}\n", draw_proof(explanation, &look).join("\n"));
     }
-    list(&mut message, calls, explanation);
+    if !explanation.operations.is_empty() {
+        _ = writeln!(message, "{}\n", draw(history, explanation, &look).join("\n"));
+    }
+    list(&mut message, recording, history, explanation);
 
     if !explanation.details.is_empty() {
         wrap(&explanation.more(), WIDTH - 2).iter().for_each(|line| _ = writeln!(message, "  {line}"));
     }
-    let others = calls.len() - explanation.operations.len();
+    let others = history.len() - explanation.operations.len();
     if explanation.complete && others > 0 {
         _ = writeln!(message, "  {}", others_do_not_matter(others));
     }
 
     let shown: Vec<usize> = explanation.operations.iter().map(|op| op.index()).collect();
-    around(&mut message, calls, annotations, &shown);
+    around(&mut message, recording, annotations, &shown);
     message
 }
 
@@ -101,11 +87,12 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
 }
 
 /// Lists the shown calls with their times, and what the wrong ones should have returned. Ends with an empty line.
-fn list(message: &mut String, calls: &[PrintedCall<'_>], explanation: &Explanation) {
+fn list(message: &mut String, recording: &Recording<'_>, history: &History, explanation: &Explanation) {
     for op in &explanation.operations {
-        let call = &calls[op.index()];
-        let end = if call.outcome == Outcome::Info { String::new() } else { call.end.to_string() };
-        _ = write!(message, "  #{op}  P{}  {}..{end}  {}", call.process, call.start, call_text(call, LONG));
+        let call = &recording.calls[op.index()];
+        let (who, start) = (who(history, *op), recording.time(call.start));
+        let end = if call.outcome == Outcome::Info { String::new() } else { recording.time(call.end).to_string() };
+        _ = write!(message, "  #{op}  {who}  {start}..{end}  {}", call_text(call, LONG));
 
         if explanation.guilty.contains(op) {
             _ = write!(message, "  ({})", explanation.remark());
@@ -116,7 +103,7 @@ fn list(message: &mut String, calls: &[PrintedCall<'_>], explanation: &Explanati
 }
 
 /// Lists the events around the calls that are shown.
-fn around(message: &mut String, calls: &[PrintedCall<'_>], annotations: &[Annotation], shown: &[usize]) {
+fn around(message: &mut String, Recording { calls, .. }: &Recording<'_>, annotations: &[Annotation], shown: &[usize]) {
     let start = shown.iter().map(|&at| calls[at].start).min().unwrap_or(0);
     let end = shown.iter().map(|&at| calls[at].end).max().unwrap_or(i64::MAX);
     for remark in annotations {

@@ -5,12 +5,14 @@ mod during;
 pub use during::During;
 
 use super::SavedSpec;
-use super::calls::{Annotation, Calls};
+use super::calls::Calls;
+use super::context::{Annotation, Context, Detail, Names};
+use serde_json::Value;
 use super::chunk::{Answered, Invoked, Lane, Writer};
 use super::clock::{Clock, Strict};
 use super::stream::{FileSink, Sink};
 use crate::checker::history::OperationLevel;
-use crate::{Call, CallCrash, Outcome, SequentialSpec};
+use crate::{CallCrash, Outcome, SequentialSpec};
 use std::fmt;
 use std::io;
 use std::ops::RangeBounds;
@@ -29,8 +31,8 @@ use tribunal_base::sort::Sort;
 /// - Take an operation's start **before** the request leaves and its end **after** the answer has come, from one monotonic clock.
 ///   Different processes may share a clock tick. A recorder does this for you, with one clock read and one atomic step.
 /// - A call without an answer (a timeout, a lost connection) is [`Outcome::Info`], and so is one that is dropped
-///   (a panic, a cancelled future): it may or may not have taken effect. Its
-///   process makes no more calls; go on with a new one. If the system crashed, say so ([`Recorder::crash`]): its clients
+///   (a panic, a cancelled future): it may or may not have taken effect. A [`session`](Self::session) keeps its order
+///   after it, and a [`client`](Self::client) goes on as a new process. If the system crashed, say so ([`Recorder::crash`]): its clients
 ///   go on. A call that certainly took no effect is [`Outcome::Fail`].
 /// - Write each value once where you can: that makes verdicts fast and violations plain.
 ///
@@ -67,8 +69,9 @@ pub(super) struct Shared<S: SequentialSpec> {
     clock: Strict,
     processes: AtomicU64,
     lanes: Mutex<Vec<Arc<Lane<S>>>>,
-    annotations: Mutex<Vec<Annotation>>,
-    crashes: Mutex<Vec<CallCrash>>,
+    names: Mutex<Names>,
+    /// It has the annotations and the crashes.
+    context: Mutex<Context>,
     /// The time of the last crash of the whole system.
     crashed: AtomicI64,
     sink: Option<Box<dyn Sink<S>>>,
@@ -84,11 +87,15 @@ impl<S: SequentialSpec> Shared<S> {
         self.clock.next()
     }
 
-    fn crashed(&self, crash: CallCrash) {
+    fn new_process(&self) -> u64 {
+        self.processes.fetch_add(1, Ordering::Relaxed)
+    }
+
+    fn crashed(&self, crash: CallCrash, who: Option<&Value>) {
         if let Some(sink) = &self.sink {
-            sink.crashed(crash);
+            sink.crashed(crash.time, who);
         }
-        locked(&self.crashes).push(crash);
+        locked(&self.context).features.crashes.push(crash);
     }
 
     pub(super) fn lane(&self, index: usize) -> Option<Arc<Lane<S>>> {
@@ -108,15 +115,39 @@ impl<S: SequentialSpec> Recorder<S> {
             clock: Strict::new(clock),
             processes: AtomicU64::new(0),
             lanes: Mutex::default(),
-            annotations: Mutex::default(),
-            crashes: Mutex::default(),
+            names: Mutex::default(), context: Mutex::default(),
             crashed: AtomicI64::new(i64::MIN),
             sink,
         };
         Self { shared: Arc::new(shared) }
     }
 
-    /// A handle for one client: a thread, a task, a connection.
+    /// A client that keeps its name and its order across timeouts. Use it for the models without real time, which know only that
+    /// order. The same name again continues the session, so its handles must not have calls in flight at the same time.
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
+    /// use tribunal::{Check, Model, Recorder};
+    ///
+    /// let recorder = Recorder::<Registers<String, u64>>::default();
+    /// let mut ann = recorder.session("ann");
+    /// ann.invoke(RegistersOp::write("x", 1)).ok(RegistersRet::Written);
+    /// ann.invoke(RegistersOp::read("y")).unknown();
+    /// ann.invoke(RegistersOp::read("x")).ok(RegistersRet::read(None));
+    ///
+    /// let report = Check::new(Model::READ_YOUR_WRITES).calls(&recorder.finish(), &Registers::new());
+    /// assert!(report.to_string().contains("ann read nothing from x"), "{report}");
+    /// ```
+    #[must_use]
+    pub fn session(&self, name: impl fmt::Display) -> Client<S> {
+        let name = name.to_string();
+        let process = locked(&self.shared.names).number(name.clone(), &|_| self.shared.new_process());
+        self.handle(process, Some(name), 0)
+    }
+
+    /// A handle for one client: a thread, a task, a connection. After a call of unknown outcome it is a new process, which is right
+    /// where a reconnect begins a new session.
     #[must_use]
     pub fn client(&self) -> Client<S> {
         self.client_with_capacity(0)
@@ -125,10 +156,13 @@ impl<S: SequentialSpec> Recorder<S> {
     /// A client with room for this many calls. It allocates only when there are more.
     #[must_use]
     pub fn client_with_capacity(&self, calls: usize) -> Client<S> {
+        self.handle(self.shared.new_process(), None, calls)
+    }
+
+    fn handle(&self, process: u64, name: Option<String>, calls: usize) -> Client<S> {
         let writer = Writer::new(calls);
         locked(&self.shared.lanes).push(Arc::clone(&writer.lane));
-        let process = self.shared.processes.fetch_add(1, Ordering::Relaxed);
-        Client { shared: Arc::clone(&self.shared), writer, process, given_up: None, text: Vec::new() }
+        Client { shared: Arc::clone(&self.shared), writer, process, name, given_up: None, text: Vec::new() }
     }
 
     /// The current time on the history's clock, for [`annotate`](Self::annotate).
@@ -143,7 +177,7 @@ impl<S: SequentialSpec> Recorder<S> {
         if let Some(sink) = &self.shared.sink {
             sink.annotated(&annotation);
         }
-        locked(&self.shared.annotations).push(annotation);
+        locked(&self.shared.context).annotations.push(annotation);
     }
 
     /// Records that the system crashed. Call this when it is dead and **before** it is started again. Calls that had not returned
@@ -152,7 +186,7 @@ impl<S: SequentialSpec> Recorder<S> {
     /// numbers. [`Calls::crashes`] has an example.
     pub fn crash(&self) {
         let time = self.shared.now();
-        self.shared.crashed(CallCrash { time, process: None });
+        self.shared.crashed(CallCrash { time, process: None }, None);
         self.shared.crashed.store(time, Ordering::Release);
     }
 
@@ -170,43 +204,31 @@ impl<S: SequentialSpec> Recorder<S> {
     pub fn finish(&self) -> Calls<S> {
         // A call that is not recorded yet takes effect after `cut`, so no call that returned before `cut` saw its effects.
         let cut = self.shared.now();
-        let lanes = locked(&self.shared.lanes).clone();
-        let (mut calls, mut levels) = (Vec::new(), Vec::new());
-        for lane in lanes {
-            for chunk in (0..).map_while(|index| lane.chunk(index)) {
-                let known = chunk.iter().map_while(|slot| Some((slot.invoked.get()?, slot.answered.get())));
-                calls.extend(known.filter(|(call, _)| call.start < cut).map(|(call, answer)| {
-                    let answer = answer.filter(|answer| answer.end < cut);
-                    let recorded = Call {
-                        process: call.process,
-                        op: call.op.clone(),
-                        ret: answer.and_then(|answer| answer.ret.clone()),
-                        outcome: answer.map_or(Outcome::Info, |answer| answer.outcome),
-                        start: call.start,
-                        end: answer.map_or(call.start, |answer| answer.end),
-                    };
-                    let level = answer.map_or(OperationLevel::Linearizable, |answer| answer.level);
-                    levels.push((call.start, level));
-                    (recorded, answer.and_then(|answer| answer.version))
-                }));
-            }
+        let (mut calls, mut details) = (Vec::new(), Vec::new());
+        for index in 0.. {
+            let Some(lane) = self.shared.lane(index) else { break };
+            lane.copy_before(cut, &mut calls, &mut details);
         }
-        // No two calls start at the same time.
-        levels.sort_by_rank_of(|&(start, _)| start);
-        let levels = levels.into_iter().map(|(_, level)| level).collect();
-        let mut history = Calls::versioned(calls).with_levels(levels);
-        history.annotations.clone_from(&locked(&self.shared.annotations));
-        history.annotations.sort_by_rank_of(|annotation| annotation.start);
-        let mut crashes = locked(&self.shared.crashes).clone();
-        crashes.retain(|crash| crash.time < cut);
-        let mut history = history.with_crashes(crashes);
-        history.warnings.extend(self.shared.sink.as_ref().and_then(|sink| sink.failure()));
-        history
+
+        let failure = if let Some(sink) = &self.shared.sink { sink.failure() } else { None };
+        Calls::sorted(calls, context_before(cut, &self.shared.context, &self.shared.names, details, failure))
     }
 
     pub(super) fn shared(&self) -> Arc<Shared<S>> {
         Arc::clone(&self.shared)
     }
+}
+
+fn context_before(cut: i64, context: &Mutex<Context>, names: &Mutex<Names>, details: Vec<Detail>, failure: Option<String>) -> Context {
+    let mut context = locked(context).clone();
+    context.set_details(details);
+    context.annotations.sort_by_rank_of(|annotation| annotation.start);
+    context.warnings.extend(failure);
+
+    context.features.names = locked(names).by_number();
+    context.features.crashes.retain(|crash| crash.time < cut);
+    context.features.crashes.sort_by_rank_of(|crash| crash.time);
+    context
 }
 
 impl<S: SavedSpec + 'static> Recorder<S> {
@@ -248,6 +270,8 @@ pub struct Client<S: SequentialSpec> {
     shared: Arc<Shared<S>>,
     writer: Writer<S>,
     process: u64,
+    /// Only a session has one.
+    name: Option<String>,
     /// After a call of unknown outcome: the process that made it, and the time. If a crash ended the call, the process comes
     /// back.
     given_up: Option<(u64, i64)>,
@@ -268,7 +292,7 @@ impl<S: SequentialSpec> Client<S> {
         }
         let call = Invoked { process: self.process, op, start: self.shared.now() };
         if let Some(sink) = &self.shared.sink {
-            sink.invoked(&mut self.text, call.process, &call.op, call.start);
+            sink.invoked(&self.who(), &mut self.text, &call.op, call.start);
         }
         self.writer.invoke(call);
         Pending { client: self, level: OperationLevel::Linearizable, answered: false }
@@ -291,23 +315,28 @@ impl<S: SequentialSpec> Client<S> {
     }
 
     /// The number of this client's process. It changes after a call of unknown outcome, which ends a process, and
-    /// changes back with the next call if it was a [crash](Recorder::crash) that ended it.
+    /// changes back with the next call if it was a [crash](Recorder::crash) that ended it. That of a session never changes.
     #[must_use]
     pub fn process(&self) -> u64 {
         self.process
+    }
+
+    /// Its process as a file has it.
+    fn who(&self) -> Value {
+        self.name.as_deref().map_or(self.process.into(), Value::from)
     }
 
     fn answer(&mut self, outcome: Outcome, ret: Option<S::Ret>, version: Option<i64>, level: OperationLevel) {
         let answer = Answered { outcome, ret, end: self.shared.now(), version, level };
         let slot = self.writer.last();
         if let (Some(sink), Some(call)) = (&self.shared.sink, slot.invoked.get()) {
-            sink.answered(&mut self.text, self.process, &call.op, &answer);
+            sink.answered(&self.who(), &mut self.text, &call.op, &answer);
         }
         let start = slot.invoked.get().map_or(answer.end, |call| call.start);
         _ = slot.answered.set(answer);
-        if outcome == Outcome::Info {
+        if outcome == Outcome::Info && self.name.is_none() {
             self.given_up = Some((self.process, start));
-            self.process = self.shared.processes.fetch_add(1, Ordering::Relaxed);
+            self.process = self.shared.new_process();
         }
     }
 }
@@ -378,7 +407,7 @@ impl<S: SequentialSpec> Pending<'_, S> {
     /// come back. The client continues and keeps its number.
     pub fn crash(mut self) {
         let (time, process) = (self.client.shared.now(), self.client.process);
-        self.client.shared.crashed(CallCrash { time, process: Some(process) });
+        self.client.shared.crashed(CallCrash { time, process: Some(process) }, Some(&self.client.who()));
         self.answer(Outcome::Info, None, None);
         self.client.given_up = None;
         self.client.process = process;

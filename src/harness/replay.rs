@@ -2,11 +2,10 @@
 
 use super::calls::Calls;
 use super::finding::{Finding, Violation};
-use super::saved::header;
+use super::saved::Savable;
+use super::context::Context;
 use super::trial::{Place, Trial};
-use super::{SavedSpec, line};
-use crate::checker::history::OperationLevel;
-use crate::spec::Plain;
+use super::SavedSpec;
 use crate::{Call, SequentialSpec};
 use serde_json::Value;
 use std::env;
@@ -32,16 +31,20 @@ const REPORT_DIR: &str = "TRIBUNAL_REPORT_DIR";
 #[track_caller]
 pub fn replay<S: SavedSpec>(spec: &S, place: &Place) -> Option<Calls<S>> {
     let _ = spec;
+    match Calls::open(path_to_replay(place)?) {
+        Ok(calls) => Some(calls),
+        Err(error) => panic!("{REPLAY}: {error}"),
+    }
+}
+
+fn path_to_replay(place: &Place) -> Option<PathBuf> {
     let path = PathBuf::from(env::var_os(REPLAY)?);
     let (own, other) = (test(place), saved_by(&path));
     if let Some(other) = other.filter(|other| *other != own) {
         eprintln!("{REPLAY}: {} is of {other}, not of {own}: the system runs", path.display());
         return None;
     }
-    match Calls::open(&path) {
-        Ok(calls) => Some(calls),
-        Err(error) => panic!("{REPLAY}: {error}"),
-    }
+    Some(path)
 }
 
 /// The name of the test that runs: libtest names its threads.
@@ -73,19 +76,19 @@ impl<'a> Evidence<'a> {
     }
 
     /// The whole message of a failure, once its evidence is saved.
-    pub(super) fn message<S: SavedSpec>(&self, calls: &Calls<S>, finding: &Finding) -> String {
+    pub(super) fn message(&self, calls: &Savable<'_>, finding: &Finding) -> String {
         let violation = finding.violation.as_deref();
         let mut message = finding.failure.to_string();
         if !message.ends_with('\n') {
             message.push('\n');
         }
-        calls.warnings().iter().for_each(|warning| _ = writeln!(message, "  warning: {warning}"));
+        calls.context.warnings.iter().for_each(|warning| _ = writeln!(message, "  warning: {warning}"));
         message.push('\n');
         if let Some(path) = env::var_os(REPLAY) {
             _ = writeln!(message, "  checked:   {} ({REPLAY})", Path::new(&path).display());
             return message;
         }
-        match self.save(calls, violation) {
+        match save(&self.directory.0, &test(self.place), calls, violation) {
             Ok(path) => {
                 let shown = path.display().to_string();
                 _ = writeln!(message, "  history:   {shown}");
@@ -109,15 +112,6 @@ impl<'a> Evidence<'a> {
         message
     }
 
-    fn save<S: SavedSpec>(&self, calls: &Calls<S>, violation: Option<&Violation>) -> io::Result<PathBuf> {
-        fs::create_dir_all(&self.directory.0)?;
-        let test = test(self.place);
-        let path = new_path(&self.directory.0, &test);
-        let mut file = io::BufWriter::new(File::create(&path)?);
-        calls.write(&mut file, Some((&test, violation)))?;
-        Ok(path)
-    }
-
     fn command(&self) -> String {
         let package = self.place.package;
         match std::thread::current().name() {
@@ -125,6 +119,13 @@ impl<'a> Evidence<'a> {
             _ => format!("cargo test -p {package}"),
         }
     }
+}
+
+fn save(directory: &Path, test: &str, calls: &Savable<'_>, violation: Option<&Violation>) -> io::Result<PathBuf> {
+    fs::create_dir_all(directory)?;
+    let path = new_path(directory, test);
+    calls.write(&mut io::BufWriter::new(File::create(&path)?), Some((test, violation)))?;
+    Ok(path)
 }
 
 /// Where evidence goes, and whether the user chose that.
@@ -168,18 +169,9 @@ pub(crate) fn save_run(trial: &Trial, spec: &str, calls: &[Call<Value, Value>], 
     let test = test(&Place { package: "", module: "driver" });
     let violation = finding.violation.as_deref();
     let (directory, _) = directory(trial);
-    let path = new_path(&directory, &test);
 
-    let whole =
-        |call| line::whole::<Plain<(), Value, Value>>(call, None, false, OperationLevel::default(), false);
-    let saved =
-        calls.iter().map(whole).collect::<Result<String, _>>().map_err(io::Error::other).and_then(|lines| {
-            fs::create_dir_all(&directory)?;
-            fs::write(&path, header(spec, Some((&test, violation)), false, false) + &lines)
-        });
-
-    match saved {
-        Ok(()) => {
+    match save(&directory, &test, &Savable::new(spec, calls, &Context::default()), violation) {
+        Ok(path) => {
             let page = violation.map(|violation| save_page(violation, &test, &path));
             format!("  history:   {}\n{}", path.display(), page.unwrap_or_default())
         }

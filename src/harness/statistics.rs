@@ -1,16 +1,11 @@
 //! What a history is made of, and whether it can prove anything.
-//!
-//! A history is *telling* as far as its results could have been wrong. A call is telling if the specification refuses its result
-//! in some state that the history went through. A write to a register is never telling, nor is a read if nothing was ever
-//! written. A read of a value that comes and goes is telling, and so is an acquire of a lock that is held at some time.
 
 use super::calls::Calls;
-use crate::{Call, OpId, Outcome, SequentialSpec};
+use crate::checker::engine::Recording;
+use crate::{Outcome, SequentialSpec};
 use std::cmp::Reverse;
-use std::collections::{BinaryHeap, HashMap, HashSet};
-
-/// How many states of each part are tried, and are followed at a time.
-const STATES: usize = 64;
+use std::collections::BinaryHeap;
+use tribunal_base::sort::Sort;
 
 /// Counts of a history.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
@@ -155,87 +150,30 @@ impl Census {
     /// O(n log n) for n calls.
     #[must_use]
     pub fn of<S: SequentialSpec>(calls: &Calls<S>, spec: &S) -> Self {
-        let [ok, failed, unknown] = calls.outcomes();
-        let parts = Parts::new(calls, spec);
-        let (mut keys, mut overlapping) = (HashSet::new(), 0);
-        let mut running: HashMap<u64, BinaryHeap<Reverse<i64>>> = HashMap::new();
-        for call in calls.iter().filter(|call| call.outcome != Outcome::Fail) {
-            let part = parts.of(&call.op);
-            keys.insert(part);
-            if call.outcome == Outcome::Ok {
-                let running = running.entry(part).or_default();
+        calls.erased(spec, |recording| Self::of_recording(&recording))
+    }
+
+    pub(super) fn of_recording(recording: &Recording<'_>) -> Self {
+        let calls = &recording.calls;
+        let [ok, failed, unknown] = [Outcome::Ok, Outcome::Fail, Outcome::Info]
+            .map(|outcome| calls.iter().filter(|call| call.outcome == outcome).count());
+        let mut census = Self { operations: calls.len(), ok, failed, unknown, ..Self::default() };
+
+        let mut by_part = Vec::from_iter(recording.parts().into_iter().zip(calls));
+        by_part.retain(|(_, call)| call.outcome != Outcome::Fail);
+        by_part.sort_by_rank_of(|&(part, call)| (part, call.start));
+
+        for part in by_part.chunk_by(|a, b| a.0 == b.0) {
+            census.keys += 1;
+            let mut running: BinaryHeap<Reverse<i64>> = BinaryHeap::new();
+            for (_, call) in part.iter().filter(|(_, call)| call.outcome == Outcome::Ok) {
                 while running.peek().is_some_and(|end| end.0 < call.start) {
                     running.pop();
                 }
-                overlapping += running.len();
+                census.overlapping += running.len();
                 running.push(Reverse(call.end));
             }
         }
-        let operations = calls.len();
-        Self { operations, ok, failed, unknown, keys: keys.len(), overlapping, telling: None }
-    }
-
-    /// Counts the telling calls by an order that explains the history.
-    pub(super) fn tell<S: SequentialSpec>(&mut self, calls: &Calls<S>, spec: &S, view: &[OpId]) {
-        let parts = Parts::new(calls, spec);
-        let mut by_part: HashMap<u64, View<'_, S>> = HashMap::new();
-        for op in view {
-            let call = &calls[op.index()];
-            by_part.entry(parts.of(&call.op)).or_default().push(call);
-        }
-        let telling = |view: &View<'_, S>| {
-            let visited = visited(spec, view);
-            let mut known: HashMap<(&S::Op, Option<&S::Ret>), bool> = HashMap::new();
-            let mut next = Vec::new();
-            let mut count = 0;
-            for call in view.iter().filter(|call| call.outcome == Outcome::Ok) {
-                let refused = known.entry((&call.op, call.ret.as_ref())).or_insert_with(|| {
-                    visited.iter().any(|state| {
-                        next.clear();
-                        spec.step(state, &call.op, call.ret.as_ref(), &mut next);
-                        next.is_empty()
-                    })
-                });
-                count += usize::from(*refused);
-            }
-            count
-        };
-        self.telling = Some(by_part.values().map(telling).sum());
-    }
-}
-
-/// The calls on one part, in an order that explains them.
-type View<'a, S> = Vec<&'a Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>>;
-
-/// Some of the states that a view goes through, the initial one first.
-fn visited<S: SequentialSpec>(spec: &S, view: &[&Call<S::Op, S::Ret>]) -> HashSet<S::State> {
-    let mut states = HashSet::from([spec.initial()]);
-    let mut visited = states.clone();
-    let mut next = Vec::new();
-    for call in view {
-        let ret = call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok);
-        states.iter().for_each(|state| spec.step(state, &call.op, ret, &mut next));
-        states = next.drain(..).take(STATES).collect();
-        visited.extend(states.iter().cloned());
-        if visited.len() >= STATES {
-            break;
-        }
-    }
-    visited
-}
-
-/// The parts of the object, if every call works on one.
-struct Parts<'a, S> {
-    spec: &'a S,
-    apart: bool,
-}
-
-impl<'a, S: SequentialSpec> Parts<'a, S> {
-    fn new(calls: &[Call<S::Op, S::Ret>], spec: &'a S) -> Self {
-        Self { spec, apart: calls.iter().all(|call| spec.partition(&call.op).is_some()) }
-    }
-
-    fn of(&self, op: &S::Op) -> u64 {
-        if self.apart { self.spec.partition(op).unwrap_or(0) } else { 0 }
+        census
     }
 }

@@ -5,10 +5,11 @@
 //! after the answer has come. A killed process loses nothing that was written. A call that was not written yet had done nothing,
 //! and an answer that was not written yet had not been passed on.
 
-use super::calls::Annotation;
+use super::context::Annotation;
 use super::chunk::Answered;
 use super::{SavedSpec, line, saved};
-use crate::{CallCrash, SequentialSpec};
+use crate::SequentialSpec;
+use serde_json::Value;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
@@ -16,13 +17,13 @@ use std::sync::OnceLock;
 
 /// Where events go besides memory. `text` is a buffer of the client's own.
 pub(super) trait Sink<S: SequentialSpec>: Send + Sync {
-    fn invoked(&self, text: &mut Vec<u8>, process: u64, op: &S::Op, time: i64);
+    fn invoked(&self, who: &Value, text: &mut Vec<u8>, op: &S::Op, time: i64);
 
-    fn answered(&self, text: &mut Vec<u8>, process: u64, op: &S::Op, answer: &Answered<S>);
+    fn answered(&self, who: &Value, text: &mut Vec<u8>, op: &S::Op, answer: &Answered<S>);
 
     fn annotated(&self, annotation: &Annotation);
 
-    fn crashed(&self, crash: CallCrash);
+    fn crashed(&self, time: i64, who: Option<&Value>);
 
     /// The first failure, as a warning.
     fn failure(&self) -> Option<String>;
@@ -60,22 +61,24 @@ impl FileSink {
 }
 
 impl<S: SavedSpec> Sink<S> for FileSink {
-    fn invoked(&self, text: &mut Vec<u8>, process: u64, op: &S::Op, time: i64) {
-        let done = line::invoked::<S>(text, process, op, time);
+    fn invoked(&self, who: &Value, text: &mut Vec<u8>, op: &S::Op, time: i64) {
+        let done = line::invoked(text, who, op, time);
         self.write(done.map(|()| text.as_slice()));
     }
 
-    fn answered(&self, text: &mut Vec<u8>, process: u64, op: &S::Op, answer: &Answered<S>) {
-        let done = line::answered::<S>(text, process, op, answer);
+    fn answered(&self, who: &Value, text: &mut Vec<u8>, op: &S::Op, answer: &Answered<S>) {
+        let &Answered { outcome, ref ret, end, version, level } = answer;
+        let ret = ret.as_ref().map(|ret| ret as &dyn line::Json);
+        let done = line::answered(text, who, op, &line::Answer { outcome, ret, end, version, level });
         self.write(done.map(|()| text.as_slice()));
     }
 
     fn annotated(&self, annotation: &Annotation) {
-        self.write(Ok(saved::annotation(annotation).as_bytes()));
+        self.write(Ok((annotation.line() + "\n").as_bytes()));
     }
 
-    fn crashed(&self, crash: CallCrash) {
-        self.write(Ok(saved::crash(crash).as_bytes()));
+    fn crashed(&self, time: i64, who: Option<&Value>) {
+        self.write(Ok(saved::crash(time, who).as_bytes()));
     }
 
     fn failure(&self) -> Option<String> {

@@ -1,5 +1,6 @@
 //! How a test checks a recorded history, and the result. Anything but a well-founded yes is a failure.
 
+use std::collections::BTreeMap;
 use super::statistics::{Census, Require};
 use crate::{CallError, Limits, Verdict};
 use std::path::PathBuf;
@@ -38,6 +39,7 @@ pub struct Trial {
     /// The directory for the histories of failures, with a report beside each. `None` means `TRIBUNAL_REPORT_DIR`. If that is not
     /// set either, there is no report, and histories go to the system's directory for temporary files.
     pub report_dir: Option<PathBuf>,
+    pub(super) guards: BTreeMap<String, String>,
 }
 
 /// A history that passed.
@@ -48,7 +50,7 @@ pub struct Passed {
     pub verdict: Verdict,
     /// The counts of the history.
     pub census: Census,
-    /// Notes about calls that the model cannot use and that were ignored.
+    /// The warnings and remarks of the report, such as that timeouts have split clients.
     pub notes: Vec<String>,
 }
 
@@ -96,7 +98,7 @@ impl Default for Trial {
             allow_unknown: false,
             settle: 0,
             sparse_versions: false,
-            report_dir: None,
+            report_dir: None, guards: BTreeMap::new(),
         }
     }
 }
@@ -108,10 +110,19 @@ impl Trial {
         Self::default()
     }
 
-    /// Sets the limits. `Limits::default()` has none.
+    /// Sets the limits. The limit on memory stays unless they name another. Only `Limits::default()` itself removes all.
     #[must_use]
     pub fn limits(self, limits: Limits) -> Self {
-        Self { limits, ..self }
+        let is_default = matches!(limits, Limits { timeout: None, memory: None, interrupt: None, threads: None });
+        let memory = limits.memory.or(self.limits.memory).filter(|_| !is_default);
+        Self { limits: Limits { memory, ..limits }, ..self }
+    }
+
+    /// Names the lock that guards each key, as [`Check::guards`](crate::Check::guards) does.
+    #[must_use]
+    pub fn guards(mut self, guards: impl IntoIterator<Item = (impl ToString, impl ToString)>) -> Self {
+        self.guards.extend(guards.into_iter().map(|(key, lock)| (key.to_string(), lock.to_string())));
+        self
     }
 
     /// Sets what the history must have.

@@ -3,7 +3,7 @@
 use super::{Note, Problem};
 use crate::{Certificate, History, Model, OpId, SpecKind, Witness};
 use std::fmt;
-use tribunal_report::{Answer, Outcome};
+use tribunal_report::{Answer, NOTHING, Outcome};
 
 /// What a check came to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -19,6 +19,15 @@ pub enum Verdict {
     Unknown,
     /// The input cannot be read, the model does not apply, or the verdict would rest on a guess about a field.
     Error,
+    /// In a profile: the model does not apply to this history.
+    Inapplicable,
+}
+
+/// Lets `verdict == tribunal::Verdict::Consistent` compile, although that variant of the engine's verdict holds a witness.
+impl<Consistent: Fn(Witness) -> crate::Verdict> PartialEq<Consistent> for Verdict {
+    fn eq(&self, _: &Consistent) -> bool {
+        matches!(self, Self::Consistent)
+    }
 }
 
 /// The result of one history and one model.
@@ -58,19 +67,26 @@ impl<'a> ModelResult<'a> {
     pub fn verdict(&self) -> Verdict {
         match self.outcome.answer {
             Answer::Consistent(_) if !self.outcome.vacuous => Verdict::Consistent,
-            // Outside a profile, only an empty history is inapplicable.
-            Answer::Consistent(_) | Answer::Inapplicable { .. } => Verdict::Vacuous,
+            Answer::Consistent(_) | Answer::Inapplicable { reason: NOTHING, .. } => Verdict::Vacuous,
+            Answer::Inapplicable { .. } => Verdict::Inapplicable,
             Answer::Violated(_) => Verdict::Violated,
             Answer::Unknown { .. } => Verdict::Unknown,
             Answer::Error { .. } => Verdict::Error,
         }
     }
 
-    /// The message of an error, or the limit of an unknown verdict, such as `timeout`, `memory` or `interrupted`.
+    /// In a profile: whether the model holds, and no other one that holds implies it.
+    #[must_use]
+    pub fn is_strongest(&self) -> bool {
+        self.outcome.standing.is_some_and(|standing| standing.strongest)
+    }
+
+    /// The message of an error, why a model does not apply, or the limit of an unknown verdict, such as `timeout`, `memory` or `interrupted`.
     #[must_use]
     pub fn reason(&self) -> Option<&'a str> {
         match &self.outcome.answer {
             Answer::Error { message, .. } => Some(message),
+            Answer::Inapplicable { reason, message } if *reason != NOTHING => Some(message),
             Answer::Unknown { reason, .. } => Some(reason),
             _ => None,
         }
@@ -151,7 +167,7 @@ impl<'a> Explanation<'a> {
         self.0.anomaly.as_deref()
     }
 
-    /// The few operations that matter, in the order of the input.
+    /// The few operations that matter, in the order of the input. For typed calls, `calls[id.index()]` is the call.
     #[must_use]
     pub fn operations(&self) -> &'a [OpId] {
         &self.0.operations

@@ -201,6 +201,10 @@ where
         matches!(op, RegistersOp::Read { .. }) || ret == Some(&RegistersRet::Cas { ok: false })
     }
 
+    fn is_only_registers(&self, _: &Self::Op, _: Option<&Self::Ret>) -> bool {
+        true
+    }
+
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {
         let calls = calls.iter().map(|&(op, ret)| match (op, ret) {
             (RegistersOp::Read { key }, Some(RegistersRet::Read { value })) => {

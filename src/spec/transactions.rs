@@ -181,12 +181,7 @@ where
 
     fn step(&self, state: &Self::State, op: &Self::Op, ret: Option<&Self::Ret>, next: &mut Vec<Self::State>) {
         let steps = ret.map_or(&op.steps, |ret| &ret.steps);
-        // An answer repeats the request.
-        let asked = |(asked, done): (&Step<K, V>, &Step<K, V>)| match (asked, done) {
-            (Step::Read { key, .. }, Step::Read { key: of, .. }) => key == of,
-            (asked, done) => asked == done,
-        };
-        if steps.len() != op.steps.len() || !op.steps.iter().zip(steps).all(asked) {
+        if !repeats(&op.steps, steps) {
             return;
         }
         let mut state = state.clone();
@@ -224,6 +219,10 @@ where
         op.steps.iter().all(|step| matches!(step, Step::Read { .. }))
     }
 
+    fn is_only_registers(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
+        ret.is_none_or(|ret| repeats(&op.steps, &ret.steps))
+    }
+
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {
         let calls = calls.iter().map(|(op, ret)| {
             let steps = ret.map_or(&op.steps, |ret| &ret.steps);
@@ -244,6 +243,15 @@ where
         });
         Some(RegisterCalls::transactions(calls))
     }
+}
+
+/// Whether an answer repeats its request.
+fn repeats<K: Eq, V: Eq>(request: &[Step<K, V>], answer: &[Step<K, V>]) -> bool {
+    let is_same = |(asked, done): (&Step<K, V>, &Step<K, V>)| match (asked, done) {
+        (Step::Read { key, .. }, Step::Read { key: of, .. }) => key == of,
+        (asked, done) => asked == done,
+    };
+    request.len() == answer.len() && request.iter().zip(answer).all(is_same)
 }
 
 impl<K: Serialize, V: Serialize> Serialize for Step<K, V> {

@@ -3,17 +3,18 @@
 mod outline;
 mod scene;
 
-pub use outline::{Outline, OutlinedCall, saved_explanation};
+pub use outline::{Outline, OutlinedCall, outline, saved_explanation};
 
 use self::scene::Scene;
 use crate::explanation::{Explanation, Lane, Name};
+use crate::notation::who;
 use crate::self_check::assert_not_refuted;
 use crate::state::{Correction, State};
 use crate::text::{clean, width};
 use std::fmt::Debug;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
-use tribunal_checker::engine::{Call, VersionClash};
+use tribunal_checker::engine::{Attempts, Call, RecordedCall, Recording, Searched, VersionClash};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
@@ -23,50 +24,42 @@ use tribunal_claims::calls::{CallOrder, Recorded};
 const SHORT: usize = 32;
 const LONG: usize = 200;
 
-/// A call that can only be printed. What needs no more is compiled once, and not again for each spec.
-pub type PrintedCall<'a> = Call<&'a dyn Debug, &'a dyn Debug>;
-
-/// The calls without their types.
-pub fn printed<Op: Debug, Ret: Debug>(calls: &[Call<Op, Ret>]) -> Vec<PrintedCall<'_>> {
-    let mut printed = Vec::with_capacity(calls.len());
-    for &Call { process, ref op, ref ret, outcome, start, end } in calls {
-        let (op, ret) = (op as &dyn Debug, ret.as_ref().map(|ret| ret as &dyn Debug));
-        printed.push(Call { process, op, ret, outcome, start, end });
-    }
-    printed
-}
-
 /// A verified order of calls after which the wrong one does not fit, and the spec's reason.
 struct Misfit<'a> {
     order: CallOrder<&'a dyn Debug>,
     why: Option<String>,
 }
 
-/// An explanation of typed calls, with what a diagram needs.
-#[derive(Debug)]
-pub struct ExplainedCalls {
-    /// Its operations are indices of calls.
-    pub explanation: Explanation,
-    /// The calls as text, without their meaning. `None` if they make no history.
-    pub outline: Option<History>,
-}
-
-/// Explains why calls have no order. `recorded` are the calls as the test saw them, and `checked` the same calls with the times that
-/// the search had.
+/// Explains why the steps of their spec allow no order of the calls. `history` has their processes and times.
 ///
 /// # Complexity
 /// Two steps of the spec for each call: one to find the states, and one to check them.
-pub fn explain_calls<S: SequentialSpec>(
+pub fn explain_calls(
+    recording: &Recording<'_>,
+    history: &History,
+    model: Model,
+    refutation: &Refutation,
+) -> Explanation {
+    let Recording { spec, calls, features, .. } = recording;
+    match recording.searched(model) {
+        Searched::Plain(checked) => explain_search(spec, model, (calls, history), &checked, refutation),
+        Searched::CutOff(checked) => {
+            explain_search(&Attempts(spec), model, (calls, history), &checked, refutation)
+        }
+        Searched::Clash(clash) => explain_clash(calls, history, &features.versions, &clash),
+    }
+}
+
+/// `recorded` are the calls as the test saw them, and `checked` the same calls with the times that the search had.
+fn explain_search<S: SequentialSpec>(
     spec: &S,
     model: Model,
-    recorded: &[Call<S::Op, S::Ret>],
+    (recorded, history): (&[RecordedCall<'_>], &History),
     checked: &[Call<S::Op, S::Ret>],
     refutation: &Refutation,
-) -> ExplainedCalls {
+) -> Explanation {
     let Refutation::Core { stuck: Some(wrong), longest, .. } = refutation else {
-        let explanation =
-            Explanation { summary: "no order explains all results".into(), ..Explanation::default() };
-        return ExplainedCalls { explanation, outline: None };
+        return Explanation::of_operations("no order explains all results", Vec::new());
     };
     let wrong = wrong.index();
     let Scene { order, neighbours } = scene::scene(spec, checked, wrong, longest);
@@ -74,7 +67,7 @@ pub fn explain_calls<S: SequentialSpec>(
     let order = order.and_then(|order| verified(spec, model, checked, order));
 
     let misfit = order.as_ref().map(|order| Misfit {
-        why: spec.explain(&order.last, &recorded[wrong].op, recorded[wrong].ret.as_ref()),
+        why: spec.explain(&order.last, &checked[wrong].op, checked[wrong].ret.as_ref()),
         order: CallOrder {
             steps: Vec::new(),
             changes: order.changes.iter().map(|(call, state)| (*call, state as &dyn Debug)).collect(),
@@ -84,17 +77,17 @@ pub fn explain_calls<S: SequentialSpec>(
             is_whole: order.is_whole,
         },
     });
-    let mut explained = explain_misfit(&printed(recorded), wrong, neighbours, misfit.as_ref());
-    explained.explanation.dropped = usize::from(has_order && order.is_none());
-    explained
+    let dropped = usize::from(has_order && order.is_none());
+    Explanation { dropped, ..explain_misfit(recorded, history, wrong, neighbours, misfit.as_ref()) }
 }
 
 fn explain_misfit(
-    recorded: &[PrintedCall<'_>],
+    recorded: &[RecordedCall<'_>],
+    history: &History,
     wrong: usize,
     neighbours: Vec<usize>,
     misfit: Option<&Misfit<'_>>,
-) -> ExplainedCalls {
+) -> Explanation {
     let changes = misfit.map_or(&[][..], |misfit| &misfit.order.changes);
 
     let mut shown: Vec<usize> =
@@ -102,11 +95,11 @@ fn explain_misfit(
     shown.sort_by_rank();
     shown.dedup();
     let summary = format!(
-        "#{wrong} by P{}, {}, fits in no order",
-        recorded[wrong].process,
+        "#{wrong} by {}, {}, fits in no order",
+        who(history, OpId::from_index(wrong)),
         call_text(&recorded[wrong], SHORT)
     );
-    let mut explanation = Explanation { summary, ..with_calls(recorded, &shown, Some(wrong)) };
+    let mut explanation = Explanation { summary, ..with_calls(recorded, history, &shown, Some(wrong)) };
 
     // A call takes effect after its start, and after the call before it in the order.
     let mut instant = i64::MIN;
@@ -134,7 +127,7 @@ fn explain_misfit(
             "No other order explains all results".into(),
         ];
     }
-    ExplainedCalls { explanation, outline: outline(recorded) }
+    explanation
 }
 
 /// The claim, if it is true. Whether the order has every earlier change is left to the verifier.
@@ -163,35 +156,38 @@ fn verified<S: SequentialSpec>(
     checked.is_ok().then_some(order)
 }
 
-/// Calls that were checked as operations on registers keep their own names, if one of them is more than the read that it stands for.
-/// `observes` says whether the spec knows that a call changes nothing.
+/// Adds the text of each call to an explanation of the history that stands for them. If a call is more than the read that it stands
+/// for, that text replaces the words for registers.
 pub fn in_own_words(
-    calls: &[PrintedCall<'_>],
-    observes: &dyn Fn(usize) -> bool,
+    Recording { spec, calls, .. }: &Recording<'_>,
     history: &History,
-    told: Explanation,
+    mut told: Explanation,
 ) -> Explanation {
-    let is_misnamed = |op: &OpId| history.function(*op) == Function::Read && !observes(op.index());
+    let is_misnamed =
+        |op: &OpId| history.function(*op) == Function::Read && !spec.observes(&calls[op.index()].op, None);
     let Some(&wrong) = told.guilty.first().filter(|_| told.operations.iter().any(is_misnamed)) else {
+        let marks = |&op: &OpId| (op, vec![("call".into(), call_text(&calls[op.index()], LONG))]);
+        told.ids = told.operations.iter().map(marks).collect();
         return told;
     };
 
     let shown: Vec<usize> = told.operations.iter().map(|op| op.index()).collect();
     let call = &calls[wrong.index()];
     Explanation {
-        summary: format!("#{wrong} by P{}, {}, does not fit", call.process, call_text(call, SHORT)),
+        summary: format!("#{wrong} by {}, {}, does not fit", who(history, wrong), call_text(call, SHORT)),
         details: [vec![format!("In terms of registers, {}", told.summary)], told.details].concat(),
-        names: with_calls(calls, &shown, None).names,
+        names: with_calls(calls, history, &shown, None).names,
         ..told
     }
 }
 
 /// Explains two calls whose versions contradict each other. The lane has their versions, because no state is to blame.
-pub fn explain_clash(
-    calls: &[PrintedCall<'_>],
+fn explain_clash(
+    calls: &[RecordedCall<'_>],
+    history: &History,
     versions: &[Option<i64>],
     clash: &VersionClash,
-) -> ExplainedCalls {
+) -> Explanation {
     let [first, second] = clash.calls;
     let version = |call: usize| versions.get(call).copied().flatten().unwrap_or_default();
     let rule = match (version(first), version(second)) {
@@ -206,27 +202,27 @@ pub fn explain_clash(
     if held[1].0 < held[0].0 {
         held.reverse();
     }
-    let explanation = Explanation {
-        summary: clash.text.clone(),
+    Explanation {
+        summary: clean(&clash.text).into_owned(),
         instead: Some(Correction::Rule(rule)),
         lane: lane("version", calls, &clash.calls, held.into()),
-        ..with_calls(calls, &clash.calls, Some(second))
-    };
-    ExplainedCalls { explanation, outline: outline(calls) }
+        ..with_calls(calls, history, &clash.calls, Some(second))
+    }
 }
 
 /// An explanation that shows these calls, and says nothing about them yet.
-fn with_calls(calls: &[PrintedCall<'_>], shown: &[usize], wrong: Option<usize>) -> Explanation {
+fn with_calls(
+    calls: &[RecordedCall<'_>],
+    history: &History,
+    shown: &[usize],
+    wrong: Option<usize>,
+) -> Explanation {
     let operations = tribunal_base::sort::sorted(shown.iter().map(|&call| OpId::from_index(call)), |op| op);
     let name = |&op: &OpId| Name {
         op,
         label: format!("#{op}"),
         long_label: Some(call_text(&calls[op.index()], SHORT)),
-        sentence: format!(
-            "#{op}, by P{}: {}",
-            calls[op.index()].process,
-            call_text(&calls[op.index()], LONG)
-        ),
+        sentence: format!("#{op}, by {}: {}", who(history, op), call_text(&calls[op.index()], LONG)),
         corrected: false,
     };
 
@@ -239,32 +235,17 @@ fn with_calls(calls: &[PrintedCall<'_>], shown: &[usize], wrong: Option<usize>) 
 }
 
 /// A lane that says nothing before its first state.
-fn lane(name: &str, calls: &[PrintedCall<'_>], shown: &[usize], mut held: Vec<(i64, State)>) -> Option<Lane> {
+fn lane(
+    name: &str,
+    calls: &[RecordedCall<'_>],
+    shown: &[usize],
+    mut held: Vec<(i64, State)>,
+) -> Option<Lane> {
     let begin = shown.iter().map(|&call| calls[call].start).min()?;
     if held.first()?.0 > begin {
         held.insert(0, (begin, State::Unknown));
     }
     Some(Lane::of_states(name.to_owned(), held))
-}
-
-/// A history whose operations show the calls.
-fn outline(calls: &[PrintedCall<'_>]) -> Option<History> {
-    let mut outline = Outline::default();
-    for Call { process, op, ret, outcome, start, end } in calls {
-        let result = ret.as_ref().map(|ret| text(ret, LONG)).filter(|result| result != "()");
-        let (operation, result) = (&text(op, LONG), result.as_deref());
-        let call = OutlinedCall {
-            process: *process,
-            operation,
-            result,
-            outcome: *outcome,
-            start: *start,
-            end: *end,
-            line: 0,
-        };
-        outline.push(&call).ok()?;
-    }
-    outline.finish().ok()
 }
 
 /// A call and its result, each in at most `longest` characters: `Pop → Some(3)`.

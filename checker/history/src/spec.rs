@@ -199,6 +199,13 @@ pub trait SequentialSpec: Send + Sync {
         None
     }
 
+    /// Whether a call on registers says all that its step does. A user's step may check more, such as what a write returns.
+    #[doc(hidden)]
+    fn is_only_registers(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
+        let _ = (op, ret);
+        false
+    }
+
     /// About how many bytes a state takes, heap included: for the memory limit.
     fn state_bytes(&self, state: &Self::State) -> usize {
         let _ = state;

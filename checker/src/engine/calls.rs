@@ -4,15 +4,17 @@ mod hinted;
 mod typed;
 
 use super::check::check;
-use super::judgement::Options;
-use crate::evidence::Witness;
-use crate::limits::Limits;
+use super::judgement::{CheckError, Judgement, Options};
+use super::total_order::SEARCH;
+use crate::evidence::{Refutation, Witness};
+use crate::history::OpId;
+use crate::limits::{Limits, Meter};
 use crate::model::Model;
 use crate::problem::calls::{
-    Attempts, Call, CallCrash, CallError, CallFeatures, CallPlan, built_in_history, calls_after,
-    program_order, register_history_after, register_kind, timings,
+    Attempts, Call, CallCrash, CallError, CallFeatures, CallPlan, Recording, Searched, Translation,
+    program_order, require_synchronisation, timings, with_recording,
 };
-use crate::spec::SequentialSpec;
+use crate::spec::{SequentialSpec, SpecKind};
 use crate::verdict::Verdict;
 use tribunal_base::threads::in_pool;
 use typed::TypedProblem;
@@ -21,7 +23,7 @@ use typed::TypedProblem;
 /// a specification that declares them as calls on [registers](SequentialSpec::registers). Without a crash, the crash models mean
 /// linearizability. For histories with crashes see [`check_calls_after`].
 ///
-/// Operation ids in the verdict are indices into `calls`. A violation of a one-view model names the call that cannot be
+/// Operation ids in the verdict are indices into `calls`. A violation that the search with the spec finds names the call that cannot be
 /// placed, the longest order of calls found before it, and the calls up to it; it is not shrunk.
 ///
 /// # Errors
@@ -82,12 +84,7 @@ pub fn check_calls<S: SequentialSpec>(
     model: Model,
     limits: &Limits,
 ) -> Result<Verdict, CallError> {
-    // Without crashes there is no `CutOff`, so the specification need not be compiled for attempts too.
-    match CallPlan::new(spec, calls, CallFeatures::default(), model) {
-        CallPlan::Registers => check_as_registers(spec, calls, &[], model, limits),
-        CallPlan::BuiltIn => check_as_built_in(spec, calls, model, limits),
-        _ => check_calls_within(spec, calls, model, limits, u64::MAX),
-    }
+    check_calls_after(spec, calls, &[], model, limits)
 }
 
 /// Checks the calls of a system that crashed. It works like [`check_calls`], which knows of no crashes and so checks
@@ -150,73 +147,145 @@ pub fn check_calls_after<S: SequentialSpec>(
     model: Model,
     limits: &Limits,
 ) -> Result<Verdict, CallError> {
-    match CallPlan::new(spec, calls, CallFeatures { crashes, ..CallFeatures::default() }, model) {
-        CallPlan::Search | CallPlan::Versioned => check_calls_within(spec, calls, model, limits, u64::MAX),
-        CallPlan::Registers => check_as_registers(spec, calls, crashes, model, limits),
-        CallPlan::BuiltIn => check_as_built_in(spec, calls, model, limits),
-        CallPlan::CutOff => {
-            // Report errors in terms of the original calls.
-            program_order(&timings(calls))?;
+    let features = CallFeatures { crashes: crashes.to_vec(), ..CallFeatures::default() };
+    with_recording(spec, calls, &features, |recording| check_recording(&recording, model, limits))
+}
 
-            let after = calls_after(spec, calls, crashes, model);
-            let attempts = Attempts(spec);
-            Ok(match check_calls_within(&attempts, &after, model, limits, u64::MAX)? {
+/// The bare verdict on a recording.
+///
+/// # Errors
+/// As [`check_calls`].
+pub fn check_recording(
+    recording: &Recording<'_>,
+    model: Model,
+    limits: &Limits,
+) -> Result<Verdict, CallError> {
+    recording.validate()?;
+
+    // Callers rely on the refutations of the search, so registers get one wherever that is cheap.
+    if recording.plan(model) != CallPlan::History && recording.spec.registers(&[]).is_some() {
+        let verdict = by_steps(recording, model, limits, Effort::Brief)?;
+        if !matches!(verdict, Verdict::Unknown(_)) {
+            return Ok(verdict);
+        }
+    }
+
+    let translation = recording.translate();
+    let on_history = |limits| {
+        let Ok(Some((history, kind))) = &translation else { unreachable!("only a history is asked") };
+        let history = if model.delta().is_some() { &history.by_clock() } else { history };
+        check(history, model, &Options { spec: Some(*kind), settle: 0, limits })
+    };
+    let judgement = judge_recording(recording, &translation, model, limits, &on_history)?;
+
+    if let Some((history, _)) = translation.ok().flatten() {
+        require_synchronisation(&history, model)?;
+    }
+    Ok(judgement.verdict)
+}
+
+/// Checks valid calls. `on_history` checks their translation, and is called only if there is one. The data type of the result is
+/// [`SpecKind::Custom`] if the steps of the spec have decided.
+///
+/// # Errors
+/// If the model is not about the calls' data type, or the spec is wrong.
+pub fn judge_recording(
+    recording: &Recording<'_>,
+    translation: &Translation,
+    model: Model,
+    limits: &Limits,
+    on_history: &dyn Fn(Limits) -> Result<Judgement, CheckError>,
+) -> Result<Judgement, CallError> {
+    let meter = Meter::start(limits);
+    let on_history = || on_history(meter.rest_of(limits));
+    let on_steps = |effort: Effort<'_>| {
+        let verdict = by_steps(recording, model, &meter.rest_of(limits), effort)?;
+        Ok(Judgement::new(model, SpecKind::Custom, verdict, SEARCH))
+    };
+
+    match (recording.plan(model), translation) {
+        (CallPlan::History, Err(error)) => Err(error.clone()),
+        (CallPlan::History, Ok(None)) => Err(recording.lacks_registers(model)),
+        (CallPlan::History, Ok(Some(_))) => on_history().map_err(|error| match error {
+            CheckError::NotRegisters { .. } | CheckError::NotTransactions { .. } => {
+                recording.lacks_registers(model)
+            }
+            error => error.into(),
+        }),
+        (CallPlan::HistoryOrSteps, Ok(Some(_))) => on_history().or_else(|_| on_steps(Effort::Full(&[]))),
+        (CallPlan::Both, Ok(Some(_))) => {
+            let brief = on_steps(Effort::Brief)?;
+            if matches!(brief.verdict, Verdict::Consistent(_)) {
+                return Ok(brief);
+            }
+
+            // Registers have small counterexamples, and their order usually suits the steps too.
+            match on_history() {
+                Ok(violated @ Judgement { verdict: Verdict::Violated(_), .. }) => Ok(violated),
+                _ if matches!(brief.verdict, Verdict::Violated(_)) => Ok(brief),
+                Ok(Judgement { verdict: Verdict::Consistent(Witness::View(view)), .. }) => {
+                    on_steps(Effort::Full(&view))
+                }
+                _ => on_steps(Effort::Full(&[])),
+            }
+        }
+        _ => on_steps(Effort::Full(&[])),
+    }
+}
+
+/// How far a search goes.
+#[derive(Clone, Copy)]
+enum Effort<'a> {
+    /// A few steps for each call.
+    Brief,
+    /// To its end, after it has tried this order.
+    Full(&'a [OpId]),
+}
+
+fn by_steps(
+    recording: &Recording<'_>,
+    model: Model,
+    limits: &Limits,
+    effort: Effort<'_>,
+) -> Result<Verdict, CallError> {
+    match recording.searched(model) {
+        Searched::Plain(calls) => search(&recording.spec, &calls, model, limits, effort),
+        Searched::CutOff(calls) => {
+            let attempts = Attempts(&recording.spec);
+            Ok(match search(&attempts, &calls, model, limits, effort)? {
                 Verdict::Consistent(Witness::View(view)) => {
-                    Verdict::Consistent(Witness::View(attempts.happened(&after, &view)))
+                    Verdict::Consistent(Witness::View(attempts.happened(&calls, &view)))
                 }
                 verdict => verdict,
             })
         }
+        Searched::Clash(clash) => Ok(Verdict::Violated(Refutation::Versions {
+            operations: clash.calls.into_iter().map(OpId::from_index).collect(),
+            revision: -1,
+            text: clash.text.into(),
+        })),
     }
 }
 
-fn check_as_built_in<S: SequentialSpec>(
+/// Searches for one order of calls in which crashes play no part any more.
+fn search<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     model: Model,
     limits: &Limits,
+    effort: Effort<'_>,
 ) -> Result<Verdict, CallError> {
-    let Some((history, kind)) = built_in_history(spec, calls)? else {
-        return check_calls_within(spec, calls, model, limits, u64::MAX);
+    let (budget, guess) = match effort {
+        Effort::Brief => (typed::brief_budget(calls.len()), &[][..]),
+        Effort::Full(guess) => (u64::MAX, guess),
     };
-    let options = Options { spec: Some(kind), limits: limits.clone(), ..Options::default() };
-    Ok(check(&history, model, &options)?.verdict)
-}
-
-fn check_as_registers<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    crashes: &[CallCrash],
-    model: Model,
-    limits: &Limits,
-) -> Result<Verdict, CallError> {
-    let history = register_history_after(spec, calls, crashes, model)?;
-    let options =
-        Options { spec: Some(register_kind(&history)), limits: limits.clone(), ..Options::default() };
-    Ok(check(&history, model, &options)?.verdict)
-}
-
-/// Searches for one order of calls in which crashes play no part any more. After about `budget` steps in a part the verdict is unknown.
-///
-/// # Errors
-/// If a call is malformed, or two `ok` calls of one process overlap.
-pub fn check_calls_within<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    model: Model,
-    limits: &Limits,
-    budget: u64,
-) -> Result<Verdict, CallError> {
-    if calls.len() >= 1 << 31 {
-        return Err(CallError::TooLong { calls: calls.len() });
-    }
     let model = if model.is_recovery() { Model::Linearizable } else { model };
     let timings = timings(calls);
     let problem = TypedProblem { calls: &timings, model, order: &program_order(&timings)?, limits, budget };
 
-    if let Some(view) = hinted::view(spec, calls, &problem) {
-        return Ok(Verdict::Consistent(Witness::View(view)));
-    }
-    let verdict = in_pool(limits.threads, || typed::decide(spec, calls, &problem));
+    let verdict = match hinted::view(spec, calls, &problem, guess) {
+        Some(view) => Verdict::Consistent(Witness::View(view)),
+        None => in_pool(limits.threads, || typed::decide(spec, calls, &problem)),
+    };
     spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
 }

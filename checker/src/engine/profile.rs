@@ -55,7 +55,7 @@ pub struct Entry {
 pub struct Profile {
     /// In the order of [`Model::NAMED`], then of [`Model::RECOVERY`], then the other models that were asked for.
     pub entries: Vec<Entry>,
-    /// The strongest models that hold: no other model that holds implies them.
+    /// The strongest models that hold: no other model that holds implies them. Those that had nothing to check are left out.
     pub strongest: Vec<Model>,
     /// The weakest models that are violated: they imply no other violated model.
     pub weakest: Vec<Model>,
@@ -117,10 +117,15 @@ const GROWTH: i64 = 16;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub fn profile(history: &History, others: &[Model], options: &Options) -> Result<Profile, CheckError> {
-    profile_by(history, others, options, &mut |model| {
+    let mut profile = profile_by(history, others, options, &mut |model| {
         let is_brief = is_aside(history, model, others, options);
         check_for(Purpose { is_brief, ..Purpose::FULL }, history, model, options)
-    })
+    })?;
+
+    let judgements = profile.entries.iter().filter_map(|entry| entry.judgement.as_ref());
+    let vacuous = Vec::from_iter(judgements.filter(|one| one.vacuous).map(|one| one.model));
+    profile.strongest.retain(|model| !vacuous.contains(model));
+    Ok(profile)
 }
 
 /// Whether a profile should check a model only briefly. A hard counter is hard for nine weak models, so only those that were `asked`

@@ -2,19 +2,24 @@
 
 mod built_in;
 mod crashes;
+mod erased;
+mod plan;
+mod recording;
 mod registers;
 mod versioned;
 
-pub use built_in::built_in_history;
 pub use crashes::{Attempt, Attempts, CallCrash, calls_after};
-pub use registers::{register_history, register_history_after, register_kind};
+pub use erased::{Adapter, Erased, Lens};
+pub(crate) use plan::CallPlan;
+pub use plan::{Searched, Translation};
+pub use recording::{CallFeatures, RecordedCall, Recording, with_recording};
+pub use registers::{register_history, register_history_after, register_kind, require_synchronisation};
 pub use versioned::{VersionClash, settle_calls};
 
 use super::error::CheckError;
-use crate::history::{HistoryError, OperationLevel, Outcome};
+use crate::history::{HistoryError, Outcome};
 use crate::model::Model;
 use crate::sort;
-use crate::spec::{SequentialSpec, converges, replicated};
 use thiserror::Error;
 
 /// What one client did and saw.
@@ -34,7 +39,7 @@ pub struct Call<Op, Ret> {
     pub end: i64,
 }
 
-/// A call without its operation and its result. What needs no more is compiled once, and not again for each spec.
+/// A call without its operation and its result.
 pub(crate) type Timing = Call<(), ()>;
 
 pub(crate) fn timings<Op, Ret>(calls: &[Call<Op, Ret>]) -> Vec<Timing> {
@@ -43,11 +48,6 @@ pub(crate) fn timings<Op, Ret>(calls: &[Call<Op, Ret>]) -> Vec<Timing> {
         timings.push(Timing { process, op: (), ret: None, outcome, start, end });
     }
     timings
-}
-
-/// The operation of each call, with its result if that is known.
-fn with_results<Op, Ret>(calls: &[Call<Op, Ret>]) -> Vec<(&Op, Option<&Ret>)> {
-    calls.iter().map(|call| (&call.op, call.ret.as_ref().filter(|_| call.outcome == Outcome::Ok))).collect()
 }
 
 /// Why calls cannot be checked. Numbers are indices of the calls.
@@ -137,70 +137,6 @@ pub enum CallError {
         /// How many there are.
         calls: usize,
     },
-}
-
-/// What was recorded beside typed calls. A list is empty if there is nothing of its kind.
-#[derive(Clone, Copy, Default, Debug)]
-pub struct CallFeatures<'a> {
-    /// The crashes.
-    pub crashes: &'a [CallCrash],
-    /// The level that each call asked for.
-    pub levels: &'a [OperationLevel],
-    /// The version of each call.
-    pub versions: &'a [Option<i64>],
-}
-
-/// How typed calls are checked against a model.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CallPlan {
-    /// By a search with their own specification.
-    Search,
-    /// As the history that [`built_in_history`] makes, or by a search if it makes none.
-    BuiltIn,
-    /// By a search, once [`settle_calls`] has ordered them by their versions.
-    Versioned,
-    /// The same, once [`calls_after`] has ended the calls that crashes cut off.
-    CutOff,
-    /// As a history of registers, because only that has all models and all features.
-    Registers,
-}
-
-impl CallPlan {
-    /// Classifies calls.
-    pub fn new<S: SequentialSpec>(
-        spec: &S,
-        calls: &[Call<S::Op, S::Ret>],
-        features: CallFeatures<'_>,
-        model: Model,
-    ) -> Self {
-        let has_crashes = !features.crashes.is_empty();
-        let has_own_rules =
-            |kind| replicated::applies(model, kind) || model == Model::Eventual && converges(kind);
-        if spec.built_in(&[]).is_some_and(|(kind, _)| has_own_rules(kind)) {
-            return Self::BuiltIn;
-        }
-        if !model.is_one_view() || model == Model::BufferedDurableLinearizable && has_crashes {
-            return Self::Registers;
-        }
-        let plain = if !has_crashes && spec.built_in(&[]).is_some() { Self::BuiltIn } else { Self::Search };
-        // Strict and sequential look at no feature.
-        if !model.is_in_real_time() {
-            return plain;
-        }
-
-        // A search of calls cannot say which versions the calls of unknown outcome have made.
-        let has_versions = !features.versions.is_empty();
-        let has_unknown = || has_crashes || calls.iter().any(|call| call.outcome == Outcome::Info);
-        if !features.levels.is_empty() || has_versions && has_unknown() && spec.registers(&[]).is_some() {
-            Self::Registers
-        } else if model.is_recovery() && has_crashes {
-            Self::CutOff
-        } else if has_versions {
-            Self::Versioned
-        } else {
-            plain
-        }
-    }
 }
 
 /// The calls that may have taken effect, sorted by process and then in program order.

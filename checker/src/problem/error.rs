@@ -112,6 +112,10 @@ pub enum CheckError {
     /// The history does not fit the data type.
     #[error(transparent)]
     Spec(#[from] SpecError),
+    /// The model is about registers, and the spec of typed calls does not say which ones they use.
+    #[doc(hidden)]
+    #[error("{0}")]
+    NotDeclared(String),
 }
 
 impl CheckError {
@@ -128,7 +132,7 @@ impl CheckError {
         match self {
             Self::NoTimes { .. } => "no times",
             Self::NoInstants => "no instants",
-            Self::NotRegisters { .. } | Self::NotAppended { .. } => "not registers",
+            Self::NotRegisters { .. } | Self::NotAppended { .. } | Self::NotDeclared(_) => "not registers",
             Self::NotTransactions { .. } => "not transactions",
             Self::NoCursors { .. } => "no cursors",
             Self::NotOfTransactions { .. } => "transactions",

@@ -2,7 +2,8 @@
 
 use crate::{clock_error, overlap};
 use tribunal_base::sort::Sort;
-use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
+use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, ProcessId};
+use tribunal_checker::isolation::Strength;
 use tribunal_checker::model::Model;
 use tribunal_report::Note;
 
@@ -50,6 +51,37 @@ pub(crate) fn of_machines(history: &History, model: Model) -> impl Iterator<Item
     ]
     .into_iter()
     .flatten()
+}
+
+/// The warning about clients that seem to have taken a new number after a timeout. A history does not say who became whom, so this
+/// pairs each numbered process that ends in an unknown outcome with one that begins later.
+pub(crate) fn split_clients(history: &History, model: Model) -> Option<Note> {
+    let has_sessions = match model {
+        Model::Isolation(level) => level.strength() == Strength::Session,
+        Model::Protocol(_) => false,
+        _ => !model.needs_times(),
+    };
+    if !has_sessions || !history.is_timed() {
+        return None;
+    }
+    history.ops().find(|&op| history.outcome(op) == Outcome::Info)?;
+
+    let (mut beginnings, mut timeouts) = (Vec::new(), Vec::new());
+    for process in (0..history.process_count()).map(ProcessId::from_index) {
+        let own = history.program_order(process);
+        let name = history.values().get(history.process_name(process));
+        if let (Some(&first), Some(&last), Some(Datum::Int(_))) = (own.first(), own.last(), name) {
+            beginnings.push(history.start(first));
+            timeouts.extend((history.outcome(last) == Outcome::Info).then(|| history.start(last)));
+        }
+    }
+    beginnings.sort_by_rank();
+    timeouts.sort_by_rank();
+
+    let mut beginnings = beginnings.into_iter();
+    let splits =
+        timeouts.into_iter().take_while(|&timeout| beginnings.any(|beginning| beginning > timeout)).count();
+    (splits > 0).then_some(Note::SplitClients(splits))
 }
 
 /// The operations whose end is known.

@@ -3,6 +3,7 @@
 
 use super::coverage::changes;
 use super::guards;
+use crate::decide::is_by_steps;
 use tribunal_checker::history::{Function, History, Outcome as Effect, Value};
 use tribunal_checker::history::{HistoryBuilder, OpId};
 use tribunal_checker::model::Model;
@@ -97,7 +98,7 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
         let message = "the history has no operations".to_owned();
         outcome.answer = Answer::Inapplicable { reason: NOTHING, message };
         outcome.vacuous = false;
-    } else if proves_nothing(history, outcome.spec, outcome.model) {
+    } else if !is_by_steps(outcome, history) && proves_nothing(history, outcome.spec, outcome.model) {
         outcome.vacuous = true;
         outcome.notes.extend(match has_only_its_balances(history) {
             true => Some(Note::OnlyInitialBalances),

@@ -1,10 +1,15 @@
 //! Calls of a type that only a Rust test knows, as a history that can be drawn but not checked.
 
+use super::{LONG, text};
 use crate::explanation::{Explanation, Name};
 use crate::notation::{label, predicate, who};
+use std::fmt::{Debug, Write as _};
+use tribunal_checker::engine::{CallError, Recording};
 use tribunal_checker::history::{
-    Function, History, HistoryBuilder, HistoryError, OpId, Operation, Outcome, Value, custom_call,
+    Datum, Function, History, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
+    custom_call,
 };
+use tribunal_checker::spec::SequentialSpec;
 
 /// Collects the calls. Their positions become the ids of their operations.
 #[derive(Default, Debug)]
@@ -13,7 +18,7 @@ pub struct Outline(HistoryBuilder);
 /// One call.
 #[derive(Debug)]
 pub struct OutlinedCall<'a> {
-    pub process: u64,
+    pub process: Datum,
     /// The operation as text: `Push(3)`, or `Pop`.
     pub operation: &'a str,
     pub result: Option<&'a str>,
@@ -31,19 +36,9 @@ impl Outline {
     /// If it is malformed, as when it ends before it starts.
     pub fn push(&mut self, call: &OutlinedCall<'_>) -> Result<(), HistoryError> {
         let builder = &mut self.0;
-        let process = match i64::try_from(call.process) {
-            Ok(number) => builder.process_int(number),
-            Err(_) => builder.process_text(&format!("P{}", call.process)),
-        };
-
-        let (name, arguments) =
-            call.operation.split_at(call.operation.find(['(', ' ']).unwrap_or(call.operation.len()));
-        let arguments =
-            arguments.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(arguments.trim());
-        let arguments = if arguments.is_empty() { Value::NULL } else { builder.text(arguments) };
-        let result = call.result.map_or(Value::ABSENT, |result| builder.text(result));
-        let parts =
-            custom_call(builder.anonymous_key(), [builder.text(name), Value::NULL, arguments, result]);
+        let process = builder.datum(&call.process);
+        let process = builder.process(process);
+        let parts = parts(builder, call.operation, call.result);
 
         let operation = Operation {
             outcome: call.outcome,
@@ -62,6 +57,45 @@ impl Outline {
     pub fn finish(self) -> Result<History, HistoryError> {
         self.0.finish()
     }
+}
+
+/// The history that shows the calls of a recording.
+///
+/// # Errors
+/// If they are not valid.
+pub fn outline(recording: &Recording<'_>) -> Result<History, CallError> {
+    let mut builder = HistoryBuilder::new();
+    let (mut operation, mut result) = (String::new(), String::new());
+
+    for (index, call) in recording.calls.iter().enumerate() {
+        let result = call.ret.as_ref().map(|ret| print(&mut result, ret)).filter(|&result| result != "()");
+        let micros = &parts(&mut builder, print(&mut operation, &call.op), result);
+
+        let shared = recording.spec.observes(&call.op, None);
+        let call = recording.operation(&mut builder, index);
+        builder.push(&Operation { micros, shared, ..call })?;
+    }
+    recording.finish(builder)
+}
+
+/// Like [`text`], without an allocation for a short value.
+fn print<'a>(buffer: &'a mut String, value: &dyn Debug) -> &'a str {
+    buffer.clear();
+    _ = write!(buffer, "{value:?}");
+    if buffer.len() > LONG {
+        *buffer = text(value, LONG);
+    }
+    buffer
+}
+
+/// The micro-operations of a call: its name, no key, its arguments and its result.
+fn parts(builder: &mut HistoryBuilder, operation: &str, result: Option<&str>) -> [Micro; 4] {
+    let (name, arguments) = operation.split_at(operation.find(['(', ' ']).unwrap_or(operation.len()));
+    let arguments =
+        arguments.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(arguments.trim());
+    let arguments = if arguments.is_empty() { Value::NULL } else { builder.text(arguments) };
+    let result = result.map_or(Value::ABSENT, |result| builder.text(result));
+    custom_call(builder.anonymous_key(), [builder.text(name), Value::NULL, arguments, result])
 }
 
 /// An explanation that a test saved: its text, the operations that it shows with their names, and the wrong ones among them.

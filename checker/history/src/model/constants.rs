@@ -1,7 +1,20 @@
-//! The common isolation levels as constants. [`Model::from_name`] has all of them.
+//! The session guarantees and the common isolation levels as constants. [`Model::from_name`] has all models.
 
-use super::Model;
+use super::{Guarantees, Model};
 use tribunal_transactions::level::{Isolation, Level, Strength};
+
+impl Model {
+    /// All four session guarantees.
+    pub const CLIENT_CENTRIC: Self = Self::Session(Guarantees::ALL);
+    /// A client sees its own earlier writes.
+    pub const READ_YOUR_WRITES: Self = Self::Session(Guarantees::READ_YOUR_WRITES);
+    /// A client never sees an older state than it has seen before.
+    pub const MONOTONIC_READS: Self = Self::Session(Guarantees::MONOTONIC_READS);
+    /// The writes of a client take effect in their order.
+    pub const MONOTONIC_WRITES: Self = Self::Session(Guarantees::MONOTONIC_WRITES);
+    /// A write takes effect after the writes that its client had read.
+    pub const WRITES_FOLLOW_READS: Self = Self::Session(Guarantees::WRITES_FOLLOW_READS);
+}
 
 macro_rules! levels {
     ($($name:ident = $isolation:ident, $strength:ident;)+) => {

@@ -1,4 +1,4 @@
-//! The order that the system itself reports, tried before any search.
+//! The order that the system itself reports, or that of the calls on registers, tried before any search.
 //!
 //! Problem: many systems report the position of an operation (a revision, an offset), and searching for a known order is a waste.
 //! Algorithm: sort the calls by their hints, and replay that order. Soundness: the order is accepted only if it is a view of the
@@ -20,19 +20,41 @@ use tribunal_base::sort::Sort;
 const STATES: usize = 64;
 
 /// The order of the hints, if every `ok` call has one and the order is a view. A call of unknown outcome without a hint is assumed
-/// not to have happened.
+/// not to have happened. A `guess` replaces the hints, unless it is empty.
 pub(super) fn view<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     problem: &TypedProblem<'_>,
+    guess: &[OpId],
 ) -> Option<Vec<OpId>> {
+    let guessed = if guess.is_empty() { Vec::new() } else { hints_of(guess, problem) };
     let hint = |call: u32| {
+        if let Some(&hint) = guessed.get(call as usize) {
+            return hint;
+        }
         let Call { op, ret, outcome, .. } = &calls[call as usize];
         let ret = ret.as_ref().filter(|_| *outcome == Outcome::Ok);
         // An observer comes after the change that it has seen.
         Some((spec.order_hint(op, ret)?, spec.observes(op, ret)))
     };
     by_hints(problem, &hint, &|view| is_legal(spec, calls, view, &Meter::start(problem.limits)))
+}
+
+/// The places of the calls in an order. An `ok` call that it leaves out, such as an acquire, follows the previous one of its process.
+fn hints_of(
+    guess: &[OpId],
+    TypedProblem { calls, order, .. }: &TypedProblem<'_>,
+) -> Vec<Option<(i64, bool)>> {
+    let mut hints = vec![None; calls.len()];
+    (0..).zip(guess).for_each(|(place, op)| hints[op.index()] = Some((place, false)));
+
+    for process in order.chunk_by(|&a, &b| calls[a as usize].process == calls[b as usize].process) {
+        let mut last = -1;
+        for &call in process.iter().filter(|&&call| calls[call as usize].outcome == Outcome::Ok) {
+            last = hints[call as usize].get_or_insert((last, true)).0;
+        }
+    }
+    hints
 }
 
 fn by_hints(
@@ -63,9 +85,10 @@ fn by_hints(
 fn in_program_order(calls: &[Timing], order: &[u32], view: &[u32]) -> bool {
     let place: FxHashMap<u32, usize> = view.iter().enumerate().map(|(at, &call)| (call, at)).collect();
     let mut last: Option<(u64, usize)> = None;
-    order.iter().filter_map(|call| Some((calls[*call as usize].process, *place.get(call)?))).all(|next| {
-        let before = last.replace(next);
-        before.is_none_or(|before| before.0 != next.0 || before.1 < next.1)
+    order.iter().filter_map(|call| Some((&calls[*call as usize], *place.get(call)?))).all(|(call, place)| {
+        // A call of unknown outcome precedes nothing.
+        let before = if call.outcome == Outcome::Ok { last.replace((call.process, place)) } else { last };
+        before.is_none_or(|before| before.0 != call.process || before.1 < place)
     })
 }
 
@@ -79,12 +102,16 @@ fn in_real_time(calls: &[Timing], view: &[u32]) -> bool {
 }
 
 fn is_legal<S: SequentialSpec>(spec: &S, calls: &[Call<S::Op, S::Ret>], view: &[u32], meter: &Meter) -> bool {
-    let mut states = vec![spec.initial()];
+    // A step copies its state, so the parts of the object are followed separately.
+    let has_parts = view.iter().all(|&call| spec.partition(&calls[call as usize].op).is_some());
+    let mut parts: FxHashMap<Option<u64>, Vec<S::State>> = FxHashMap::default();
     let mut next = Vec::new();
     for &call in view {
         let Call { op, ret, outcome, .. } = &calls[call as usize];
         let ret = ret.as_ref().filter(|_| *outcome == Outcome::Ok);
-        for state in &states {
+        let states =
+            parts.entry(spec.partition(op).filter(|_| has_parts)).or_insert_with(|| vec![spec.initial()]);
+        for state in &*states {
             let from = next.len();
             spec.step(state, op, ret, &mut next);
             let mut at = from;
@@ -97,7 +124,7 @@ fn is_legal<S: SequentialSpec>(spec: &S, calls: &[Call<S::Op, S::Ret>], view: &[
             }
         }
         states.clear();
-        std::mem::swap(&mut states, &mut next);
+        std::mem::swap(states, &mut next);
         if states.is_empty() || states.len() > STATES || meter.check().is_err() {
             return false;
         }

@@ -31,6 +31,9 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
 
+/// A search for a linearization gets this many brief budgets before the search for a sequential order.
+const LINEARIZATION: u64 = 16;
+
 /// Well-formed calls to be checked.
 pub(crate) struct TypedProblem<'a> {
     pub calls: &'a [Timing],
@@ -45,7 +48,7 @@ pub(crate) struct TypedProblem<'a> {
 /// Distinct operations with their results.
 type Actions<S> = Vec<(<S as SequentialSpec>::Op, Option<<S as SequentialSpec>::Ret>)>;
 
-/// What the searches need to know of a spec. Only this is compiled again for each one.
+/// What the searches need to know of a spec.
 struct Meaning<'a> {
     /// The number of each call's action.
     action: Vec<u32>,
@@ -73,7 +76,21 @@ pub(crate) fn decide<S: SequentialSpec>(
         machine: &|| Ok(Box::new(Interned::new(spec, &actions, &meter)?)),
         cells: &|| spec.cell_machine(&actions),
     };
+
+    // Most recordings are better than sequential, and real time makes their order far easier to find.
+    if typed.model == Model::Sequential {
+        let budget = typed.budget.min(LINEARIZATION * brief_budget(calls.len()));
+        let in_time = TypedProblem { model: Model::Linearizable, budget, ..*typed };
+        if let verdict @ Verdict::Consistent(_) = in_time.decide(&meaning, &meter) {
+            return verdict;
+        }
+    }
     typed.decide(&meaning, &meter)
+}
+
+/// The steps of a search that another procedure follows.
+pub(super) fn brief_budget(calls: usize) -> u64 {
+    4_096 + 16 * calls as u64
 }
 
 /// The actions, and for each call its action's number.

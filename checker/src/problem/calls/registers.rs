@@ -4,14 +4,11 @@
 //! id is its call's index. Keys and values are numbered before they get names, so those that differ by `Eq` also differ in the
 //! history.
 
-use super::{Call, CallCrash, CallError, Timing, timings, with_results};
-use crate::history::{
-    Datum, EventKind, Function, History, HistoryBuilder, KeyId, LockId, Micro, Operation, Outcome, ProcessId,
-    Value,
-};
+use super::recording::{CallFeatures, Recording, with_recording};
+use super::{Call, CallCrash, CallError};
+use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
 use crate::model::Model;
 use crate::spec::{RegisterCall, RegisterCalls, RegisterName, SequentialSpec, SpecKind, TransactionStep};
-use rustc_hash::FxHashMap;
 
 /// The calls as a history of registers, as a register model sees it. Operation ids are indices of the calls.
 ///
@@ -41,67 +38,53 @@ pub fn register_history_after<S: SequentialSpec>(
     crashes: &[CallCrash],
     model: Model,
 ) -> Result<History, CallError> {
-    // The same errors as for every other model, in terms of calls.
-    let timings = timings(calls);
-    super::program_order(&timings)?;
-
-    let registers = spec.registers(&with_results(calls)).ok_or(CallError::NotOneView { model })?;
-    history_of(&timings, &registers, crashes, model)
+    let features = CallFeatures { crashes: crashes.to_vec(), ..CallFeatures::default() };
+    with_recording(spec, calls, &features, |recording| {
+        recording.validate()?;
+        let registers = recording.spec.registers(&recording.with_results());
+        let history = history_of(&recording, &registers.ok_or(CallError::NotOneView { model })?)?;
+        require_synchronisation(&history, model).map(|()| history)
+    })
 }
 
-fn history_of(
-    calls: &[Timing],
-    registers: &RegisterCalls,
-    crashes: &[CallCrash],
-    model: Model,
-) -> Result<History, CallError> {
-    let known = |call: &Timing| call.outcome == Outcome::Ok;
-    if registers.len() != calls.len() {
-        return Err(CallError::Miscounted { calls: calls.len(), found: registers.len() });
-    }
-    let is_sync = |call: &RegisterCall<u32, u32>| {
-        matches!(call, RegisterCall::Acquire { .. } | RegisterCall::Release { .. } | RegisterCall::Sync)
-    };
-    if model.is_synchronised() && !calls.is_empty() && !registers.calls.iter().any(is_sync) {
-        return Err(CallError::NotSynchronised { model });
+/// Refuses a model of locks for calls that take none.
+///
+/// # Errors
+/// [`CallError::NotSynchronised`].
+pub fn require_synchronisation(history: &History, model: Model) -> Result<(), CallError> {
+    let is_lacking = model.is_synchronised()
+        && !history.is_empty()
+        && !history.ops().any(|op| history.function(op).is_sync());
+    if is_lacking { Err(CallError::NotSynchronised { model }) } else { Ok(()) }
+}
+
+pub(super) fn history_of(recording: &Recording<'_>, registers: &RegisterCalls) -> Result<History, CallError> {
+    if registers.len() != recording.calls.len() {
+        return Err(CallError::Miscounted { calls: recording.calls.len(), found: registers.len() });
     }
     let mut builder = HistoryBuilder::new();
     let names = Names::new(&mut builder, registers);
-    for crash in crashes {
-        let kind = match crash.process {
-            Some(process) => EventKind::ProcessCrash(named(&mut builder, process)),
-            None => EventKind::Crash,
-        };
-        builder.push_event(kind, Some(crash.time));
-    }
-    for (index, call) in calls.iter().enumerate() {
-        let register = registers.calls.get(index);
-        let process = named(&mut builder, call.process);
-        let (function, micros, answer) = match register {
-            Some(register) => names.operation(&mut builder, register),
-            None => (Function::Txn, names.steps(&mut builder, &registers.transactions[index]), None),
-        };
-        if function == Function::Cas && answer.is_none() && known(call) {
+    let mut micros = Vec::new();
+
+    for index in 0..registers.len() {
+        let mut call = recording.operation(&mut builder, index);
+        micros.clear();
+        if let Some(register) = registers.calls.get(index) {
+            (call.function, call.answer) = names.operation(&mut builder, register, &mut micros);
+            call.shared = matches!(register, RegisterCall::Acquire { shared: true, .. });
+        } else {
+            call.function = Function::Txn;
+            micros.extend(registers.transactions[index].iter().map(|step| names.step(&mut builder, step)));
+        }
+
+        if call.function == Function::Cas && call.answer.is_none() && call.outcome == Outcome::Ok {
             return Err(CallError::NoAnswer { call: index });
         }
-        let shared = matches!(register, Some(RegisterCall::Acquire { shared: true, .. }));
-        builder.push(&Operation {
-            outcome: call.outcome,
-            answer,
-            shared,
-            start: Some(call.start),
-            end: known(call).then_some(call.end),
-            ..Operation::new(process, function, &micros)
-        })?;
+        builder.push(&Operation { micros: &micros, ..call })?;
     }
-    Ok(builder.finish()?)
-}
 
-pub(super) fn named(builder: &mut HistoryBuilder, process: u64) -> ProcessId {
-    match i64::try_from(process) {
-        Ok(process) => builder.process_int(process),
-        Err(_) => builder.process_text(&process.to_string()),
-    }
+    names.guard_namesakes(&mut builder, &registers.calls);
+    recording.finish(builder)
 }
 
 /// The data type used to check such a history.
@@ -110,101 +93,91 @@ pub fn register_kind(history: &History) -> SpecKind {
     if history.has(Function::Txn) { SpecKind::MultiRegister } else { SpecKind::Register }
 }
 
-/// Keys and values by number.
+/// The names of keys and locks, and the values, by number.
 struct Names {
-    keys: Vec<KeyId>,
-    /// The locks that guard keys, by the keys' numbers.
-    locks: FxHashMap<u32, LockId>,
+    keys: Vec<Value>,
     values: Vec<Value>,
 }
 
 impl Names {
     fn new(builder: &mut HistoryBuilder, registers: &RegisterCalls) -> Self {
-        let handle = |builder: &mut HistoryBuilder, name: &RegisterName| match name {
+        let mut handle = |name: &RegisterName| match name {
             RegisterName::Int(int) => builder.int(*int),
             RegisterName::Text(text) => builder.text(text),
         };
-        let keys = registers.keys.iter().map(|name| {
-            let name = handle(builder, name);
-            builder.key(name)
-        });
-        let keys: Vec<KeyId> = keys.collect();
-        let mut values: Vec<Value> = registers.values.iter().map(|name| handle(builder, name)).collect();
-        if let Some(initial) = values.first_mut() {
-            *initial = Value::NULL;
+        let keys = registers.keys.iter().map(&mut handle).collect();
+        let values = [Value::NULL].into_iter().chain(registers.values.iter().skip(1).map(handle)).collect();
+        Self { keys, values }
+    }
+
+    /// A lock guards the key of its own name. If no call uses such a key, it guards nothing unless the user says so.
+    fn guard_namesakes(&self, builder: &mut HistoryBuilder, calls: &[RegisterCall<u32, u32>]) {
+        use RegisterCall::{Acquire, Cas, Read, Release, Write};
+
+        let (mut is_key, mut is_lock) = (vec![false; self.keys.len()], vec![false; self.keys.len()]);
+        for call in calls {
+            match *call {
+                Read { key, .. } | Write { key, .. } | Cas { key, .. } => is_key[key as usize] = true,
+                Acquire { key, .. } | Release { key } => is_lock[key as usize] = true,
+                _ => {}
+            }
         }
-        // The lock that guards a key has the name of that key.
-        let mut locks = FxHashMap::default();
-        let guards = |call: &RegisterCall<u32, u32>| match call {
-            RegisterCall::Acquire { key, .. } | RegisterCall::Release { key } => Some(*key),
-            _ => None,
-        };
-        for key in registers.calls.iter().filter_map(guards) {
-            let name = handle(builder, &registers.keys[key as usize]);
-            let lock = builder.lock(name);
-            builder.set_guard(keys[key as usize], lock);
-            locks.insert(key, lock);
+
+        for number in (0..self.keys.len()).filter(|&number| is_key[number] && is_lock[number]) {
+            let (key, lock) = (builder.key(self.keys[number]), builder.lock(self.keys[number]));
+            builder.set_guard(key, lock);
         }
-        Self { keys, locks, values }
     }
 
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn steps(&self, builder: &mut HistoryBuilder, steps: &[TransactionStep<u32, u32>]) -> Vec<Micro> {
-        let key = |key: &u32| self.keys[*key as usize];
+    fn step(&self, builder: &mut HistoryBuilder, step: &TransactionStep<u32, u32>) -> Micro {
         let value = |value: u32| self.values[value as usize];
-        let micro = |step: &TransactionStep<u32, u32>| match step {
-            TransactionStep::Read { key: on, value: seen } => {
-                let seen = seen.map_or(Value::ABSENT, |seen| seen.map_or(Value::NULL, value));
-                Micro::new(Function::Read, key(on), seen)
+        let (function, key, value) = match step {
+            TransactionStep::Read { key, value: seen } => {
+                (Function::Read, key, seen.map_or(Value::ABSENT, |seen| seen.map_or(Value::NULL, value)))
             }
-            TransactionStep::ReadList { key: on, elements } => {
+            TransactionStep::ReadList { key, elements } => {
                 let datum = |&element: &u32| builder.values().get(value(element)).unwrap_or(Datum::Null);
                 let list = Datum::List(elements.iter().map(datum).collect());
-                Micro::new(Function::Read, key(on), builder.datum(&list))
+                (Function::Read, key, builder.datum(&list))
             }
-            TransactionStep::Write { key: on, value: new } => {
-                Micro::new(Function::Write, key(on), value(*new))
-            }
-            TransactionStep::Append { key: on, element } => {
-                Micro::new(Function::Append, key(on), value(*element))
-            }
+            TransactionStep::Write { key, value: new } => (Function::Write, key, value(*new)),
+            TransactionStep::Append { key, element } => (Function::Append, key, value(*element)),
             _ => tribunal_base::unlisted_variant(),
         };
-        steps.iter().map(micro).collect()
+        Micro::new(function, builder.key(self.keys[*key as usize]), value)
     }
 
+    /// Adds the micro-operations of a call. Returns its function and its answer.
     #[deny(clippy::wildcard_enum_match_arm)]
     fn operation(
         &self,
         builder: &mut HistoryBuilder,
         call: &RegisterCall<u32, u32>,
-    ) -> (Function, Vec<Micro>, Option<bool>) {
-        let key = |key: u32| self.keys[key as usize];
-        let value = |value: u32| self.values[value as usize];
-        match *call {
-            RegisterCall::Read { key: on, value: seen } => {
-                let seen = seen.map_or(Value::ABSENT, value);
-                (Function::Read, vec![Micro::new(Function::Read, key(on), seen)], None)
+        micros: &mut Vec<Micro>,
+    ) -> (Function, Option<bool>) {
+        let name = |key: u32| self.keys[key as usize];
+        let mut access = |function, key, value: Option<u32>| {
+            let value = value.map_or(Value::ABSENT, |value| self.values[value as usize]);
+            Micro::new(function, builder.key(name(key)), value)
+        };
+
+        let micro = match *call {
+            RegisterCall::Read { key, value } => access(Function::Read, key, value),
+            RegisterCall::Write { key, value } => access(Function::Write, key, Some(value)),
+            RegisterCall::Cas { key, old, new, ok } => {
+                micros.extend([
+                    access(Function::Read, key, Some(old)),
+                    access(Function::Write, key, Some(new)),
+                ]);
+                return (Function::Cas, ok);
             }
-            RegisterCall::Write { key: on, value: new } => {
-                (Function::Write, vec![Micro::new(Function::Write, key(on), value(new))], None)
-            }
-            RegisterCall::Cas { key: on, old, new, ok } => {
-                let read = Micro::new(Function::Read, key(on), value(old));
-                let write = Micro::new(Function::Write, key(on), value(new));
-                (Function::Cas, vec![read, write], ok)
-            }
-            RegisterCall::Acquire { key, .. } => {
-                (Function::Acquire, vec![Micro::sync(Function::Acquire, self.locks[&key])], None)
-            }
-            RegisterCall::Release { key } => {
-                (Function::Release, vec![Micro::sync(Function::Release, self.locks[&key])], None)
-            }
-            RegisterCall::Sync => {
-                let everything = builder.lock(Value::NULL);
-                (Function::Sync, vec![Micro::sync(Function::Sync, everything)], None)
-            }
+            RegisterCall::Acquire { key, .. } => Micro::sync(Function::Acquire, builder.lock(name(key))),
+            RegisterCall::Release { key } => Micro::sync(Function::Release, builder.lock(name(key))),
+            RegisterCall::Sync => Micro::sync(Function::Sync, builder.lock(Value::NULL)),
             _ => tribunal_base::unlisted_variant(),
-        }
+        };
+        micros.push(micro);
+        (micro.function, None)
     }
 }

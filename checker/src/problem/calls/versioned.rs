@@ -6,6 +6,7 @@ use crate::history::versions::{Claim, Interval, Unplaced, settle};
 use crate::history::{Clash, OpId, Outcome};
 use crate::spec::SequentialSpec;
 use rustc_hash::FxHashMap;
+use std::collections::BTreeMap;
 
 /// Two calls whose versions contradict each other, or the times.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -68,6 +69,17 @@ pub fn settle_calls<S: SequentialSpec>(
     versions: &[Option<i64>],
     skips: bool,
 ) -> Option<Result<CallsOf<S>, VersionClash>> {
+    settle_named(spec, calls, versions, skips, &BTreeMap::new())
+}
+
+/// Like [`settle_calls`], for processes that may have names.
+pub(super) fn settle_named<S: SequentialSpec>(
+    spec: &S,
+    calls: &[Call<S::Op, S::Ret>],
+    versions: &[Option<i64>],
+    skips: bool,
+    names: &BTreeMap<u64, String>,
+) -> Option<Result<CallsOf<S>, VersionClash>> {
     let has_parts = calls.iter().all(|call| spec.partition(&call.op).is_some());
     let object = |call: usize| spec.partition(&calls[call].op).filter(|_| has_parts).unwrap_or(0);
     let observes = |call: usize| {
@@ -84,7 +96,8 @@ pub fn settle_calls<S: SequentialSpec>(
             Ok(settled)
         }
         Err(clash) => {
-            let name = |call: usize| format!("P{}'s {:?}", calls[call].process, calls[call].op);
+            let who = |process| names.get(&process).cloned().unwrap_or_else(|| format!("P{process}"));
+            let name = |call: usize| format!("{}'s {:?}", who(calls[call].process), calls[call].op);
             Err(describe(clash, versions, &name))
         }
     })

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
-use tribunal_checker::history::{OpId, Outcome};
+use tribunal_checker::history::{Datum, OpId, Outcome};
 use tribunal_explain::{Outline, OutlinedCall, saved_explanation};
 
 #[derive(Deserialize)]
@@ -29,7 +29,8 @@ struct Violation {
 /// A whole call, or its invocation or response.
 #[derive(Deserialize)]
 struct Line {
-    process: u64,
+    /// A number or a name.
+    process: Value,
     f: String,
     #[serde(rename = "type", alias = "outcome")]
     kind: Option<String>,
@@ -80,7 +81,7 @@ fn shown(header: Header, lines: &[(u64, Line)]) -> Result<Shown, String> {
     let mut running = HashMap::new();
     for (number, line) in lines {
         if line.kind.as_deref() == Some("invoke") {
-            running.insert(line.process, calls.len());
+            running.insert(&line.process, calls.len());
             calls.push((*number, line, None));
         } else if let Some(call) = running.remove(&line.process) {
             calls[call].2 = Some(line);
@@ -98,7 +99,10 @@ fn shown(header: Header, lines: &[(u64, Line)]) -> Result<Shown, String> {
         };
         let result = response.and_then(|response| result(call, response));
         let call = OutlinedCall {
-            process: call.process,
+            process: match &call.process {
+                Value::String(name) => Datum::text(name),
+                number => number.as_i64().map_or_else(|| Datum::text(&format!("P{number}")), Datum::Int),
+            },
             operation: &operation(call),
             result: result.as_deref(),
             outcome,

@@ -1,0 +1,171 @@
+//! Typed calls on their way through the stages.
+//!
+//! They become the history of a built-in type, or else an outline that has only their text. That goes through the stages like any
+//! other history. Where the steps of the spec have to decide a model, they also say whether it was tested, and what is wrong.
+
+mod telling;
+
+use crate::decide::is_by_steps;
+use crate::pipeline::{Case, Detail, Pipeline};
+use crate::read::{DataType, Reader};
+use crate::report::HistoryReport;
+use crate::supervisor::{Guard, Supervisor, Task};
+use crate::{caught, error};
+use std::any::Any;
+use std::cell::RefCell;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use tribunal_checker::certificate::Witness;
+use tribunal_checker::engine::{CallError, CheckError, Judgement, Recording, Translation, judge_recording};
+use tribunal_checker::history::History;
+use tribunal_checker::limits::{Limits, Purpose, Stop};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::verdict::Verdict;
+use tribunal_explain::make::{explain_calls, in_own_words, outline};
+use tribunal_report::{Answer, Outcome};
+
+/// The name of the history in its report.
+const NAME: &str = "calls";
+
+/// What a report leaves out, or has only as text. It is about the last model that was checked.
+#[derive(Default, Debug)]
+pub struct CallFacts {
+    pub error: Option<CallError>,
+    pub stop: Option<Stop>,
+    /// For a pass: the number of results that could have been wrong.
+    pub telling: Option<usize>,
+}
+
+impl Pipeline {
+    /// The report of typed calls, with the `notes` of their recorder. A panic of their spec is passed on.
+    pub fn calls(
+        mut self,
+        recording: &Recording<'_>,
+        notes: &[String],
+        limits: &Limits,
+    ) -> (HistoryReport, CallFacts) {
+        let (translation, history, kind) = match read(recording) {
+            Ok(read) => read,
+            Err(malformed) => {
+                let report = self.without_history(NAME, &error(malformed.to_string()));
+                return (report, CallFacts { error: Some(malformed), ..CallFacts::default() });
+            }
+        };
+        let option = unknown_to_steps(&self.reader);
+        let history = self.reader.adapt(history);
+        self.reader.spec.get_or_insert(DataType::BuiltIn(kind));
+
+        let typed = Typed {
+            recording,
+            translation,
+            limits,
+            option,
+            facts: RefCell::default(),
+            panic: RefCell::default(),
+        };
+        let outcomes =
+            caught(|| self.outcomes(Case { name: NAME, history: &history, notes, supervisor: &typed }));
+        if let Some(panic) = typed.panic.take() {
+            resume_unwind(panic);
+        }
+
+        let mut outcomes = outcomes.unwrap_or_else(|fault| self.unchecked(NAME, &error(fault)));
+        if self.detail != Detail::Verdicts {
+            outcomes.iter_mut().for_each(|outcome| explain(outcome, recording, &history));
+        }
+        (self.conclude(outcomes, Some(history)), typed.facts.take())
+    }
+}
+
+fn read(recording: &Recording<'_>) -> Result<(Translation, History, SpecKind), CallError> {
+    recording.validate()?;
+    let translation = recording.translate();
+
+    let (history, kind) = match &translation {
+        Ok(Some(translated)) => translated.clone(),
+        _ => (outline(recording)?, SpecKind::Custom),
+    };
+    Ok((translation, history, kind))
+}
+
+/// An option that changes the history, so that a verdict of the steps would ignore it.
+fn unknown_to_steps(reader: &Reader) -> Option<&'static str> {
+    let options = [
+        ("spec", reader.spec.is_some()),
+        ("initial", reader.initial.is_some()),
+        ("clock_error", reader.clock_error.is_some()),
+    ];
+    options.into_iter().find_map(|(name, is_set)| is_set.then_some(name))
+}
+
+fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) {
+    let Answer::Violated(refutation) = &outcome.answer else { return };
+
+    outcome.explanation = if is_by_steps(outcome, history) {
+        let refuted = outcome.standing.and_then(|standing| standing.because).unwrap_or(outcome.model);
+        Some(explain_calls(recording, history, refuted, refutation))
+    } else {
+        outcome.explanation.take().map(|explanation| in_own_words(recording, history, explanation))
+    };
+}
+
+/// Gives the engine the calls together with their history.
+struct Typed<'r, 'a> {
+    recording: &'r Recording<'a>,
+    translation: Translation,
+    limits: &'r Limits,
+    option: Option<&'static str>,
+    facts: RefCell<CallFacts>,
+    /// The stages would take it for a fault of ours.
+    panic: RefCell<Option<Box<dyn Any + Send>>>,
+}
+
+impl Supervisor for Typed<'_, '_> {
+    fn begin(&self) -> (Limits, Guard) {
+        self.limits.begin()
+    }
+
+    fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
+        let judged = catch_unwind(AssertUnwindSafe(|| self.judge(task))).unwrap_or_else(|panic| {
+            self.panic.replace(Some(panic));
+            Err(CallError::Spec { message: "it panicked".into() })
+        });
+
+        judged.map_err(|error| match self.facts.borrow_mut().error.insert(error) {
+            CallError::Check(error) => error.clone(),
+            error @ CallError::Spec { .. } => CheckError::Definition(error.to_string()),
+            error => CheckError::NotDeclared(error.to_string()),
+        })
+    }
+}
+
+impl Typed<'_, '_> {
+    fn judge(&self, task: &Task<'_>) -> Result<Judgement, CallError> {
+        let Self { recording, translation, limits, .. } = self;
+
+        let wants_witness = task.purpose.wants_witness || recording.replays_witness(task.model);
+        let purpose = Purpose { wants_witness, ..task.purpose };
+        let on_history = |limits| Task { purpose, ..*task }.run(limits);
+        let mut judgement = judge_recording(recording, translation, task.model, limits, &on_history)?;
+
+        let is_by_steps = judgement.spec == SpecKind::Custom;
+        if let Some(option) = self.option.filter(|_| is_by_steps) {
+            let message = format!(
+                "`Check::{option}` does not apply here, because the steps of the spec decide {}",
+                task.model
+            );
+            return Err(CheckError::Definition(message).into());
+        }
+
+        let facts = &mut *self.facts.borrow_mut();
+        match &judgement.verdict {
+            Verdict::Consistent(Witness::View(view)) if is_by_steps => {
+                facts.telling = Some(telling::by_steps(recording, view));
+                judgement.vacuous = facts.telling == Some(0);
+            }
+            Verdict::Consistent(_) => facts.telling = Some(telling::in_history(task.history, &judgement)),
+            Verdict::Unknown(unknown) => facts.stop = Some(unknown.reason),
+            Verdict::Violated(_) => {}
+        }
+        Ok(judgement)
+    }
+}
