@@ -27,6 +27,8 @@ mod pairing;
 mod pipeline;
 mod profile;
 mod qualify;
+#[cfg(feature = "quorum")]
+pub mod quorum;
 pub mod read;
 mod remarks;
 mod report;

@@ -163,10 +163,12 @@ impl Check {
         }
     }
 
-    /// Whether the inequality holds. If there is no inequality, the exact answer.
+    /// Whether the rule holds, or `None` if that is undecided.
+    ///
+    /// With unequal votes it may hold although its [`inequality`](Self::inequality) does not.
     #[must_use]
     pub fn holds(&self) -> Option<bool> {
-        self.inequality.as_ref().map(|inequality| inequality.holds).or(self.exact.ok())
+        self.exact.ok()
     }
 }
 

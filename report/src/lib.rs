@@ -59,7 +59,7 @@ pub use {
 mod export;
 #[cfg(feature = "check")]
 mod html;
-#[cfg(all(feature = "check", feature = "quorum"))]
+#[cfg(feature = "quorum")]
 pub mod quorum;
 #[cfg(feature = "check")]
 mod verification;

@@ -9,6 +9,8 @@ mod face;
 mod footprints;
 mod harness;
 mod litmus;
+#[cfg(feature = "cli")]
+mod quorum;
 mod report;
 mod shrink;
 mod simulation;

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use tribunal_formats::quorum_config;
+use tribunal_pipeline::quorum::evaluate;
 use tribunal_quorum::Verdict;
 
 use super::Failure;
@@ -16,7 +17,6 @@ use crate::inputs;
 use crate::report::{Exit, Look, quorum as report};
 use crate::units;
 
-mod evaluate;
 mod flags;
 
 // What shells offer.
@@ -151,7 +151,11 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     let outcome = flags::read(args, &mut console.take_stdin())
         .and_then(|value| quorum_config::decode(&value))
         .and_then(|config| {
-            evaluate::evaluate(&config, args.timeout, args.quorums, &console.progress_of_steps(&args.output))
+            let progress = console.progress_of_steps(&args.output);
+            evaluate(&config, args.timeout, args.quorums, &|text, left| {
+                let step = progress.step(format_args!("{text}"), None, left)?;
+                Some(step)
+            })
         })
         .map_err(|error| Failure::Usage(error.to_string()))?;
     if let Some(warning) = misspelt_zone(&outcome) {
@@ -161,7 +165,7 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     let mut output = Output::open(&args.output, console)?;
     output.print(&match args.format {
         QuorumFormat::Human => report::human::render(&outcome, &Look::detect(output.terminal)),
-        QuorumFormat::Json | QuorumFormat::Jsonl => report::json::render(&outcome),
+        QuorumFormat::Json | QuorumFormat::Jsonl => format!("{}\n", report::json::object(&outcome)),
     })?;
     output.finish()?;
     Ok(exit(&outcome))

@@ -29,7 +29,8 @@ fn three_replicas_of_two_votes() {
     let judgement = judged(&system, Protocol::Register);
     assert_eq!(judgement.verdict, Verdict::Safe);
     for check in &judgement.checks {
-        assert_eq!((check.holds(), check.exact), (Some(false), Ok(true)));
+        assert_eq!((check.holds(), check.exact), (Some(true), Ok(true)));
+        assert!(!check.inequality.as_ref().unwrap().holds);
         assert!(check.note.as_ref().unwrap().contains("no concrete disjoint pair exists"));
     }
 }

@@ -8,8 +8,8 @@ use tribunal_quorum::{
 
 use super::{Listing, Outcome, Stale};
 
-/// The object and a line end.
-pub fn render(outcome: &Outcome) -> String {
+/// The whole result.
+pub fn object(outcome: &Outcome) -> Value {
     let system = &outcome.system;
     let mut object = json!({
         "tribunal": 1,
@@ -57,7 +57,7 @@ pub fn render(outcome: &Outcome) -> String {
     if let Some(stale) = &outcome.staleness {
         object["staleness"] = staleness(stale);
     }
-    format!("{object}\n")
+    object
 }
 
 fn amount(amount: Amount) -> Value {

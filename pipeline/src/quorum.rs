@@ -1,4 +1,4 @@
-//! Computes everything that is reported about a configuration.
+//! Computes everything that is reported about a quorum configuration.
 
 use std::time::{Duration, Instant};
 
@@ -9,9 +9,9 @@ use tribunal_quorum::{
     Formula, Judgement, Limits, Protocol, QuorumError, QuorumSystem, Stopped, WhatIf, Workload, judge,
     measure, minimal_quorums, what_ifs,
 };
+use tribunal_report::quorum::{Listing, Outcome, Product, Stale, Visibility};
 
-use crate::progress::Meter;
-use crate::report::quorum::{Listing, Outcome, Product, Stale, Visibility};
+use crate::supervisor::Guard;
 
 /// The load of a system with more replicas is computed only if a workload is given.
 const MOST_UNASKED: usize = 128;
@@ -21,26 +21,31 @@ const NEARLY_SURE: f64 = 0.999;
 /// The limits of the work, and where it shows how far it is.
 struct Work<'a> {
     limits: Limits,
-    meter: &'a Meter,
+    on_step: &'a dyn Fn(&str, Option<Duration>) -> Guard,
 }
 
 impl Work<'_> {
     /// Does one step, and shows `text` meanwhile.
     fn step<T>(&self, text: &str, work: impl FnOnce(&Limits) -> T) -> T {
         let left = self.limits.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
-        let _step = self.meter.step(format_args!("{text}"), None, left);
+        let _step = (self.on_step)(text, left);
         work(&self.limits)
     }
 }
 
 /// Checks first and measures afterwards, so that there is a verdict even if time runs out.
-pub(super) fn evaluate(
+///
+/// It lists up to `quorums` minimal quorums. `on_step` gets the name of each step that begins, and the time that is left.
+///
+/// # Errors
+/// If the rules or the settings do not fit the replicas.
+pub fn evaluate(
     config: &QuorumConfig,
     timeout: Duration,
     quorums: usize,
-    meter: &Meter,
+    on_step: &dyn Fn(&str, Option<Duration>) -> Guard,
 ) -> Result<Outcome, QuorumError> {
-    let work = Work { limits: Limits::within(timeout), meter };
+    let work = Work { limits: Limits::within(timeout), on_step };
     match &config.subject {
         Subject::System { system, rules } => {
             let judgement =
