@@ -1,8 +1,8 @@
 //! The program's check, as a call.
 
+use crate::checker::engine::Recording;
 #[cfg(feature = "formats")]
 use crate::formats::{Format, Mapping};
-use crate::checker::engine::Recording;
 use crate::harness::{Context, entry};
 use crate::{Calls, Datum, History, Limits, Model, Report, SequentialSpec, SpecKind};
 use std::sync::Arc;

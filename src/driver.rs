@@ -33,13 +33,13 @@ pub use scenario::Scenario;
 pub use workloads::Workload;
 
 use crate::checker::engine::Adapter;
-use erased::{Boxed, Boxing, Unbox};
-use std::any::type_name;
 use crate::{Failure, Model, SequentialSpec, Trial};
+use erased::{Boxed, Boxing, Unbox};
 use executor::Executor;
 use generating::{Drawn, Freedom, Request, fixed};
 use report::SEED;
 use roles::{Filter, Roles, Shared};
+use std::any::type_name;
 use std::fmt;
 use std::hash::{BuildHasher, RandomState};
 use std::time::Duration;
@@ -101,8 +101,11 @@ impl<S: Workload<Op: 'static> + 'static> Driver<S> {
     /// A driver with the built-in workload of a spec.
     #[must_use]
     pub fn new(spec: S) -> Self {
-        let mut driver = Self::drawing(spec, |spec, request| spec.draw(request).into_iter().map(|op| fixed(Boxed::new(op))).collect());
-        driver.settings.freedom = if S::IS_UNCONSTRAINED { Freedom::Unconstrained } else { Freedom::OwnThread };
+        let mut driver = Self::drawing(spec, |spec, request| {
+            spec.draw(request).into_iter().map(|op| fixed(Boxed::new(op))).collect()
+        });
+        driver.settings.freedom =
+            if S::IS_UNCONSTRAINED { Freedom::Unconstrained } else { Freedom::OwnThread };
         driver.prefill(S::PREFILL)
     }
 }

@@ -25,10 +25,10 @@ mod trial;
 mod watch;
 
 pub use calls::Calls;
-pub use context::Annotation;
 pub use clock::Clock;
-pub use log::{CallId, Log};
+pub use context::Annotation;
 pub(crate) use context::Context;
+pub use log::{CallId, Log};
 pub use recorder::{Client, During, Pending, Recorder};
 pub use replay::replay;
 pub use saved::SavedError;

@@ -88,8 +88,14 @@ pub use {
     checker::shrink::{ShrinkOptions, Shrunk, shrink},
     checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind},
     checker::verdict::Unknown,
-    record::{Annotation, Call, CallCrash, CallError, Calls, Client, Clock, During, Outcome, Pending, Saved, SavedError, SavedSpec, Seen, Watch},
-    testing::{Census, Census as Statistics, Failure, Judged, Limits, Passed, Place, Require, Role, Scenario, Trial, Workload, check, replay},
+    record::{
+        Annotation, Call, CallCrash, CallError, Calls, Client, Clock, During, Outcome, Pending, Saved,
+        SavedError, SavedSpec, Seen, Watch,
+    },
+    testing::{
+        Census, Census as Statistics, Failure, Judged, Limits, Passed, Place, Require, Role, Scenario, Trial,
+        Workload, check, replay,
+    },
     tribunal_versions as versions,
 };
 

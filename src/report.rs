@@ -3,7 +3,10 @@
 mod result;
 
 pub use result::{Explanation, ModelResult, Verdict};
-pub use tribunal_report::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted, Mistake, Note, Problem, ProblemKind, Reads, Remark};
+pub use tribunal_report::{
+    Anomalies, AnomalyKind, Mistake, Note, Problem, ProblemKind, Reads, Remark, StalenessDistribution,
+    Uncounted,
+};
 
 use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;

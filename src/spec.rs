@@ -69,7 +69,7 @@ mod set;
 mod transactions;
 mod unordered;
 
-pub use crate::checker::spec::{SequentialSpec, SpecKind, RegisterCall, RegisterCalls, TransactionStep};
+pub use crate::checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind, TransactionStep};
 pub use bounded_queue::{BoundedQueue, BoundedQueueOp, BoundedQueueRet};
 pub use cells::{Cells, Footprint, View};
 pub use channel::{Channel, ChannelOp, ChannelRet};

@@ -5,12 +5,12 @@
 //! for their threads may also follow a protocol that no spec states, such as locking and unlocking in turn. A candidate then has
 //! only successions of calls that the workload was seen to generate. One that the samples miss only leaves a scenario larger.
 
+use super::erased::Boxed;
 use super::generating::Freedom;
 use super::orders::{Finishes, can_finish, can_finish_legally};
 use super::scenario::{Phase, Scenario};
 use crate::SequentialSpec;
 use std::collections::HashSet;
-use super::erased::Boxed;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The number of generated scenarios from which a protocol is learned.

@@ -4,8 +4,8 @@ use super::executor::{Executor, Job, MayWait, Run, Stop, Timed};
 use super::orders::{self, Finishes};
 use super::scenario::Scenario;
 use super::waiting;
-use crate::harness::finding::Finding;
 use crate::checker::engine::{CallFeatures, with_recording};
+use crate::harness::finding::Finding;
 use crate::{Call, CallError, Failure, Model, SequentialSpec, Trial};
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -133,7 +133,9 @@ impl<S: SequentialSpec> Checker<'_, S> {
     /// Asks the pipeline, which also explains a violation.
     fn check_results(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Result<(), Finding> {
         let calls = waiting::calls(scenario, run);
-        with_recording(self.spec, &calls, &CallFeatures::default(), |recording| self.trial.examine_run(recording, self.model))
+        with_recording(self.spec, &calls, &CallFeatures::default(), |recording| {
+            self.trial.examine_run(recording, self.model)
+        })
     }
 
     fn check_waiting(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Result<(), Failure> {

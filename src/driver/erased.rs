@@ -129,7 +129,8 @@ impl<Op: SpecValue + 'static, Ret: SpecValue + 'static> Executor<Boxed, Boxed> f
         let &Job { scenario, seed, can_wait, may_wait, is_hasty } = job;
         let scenario = &convert(scenario, |op| op.get::<Op>().clone());
         let typed: &MayWait<'_, Ret> = &|run| may_wait.is_some_and(|may_wait| may_wait(&boxed(run)));
-        let batch = self.0.run(&Job { scenario, seed, can_wait, may_wait: may_wait.and(Some(typed)), is_hasty });
+        let batch =
+            self.0.run(&Job { scenario, seed, can_wait, may_wait: may_wait.and(Some(typed)), is_hasty });
 
         let mut runs = Vec::with_capacity(batch.runs.len());
         for run in &batch.runs {

@@ -1,16 +1,16 @@
 //! One test: runs scenarios until one fails, and makes sure that a pass has proved something.
 
 use super::Settings;
-use super::erased::Boxed;
-use crate::checker::engine::Erased;
 use super::admission::Admission;
 use super::checking::{Checker, Effort, Failed};
+use super::erased::Boxed;
 use super::executor::Executor;
 use super::generating::{self, Draft, Draw, Rules, Shape};
 use super::orders::{Finishes, can_finish};
 use super::report;
 use super::scenario::{Phase, Scenario, describe};
 use super::shrinking::{Limit, Shrinker};
+use crate::checker::engine::Erased;
 use crate::{Failure, SequentialSpec};
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -39,11 +39,18 @@ struct Test<'a, S: SequentialSpec> {
     is_loud: bool,
 }
 
-pub(super) fn test(driver: &Settings, spec: &Erased<'_, Boxed>, draw: &Draw<'_>, executor: &dyn Executor<Boxed, Boxed>, is_loud: bool) -> Result<(), Failure> {
+pub(super) fn test(
+    driver: &Settings,
+    spec: &Erased<'_, Boxed>,
+    draw: &Draw<'_>,
+    executor: &dyn Executor<Boxed, Boxed>,
+    is_loud: bool,
+) -> Result<(), Failure> {
     let Settings { model, trial, only, once, .. } = driver;
     let seed = driver.chosen_seed()?;
     let checker = Checker { spec, model: *model, trial, executor, left_behind: Cell::new(0) };
-    Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud }.run()
+    Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud }
+        .run()
 }
 
 impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {
@@ -180,7 +187,11 @@ impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {
 
     /// The whole message of a run that failed.
     fn failure(&self, failed: &Failed<S>, about: &str) -> Failure {
-        let saved = if self.is_loud { report::save(&self.driver.trial, self.driver.spec, failed) } else { String::new() };
+        let saved = if self.is_loud {
+            report::save(&self.driver.trial, self.driver.spec, failed)
+        } else {
+            String::new()
+        };
         let failure = report::add(failed.finding.failure.clone(), about);
         report::add(failure, &(report::seed(self.seed) + &saved))
     }

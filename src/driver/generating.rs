@@ -156,11 +156,7 @@ pub(super) struct Shape {
     pub(super) filling: usize,
 }
 
-pub(super) fn generate(draw: &Draw<'_>,
-    rules: &Rules<'_, Boxed>,
-    shape: Shape,
-    seed: u64,
-) -> Draft<Boxed> {
+pub(super) fn generate(draw: &Draw<'_>, rules: &Rules<'_, Boxed>, shape: Shape, seed: u64) -> Draft<Boxed> {
     let mut random = fastrand::Rng::with_seed(!seed);
     let filler = rules.owners.as_ref().filter(|_| shape.filling > 0).map_or(0, |owners| {
         let first = draw(&Request { seed, round: 0, threads: &[1], filling: 1 });

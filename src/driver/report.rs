@@ -1,7 +1,7 @@
 //! The message of a failure, and its saved history.
 
-use super::erased::Boxed;
 use super::checking::Failed;
+use super::erased::Boxed;
 use super::scenario::describe;
 use super::source;
 use crate::harness::replay::save_run;
@@ -48,7 +48,9 @@ pub(super) fn announce(text: &str) {
 }
 
 /// Saves the history of a failure. Returns the lines that say where.
-pub(super) fn save<S: SequentialSpec<Op = Boxed, Ret = Boxed>>(trial: &Trial, spec: &str,
+pub(super) fn save<S: SequentialSpec<Op = Boxed, Ret = Boxed>>(
+    trial: &Trial,
+    spec: &str,
     failed: &Failed<S>,
 ) -> String {
     let call = |call: &Call<S::Op, S::Ret>| Call {

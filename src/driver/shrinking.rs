@@ -2,9 +2,9 @@
 //!
 //! A stall is only suspected here, because being sure takes seconds. The last one is confirmed before it is reported.
 
-use super::erased::Boxed;
 use super::admission::Admission;
 use super::checking::{Checker, Effort, Failed};
+use super::erased::Boxed;
 use super::generating::{Draft, Entry, Rules};
 use super::orders::Finishes;
 use super::scenario::{Lane, Phase, Scenario, Step};

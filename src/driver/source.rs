@@ -2,8 +2,8 @@
 //!
 //! Operations are written from their `Debug` forms. That is exact for the specs of this crate, and for derived forms of plain data.
 
-use super::scenario::{Phase, Scenario};
 use super::erased::Boxed;
+use super::scenario::{Phase, Scenario};
 use std::fmt::Write;
 
 /// A call of `Driver::scenario`, indented for a message. It needs no import but that of the user's own types.
@@ -34,8 +34,7 @@ fn short_name(op: &Boxed) -> &'static str {
 }
 
 fn built_in_enum(op: &Boxed) -> Option<&'static str> {
-    Some(short_name(op))
-        .filter(|name| op.type_name().starts_with("tribunal::spec::") && name.ends_with("Op"))
+    Some(short_name(op)).filter(|name| op.type_name().starts_with("tribunal::spec::") && name.ends_with("Op"))
 }
 
 fn operation(op: &Boxed) -> String {

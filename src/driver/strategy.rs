@@ -1,10 +1,10 @@
 //! Operations from a proptest strategy.
 
-use super::erased::Boxed;
-use crate::spec::SpecValue;
 use super::Driver;
+use super::erased::Boxed;
 use super::generating::Drawn;
 use crate::SequentialSpec;
+use crate::spec::SpecValue;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 

@@ -1,10 +1,10 @@
 //! Typed calls, as a recorder or a file gives them.
 
+use super::context::{Annotation, Context};
+use crate::checker::engine::{Recording, with_recording};
 use crate::checker::history::OperationLevel;
 use crate::{Call, CallCrash, Outcome, SequentialSpec};
 use std::fmt;
-use super::context::{Annotation, Context};
-use crate::checker::engine::{Recording, with_recording};
 use tribunal_base::sort::Sort;
 
 /// A call and its version: its position in the order, as the system reports it.
@@ -45,7 +45,9 @@ impl<S: SequentialSpec> Calls<S> {
     #[must_use]
     pub fn versioned(calls: Vec<Versioned<S>>) -> Self {
         let mut context = Context::default();
-        context.set_details(calls.iter().map(|(call, version)| (call.start, *version, OperationLevel::default())).collect());
+        context.set_details(
+            calls.iter().map(|(call, version)| (call.start, *version, OperationLevel::default())).collect(),
+        );
         Self::sorted(calls.into_iter().map(|(call, _)| call).collect(), context)
     }
 
@@ -155,7 +157,8 @@ impl<S: SequentialSpec> PartialEq for Calls<S> {
     fn eq(&self, other: &Self) -> bool {
         let is_same = |(a, b): (&Call<_, _>, &Call<_, _>)| {
             let end = if a.outcome == Outcome::Info { a.end } else { b.end };
-            self.context.process(a.process) == other.context.process(b.process) && *a == Call { process: a.process, end, ..b.clone() }
+            self.context.process(a.process) == other.context.process(b.process)
+                && *a == Call { process: a.process, end, ..b.clone() }
         };
         self.calls.len() == other.calls.len()
             && self.calls.iter().zip(&other.calls).all(is_same)
@@ -165,9 +168,6 @@ impl<S: SequentialSpec> PartialEq for Calls<S> {
 
 impl<S: SequentialSpec> fmt::Debug for Calls<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Calls")
-            .field("calls", &self.calls)
-.field("context", &self.context)
-            .finish()
+        f.debug_struct("Calls").field("calls", &self.calls).field("context", &self.context).finish()
     }
 }

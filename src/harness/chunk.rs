@@ -5,8 +5,8 @@
 //! order (two `OnceLock`s: the call and its answer). A full chunk is followed by one that is twice as large. A reader walks over
 //! the slots up to the first empty one. Nothing is ever moved.
 
-use crate::checker::history::OperationLevel;
 use super::context::Detail;
+use crate::checker::history::OperationLevel;
 use crate::{Call, Outcome, SequentialSpec};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -53,7 +53,12 @@ impl<S: SequentialSpec> Lane<S> {
     }
 
     /// Adds the calls that began before `cut`. Those that had no answer by then are of unknown outcome.
-    pub(super) fn copy_before(&self, cut: i64, calls: &mut Vec<Call<S::Op, S::Ret>>, details: &mut Vec<Detail>) {
+    pub(super) fn copy_before(
+        &self,
+        cut: i64,
+        calls: &mut Vec<Call<S::Op, S::Ret>>,
+        details: &mut Vec<Detail>,
+    ) {
         for index in 0.. {
             let Some(chunk) = self.chunk(index) else { return };
             for slot in &*chunk {
@@ -63,7 +68,9 @@ impl<S: SequentialSpec> Lane<S> {
                 };
 
                 let (ret, outcome, end, version, level) = match slot.answered.get() {
-                    Some(&Answered { outcome, ref ret, end, version, level }) if end < cut => (ret.clone(), outcome, end, version, level),
+                    Some(&Answered { outcome, ref ret, end, version, level }) if end < cut => {
+                        (ret.clone(), outcome, end, version, level)
+                    }
                     _ => (None, Outcome::Info, start, None, OperationLevel::Linearizable),
                 };
                 calls.push(Call { process, op, ret, outcome, start, end });

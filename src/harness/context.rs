@@ -60,7 +60,12 @@ impl Context {
 
     pub(super) fn is_like(&self, other: &Self) -> bool {
         let crashes = |of: &Self| {
-            Vec::from_iter(of.features.crashes.iter().map(|crash| (crash.time, crash.process.map(|own| of.process(own)))))
+            Vec::from_iter(
+                of.features
+                    .crashes
+                    .iter()
+                    .map(|crash| (crash.time, crash.process.map(|own| of.process(own)))),
+            )
         };
         (&self.features.versions, &self.features.levels) == (&other.features.versions, &other.features.levels)
             && self.annotations == other.annotations
@@ -115,7 +120,9 @@ impl Annotation {
     pub(crate) fn line(&self) -> String {
         let Self { text, start, end } = self;
         let until = end.map_or(String::new(), |end| format!(",\"until\":{end}"));
-        format!("{{\"event\":\"annotation\",\"text\":{},\"time\":{start}{until}}}", Value::from(text.as_str()))
+        format!(
+            "{{\"event\":\"annotation\",\"text\":{},\"time\":{start}{until}}}",
+            Value::from(text.as_str())
+        )
     }
 }
-

@@ -9,9 +9,16 @@ use tribunal_base::limits::watched;
 use tribunal_base::threads::on_large_stack;
 use tribunal_pipeline::{CallFacts, HistoryReport, INLINE, Pipeline};
 
-pub(crate) fn report(pipeline: Pipeline, recording: &mut Recording<'_>, context: &Context, limits: &Limits) -> (HistoryReport, CallFacts) {
-    recording.annotations = context.annotations.iter().map(|annotation| (annotation.start, annotation.line())).collect();
-    let notes = Vec::from_iter(context.warnings.iter().map(|warning| Note::Unused(warning.clone()).to_string()));
+pub(crate) fn report(
+    pipeline: Pipeline,
+    recording: &mut Recording<'_>,
+    context: &Context,
+    limits: &Limits,
+) -> (HistoryReport, CallFacts) {
+    recording.annotations =
+        context.annotations.iter().map(|annotation| (annotation.start, annotation.line())).collect();
+    let notes =
+        Vec::from_iter(context.warnings.iter().map(|warning| Note::Unused(warning.clone()).to_string()));
     pipeline.calls(recording, &notes, limits)
 }
 

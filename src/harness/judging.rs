@@ -11,8 +11,8 @@ use super::{SavedSpec, message};
 use crate::checker::engine::{Recording, require_synchronisation};
 use crate::report::{Note, ProblemKind};
 use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
-use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
 use tribunal_checker::history::units::Length;
+use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
 use tribunal_report::{Answer, Outcome};
 
 impl Trial {
@@ -32,7 +32,12 @@ impl Trial {
         self.examine(calls, spec, model).map_err(Finding::into_failure)
     }
 
-    fn examine<S: SequentialSpec>(&self, calls: &Calls<S>, spec: &S, model: Model) -> Result<Passed, Finding> {
+    fn examine<S: SequentialSpec>(
+        &self,
+        calls: &Calls<S>,
+        spec: &S,
+        model: Model,
+    ) -> Result<Passed, Finding> {
         calls.erased(spec, |recording| self.examine_erased(recording, &calls.context, model))
     }
 
@@ -49,7 +54,12 @@ impl Trial {
         self.check(calls, spec, model)
     }
 
-    fn examine_erased(&self, mut recording: Recording<'_>, context: &Context, model: Model) -> Result<Passed, Finding> {
+    fn examine_erased(
+        &self,
+        mut recording: Recording<'_>,
+        context: &Context,
+        model: Model,
+    ) -> Result<Passed, Finding> {
         on_own_thread(recording.calls.len(), || {
             let (verdict, outcome, telling) = self.verdict(&mut recording, context, model)?;
             let census = Census { telling, ..Census::of_recording(&recording) };
@@ -71,18 +81,27 @@ impl Trial {
     /// Checks one run of a driver, which need not prove anything by itself.
     pub(crate) fn examine_run(&self, mut recording: Recording<'_>, model: Model) -> Result<(), Finding> {
         let (_, outcome, _) = self.verdict(&mut recording, &Context::default(), model)?;
-        outcome.problems.first().map_or(Ok(()), |pair| Err(Failure::Violated { message: pair.message.clone() }.into()))
+        outcome
+            .problems
+            .first()
+            .map_or(Ok(()), |pair| Err(Failure::Violated { message: pair.message.clone() }.into()))
     }
 
     /// A verdict that may pass, with its result and the number of telling calls.
-    fn verdict(&self, recording: &mut Recording<'_>, context: &Context, model: Model) -> Result<(Verdict, Outcome, Option<usize>), Finding> {
+    fn verdict(
+        &self,
+        recording: &mut Recording<'_>,
+        context: &Context,
+        model: Model,
+    ) -> Result<(Verdict, Outcome, Option<usize>), Finding> {
         let mut pipeline = Pipeline::new(Question::Models(vec![model]));
         pipeline.witnesses_up_to = Some(usize::MAX);
         pipeline.settle = Length::Ticks(self.settle);
         pipeline.reader.guards.clone_from(&self.guards);
         recording.has_sparse_versions = self.sparse_versions;
 
-        let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) = report(pipeline, recording, context, &self.limits);
+        let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) =
+            report(pipeline, recording, context, &self.limits);
         if let Some(error) = error.or_else(|| require_synchronisation(history.as_ref()?, model).err()) {
             return Err(Failure::Malformed(error).into());
         }
@@ -93,21 +112,28 @@ impl Trial {
             // Only an empty history is inapplicable.
             Answer::Inapplicable { .. } => Verdict::Consistent(Witness::View(Vec::new())),
             Answer::Unknown { progress, .. } => {
-                let unknown = Unknown { reason: stop.unwrap_or(Stop::Interrupted), progress: progress.clone() };
+                let unknown =
+                    Unknown { reason: stop.unwrap_or(Stop::Interrupted), progress: progress.clone() };
                 if !self.allow_unknown {
-                    return Err(Failure::Unknown { message: message::unknown(recording.calls.len(), model, &unknown) }.into());
+                    return Err(Failure::Unknown {
+                        message: message::unknown(recording.calls.len(), model, &unknown),
+                    }
+                    .into());
                 }
                 Verdict::Unknown(unknown)
             }
             Answer::Violated(_) => {
                 let (model, explanation) = (outcome.model, outcome.explanation.unwrap_or_default());
                 let history = history.expect("only a history can be violated");
-                let message = message::violation(recording, &context.annotations, model, &history, &explanation);
+                let message =
+                    message::violation(recording, &context.annotations, model, &history, &explanation);
                 let violation = Some(Box::new(Violation { model, history, explanation }));
                 return Err(Finding { failure: Failure::Violated { message }, violation });
             }
             Answer::Error { message, .. } => {
-                return Err(Failure::Malformed(CallError::Check(CheckError::Definition(message.clone()))).into());
+                return Err(
+                    Failure::Malformed(CallError::Check(CheckError::Definition(message.clone()))).into()
+                );
             }
         };
         Ok((verdict, outcome, telling))
@@ -133,7 +159,8 @@ impl Trial {
 /// Refuses a pass of guarantees that show nothing without monotonic reads.
 fn require_pair(outcome: &Outcome) -> Result<(), Failure> {
     let Some(unpaired) = Unpaired::of(outcome.model) else { return Ok(()) };
-    let mut message = format!("the history is {}, but that proves too little\n\n  {}\n", outcome.model, unpaired.advice());
+    let mut message =
+        format!("the history is {}, but that proves too little\n\n  {}\n", outcome.model, unpaired.advice());
 
     match outcome.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
         Some(pair) => message += &format!("\n  {}\n", pair.message.replace('\n', "\n  ")),
@@ -145,7 +172,8 @@ fn require_pair(outcome: &Outcome) -> Result<(), Failure> {
 }
 
 fn why_vacuous(outcome: &Outcome) -> String {
-    if let Some(Note::Unguarded(held)) = outcome.notes.iter().find(|note| matches!(note, Note::Unguarded(_))) {
+    if let Some(Note::Unguarded(held)) = outcome.notes.iter().find(|note| matches!(note, Note::Unguarded(_)))
+    {
         return format!("no lock guards a key; name the guards with `Trial::guards({held:?})`");
     }
 

@@ -4,8 +4,8 @@
 //! The line is then in the native format. Any other operation is written as `"f":"call","op":…`. A result that is an object is
 //! added member by member. Any other result is `value`, or `ret` if the operation has a `value`.
 
-use crate::checker::history::OperationLevel;
 use crate::Outcome;
+use crate::checker::history::OperationLevel;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::fmt::Write as _;
@@ -66,7 +66,12 @@ pub(super) fn invoked(text: &mut Vec<u8>, process: &Value, op: &dyn Json, time: 
 }
 
 /// The line of an answer, in a file that declares versions. It repeats the function and has the result.
-pub(super) fn answered(text: &mut Vec<u8>, process: &Value, op: &dyn Json, answer: &Answer<'_>) -> Result<(), String> {
+pub(super) fn answered(
+    text: &mut Vec<u8>,
+    process: &Value,
+    op: &dyn Json,
+    answer: &Answer<'_>,
+) -> Result<(), String> {
     let op = op_members(op, true)?;
     text.clear();
     _ = write!(text, "{{\"type\":\"{}\",\"process\":{process}", answer.outcome.name());
@@ -182,7 +187,12 @@ pub(super) fn version(line: &Members) -> Option<i64> {
 
 /// Reads the result of an operation from a line. `parse` makes a candidate the result, and returns how that would be written.
 /// `versions` says whether the header declares them.
-pub(super) fn ret(line: &Members, op: &Value, versions: bool, parse: &mut dyn FnMut(Value) -> Result<Value, String>) -> Result<(), String> {
+pub(super) fn ret(
+    line: &Members,
+    op: &Value,
+    versions: bool,
+    parse: &mut dyn FnMut(Value) -> Result<Value, String>,
+) -> Result<(), String> {
     let op = match line.get("op") {
         Some(op) => as_a_whole(op.clone()),
         None => op_members(op, versions)?,

@@ -116,7 +116,8 @@ impl Events {
             Some(Some(_)) => "had ended already",
             None => "is not in this log",
         };
-        self.warning.get_or_insert_with(|| format!("the outcome at {at} was ignored, because call {call} {fault}"));
+        self.warning
+            .get_or_insert_with(|| format!("the outcome at {at} was ignored, because call {call} {fault}"));
         false
     }
 

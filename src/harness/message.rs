@@ -1,8 +1,8 @@
 //! The text of a violation: one sentence, a small picture, the calls, and how to see them again.
 
 use super::context::Annotation;
-use crate::checker::engine::Recording;
 use super::statistics::Census;
+use crate::checker::engine::Recording;
 use crate::{History, Model, Outcome, Unknown};
 use std::fmt::Write as _;
 use tribunal_explain::{Explanation, call_text};
@@ -91,7 +91,8 @@ fn list(message: &mut String, recording: &Recording<'_>, history: &History, expl
     for op in &explanation.operations {
         let call = &recording.calls[op.index()];
         let (who, start) = (who(history, *op), recording.time(call.start));
-        let end = if call.outcome == Outcome::Info { String::new() } else { recording.time(call.end).to_string() };
+        let end =
+            if call.outcome == Outcome::Info { String::new() } else { recording.time(call.end).to_string() };
         _ = write!(message, "  #{op}  {who}  {start}..{end}  {}", call_text(call, LONG));
 
         if explanation.guilty.contains(op) {
@@ -103,7 +104,12 @@ fn list(message: &mut String, recording: &Recording<'_>, history: &History, expl
 }
 
 /// Lists the events around the calls that are shown.
-fn around(message: &mut String, Recording { calls, .. }: &Recording<'_>, annotations: &[Annotation], shown: &[usize]) {
+fn around(
+    message: &mut String,
+    Recording { calls, .. }: &Recording<'_>,
+    annotations: &[Annotation],
+    shown: &[usize],
+) {
     let start = shown.iter().map(|&at| calls[at].start).min().unwrap_or(0);
     let end = shown.iter().map(|&at| calls[at].end).max().unwrap_or(i64::MAX);
     for remark in annotations {

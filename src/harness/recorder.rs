@@ -6,13 +6,13 @@ pub use during::During;
 
 use super::SavedSpec;
 use super::calls::Calls;
-use super::context::{Annotation, Context, Detail, Names};
-use serde_json::Value;
 use super::chunk::{Answered, Invoked, Lane, Writer};
 use super::clock::{Clock, Strict};
+use super::context::{Annotation, Context, Detail, Names};
 use super::stream::{FileSink, Sink};
 use crate::checker::history::OperationLevel;
 use crate::{CallCrash, Outcome, SequentialSpec};
+use serde_json::Value;
 use std::fmt;
 use std::io;
 use std::ops::RangeBounds;
@@ -115,7 +115,8 @@ impl<S: SequentialSpec> Recorder<S> {
             clock: Strict::new(clock),
             processes: AtomicU64::new(0),
             lanes: Mutex::default(),
-            names: Mutex::default(), context: Mutex::default(),
+            names: Mutex::default(),
+            context: Mutex::default(),
             crashed: AtomicI64::new(i64::MIN),
             sink,
         };
@@ -219,7 +220,13 @@ impl<S: SequentialSpec> Recorder<S> {
     }
 }
 
-fn context_before(cut: i64, context: &Mutex<Context>, names: &Mutex<Names>, details: Vec<Detail>, failure: Option<String>) -> Context {
+fn context_before(
+    cut: i64,
+    context: &Mutex<Context>,
+    names: &Mutex<Names>,
+    details: Vec<Detail>,
+    failure: Option<String>,
+) -> Context {
     let mut context = locked(context).clone();
     context.set_details(details);
     context.annotations.sort_by_rank_of(|annotation| annotation.start);

@@ -1,11 +1,11 @@
 //! Failures that can be seen again: saved histories, reports, and tests that check a saved history.
 
+use super::SavedSpec;
 use super::calls::Calls;
+use super::context::Context;
 use super::finding::{Finding, Violation};
 use super::saved::Savable;
-use super::context::Context;
 use super::trial::{Place, Trial};
-use super::SavedSpec;
 use crate::{Call, SequentialSpec};
 use serde_json::Value;
 use std::env;
@@ -121,7 +121,12 @@ impl<'a> Evidence<'a> {
     }
 }
 
-fn save(directory: &Path, test: &str, calls: &Savable<'_>, violation: Option<&Violation>) -> io::Result<PathBuf> {
+fn save(
+    directory: &Path,
+    test: &str,
+    calls: &Savable<'_>,
+    violation: Option<&Violation>,
+) -> io::Result<PathBuf> {
     fs::create_dir_all(directory)?;
     let path = new_path(directory, test);
     calls.write(&mut io::BufWriter::new(File::create(&path)?), Some((test, violation)))?;

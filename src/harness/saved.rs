@@ -2,11 +2,11 @@
 
 mod reader;
 
+use super::SavedSpec;
 use super::calls::Calls;
 use super::context::Context;
 use super::finding::Violation;
 use super::line::{self, Answer, Json};
-use super::SavedSpec;
 use crate::{Call, Outcome};
 use serde_json::Value;
 use std::any::type_name;
@@ -68,7 +68,11 @@ pub(super) struct Savable<'a> {
 }
 
 impl<'a> Savable<'a> {
-    pub(super) fn new<Op: Json, Ret: Json>(spec: &'a str, typed: &'a [Call<Op, Ret>], context: &'a Context) -> Self {
+    pub(super) fn new<Op: Json, Ret: Json>(
+        spec: &'a str,
+        typed: &'a [Call<Op, Ret>],
+        context: &'a Context,
+    ) -> Self {
         let mut calls = Vec::with_capacity(typed.len());
         for &Call { process, ref op, ref ret, outcome, start, end } in typed {
             let (op, ret) = (op as &dyn Json, ret.as_ref().map(|ret| ret as &dyn Json));
@@ -83,7 +87,8 @@ impl<'a> Savable<'a> {
         let (versions, levels) = (has_events || !features.versions.is_empty(), !features.levels.is_empty());
 
         // A violation names its calls by their positions.
-        let failed = failed.map(|(test, violation)| (test, violation.filter(|_| features.places.is_sorted())));
+        let failed =
+            failed.map(|(test, violation)| (test, violation.filter(|_| features.places.is_sorted())));
         out.write_all(header(self.spec, failed, versions, levels).as_bytes())?;
         for annotation in annotations {
             writeln!(out, "{}", annotation.line())?;

@@ -5,8 +5,8 @@
 //! after the answer has come. A killed process loses nothing that was written. A call that was not written yet had done nothing,
 //! and an answer that was not written yet had not been passed on.
 
-use super::context::Annotation;
 use super::chunk::Answered;
+use super::context::Annotation;
 use super::{SavedSpec, line, saved};
 use crate::SequentialSpec;
 use serde_json::Value;

@@ -1,8 +1,8 @@
 //! How a test checks a recorded history, and the result. Anything but a well-founded yes is a failure.
 
-use std::collections::BTreeMap;
 use super::statistics::{Census, Require};
 use crate::{CallError, Limits, Verdict};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 use thiserror::Error;
@@ -98,7 +98,8 @@ impl Default for Trial {
             allow_unknown: false,
             settle: 0,
             sparse_versions: false,
-            report_dir: None, guards: BTreeMap::new(),
+            report_dir: None,
+            guards: BTreeMap::new(),
         }
     }
 }
@@ -113,7 +114,8 @@ impl Trial {
     /// Sets the limits. The limit on memory stays unless they name another. Only `Limits::default()` itself removes all.
     #[must_use]
     pub fn limits(self, limits: Limits) -> Self {
-        let is_default = matches!(limits, Limits { timeout: None, memory: None, interrupt: None, threads: None });
+        let is_default =
+            matches!(limits, Limits { timeout: None, memory: None, interrupt: None, threads: None });
         let memory = limits.memory.or(self.limits.memory).filter(|_| !is_default);
         Self { limits: Limits { memory, ..limits }, ..self }
     }

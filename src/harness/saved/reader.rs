@@ -48,30 +48,30 @@ pub(super) fn read(path: &Path, spec: &str, calls: &mut dyn Typed) -> Result<Con
     let mut input = BufReader::new(File::open(&path).map_err(failed)?);
     let mut reader = Reader { spec, ..Reader::default() };
 
-        let (mut text, mut number) = (Vec::new(), 0);
-        loop {
-            text.clear();
-            if input.read_until(b'\n', &mut text).map_err(failed)? == 0 {
-                break;
-            }
-            number += 1;
-            let complete = text.last() == Some(&b'\n');
-            if text.trim_ascii().is_empty() {
-                continue;
-            }
-            let what = match serde_json::from_slice(&text) {
-                Ok(line) => reader.take(line, calls),
-                // A truncated line of a whole call is an error, because other calls may have seen its effects.
-                Err(error) if !complete && error.is_eof() && !reader.whole => {
-                    reader.context.warnings.push(format!(
-                        "{path}:{number}: the last line is torn (its writer was cut off); set aside"
-                    ));
-                    Ok(())
-                }
-                Err(error) => Err(format!("no JSON object: {error}")),
-            };
-            what.map_err(|what| SavedError::Line { path: path.clone(), line: number, what })?;
+    let (mut text, mut number) = (Vec::new(), 0);
+    loop {
+        text.clear();
+        if input.read_until(b'\n', &mut text).map_err(failed)? == 0 {
+            break;
         }
+        number += 1;
+        let complete = text.last() == Some(&b'\n');
+        if text.trim_ascii().is_empty() {
+            continue;
+        }
+        let what = match serde_json::from_slice(&text) {
+            Ok(line) => reader.take(line, calls),
+            // A truncated line of a whole call is an error, because other calls may have seen its effects.
+            Err(error) if !complete && error.is_eof() && !reader.whole => {
+                reader.context.warnings.push(format!(
+                    "{path}:{number}: the last line is torn (its writer was cut off); set aside"
+                ));
+                Ok(())
+            }
+            Err(error) => Err(format!("no JSON object: {error}")),
+        };
+        what.map_err(|what| SavedError::Line { path: path.clone(), line: number, what })?;
+    }
     Ok(reader.finish())
 }
 
@@ -114,21 +114,28 @@ impl Reader<'_> {
         }
 
         let ((call, op), outcome, end) = if let Some(kind) = text(&line, "type") {
-            let outcome = outcome(kind).ok_or("\"type\" is none of \"invoke\", \"ok\", \"fail\", \"info\"")?;
+            let outcome =
+                outcome(kind).ok_or("\"type\" is none of \"invoke\", \"ok\", \"fail\", \"info\"")?;
             let process = self.process(&line)?;
-            let open = self.open.remove(&process).ok_or_else(|| format!("process {} has no operation in flight", line["process"]))?;
+            let open = self
+                .open
+                .remove(&process)
+                .ok_or_else(|| format!("process {} has no operation in flight", line["process"]))?;
             (open, outcome, time(&line, "time")?)
         } else {
             self.whole = true;
             let outcome = text(&line, "outcome").map_or(Some(Outcome::Ok), outcome);
             let outcome = outcome.ok_or("\"outcome\" is none of \"ok\", \"fail\", \"info\"")?;
             let start = time(&line, "start")?;
-            let end = if outcome == Outcome::Ok || line.contains_key("end") { time(&line, "end")? } else { start };
+            let end =
+                if outcome == Outcome::Ok || line.contains_key("end") { time(&line, "end")? } else { start };
             (self.invoke(&line, start, calls)?, outcome, end)
         };
 
         if outcome == Outcome::Ok {
-            let mut parse = |ret| calls.set_result(call, ret).map_err(|error| format!("no result of {}: {error}", self.spec));
+            let mut parse = |ret| {
+                calls.set_result(call, ret).map_err(|error| format!("no result of {}: {error}", self.spec))
+            };
             line::ret(&line, &op, self.versions, &mut parse)?;
         }
         if outcome != Outcome::Info {
@@ -167,7 +174,10 @@ impl Reader<'_> {
             Some("crash") => {
                 let process = self.process(line).ok();
                 // Without a time, no model can use it.
-                self.context.features.crashes.extend(time(line, "time").map(|time| CallCrash { time, process }));
+                self.context
+                    .features
+                    .crashes
+                    .extend(time(line, "time").map(|time| CallCrash { time, process }));
             }
             None if !line.contains_key("tribunal") => {
                 return Err("neither an operation (\"f\"), nor a header, nor an event".into());
@@ -183,7 +193,9 @@ impl Reader<'_> {
     fn process(&mut self, line: &Line) -> Result<u64, String> {
         match line.get("process") {
             Some(Value::String(name)) => Ok(self.names.number(name.clone(), &|count| NAMED + count)),
-            other => other.and_then(Value::as_u64).ok_or_else(|| "\"process\" is no number from 0 on, and no name".into()),
+            other => other
+                .and_then(Value::as_u64)
+                .ok_or_else(|| "\"process\" is no number from 0 on, and no name".into()),
         }
     }
 
@@ -194,7 +206,10 @@ impl Reader<'_> {
         context.features.crashes.sort_by_rank_of(|crash| crash.time);
 
         // In the file of a log, the lines order events with equal times.
-        let is_log = !whole && context.features.crashes.is_empty() && context.annotations.is_empty() && times.is_sorted();
+        let is_log = !whole
+            && context.features.crashes.is_empty()
+            && context.annotations.is_empty()
+            && times.is_sorted();
         if is_log && times.windows(2).any(|pair| pair[0] == pair[1]) {
             context.set_places(&stamps);
         }
