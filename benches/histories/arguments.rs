@@ -10,6 +10,7 @@ pub(crate) enum What {
     Models,
     Stores,
     Shapes,
+    Anomalies,
     Ladder,
     Repeated,
     Cliffs,
@@ -31,12 +32,13 @@ pub(crate) struct Arguments {
     pub(crate) threads: usize,
 }
 
-const NAMES: [(&str, What); 10] = [
+const NAMES: [(&str, What); 11] = [
     ("parse", What::Parse),
     ("scaling", What::Scaling),
     ("models", What::Models),
     ("stores", What::Stores),
     ("shapes", What::Shapes),
+    ("anomalies", What::Anomalies),
     ("ladder", What::Ladder),
     ("repeated", What::Repeated),
     ("cliffs", What::Cliffs),

@@ -1,7 +1,7 @@
 //! The benchmarks: how fast histories are read and checked, how the time grows, and how much memory it takes.
 //!
 //! ```text
-//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [shapes] [ladder] [repeated] [cliffs] [threads] [corpora]
+//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [shapes] [anomalies] [ladder] [repeated] [cliffs] [threads] [corpora]
 //!     [--full] [--only TEXT]… [--timeout SECONDS] [--threads N]
 //! ```
 //!
@@ -10,6 +10,7 @@
 //! blows up ends as `unknown` without stopping the others. Histories are generated (the same ones every time), written to a
 //! temporary file, and read back by that process.
 
+mod anomalies;
 mod arguments;
 mod case;
 mod child;
@@ -58,6 +59,7 @@ fn main() -> ExitCode {
             What::Models => models::run(&arguments),
             What::Stores => stores::run(&arguments),
             What::Shapes => shapes::run(&arguments),
+            What::Anomalies => anomalies::run(&arguments),
             What::Ladder => ladder::run(&arguments),
             What::Repeated => repeated::run(&arguments),
             What::Cliffs => cliffs::run(&arguments),

@@ -50,7 +50,7 @@ struct Client {
 }
 
 /// Gives each client a new name after so many operations, once it holds no lock. That only removes constraints.
-fn in_sessions(file: Temporary, length: usize) -> Temporary {
+pub(crate) fn in_sessions(file: Temporary, length: usize) -> Temporary {
     let text = std::fs::read_to_string(file.path()).expect("the file was just written");
     drop(file);
 

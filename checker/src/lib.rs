@@ -30,6 +30,8 @@
 //! A separate crate, `tribunal-quorum`, checks whether the sizes of read and write quorums keep replicas consistent. With the
 //! feature `quorum`, it is also available here as `quorum`.
 
+#[doc(hidden)]
+pub mod anomalies;
 pub mod certificate;
 pub mod engine;
 #[doc(hidden)]

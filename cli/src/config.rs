@@ -15,7 +15,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use toml::de::{DeTable, DeValue};
 use tribunal_formats::Mapping;
-use tribunal_pipeline::Rule;
+use tribunal_pipeline::{Bound, Rule};
 
 /// The file that is read where none is named.
 const FILE: &str = "tribunal.toml";
@@ -72,13 +72,23 @@ pub(crate) fn with_config(
     if !RULED.contains(&name) {
         rules.clear();
     }
-    // Only `check` lets the file choose models, and there too the command line comes first.
-    if name != "check" || given_to.value_source("models") == Some(ValueSource::CommandLine) {
-        for rule in &mut rules {
-            (rule.models, rule.adds_violated) = (Vec::new(), false);
-        }
+    for rule in &mut rules {
+        restrict(rule, name, given_to);
     }
     Ok((all, rules))
+}
+
+/// Removes from a rule what the command does not take, and what its command line sets.
+fn restrict(rule: &mut Rule, command: &str, given: &ArgMatches) {
+    let is_given = |id| given.value_source(id) == Some(ValueSource::CommandLine);
+
+    if command != "check" || is_given("models") {
+        (rule.models, rule.adds_violated) = (Vec::new(), false);
+    }
+    rule.tolerates_unknown &= !is_given("unknown");
+
+    let typed = || given.get_many::<Bound>("at_most").into_iter().flatten();
+    rule.at_most.retain(|bound| command != "monitor" && !bound.is_replaced_by(typed()));
 }
 
 /// Commands that only list things have nothing to configure.

@@ -35,10 +35,11 @@ impl Pipeline {
         };
         let requirements =
             Requirements { models, operations: self.require_ops, is_strict: self.reader.is_strict };
-        let of_run = self.problems_of_run(recorded, &mut outcomes);
+        let mut problems = self.problems_of_run(recorded, &mut outcomes);
+        problems.extend(self.problems_of_bounds(&outcomes, history.as_ref()));
 
         let mut records: Vec<Record> = outcomes.iter().map(Record::of).collect();
-        let tally = requirements.apply(&mut records, of_run);
+        let tally = requirements.apply(&mut records, problems);
         for (outcome, record) in outcomes.iter_mut().zip(records) {
             outcome.problems = record.problems;
         }
@@ -67,8 +68,25 @@ impl Pipeline {
         problems
     }
 
-    /// Marks a known violation, or the absence of one.
+    fn problems_of_bounds(&self, outcomes: &[Outcome], history: Option<&History>) -> Vec<Problem> {
+        // An error already says why nothing was measured.
+        let Some(checked) = outcomes.iter().find(|outcome| outcome.answer.kind() != Kind::Error) else {
+            return Vec::new();
+        };
+
+        let anomalies = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
+        self.bounds_for(&checked.history)
+            .iter()
+            .filter_map(|bound| bound.problem(anomalies, history))
+            .collect()
+    }
+
+    /// Marks a tolerated unknown verdict, a known violation, or the absence of one.
     fn compare_with_rules(&self, outcome: &mut Outcome, history: Option<&History>) {
+        outcome.tolerated = outcome.answer.kind() == Kind::Unknown
+            && self.rules_for(&outcome.history).any(|rule| rule.tolerates_unknown)
+            && !Record::of(outcome).is_interrupted();
+
         let model = outcome.model;
         let rule = self
             .rules_for(&outcome.history)

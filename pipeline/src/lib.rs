@@ -6,6 +6,7 @@
 //! | `decide` | asks the engine |
 //! | `qualify` | finds verdicts that rest on a guess, and passes that prove nothing |
 //! | `explain` | finds a small counterexample, and how much else is wrong |
+//! | `measure` | counts the reads that returned old values |
 //! | `conclude` | compares the results with what the user requires, and makes a [`HistoryReport`] |
 //!
 //! A [`Pipeline`] has the settings, and `stages.rs` runs the stages in their order. Nothing here prints or handles signals: a caller
@@ -14,6 +15,7 @@
 //! This crate is internal, and has no stable API.
 #![doc(hidden)]
 
+mod at_most;
 mod bank;
 mod bounds;
 mod clock_error;
@@ -22,6 +24,8 @@ mod conclude;
 mod decide;
 mod explain;
 mod justify;
+pub mod lengths;
+mod measure;
 mod overlap;
 mod pairing;
 mod pipeline;
@@ -33,6 +37,7 @@ mod report;
 mod stages;
 mod supervisor;
 
+pub use at_most::Bound;
 pub use bounds::settle_ticks;
 pub use clocked::{as_checked, clocked};
 pub use conclude::{Requirements, conclusion};

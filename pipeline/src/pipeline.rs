@@ -1,5 +1,6 @@
 //! The settings of the pipeline, and a history on its way through it.
 
+use crate::at_most::Bound;
 use crate::read::Reader;
 use crate::supervisor::Supervisor;
 use std::fmt;
@@ -23,6 +24,7 @@ pub struct Pipeline {
     /// A pass keeps its witness if the history has at most this many operations.
     pub witnesses_up_to: Option<usize>,
     pub require_ops: usize,
+    pub at_most: Vec<Bound>,
     pub rules: Vec<Rule>,
     /// Why the run that has just recorded the histories is no pass.
     pub run_problems: Vec<Problem>,
@@ -41,6 +43,7 @@ impl Pipeline {
             explains_passes: false,
             witnesses_up_to: None,
             require_ops: 0,
+            at_most: Vec::new(),
             rules: Vec::new(),
             run_problems: Vec::new(),
             typed_options: Vec::new(),
@@ -66,6 +69,17 @@ impl Pipeline {
             Question::Models(_) => self.models(name).contains(&model),
             Question::Profile { required, .. } => required.contains(&model),
         }
+    }
+
+    /// The bounds for a history of this name. For each measurement, the first rule that bounds it counts, or else the options do.
+    pub(crate) fn bounds_for(&self, name: &str) -> Vec<&Bound> {
+        let mut bounds = Vec::new();
+        for own in self.rules_for(name).map(|rule| &rule.at_most).chain([&self.at_most]) {
+            let new =
+                Vec::from_iter(own.iter().filter(|bound| !bound.is_replaced_by(bounds.iter().copied())));
+            bounds.extend(new);
+        }
+        bounds
     }
 
     pub(crate) fn rules_for(&self, name: &str) -> impl Iterator<Item = &Rule> {
@@ -135,13 +149,22 @@ pub struct Rule {
     /// Those are checked even if nothing else asks for them.
     pub adds_violated: bool,
     pub reason: String,
+    pub at_most: Vec<Bound>,
+    /// An unknown verdict is no failure.
+    pub tolerates_unknown: bool,
 }
 
 // A checkpoint knows its run by this text.
 impl fmt::Debug for Rule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { pattern, matches: _, models, violates, adds_violated, reason } = self;
-        (pattern, models, violates, adds_violated, reason).fmt(f)
+        let Self { pattern, matches: _, models, violates, adds_violated, reason, at_most, tolerates_unknown } =
+            self;
+        (pattern, models, violates, adds_violated, reason).fmt(f)?;
+
+        if !at_most.is_empty() || *tolerates_unknown {
+            (at_most, tolerates_unknown).fmt(f)?;
+        }
+        Ok(())
     }
 }
 

@@ -39,6 +39,8 @@ impl Pipeline {
             }
         }
 
+        self.measure(&mut outcomes, case);
+
         #[cfg(feature = "formats")]
         self.compare_expectations(case, &mut outcomes);
         if let Some(files) = case.history.files() {

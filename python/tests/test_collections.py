@@ -117,6 +117,20 @@ def test_results_as_frames():
     assert results[0] != results[0].to_dict()
 
 
+def test_frames_have_the_counts_of_anomalies():
+    late = [
+        {"process": 0, "f": "write", "value": 1, "start": 0, "end": 2},
+        {"process": 1, "f": "read", "value": None, "start": 7, "end": 8},
+    ]
+    profile = tribunal.profile(late)
+    assert profile.anomalies["counts"]["stale"] == 1
+    columns = ["reads", "anomalies_stale", "anomalies_read_your_writes", "staleness_max"]
+    assert profile.to_pandas()[columns].drop_duplicates().values.tolist() == [[1, 1, 0, 5]]
+
+    assert tribunal.check(late, "causal", at_most={"stale": 1})
+    assert tribunal.check(late, "causal", at_most="stale=0").problems[0].kind == "above-bound"
+
+
 @pytest.mark.parametrize("separator", "\u2028\u2029\x85\x0b\x0c\x1c")
 def test_only_a_newline_ends_a_line(separator):
     text = f"a{separator}b"

@@ -84,7 +84,9 @@ impl Case {
             Kind::Consistent => Status::Passed,
             Kind::Violated if record.known.is_some() => Status::Skipped,
             Kind::Violated => Status::Failed,
-            Kind::Unknown if unknown_passes && !record.is_interrupted() => Status::Skipped,
+            Kind::Unknown if (unknown_passes || record.tolerated) && !record.is_interrupted() => {
+                Status::Skipped
+            }
             Kind::Inapplicable if nothing => Status::Skipped,
             Kind::Inapplicable => Status::Aside,
             Kind::Unknown | Kind::Error => Status::Errored,

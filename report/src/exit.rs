@@ -24,10 +24,11 @@ pub enum Exit {
 impl Exit {
     pub(crate) fn of(problem: ProblemKind) -> Self {
         match problem {
-            ProblemKind::UnexpectedPass | ProblemKind::RunFailed => Self::Violated,
-            ProblemKind::RunError | ProblemKind::Inapplicable | ProblemKind::UnmetExpectation => {
-                Self::BadInput
-            }
+            ProblemKind::UnexpectedPass | ProblemKind::RunFailed | ProblemKind::AboveBound => Self::Violated,
+            ProblemKind::RunError
+            | ProblemKind::Inapplicable
+            | ProblemKind::UnmetExpectation
+            | ProblemKind::Unmeasured => Self::BadInput,
             ProblemKind::RunIncomplete => Self::Unknown,
             ProblemKind::RunInconclusive
             | ProblemKind::TooFewOperations
@@ -57,6 +58,9 @@ pub struct Tally {
     /// The gravest problem of a result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     problem: Option<ProblemKind>,
+    /// The unknown verdicts that the user tolerates for their histories.
+    #[serde(default)]
+    tolerated: usize,
 }
 
 impl Tally {
@@ -68,6 +72,7 @@ impl Tally {
             let is_required = required.is_none_or(|required| required.contains(&record.model));
             tally.any_operation |= (is_required || required == Some(&[])) && record.is_telling();
             tally.interrupted |= record.is_interrupted();
+            tally.tolerated += usize::from(record.tolerated && record.verdict == Kind::Unknown);
 
             if record.verdict == Kind::Violated && record.known.is_some() {
                 tally.totals.violated -= 1;
@@ -93,6 +98,7 @@ impl Tally {
         self.too_few |= other.too_few;
         self.elsewhere |= other.elsewhere;
         self.interrupted |= other.interrupted;
+        self.tolerated += other.tolerated;
         self.problem = gravest([self.problem, other.problem]);
     }
 
@@ -118,7 +124,7 @@ impl Tally {
         let failures = [
             self.fails.then_some((Exit::Violated, None)),
             (self.totals.errors > 0).then_some((Exit::BadInput, None)),
-            (self.totals.unknown > 0 && !unknown_passes).then_some((Exit::Unknown, None)),
+            (self.totals.unknown > self.tolerated && !unknown_passes).then_some((Exit::Unknown, None)),
             self.interrupted.then_some((Exit::Unknown, Some(INTERRUPTED))),
             problem.map(|problem| (Exit::of(problem), Some(problem.summary()))),
             is_empty.then_some((Exit::Empty, Some("nothing was checked: no result could have been wrong"))),
@@ -128,12 +134,16 @@ impl Tally {
 
     /// Returns the exit code, and warns about problems that the code hides or shows only as a number.
     pub fn conclude(&self, unknown_passes: bool, warn: &mut dyn FnMut(&str)) -> Exit {
-        if self.totals.unknown > 0 && unknown_passes && !self.interrupted {
-            let verdicts = match self.totals.unknown {
+        let (passed, setting) = match unknown_passes {
+            true => (self.totals.unknown, "--unknown warn"),
+            false => (self.tolerated, "a [[history]] entry"),
+        };
+        if passed > 0 && !self.interrupted {
+            let verdicts = match passed {
                 1 => "1 verdict is".to_owned(),
                 many => format!("{many} verdicts are"),
             };
-            warn(&format!("{verdicts} unknown, and --unknown warn lets that pass"));
+            warn(&format!("{verdicts} unknown, and {setting} lets that pass"));
         }
         // A run warns about its own problems, in more detail.
         if !self.problem.is_some_and(ProblemKind::is_of_run) {

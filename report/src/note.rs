@@ -67,6 +67,10 @@ pub enum Note {
     Info(String),
     /// The model orders reads by time alone, so the clock error also counted between the operations of one process.
     ClockErrorWithinProcess,
+    /// How many reads are anomalies of the kinds that belong to the violated model.
+    Anomalies(String),
+    /// Session guarantees hold, although some reads are anomalies of their kinds.
+    AllowedAnomalies(String),
 }
 
 impl Note {
@@ -89,6 +93,7 @@ impl Note {
                 | Self::UnreadWrites(_)
                 | Self::UnmetExpectation(_)
                 | Self::IncompleteRun(_)
+                | Self::AllowedAnomalies(_)
         )
     }
 
@@ -140,6 +145,8 @@ impl fmt::Display for Note {
             | Self::UnmetExpectation(text)
             | Self::IncompleteRun(text)
             | Self::Info(text)
+            | Self::Anomalies(text)
+            | Self::AllowedAnomalies(text)
             | Self::Extent { text, more: None, .. } => f.write_str(text),
             Self::Extent { text, more: Some(more), .. } => {
                 write!(f, "{text}; {more} shows an example of each")

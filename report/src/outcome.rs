@@ -41,6 +41,8 @@ pub struct Outcome {
     pub problems: Vec<Problem>,
     /// For a violation that the user expects: the reason.
     pub known: Option<String>,
+    /// The verdict is unknown, and the user lets that pass for this history.
+    pub tolerated: bool,
     /// weak, release, entry: whether it is properly labelled.
     pub labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound.
@@ -109,6 +111,7 @@ impl Outcome {
             notes: Vec::new(),
             problems: Vec::new(),
             known: None,
+            tolerated: false,
             labelling: None,
             staleness: None,
             missing: Vec::new(),

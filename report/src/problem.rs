@@ -44,6 +44,10 @@ pub enum ProblemKind {
     Vacuous,
     /// 4: a session guarantee and `monotonic-reads` each hold alone, but are violated together.
     ViolatedPair,
+    /// 1: the history has more anomalies than a bound allows.
+    AboveBound,
+    /// 2: a bound on anomalies cannot be measured.
+    Unmeasured,
 }
 
 impl ProblemKind {
@@ -64,6 +68,8 @@ impl ProblemKind {
             Self::TooFewOperations => "a history has fewer operations than --require-ops",
             Self::Vacuous => "a history has no result to check, which --strict refuses",
             Self::ViolatedPair => "a guarantee holds alone, but is violated together with monotonic-reads",
+            Self::AboveBound => "a history exceeds a bound of --at-most",
+            Self::Unmeasured => "a bound of --at-most cannot be measured",
         }
     }
 }

@@ -54,6 +54,7 @@ fn heading(outcomes: &[Outcome], look: &Look) -> String {
         history: outcomes[0].history.clone(),
         machines: outcomes[0].machines.clone(),
         method: None,
+        anomalies: None,
         justification: None,
         examples: Vec::new(),
         notes: Vec::new(),

@@ -1,7 +1,9 @@
 //! Counts of anomalies in words.
 
-use crate::notation::count;
-use tribunal_history::anomalies::{Anomalies, Uncounted};
+use crate::notation::{count, grouped};
+use crate::note::limit_in_words;
+use tribunal_base::limits::Stop;
+use tribunal_history::anomalies::{Anomalies, AnomalyKind, Uncounted};
 
 /// A fraction as `9.4 %`. Only none is `0 %`, and only all is `100 %`.
 pub fn percent(part: usize, whole: usize) -> String {
@@ -15,15 +17,54 @@ pub fn percent(part: usize, whole: usize) -> String {
 }
 
 /// The sentence about the reads that could not be counted, if there are any.
+#[deny(clippy::wildcard_enum_match_arm)]
 pub fn uncounted(anomalies: &Anomalies) -> Option<String> {
     let reasons = anomalies.uncounted.keys().map(|reason| match reason {
         Uncounted::RepeatedValue => "written more than once",
         Uncounted::UnwrittenValue => "never written",
-        _ => "not recorded",
+        Uncounted::NoResult => "not recorded",
+        _ => tribunal_base::unlisted_variant(),
     });
     let reasons = Vec::from_iter(reasons).join(", or ");
 
     let reads = anomalies.reads.saturating_sub(anomalies.counted);
     (reads > 0)
         .then(|| format!("{} cannot be counted, because the value was {reasons}", count(reads, "read")))
+}
+
+/// `107 of 1,135 reads (9.4 %) miss the client's own write`, for those of the kinds that occur.
+pub fn sentence(anomalies: &Anomalies, kinds: &[AnomalyKind]) -> Option<String> {
+    let mut parts = Vec::new();
+    for &kind in kinds {
+        let Some(found) = anomalies.count(kind).filter(|&found| found > 0) else { continue };
+        let whole = if parts.is_empty() {
+            format!(" of {}", count(anomalies.counted, "read"))
+        } else {
+            String::new()
+        };
+        let rate = percent(found, anomalies.counted);
+        parts.push(format!("{}{whole} ({rate}) {}", grouped(found), predicate(kind, found)));
+    }
+
+    let rest = uncounted(anomalies).map(|rest| format!("; another {rest}")).unwrap_or_default();
+    (!parts.is_empty()).then(|| parts.join(", ") + &rest)
+}
+
+#[deny(clippy::wildcard_enum_match_arm)]
+fn predicate(kind: AnomalyKind, reads: usize) -> String {
+    let (are, miss) = if reads == 1 { ("is", "misses") } else { ("are", "miss") };
+    match kind {
+        AnomalyKind::Stale => format!("{are} stale"),
+        AnomalyKind::ReadYourWrites => format!("{miss} the client's own write"),
+        AnomalyKind::MonotonicReads => format!("{miss} a write that the client had read"),
+        AnomalyKind::MonotonicWrites => format!("{miss} an earlier write of an observed writer"),
+        AnomalyKind::WritesFollowReads => format!("{miss} what an observed writer had read"),
+        AnomalyKind::Causal => format!("{miss} a write in the client's causal past"),
+        _ => tribunal_base::unlisted_variant(),
+    }
+}
+
+/// Why nothing was measured, if a limit has ended the count.
+pub fn stopped(stop: Stop) -> String {
+    format!("the count was cut short ({})", limit_in_words(stop.reason()))
 }

@@ -89,6 +89,9 @@ pub struct Record {
     /// For a violation that the user expects: the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) known: Option<String>,
+    /// The verdict is unknown, and the user lets that pass for this history.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) tolerated: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
     /// Why it passes, if that was asked.
@@ -257,6 +260,7 @@ impl Record {
             notes: outcome.notes.clone(),
             problems: outcome.problems.clone(),
             known: outcome.known.clone(),
+            tolerated: outcome.tolerated,
             justification: outcome.justification.clone(),
             error,
             explanation: None,

@@ -1,5 +1,6 @@
 //! Every entry point and every format gives the same answer.
 
+mod bounds;
 mod entry_points;
 mod formats;
 mod histories;

@@ -38,7 +38,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::{Detail, Pipeline, Question};
+use tribunal_pipeline::{Bound, Detail, Pipeline, Question};
 
 // The arguments of `check`.
 #[derive(Args, Debug)]
@@ -72,6 +72,13 @@ pub(crate) struct TrialArgs {
     /// Exit with 4 if a history has fewer operations than this
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true, hide_short_help = true)]
     require_ops: usize,
+
+    /// Exit with 1 above a bound on anomalies, such as read-your-writes=0, stale=1% or staleness-p99=50ms
+    ///
+    /// The kinds are stale, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads and causal. Lengths of time
+    /// bound staleness-p50, staleness-p99 and staleness-max. You can repeat this option.
+    #[arg(long, value_name = "KIND=BOUND", value_delimiter = ',', hide_short_help = true)]
+    at_most: Vec<Bound>,
 
     /// For eventual consistency, how long after the last write the replicas must agree. Give a number in the unit of the
     /// recorded times, or a duration such as 5s
@@ -308,6 +315,9 @@ pub(super) fn try_all(
         if args.results.no_explain || !console.rules.is_empty() {
             later += &format!("{:?}", (args.results.no_explain, &console.rules));
         }
+        if !args.at_most.is_empty() {
+            later += &format!("{:?}", args.at_most);
+        }
         let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}{later}"))?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }
@@ -317,6 +327,7 @@ pub(super) fn try_all(
         detail: args.results.detail(renderer.look),
         explains_passes: renderer.walks,
         require_ops: args.require_ops,
+        at_most: args.at_most,
         rules: std::mem::take(&mut console.rules),
         run_problems: args.run_problems,
         typed_options: args.given.0,

@@ -1,10 +1,11 @@
-//! The `[[history]]` tables of `tribunal.toml`: the models to check and the known violations, by a pattern of names.
+//! The `[[history]]` tables of `tribunal.toml`: the models, bounds and known violations, by a pattern of names.
 
 use glob::{MatchOptions, Pattern};
+use std::fmt::Display;
+use std::str::FromStr;
 use std::sync::Arc;
 use toml::Spanned;
 use toml::de::DeValue;
-use tribunal_checker::model::Model;
 use tribunal_pipeline::Rule;
 
 pub(super) const TABLE: &str = "history";
@@ -25,22 +26,26 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
 
     let (mut name, mut reason) = (None, "");
     let (mut checked, mut violates) = (Vec::new(), Vec::new());
+    let (mut at_most, mut tolerates_unknown) = (Vec::new(), false);
     for (key, value) in entries {
         match &**key.get_ref() {
             "name" => name = Some(value),
-            "model" => checked = models(value)?,
-            "violates" => violates = models(value)?,
+            "model" => checked = list(value)?,
+            "violates" => violates = list(value)?,
             "reason" => reason = text(value)?.trim(),
+            "at-most" => at_most = list(value)?,
+            "unknown" if text(value)? == "warn" => tolerates_unknown = true,
+            "unknown" => return Err(at(value, "an entry can only set `unknown` to \"warn\"")),
             other => {
-                let keys = "name, model, violates and reason";
+                let keys = "name, model, violates, reason, at-most and unknown";
                 return Err(at(key, format!("`{other}` is no key of [[history]]; they are {keys}")));
             }
         }
     }
 
     let name = name.ok_or_else(|| at(table, "this entry needs a `name`, such as \"cache-*.jsonl\""))?;
-    if checked.is_empty() && violates.is_empty() {
-        return Err(at(table, "this entry needs `model` or `violates`"));
+    if checked.is_empty() && violates.is_empty() && at_most.is_empty() && !tolerates_unknown {
+        return Err(at(table, "this entry needs `model`, `violates`, `at-most` or `unknown`"));
     }
     if !violates.is_empty() && reason.is_empty() {
         return Err(at(table, "a known violation needs a `reason`"));
@@ -55,6 +60,8 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
         violates,
         adds_violated: true,
         reason: reason.into(),
+        at_most,
+        tolerates_unknown,
     })
 }
 
@@ -70,17 +77,17 @@ fn matches(pattern: &Pattern, name: &str) -> bool {
     })
 }
 
-/// A name, names with commas between them, or a list of names.
-fn models(value: &Value<'_>) -> Result<Vec<Model>, Error> {
+/// A string with commas between its items, or a list of such strings.
+fn list<T: FromStr<Err: Display>>(value: &Value<'_>) -> Result<Vec<T>, Error> {
     let items = if let DeValue::Array(items) = value.get_ref() { items } else { std::slice::from_ref(value) };
 
-    let mut models = Vec::new();
+    let mut list = Vec::new();
     for item in items {
         for name in text(item)?.split(',') {
-            models.push(name.trim().parse::<Model>().map_err(|error| at(item, error.to_string()))?);
+            list.push(name.trim().parse::<T>().map_err(|error| at(item, error.to_string()))?);
         }
     }
-    Ok(models)
+    Ok(list)
 }
 
 fn text<'a>(value: &'a Value<'_>) -> Result<&'a str, Error> {

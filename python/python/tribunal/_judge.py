@@ -83,6 +83,7 @@ def check(
     join: bool = False,
     clock_error: Union[int, str, None] = None,
     settle: Union[int, str, None] = None,
+    at_most: Union[str, Iterable[str], Mapping[str, Any], None] = None,
     timeout: Union[float, str, None] = None,
     memory: Union[int, str, None] = None,
     threads: Optional[int] = None,
@@ -97,6 +98,7 @@ def check(
     ``tribunal check``: ``timeout`` in seconds, ``certificates="inline"`` for the evidence of long histories, too.
     ``mapping`` says what fields, functions and results mean: the ``[read]`` table of ``tribunal.toml`` as a dict, or a file.
     With ``join``, a folder or a list of paths is one history. ``clock_error`` is how far the clocks of two processes may differ.
+    ``at_most`` has bounds on anomalies, such as ``{"stale": "1%"}``. Above one, the result is false.
     ``no_explain`` gives only the verdict, without the search for a small counterexample.
 
     Other threads keep running, and Ctrl-C ends the check.
@@ -120,6 +122,7 @@ def check(
             "join": join,
             "clock_error": clock_error,
             "settle": settle,
+            "at_most": at_most,
             "timeout": timeout,
             "memory": memory,
             "threads": threads,

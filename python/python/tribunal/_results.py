@@ -98,13 +98,18 @@ class Result(Mapping[str, Any]):
         return self._record.get("reads")
 
     @property
+    def anomalies(self) -> Optional[dict[str, Any]]:
+        """The ``counts`` of reads that returned old values, and their ``staleness``, if they were measured."""
+        return self._record.get("anomalies")
+
+    @property
     def notes(self) -> list[str]:
         """Further notes on the verdict."""
         return list(self._record.get("notes", ()))
 
     @property
     def problems(self) -> list[Problem]:
-        """What fails the result whatever its verdict: ``strict``, ``require_ops``, or the run that recorded the history."""
+        """What fails the result whatever its verdict: ``strict``, ``require_ops``, ``at_most``, or the run that recorded the history."""
         return [Problem(one["kind"], one["message"]) for one in self._record.get("problems", ())]
 
     @property
@@ -142,7 +147,7 @@ class Result(Mapping[str, Any]):
 
     def to_pandas(self) -> Any:
         """A frame with one row, and the columns of ``Results.to_pandas``."""
-        return _frame([self])
+        return _frame([_row(self, self.anomalies)])
 
     def _renamed(self, history: str) -> Result:
         result = copy.copy(self)
@@ -208,7 +213,7 @@ class Results(Sequence[Result]):
 
     def to_pandas(self) -> Any:
         """A frame with a row for each result, without the evidence. It has the same columns whatever the verdicts are."""
-        return _frame(self)
+        return _frame(_row(result, result.anomalies) for result in self)
 
     def __bool__(self) -> bool:
         return bool(self._results) and all(self._results)
@@ -250,6 +255,11 @@ class Profile(Mapping[str, Result]):
         return list(dict.fromkeys(problem for result in self.values() for problem in result.problems))
 
     @property
+    def anomalies(self) -> Optional[dict[str, Any]]:
+        """For registers: the ``counts`` of reads that returned old values, and their ``staleness``."""
+        return next((result.anomalies for result in self.values() if result.anomalies), None)
+
+    @property
     def weakest_violated(self) -> list[str]:
         """The weakest models that are violated."""
         return [name for name, result in self.items() if result.to_dict().get("weakest")]
@@ -261,7 +271,11 @@ class Profile(Mapping[str, Result]):
 
     def to_pandas(self) -> Any:
         """A frame with a row for each model: the columns of ``Results.to_pandas``, ``strongest`` and ``weakest``."""
-        return _frame(self.values(), _FLAGS)
+        return _frame(self._rows(), _FLAGS)
+
+    def _rows(self) -> list[dict[str, Any]]:
+        anomalies = self.anomalies
+        return [_row(result, anomalies) for result in self.values()]
 
     def __bool__(self) -> bool:
         return not self.problems
@@ -297,7 +311,7 @@ class Profiles(Mapping[str, Profile]):
 
     def to_pandas(self) -> Any:
         """A frame with a row for each history and model, and the columns of ``Profile.to_pandas``."""
-        return _frame((result for profile in self.values() for result in profile.values()), _FLAGS)
+        return _frame((row for profile in self.values() for row in profile._rows()), _FLAGS)
 
     def __bool__(self) -> bool:
         return bool(self._profiles) and all(self.values())
@@ -403,21 +417,35 @@ _COLUMNS = (
     *("operations", "processes", "keys", "method", "elapsed_ms"),
 )
 _FLAGS = ("strongest", "weakest")
+_KINDS = ("stale", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "causal")
 
 
-def _frame(results: Iterable[Result], flags: Sequence[str] = ()) -> Any:
+def _measurements(anomalies: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the cells that ``profile --format csv`` has under the same names."""
+    counts, staleness = anomalies.get("counts", {}), anomalies.get("staleness", {})
+    return {
+        "reads": anomalies.get("reads"),
+        "reads_counted": anomalies.get("counted"),
+        **{f"anomalies_{kind.replace('-', '_')}": counts.get(kind) for kind in _KINDS},
+        **{f"staleness_{name}": staleness.get(name) for name in ("p50", "p99", "max")},
+        "time_unit": anomalies.get("time_unit"),
+    }
+
+
+def _row(result: Result, anomalies: Optional[Mapping[str, Any]]) -> dict[str, Any]:
+    return {
+        **result,
+        **({"reason": result.reason} if result.problems else {}),
+        "error": None if result.error is None else str(result.error),
+        **{flag: bool(result.get(flag)) for flag in _FLAGS},
+        **_measurements(anomalies or {}),
+    }
+
+
+def _frame(rows: Iterable[Mapping[str, Any]], flags: Sequence[str] = ()) -> Any:
     import pandas
 
-    rows = [
-        {
-            **result,
-            **({"reason": result.reason} if result.problems else {}),
-            "error": None if result.error is None else str(result.error),
-            **{flag: bool(result.get(flag)) for flag in flags},
-        }
-        for result in results
-    ]
-    return pandas.DataFrame(rows, columns=[*_COLUMNS, *flags])
+    return pandas.DataFrame(list(rows), columns=[*_COLUMNS, *flags, *_measurements({})])
 
 
 def _section(result: Result) -> str:

@@ -16,6 +16,7 @@ const RUNS: &[(&str, i32)] = &[
     ("check INPUT", 1),
     ("check --unknown warn --threads 1 INPUT", 1),
     ("check --unknown warn --format junit --report r.html INPUT", 1),
+    ("check -m fifo --at-most stale=0 --unknown warn bad", 1),
     ("check good missing", 2),
     ("check --no-such-option", 2),
     ("profile --require linearizable --unknown warn INPUT", 1),

@@ -70,6 +70,7 @@ fn all_entry_points_give_the_same_answer() {
 
             compare_commands(&case, &checked);
             compare_library(&case, &checked);
+            compare_bounds(&case);
             assert_formats_agree(case.folder, &case.arguments("check -m"), checked.code, "");
         }
     }
@@ -144,6 +145,15 @@ fn compare_commands(case: &Case<'_>, checked: &Ran) {
     std::fs::write(case.folder.join("stored"), &checked.out).unwrap();
     let merged = run_in(case.folder, &["merge", "--format", "jsonl", "stored"]);
     assert_eq!((merged.code, &merged.out), (checked.code, &checked.out), "merge: {case:?}");
+}
+
+fn compare_bounds(case: &Case<'_>) {
+    let checked = case.run("check --at-most stale=0,causal=0 --format jsonl -m");
+    let profiled = case.run("profile --at-most stale=0,causal=0 --require");
+    std::fs::write(case.folder.join("bounded"), &checked.out).unwrap();
+    let merged = run_in(case.folder, &["merge", "bounded"]);
+
+    assert_eq!([profiled.code, merged.code], [checked.code; 2], "{case:?}\n{}{}", checked.out, profiled.out);
 }
 
 fn compare_library(case: &Case<'_>, checked: &Ran) {

@@ -3,6 +3,7 @@
 //! This crate shares nothing with the engine, its readers or its verifier. Its only purpose is to find their mistakes. It is
 //! small and slow, and meant for histories of a few operations. `docs/models.md` and `docs/data-types.md` say the same in words.
 
+pub mod anomalies;
 pub mod differences;
 pub mod generate;
 pub mod levels;

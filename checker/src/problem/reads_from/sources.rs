@@ -8,7 +8,8 @@ mod resolve;
 
 pub(super) use resolve::resolve;
 
-use crate::history::OpId;
+use super::draft::Row;
+use crate::history::{History, OpId};
 use tribunal_base::sort::Sort;
 use tribunal_base::threads;
 
@@ -18,6 +19,12 @@ pub(crate) const NONE: u32 = u32::MAX;
 pub(crate) const INITIAL: u32 = u32::MAX - 1;
 /// One of several writers.
 pub(crate) const UNKNOWN: u32 = u32::MAX - 2;
+
+/// The source of each operation, as the number of an operation. A mismatched cas has none.
+pub(crate) fn sources_of_operations(history: &History) -> Vec<u32> {
+    let row = |at| Row::of(history, OpId::from_index(at), false).filter(|row| !row.is_mismatch);
+    resolve(history, &mut threads::tabulate(history.len(), row)).of
+}
 
 /// What each node reads from.
 #[derive(Clone, Default, Debug)]

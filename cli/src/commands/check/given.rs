@@ -4,7 +4,7 @@ use crate::args::ReadArgs;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
-/// The options for reading, and `--settle`. It must stand before them among the arguments, because parsing takes their values.
+/// The options for reading, `--settle` and `--at-most`. It must stand before them among the arguments, because parsing takes their values.
 #[derive(Default, Debug)]
 pub(super) struct Given(pub(super) Vec<String>);
 
@@ -17,7 +17,9 @@ impl FromArgMatches for Given {
         });
 
         let mut words = Vec::new();
-        for (id, long, takes_values) in options.chain([("settle", "settle", true)]) {
+        for (id, long, takes_values) in
+            options.chain([("settle", "settle", true), ("at_most", "at-most", true)])
+        {
             if matches.value_source(id) != Some(ValueSource::CommandLine) {
                 continue;
             }

@@ -159,8 +159,13 @@ impl Judge {
             tally.totals = errors.tally.totals;
             (self.render(&errors), Vec::new())
         });
+
+        // With other limits, a bound may be measured after all.
+        let mut problems = report.outcomes.iter().flat_map(|outcome| &outcome.problems);
+        let is_measured = problems.all(|problem| problem.kind != ProblemKind::Unmeasured);
         // A result that was reported in a hurry may have a larger core than usual.
-        let is_final = tally.totals.unknown + tally.totals.errors == 0 && self.watchdog.over().is_none();
+        let is_final =
+            is_measured && tally.totals.unknown + tally.totals.errors == 0 && self.watchdog.over().is_none();
         Judged { results, files, tally, known: known.filter(|_| is_final), open: None }
     }
 

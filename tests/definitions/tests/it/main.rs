@@ -1,6 +1,7 @@
 //! Holds the program to the definitions.
 
 mod agree;
+mod anomalies;
 mod claims_of_logs;
 mod counterexamples;
 mod doors;

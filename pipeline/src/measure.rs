@@ -1,0 +1,156 @@
+//! Counts anomalies: all of them for a profile, and for a check those of its models and its bounds.
+
+use crate::pipeline::{Case, Detail, Pipeline, Question};
+use crate::{caught, clock_error};
+use tribunal_checker::anomalies::{self, Request};
+use tribunal_checker::engine::Options;
+use tribunal_checker::history::{History, OpId};
+use tribunal_checker::model::{Guarantees, Model};
+use tribunal_explain::notation::words;
+use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, rates};
+
+const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
+    (Guarantees::READ_YOUR_WRITES, AnomalyKind::ReadYourWrites),
+    (Guarantees::MONOTONIC_READS, AnomalyKind::MonotonicReads),
+    (Guarantees::MONOTONIC_WRITES, AnomalyKind::MonotonicWrites),
+    (Guarantees::WRITES_FOLLOW_READS, AnomalyKind::WritesFollowReads),
+];
+
+impl Pipeline {
+    /// Adds the counts to the results of one history.
+    pub(crate) fn measure(&self, outcomes: &mut [Outcome], case: Case<'_>) {
+        if outcomes.iter().all(|outcome| outcome.answer.kind() == Kind::Error) {
+            return;
+        }
+
+        let bounds = self.bounds_for(case.name);
+        if let Question::Models(_) = self.question {
+            self.measure_models(outcomes, case, &Vec::from_iter(bounds.iter().map(|bound| bound.kind())));
+        } else {
+            self.measure_profile(outcomes, case);
+        }
+
+        if bounds.iter().any(|bound| bound.assumes_unit(case.history)) {
+            outcomes.iter_mut().for_each(|outcome| add_note(outcome, Note::AssumedTimeUnit));
+        }
+    }
+
+    fn measure_profile(&self, outcomes: &mut [Outcome], case: Case<'_>) {
+        let Some(all) = self.count(case, Request::FULL) else { return };
+
+        // A required model warns as its check would.
+        for outcome in outcomes.iter_mut().filter(|outcome| self.asks_for(case.name, outcome.model)) {
+            if outcome.answer.kind() == Kind::Consistent {
+                outcome.notes.extend(warning(&all, &self.kinds_to_show(outcome), case.history));
+            }
+        }
+
+        let at = outcomes.iter().position(|outcome| outcome.model == Model::Linearizable).unwrap_or(0);
+        outcomes[at].anomalies = Some(Box::new(all));
+    }
+
+    fn measure_models(&self, outcomes: &mut [Outcome], case: Case<'_>, bounded: &[AnomalyKind]) {
+        let own = Vec::from_iter(outcomes.iter().map(|outcome| self.kinds_to_show(outcome)));
+        let mut kinds = AnomalyKind::ALL.to_vec();
+        kinds.retain(|kind| bounded.contains(kind) || own.iter().any(|own| own.contains(kind)));
+
+        let request = Request { kinds: &kinds, is_detailed: false, is_brief: bounded.is_empty() };
+        let Some(all) = (!kinds.is_empty()).then(|| self.count(case, request)).flatten() else { return };
+
+        for (outcome, own) in outcomes.iter_mut().zip(own) {
+            let line = match outcome.answer.kind() {
+                Kind::Consistent => warning(&all, &own, case.history),
+                _ => rates::sentence(&all, &own).map(Note::Anomalies),
+            };
+            if line.is_none() && bounded.is_empty() {
+                continue;
+            }
+
+            // A result does not depend on the other models of its check.
+            outcome.anomalies = Some(Box::new(only(all.clone(), &[&own, bounded].concat())));
+            if let Some(note) = line.or_else(|| rates::uncounted(&all).map(Note::Unused)) {
+                add_note(outcome, note);
+            }
+        }
+    }
+
+    /// The kinds for the line of a result. Most passes have none, and so cost nothing.
+    fn kinds_to_show(&self, outcome: &Outcome) -> Vec<AnomalyKind> {
+        let is_shown = match outcome.answer.kind() {
+            Kind::Violated => self.detail != Detail::Verdicts,
+            // That procedure has shown that the history is linearizable.
+            Kind::Consistent => {
+                matches!(outcome.model, Model::Session(_)) && outcome.method != Some("columns")
+            }
+            _ => false,
+        };
+        if is_shown { kinds_of(outcome.model) } else { Vec::new() }
+    }
+
+    fn count(&self, case: Case<'_>, request: Request<'_>) -> Option<Anomalies> {
+        let (limits, _guard) = case.supervisor.begin();
+        let options = Options { spec: self.reader.spec(), settle: 0, limits };
+
+        let (mut anomalies, failure) = match caught(|| anomalies::count(case.history, request, &options)) {
+            Ok(counted) => {
+                let (anomalies, stop) = counted?;
+                (anomalies, stop.map(|stop| rates::stopped(case.supervisor.cause(stop))))
+            }
+            Err(fault) => (Anomalies::default(), Some(fault)),
+        };
+
+        // Real time orders the writes for every kind.
+        if let Some(reason) = failure.or_else(|| clock_error::refusal(case.history, Model::Linearizable)) {
+            anomalies = only(anomalies, &[]);
+            anomalies.unmeasured.extend(request.kinds.iter().map(|&kind| (kind, reason.clone())));
+        }
+        Some(anomalies)
+    }
+}
+
+/// The kinds that belong to a model.
+fn kinds_of(model: Model) -> Vec<AnomalyKind> {
+    match model {
+        Model::Strict | Model::Linearizable | Model::KAtomic(_) | Model::DeltaAtomic(_) => {
+            vec![AnomalyKind::Stale]
+        }
+        Model::Sequential | Model::Causal | Model::CausalWeak | Model::CausalConvergent => {
+            vec![AnomalyKind::Causal]
+        }
+        Model::Fifo => {
+            vec![AnomalyKind::ReadYourWrites, AnomalyKind::MonotonicReads, AnomalyKind::MonotonicWrites]
+        }
+        Model::Session(set) => GUARANTEES.iter().filter(|one| set.contains(one.0)).map(|one| one.1).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// The line of a pass, if it has anomalies of these kinds.
+fn warning(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> Option<Note> {
+    let firsts = kinds.iter().filter_map(|kind| anomalies.first.get(kind).copied().map(OpId));
+    let first = firsts.min_by_key(|&op| (history.start(op), op))?;
+    let place = history.place(first).unwrap_or_else(|| format!("operation {first}"));
+
+    Some(Note::AllowedAnomalies(format!(
+        "{}; the model allows that, but --at-most can forbid it; the first is {} ({place})",
+        rates::sentence(anomalies, kinds)?,
+        words(history, first)
+    )))
+}
+
+/// The counts of some kinds, without a breakdown.
+fn only(mut anomalies: Anomalies, kinds: &[AnomalyKind]) -> Anomalies {
+    anomalies.counts.retain(|kind, _| kinds.contains(kind));
+    anomalies.unmeasured.retain(|kind, _| kinds.contains(kind));
+    anomalies.first.retain(|kind, _| kinds.contains(kind));
+    anomalies.staleness.take_if(|_| !kinds.contains(&AnomalyKind::Stale));
+    anomalies.breakdown = Default::default();
+    anomalies
+}
+
+/// A retry brings earlier results here again.
+fn add_note(outcome: &mut Outcome, note: Note) {
+    if !outcome.notes.contains(&note) {
+        outcome.notes.push(note);
+    }
+}
