@@ -19,7 +19,7 @@ const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
 impl Pipeline {
     /// Adds the counts to the results of one history.
     pub(crate) fn measure(&self, outcomes: &mut [Outcome], case: Case<'_>) {
-        if outcomes.iter().all(|outcome| outcome.answer.kind() == Kind::Error) {
+        if !self.counts_anomalies || outcomes.iter().all(|outcome| outcome.answer.kind() == Kind::Error) {
             return;
         }
 
@@ -41,7 +41,7 @@ impl Pipeline {
         // A required model warns as its check would.
         for outcome in outcomes.iter_mut().filter(|outcome| self.asks_for(case.name, outcome.model)) {
             if outcome.answer.kind() == Kind::Consistent {
-                outcome.notes.extend(warning(&all, &self.kinds_to_show(outcome), case.history));
+                outcome.notes.extend(warning(&all, &self.kinds_to_show(outcome, case.history), case.history));
             }
         }
 
@@ -50,7 +50,7 @@ impl Pipeline {
     }
 
     fn measure_models(&self, outcomes: &mut [Outcome], case: Case<'_>, bounded: &[AnomalyKind]) {
-        let own = Vec::from_iter(outcomes.iter().map(|outcome| self.kinds_to_show(outcome)));
+        let own = Vec::from_iter(outcomes.iter().map(|outcome| self.kinds_to_show(outcome, case.history)));
         let mut kinds = AnomalyKind::ALL.to_vec();
         kinds.retain(|kind| bounded.contains(kind) || own.iter().any(|own| own.contains(kind)));
 
@@ -75,13 +75,14 @@ impl Pipeline {
     }
 
     /// The kinds for the line of a result. Most passes have none, and so cost nothing.
-    fn kinds_to_show(&self, outcome: &Outcome) -> Vec<AnomalyKind> {
+    fn kinds_to_show(&self, outcome: &Outcome, history: &History) -> Vec<AnomalyKind> {
+        let is_of_sessions = matches!(outcome.model, Model::Session(_));
         let is_shown = match outcome.answer.kind() {
+            // The verdict rests on the order in the logs of replicas, which the counts do not know.
+            _ if is_of_sessions && !history.logs().is_empty() => false,
             Kind::Violated => self.detail != Detail::Verdicts,
             // That procedure has shown that the history is linearizable.
-            Kind::Consistent => {
-                matches!(outcome.model, Model::Session(_)) && outcome.method != Some("columns")
-            }
+            Kind::Consistent => is_of_sessions && outcome.method != Some("columns"),
             _ => false,
         };
         if is_shown { kinds_of(outcome.model) } else { Vec::new() }

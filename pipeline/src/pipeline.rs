@@ -21,6 +21,8 @@ pub struct Pipeline {
     pub detail: Detail,
     /// A pass says why it is one.
     pub explains_passes: bool,
+    /// Off where only a part of a history may be checked, whose rates would mislead.
+    pub counts_anomalies: bool,
     /// A pass keeps its witness if the history has at most this many operations.
     pub witnesses_up_to: Option<usize>,
     pub require_ops: usize,
@@ -41,6 +43,7 @@ impl Pipeline {
             settle: Length::Ticks(0),
             detail: Detail::FirstViolation,
             explains_passes: false,
+            counts_anomalies: true,
             witnesses_up_to: None,
             require_ops: 0,
             at_most: Vec::new(),

@@ -4,7 +4,7 @@
 //! ten of each for a step, so the worst come at the end, and the others come before them as plain lines. Text is escaped for
 //! GitHub (`%`, line ends; `:` and `,` in properties), so no text in a history can begin a command.
 
-use super::case::{Case, Status};
+use super::case::{Case, NO_PASS, Status};
 use super::notation::count;
 use crate::text::clean_lines;
 use std::fmt::Write as _;
@@ -106,6 +106,8 @@ fn annotation(case: &Case, kind: &str) -> String {
         }
     }
     let body = if case.details.is_empty() { &case.message } else { case.details.trim_matches('\n') };
+    let problems = case.notes.iter().filter(|note| note.starts_with(NO_PASS));
+    let body = problems.fold(body.to_owned(), |body, problem| format!("{body}\n  {problem}"));
     let spec = case.facts.iter().find(|(name, _)| *name == "spec");
     let spec = spec.map_or_else(String::new, |(_, spec)| format!("\n  checked as a {spec}"));
     let _ =

@@ -120,6 +120,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: false, walks: false };
     let pipeline = Pipeline {
         reader: args.read.reader(),
+        counts_anomalies: false,
         require_ops: args.require_ops,
         rules: std::mem::take(&mut console.rules),
         ..Pipeline::new(Question::of_models(&[args.model]))

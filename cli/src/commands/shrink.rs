@@ -87,6 +87,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
     let pipeline = Pipeline {
         reader: args.read.reader(),
         detail: Detail::Verdicts,
+        counts_anomalies: false,
         ..Pipeline::new(Question::of_models(&[args.model]))
     };
     let mut session = Session {

@@ -180,7 +180,8 @@ fn a_stale_read_is_not_blamed_on_the_recording() {
         {"process": 1, "f": "read", "value": 1}]));
     let checked = run(&["check"], &stale);
 
-    assert!(checked.code == 1 && !checked.out.contains("note:"), "{}", checked.out);
+    let notes = Vec::from_iter(checked.out.split("note:").skip(1).map(str::trim));
+    assert_eq!((checked.code, notes), (1, vec!["1 of 1 read (100 %) is stale"]));
 }
 
 #[test]

@@ -16,6 +16,12 @@ const DELETED: &str = r#"{"process":3,"f":"delete","start":60,"end":70}
 {"process":3,"f":"read","value":null,"start":80,"end":90}
 "#;
 
+const EVENTS: &str = r#"{"type":"invoke","process":0,"f":"write","value":1}
+{"type":"ok","process":0,"f":"write"}
+{"type":"invoke","process":1,"f":"read"}
+{"type":"ok","process":1,"f":"read","value":1}
+"#;
+
 const QUEUE: &str = r#"{"process":0,"f":"enqueue","value":1}
 {"process":1,"f":"dequeue","value":1}
 "#;
@@ -30,6 +36,7 @@ fn project(config: &str) -> TempDir {
         ("fractions", &LAGGING.replace(":40", ":30.1")),
         ("deleted", &format!("{LAGGING}{DELETED}")),
         ("lanes", &LAGGING.replace("\"process\":2", "\"process\":1")),
+        ("lag-events", EVENTS),
         ("untimed", UNTIMED),
         ("queue", QUEUE),
         ("slow", &slow()),
@@ -49,6 +56,7 @@ fn a_check_counts_the_kinds_of_its_model() {
     let project = project("");
     assert_ends(&project, "check lagging", 1, "note: 1 of 2 reads (50.0 %) is stale");
     assert_ends(&project, "check deleted", 1, "is stale; another 1 read cannot be counted");
+    assert_ends(&project, "check deleted -m fifo --at-most stale=2", 0, "warning: 1 read cannot be counted");
 
     for command in ["check lagging -m read-your-writes", "profile lagging --require client-centric"] {
         assert_ends(&project, command, 0, "warning: 1 of 2 reads (50.0 %) misses the client's own write");
@@ -79,7 +87,9 @@ fn a_bound_passes_only_if_it_is_known_to_hold() {
         ("stale=1 deleted", 2, "1 read cannot be counted"),
         ("stale=60% deleted", 2, "1 read cannot be counted"),
         ("staleness-max=99 deleted", 2, "1 read cannot be counted"),
-        ("stale=2,causal=67% deleted", 0, "1 read cannot be counted"),
+        ("stale=2,causal=67% deleted", 0, ""),
+        ("stale=0 lag-events", 0, ""),
+        ("staleness-max=9 lag-events", 2, "the events have no"),
         ("stale=9 untimed", 2, "no times"),
         ("causal=0 untimed", 0, ""),
         ("causal=9 queue", 2, "no reads of registers"),
@@ -107,7 +117,7 @@ fn an_entry_overrides_the_table_and_the_command_line_overrides_both() {
     assert_ends(&project, "check millis", 1, "stale=0 is exceeded");
     assert_ends(&project, "check millis --at-most stale=1", 1, "causal=0 is exceeded");
     assert_ends(&project, "profile millis", 1, "causal=0 is exceeded");
-    assert_ends(&project, "monitor -m fifo millis", 0, "");
+    assert_ends(&project, "monitor -m fifo lag-events", 0, "");
 }
 
 #[test]
