@@ -69,6 +69,10 @@ pub enum Note {
     ClockErrorWithinProcess,
     /// This many processes end in a timeout before a new one begins, as when a recorder renames its clients.
     SplitClients(usize),
+    /// How many reads are anomalies of the kinds that belong to the violated model.
+    Anomalies(String),
+    /// Session guarantees hold, although some reads are anomalies of their kinds.
+    AllowedAnomalies(String),
 }
 
 impl Note {
@@ -92,6 +96,7 @@ impl Note {
                 | Self::UnreadWrites(_)
                 | Self::UnmetExpectation(_)
                 | Self::IncompleteRun(_)
+                | Self::AllowedAnomalies(_)
         )
     }
 
@@ -143,6 +148,8 @@ impl fmt::Display for Note {
             | Self::UnmetExpectation(text)
             | Self::IncompleteRun(text)
             | Self::Info(text)
+            | Self::Anomalies(text)
+            | Self::AllowedAnomalies(text)
             | Self::Extent { text, more: None, .. } => f.write_str(text),
             Self::Extent { text, more: Some(more), .. } => {
                 write!(f, "{text}; {more} shows an example of each")
