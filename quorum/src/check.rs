@@ -168,7 +168,7 @@ impl Check {
     /// With unequal votes it may hold although its [`inequality`](Self::inequality) does not.
     #[must_use]
     pub fn holds(&self) -> Option<bool> {
-        self.exact.ok()
+        self.exact.ok().or_else(|| self.inequality.as_ref()?.holds.then_some(true))
     }
 }
 

@@ -1,6 +1,8 @@
 //! The library as its users call it, and the structure of the workspace.
 
 mod architecture;
+#[cfg(feature = "formats")]
+mod calls;
 mod claims;
 #[cfg(all(feature = "proptest", feature = "shuttle"))]
 mod driver;

@@ -1,6 +1,8 @@
 //! The store keeps the session guarantees across timeouts, unless its clients lose their tokens.
 
-use tribunal::{Check, Model, Outcome, Report, Verdict};
+use tribunal::record::Outcome;
+use tribunal::report::Verdict;
+use tribunal::{Check, Model, Report};
 use tribunal_example_simulation::{CLIENTS, Reconnect, Run, Store, simulate};
 
 const SEEDS: u64 = 30;
