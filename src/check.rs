@@ -78,7 +78,8 @@ impl Judged<Options> for History {
 /// # Examples
 /// ```
 /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-/// use tribunal::{Limits, Model, Recorder, Verdict, check};
+/// use tribunal::testing::{Limits, check};
+/// use tribunal::{Model, Recorder, Verdict};
 ///
 /// let recorder = Recorder::<Registers<String, u32>>::default();
 /// let mut client = recorder.client();
@@ -93,7 +94,9 @@ impl Judged<Options> for History {
 /// every model. Build the history with a [`HistoryBuilder`](crate::HistoryBuilder), or read it from a file with `formats` (feature `formats`):
 /// ```
 /// use tribunal::checker::history::{Function, Micro, Operation};
-/// use tribunal::{HistoryBuilder, Limits, Model, SpecKind, Verdict, check};
+/// use tribunal::spec::SpecKind;
+/// use tribunal::testing::{Limits, check};
+/// use tribunal::{HistoryBuilder, Model, Verdict};
 ///
 /// let mut builder = HistoryBuilder::new();
 /// let (x, one) = (builder.key_text("x"), builder.int(1));

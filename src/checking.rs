@@ -228,6 +228,21 @@ impl Check {
     ///
     /// # Panics
     /// If the spec does.
+    ///
+    /// # Examples
+    /// Calls without a read prove nothing, so they are no pass:
+    /// ```should_panic
+    /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
+    /// use tribunal::{Check, Model, Recorder};
+    ///
+    /// let recorder = Recorder::<Registers<String, u64>>::default();
+    /// let mut ann = recorder.session("ann");
+    /// ann.invoke(RegistersOp::write("x", 1)).ok(RegistersRet::Written);
+    /// drop(ann);
+    ///
+    /// let report = Check::new(Model::READ_YOUR_WRITES).calls(&recorder.finish(), &Registers::new());
+    /// report.assert_ok();
+    /// ```
     pub fn calls<S: SequentialSpec>(&self, calls: &Calls<S>, spec: &S) -> Report {
         calls.erased(spec, |recording| self.recording(recording, &calls.context))
     }

@@ -271,7 +271,8 @@ impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// # Examples
     /// ```
     /// use tribunal::spec::{Channel, ChannelOp::*, ChannelRet::*};
-    /// use tribunal::{Driver, Role};
+    /// use tribunal::testing::Role;
+    /// use tribunal::Driver;
     ///
     /// Driver::new(Channel::bounded(2)).seed(1).scenarios(10).run_roles(|| {
     ///     let (sender, receiver) = std::sync::mpsc::sync_channel(2);

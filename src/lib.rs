@@ -81,20 +81,18 @@ pub mod testing {
 pub use tribunal_cli as cli;
 #[doc(hidden)]
 pub use {
+    check::{Judged, check},
     checker::certificate::{Certificate, Refutation, Witness},
-    checker::engine::{CheckError, Judgement, Options, check_calls, online},
-    checker::history::{Datum, Function, HistoryError, Micro, OpId, Operation, Value},
-    checker::limits::Stop,
+    checker::engine::{Call, CallCrash, CallError, CheckError, Judgement, Options, check_calls, online},
+    checker::history::{Datum, Function, HistoryError, Micro, OpId, Operation, Outcome, Value},
+    checker::limits::{Limits, Stop},
     checker::shrink::{ShrinkOptions, Shrunk, shrink},
     checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind},
     checker::verdict::Unknown,
-    record::{
-        Annotation, Call, CallCrash, CallError, Calls, Client, Clock, During, Outcome, Pending, Saved,
-        SavedError, SavedSpec, Seen, Watch,
-    },
-    testing::{
-        Census, Census as Statistics, Failure, Judged, Limits, Passed, Place, Require, Role, Scenario, Trial,
-        Workload, check, replay,
+    driver::{Role, Scenario, Workload},
+    harness::{
+        Annotation, Calls, Census, Census as Statistics, Client, Clock, During, Failure, Passed, Pending,
+        Place, Require, Saved, SavedError, SavedSpec, Seen, Trial, Watch, replay,
     },
     tribunal_versions as versions,
 };

@@ -18,7 +18,10 @@
 //! # A type of your own: describe it by a step
 //! Describe the data type by a state and a step, and check calls however they were recorded:
 //! ```
-//! use tribunal::{Call, Limits, Model, Outcome, SequentialSpec, Verdict, check};
+//! use tribunal::record::{Call, Outcome};
+//! use tribunal::spec::SequentialSpec;
+//! use tribunal::testing::{Limits, check};
+//! use tribunal::{Model, Verdict};
 //!
 //! /// Gives out tickets: 0, 1, 2, …
 //! struct Tickets;

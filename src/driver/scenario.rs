@@ -12,7 +12,8 @@ use tribunal_base::sort::Sort;
 /// ```
 /// use std::sync::Mutex;
 /// use tribunal::spec::{Stack, StackOp};
-/// use tribunal::{Driver, Scenario};
+/// use tribunal::testing::Scenario;
+/// use tribunal::Driver;
 ///
 /// let two_pops = Scenario::new()
 ///     .before(0, [StackOp::Push { value: 1 }])

@@ -15,7 +15,8 @@ pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as Sequential
 ///
 /// # Examples
 /// ```
-/// use tribunal::{Calls, Recorder};
+/// use tribunal::record::Calls;
+/// use tribunal::Recorder;
 /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 ///
 /// let recorder = Recorder::<Registers<String, u64>>::default();
@@ -99,7 +100,8 @@ impl<S: SequentialSpec> Calls<S> {
     /// # Examples
     /// ```
     /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-    /// use tribunal::{Limits, Model, Recorder, Verdict, check};
+    /// use tribunal::testing::{Limits, check};
+    /// use tribunal::{Model, Recorder, Verdict};
     ///
     /// let recorder = Recorder::<Registers<String, u32>>::default();
     /// let mut client = recorder.client();

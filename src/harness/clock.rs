@@ -8,7 +8,7 @@ use std::time::Instant;
 /// # Examples
 /// Simulated time, and no time at all (then only the order counts):
 /// ```
-/// use tribunal::Clock;
+/// use tribunal::record::Clock;
 /// use std::time::Duration;
 ///
 /// # fn sim_elapsed() -> Option<Duration> { None }

@@ -15,7 +15,7 @@ const MEMORY: u64 = 4 << 30;
 ///
 /// # Examples
 /// ```
-/// use tribunal::{Limits, Require, Trial};
+/// use tribunal::testing::{Limits, Require, Trial};
 /// use std::time::Duration;
 ///
 /// let trial = Trial::new()
@@ -154,7 +154,8 @@ impl Trial {
     /// # Examples
     /// ```
     /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-    /// use tribunal::{Model, Recorder, Trial};
+    /// use tribunal::testing::Trial;
+    /// use tribunal::{Model, Recorder};
     ///
     /// let recorder = Recorder::<Registers<String, u64>>::default();
     /// let mut client = recorder.client();

@@ -63,7 +63,7 @@ pub enum Seen {
 ///         break;
 ///     }
 /// }
-/// assert!(matches!(watch.stop(), tribunal::Seen::Violated { .. }));
+/// assert!(matches!(watch.stop(), tribunal::record::Seen::Violated { .. }));
 /// ```
 pub struct Watch<S: SequentialSpec> {
     inner: Arc<Inner<S>>,

@@ -20,7 +20,8 @@ use std::sync::OnceLock;
 /// A file system with `rename`, which no partition by name could express:
 /// ```
 /// use tribunal::spec::{Cells, Footprint};
-/// use tribunal::{Limits, Model, Recorder, Verdict, check};
+/// use tribunal::testing::{Limits, check};
+/// use tribunal::{Model, Recorder, Verdict};
 ///
 /// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 /// enum Op {

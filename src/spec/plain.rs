@@ -11,7 +11,9 @@ use std::hash::Hash;
 /// # Examples
 /// The service must behave like a map:
 /// ```
-/// use tribunal::{Calls, Limits, Model, Recorder, Verdict, check};
+/// use tribunal::record::Calls;
+/// use tribunal::testing::{Limits, check};
+/// use tribunal::{Model, Recorder, Verdict};
 /// use tribunal::spec::Plain;
 /// use std::collections::BTreeMap;
 ///
@@ -160,7 +162,8 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
     /// # Examples
     /// ```
     /// use tribunal::spec::{Plain, RegisterCall};
-    /// use tribunal::{Limits, Model, Recorder, Verdict, check};
+    /// use tribunal::testing::{Limits, check};
+    /// use tribunal::{Model, Recorder, Verdict};
     ///
     /// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
     /// enum Op {

@@ -20,7 +20,8 @@ use std::marker::PhantomData;
 /// Two clients each read what the other one is about to write:
 /// ```
 /// use tribunal::spec::{Step, Transaction, Transactions};
-/// use tribunal::{Limits, Model, Recorder, Verdict, check};
+/// use tribunal::testing::{Limits, check};
+/// use tribunal::{Model, Recorder, Verdict};
 ///
 /// let recorder = Recorder::<Transactions<&str, u32>>::default();
 /// let (mut one, mut two) = (recorder.client(), recorder.client());
@@ -132,8 +133,21 @@ impl<K, V> Step<K, V> {
 #[serde(tag = "f", rename = "txn", bound(deserialize = "K: DeserializeOwned, V: DeserializeOwned"))]
 pub struct Transaction<K, V> {
     /// The steps.
-    #[serde(rename = "value")]
+    #[serde(rename = "value", deserialize_with = "requested")]
     pub steps: Vec<Step<K, V>>,
+}
+
+/// The reads of a request are saved with null, which there does not mean that they saw nothing.
+fn requested<'de, D: Deserializer<'de>, K: DeserializeOwned, V: DeserializeOwned>(
+    deserializer: D,
+) -> Result<Vec<Step<K, V>>, D::Error> {
+    let mut steps = Vec::<Step<K, V>>::deserialize(deserializer)?;
+    for step in &mut steps {
+        if let Step::Read { seen: seen @ Some(Seen::Value(None)), .. } = step {
+            *seen = None;
+        }
+    }
+    Ok(steps)
 }
 
 /// The result of a transaction: its steps, with the values that the reads saw.

@@ -3,6 +3,7 @@
 use crate::simulation::{Shape, simulate};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::report::{Note, Verdict};
 use tribunal::spec::{
     BoundedQueue, BoundedQueueRet, Channel, ChannelOp, ChannelRet, Counter, Lock, Map, Plain, PriorityQueue,
@@ -71,12 +72,16 @@ fn make_stale<S: SavedSpec>(spec: &S, calls: &mut [Call<S::Op, S::Ret>], results
     }
 }
 
-/// The verdicts, notes, problems and exit code. A file names an operation by its line, and calls by its index.
-fn answers(report: &Report) -> (Vec<String>, u8) {
+/// The verdicts, notes, problems and exit code. A file names an operation by its line, and calls by its index. The notes about
+/// how a file was read do not count, nor that about ignored locks, which the steps of a spec do check.
+fn answers(report: &Report, of_reader: &[String]) -> (Vec<String>, u8) {
     let place = regex_lite::Regex::new(r"((on|in) )?(line|operation) \d+").unwrap();
     let results = report.results().map(|result| {
         let notes = result.notes().iter().filter(|_| result.verdict() != Verdict::Error);
-        let notes = Vec::from_iter(notes.map(|note| place.replace_all(&note.to_string(), "").into_owned()));
+        let notes = notes
+            .map(Note::to_string)
+            .filter(|note| !of_reader.contains(note) && !note.contains("--spec mutex"));
+        let notes = Vec::from_iter(notes.map(|note| place.replace_all(&note, "").into_owned()));
         let problems = Vec::from_iter(result.problems().iter().map(|problem| problem.kind));
         format!("{}: {:?} {problems:?} {notes:?}", result.model(), result.verdict())
     });
@@ -111,6 +116,9 @@ fn agrees<S: SavedSpec>(
         calls.save(&path).unwrap();
         let (file, opened) = (std::fs::read_to_string(&path).unwrap(), Calls::open(&path).unwrap());
         assert_eq!(opened, calls);
+
+        let read = read_bytes(file.as_bytes(), "calls", &ReadOptions::new()).unwrap();
+        let answers = |report: &Report| answers(report, &read[0].notes);
 
         let guards = &GUARDS[..if seed % 4 == 0 { 0 } else { GUARDS.len() }];
         for model in CORE {
