@@ -62,7 +62,8 @@ pub(super) fn mark(
     let mut rest = Vec::new();
     for group in targets.chunk_by(|a, b| a.group == b.group) {
         let length: u64 = group.iter().map(|target| target.window.len() as u64).sum();
-        if length / BITS as u64 > span(group).len() as u64 {
+        // The windows of a batch overlap only in part, so its sweep is about twice as long as one of them.
+        if 2 * length / BITS as u64 > span(group).len() as u64 {
             sweeper.by_rank(group)?;
         } else {
             rest.extend_from_slice(group);

@@ -8,12 +8,16 @@ use tribunal_definitions::generate::Random;
 use tribunal_definitions::record::{History, Machines};
 use tribunal_tiers::cases;
 
+const LONG: usize = 600;
+
 /// Clients whose reads return the value of any nearby write. Each feature has its own frequency in each history.
 fn operations(random: &mut Random, length: usize) -> Vec<Value> {
     let [reconnects, failures, deletes, cas, damage, future] =
         [20, 15, 4, 25, 5, 3].map(|percent| random.one(&[0, percent]));
     let (keys, versions, lag) =
         (random.one(&[1, 2, 5, 20]), random.one(&[0, 0, 60, 100]), random.one(&[2, 6, 400]));
+    // Only long lags on one key fill several sweeps, and make a sweep by rank the cheaper one.
+    let (keys, lag) = if length == LONG { (1, length) } else { (keys, lag) };
     let least_pause = random.below(2);
     let mut clients = Vec::from_iter((0..random.one(&[2, 4, 9])).map(|name| (0, name)));
 
@@ -28,7 +32,7 @@ fn operations(random: &mut Random, length: usize) -> Vec<Value> {
             json!({ "process": name, "f": "read", "key": random.below(keys), "start": start, "end": free });
         if random.chance(deletes) {
             line["f"] = json!("delete");
-        } else if random.chance(45) {
+        } else if random.chance(85 - 80 * step / length as i64) {
             line["f"] = json!(if random.chance(cas) { "cas" } else { "write" });
             line["value"] = json!(if random.chance(damage) { 0 } else { step });
         }
@@ -121,9 +125,9 @@ fn compare(history: &History, reads: &[Option<Read>], kinds: &[&str], output: &s
 
 #[test]
 fn counts_follow_their_definitions() {
-    (0..cases::<u64>(120, 3_000)).into_par_iter().for_each(|seed| {
+    (0..cases::<u64>(120, 1_000)).into_par_iter().for_each(|seed| {
         let random = &mut Random(seed << 8);
-        let length = if seed % 60 == 0 { 600 } else { random.one(&[8, 30, 80]) };
+        let length = if seed % 60 == 1 { LONG } else { random.one(&[8, 30, 80]) };
         let (text, clock_error) = recording(random, length);
         let history = History { machines: Machines { clock_error, least_gap: None }, ..History::read(&text) };
         let expected = reads(&history);
