@@ -118,6 +118,26 @@ impl Check {
         self
     }
 
+    /// Makes the exit code 1 above a bound on anomalies, such as `stale=1%` or `read-your-writes=0`, whatever the verdict.
+    ///
+    /// # Errors
+    /// If the text is no such bound.
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::report::AnomalyKind;
+    ///
+    /// let report = tribunal::Check::profile().at_most("read-your-writes=0")?.bytes("P1: W(x)1 R(x)NIL R(x)1\n");
+    /// let (_, anomalies) = report.anomalies().next().unwrap();
+    /// assert_eq!((anomalies.count(AnomalyKind::ReadYourWrites), anomalies.reads), (Some(1), 2));
+    /// assert_eq!(report.exit_code(), 1);
+    /// # Ok::<(), String>(())
+    /// ```
+    pub fn at_most(mut self, bound: &str) -> Result<Self, String> {
+        self.pipeline.at_most.push(bound.parse()?);
+        Ok(self)
+    }
+
     /// For `eventual`: how long after the last write a read must start to be final, in the history's clock.
     pub fn settle(mut self, time: i64) -> Self {
         self.pipeline.settle = Length::Ticks(time);

@@ -7,6 +7,7 @@ mod telling;
 
 use crate::decide::is_by_steps;
 use crate::pipeline::{Case, Detail, Pipeline};
+use crate::qualify::substance::proves_nothing;
 use crate::read::{DataType, Reader};
 use crate::report::HistoryReport;
 use crate::supervisor::{Guard, Supervisor, Task};
@@ -160,7 +161,8 @@ impl Typed<'_, '_> {
         match &judgement.verdict {
             Verdict::Consistent(Witness::View(view)) if is_by_steps => {
                 facts.telling = Some(telling::by_steps(recording, view));
-                judgement.vacuous = facts.telling == Some(0);
+                let has_reads = matches!(translation, Ok(Some((_, kind))) if !proves_nothing(task.history, Some(*kind), task.model));
+                judgement.vacuous = facts.telling == Some(0) && !has_reads;
             }
             Verdict::Consistent(_) => facts.telling = Some(telling::in_history(task.history, &judgement)),
             Verdict::Unknown(unknown) => facts.stop = Some(unknown.reason),

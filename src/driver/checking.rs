@@ -7,8 +7,8 @@ use super::waiting;
 use crate::checker::engine::{CallFeatures, with_recording};
 use crate::harness::finding::Finding;
 use crate::{Call, CallError, Failure, Model, SequentialSpec, Trial};
+use rustc_hash::FxHashMap;
 use std::cell::Cell;
-use std::collections::HashMap;
 use std::time::Duration;
 
 /// The configurations for each step after which the plain search leaves a run to the engine.
@@ -52,7 +52,7 @@ pub(super) struct Checker<'a, S: SequentialSpec> {
 }
 
 /// For the results of a run, the orders that have explained them.
-type Known<Ret> = HashMap<Vec<Option<Ret>>, Vec<Vec<usize>>>;
+type Known<Ret> = FxHashMap<Vec<Option<Ret>>, Vec<Vec<usize>>>;
 
 impl<S: SequentialSpec> Checker<'_, S> {
     /// Returns whether a run showed concurrency: operations overlapped, or one was right to wait.
@@ -66,7 +66,7 @@ impl<S: SequentialSpec> Checker<'_, S> {
             may_wait: (effort.finishes != Finishes::Always).then_some(&is_right as &MayWait<'_, S::Ret>),
             is_hasty: effort.is_hasty,
         };
-        let mut known = Known::new();
+        let mut known = Known::default();
         let mut is_concurrent = false;
 
         for batches in 1..=effort.batches {
@@ -110,20 +110,25 @@ impl<S: SequentialSpec> Checker<'_, S> {
         run: &Run<S::Ret>,
         known: &mut Known<S::Ret>,
     ) -> Result<(), Finding> {
-        // A linearization satisfies both of these models. Whether another model applies at all is for the engine to say.
-        if !matches!(self.model, Model::Linearizable | Model::Sequential) {
-            return self.check_results(scenario, run);
-        }
-
         // Most runs have the results of an earlier one, and then its order usually fits them too.
         let known = known.entry(run.iter().map(|timed| timed.ret.clone()).collect()).or_default();
         if known.iter().any(|order| respects_time(order, run)) {
             return Ok(());
         }
 
-        match orders::find(self.spec, scenario, run, true, CONFIGURATIONS_EACH * run.len(), &mut |_| true) {
-            Ok(Some(order)) => known.push(order),
-            _ => self.check_results(scenario, run)?,
+        // A linearization satisfies both of these models. Whether another model applies at all is for the engine to say.
+        let is_implied = matches!(self.model, Model::Linearizable | Model::Sequential);
+        let find =
+            || orders::find(self.spec, scenario, run, true, CONFIGURATIONS_EACH * run.len(), &mut |_| true);
+        if let Some(Ok(Some(order))) = is_implied.then(find) {
+            known.push(order);
+        } else {
+            self.check_results(scenario, run)?;
+
+            // Without times, the results alone decide. The empty order fits every run.
+            if !self.model.needs_times() && !self.model.is_synchronised() {
+                known.push(Vec::new());
+            }
         }
         self.spec
             .fault()

@@ -170,7 +170,8 @@ fn ret_members(op: &Members, ret: &dyn Json, versions: bool) -> Result<Members, 
         {
             members
         }
-        Value::Null if op.contains_key("value") => Members::new(),
+        // Most updates return nothing. For an exchange, null says that the key was empty.
+        Value::Null if op.contains_key("value") && op["f"] != "get-and-set" => Members::new(),
         ret => one(if op.contains_key("value") { "ret" } else { "value" }, ret),
     })
 }

@@ -1,19 +1,19 @@
 //! Typed values as values of a history.
 
 use crate::Datum;
-use std::collections::{HashMap, HashSet};
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::fmt::Debug;
 use std::hash::Hash;
 
 /// Gives equal values equal names, and different values different ones, whatever their `Debug` forms are.
 pub(super) struct Names<'a, T> {
-    names: HashMap<&'a T, Datum>,
-    taken: HashSet<String>,
+    names: FxHashMap<&'a T, Datum>,
+    taken: FxHashSet<String>,
 }
 
 impl<'a, T: Eq + Hash + Debug> Names<'a, T> {
     pub(super) fn new() -> Self {
-        Self { names: HashMap::new(), taken: HashSet::new() }
+        Self { names: FxHashMap::default(), taken: FxHashSet::default() }
     }
 
     pub(super) fn of(&mut self, value: &'a T) -> Datum {

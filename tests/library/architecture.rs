@@ -155,6 +155,9 @@ fn entry_points_get_their_verdicts_from_the_pipeline() {
 
     assert_never_names(&["src/harness", "python/src"], &["smallest("], "the pipeline explains");
 
+    let own_answers = ["check_calls", "check_recording", "judge_recording", "explain::make"];
+    assert_never_names(&["src/harness", "src/driver"], &own_answers, "go through src/harness/entry.rs");
+
     let commands =
         ["check", "profile", "shrink", "merge", "run"].map(|name| format!("cli/src/commands/{name}"));
     let own_checks =

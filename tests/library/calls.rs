@@ -200,7 +200,7 @@ fn counters_agree_with_their_file() {
 
 #[test]
 fn maps_agree_with_their_file() {
-    agrees(&Map::new(), Some(SpecKind::Register), Map::operations, &values());
+    agrees(&Map::new(), Some(SpecKind::Map), Map::operations, &values());
 }
 
 #[test]

@@ -2,11 +2,10 @@
 
 pub(super) mod one_writer;
 
-use std::collections::HashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::hash_map::Entry;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
-use tribunal_base::sort::Sort;
 
 /// One call as a call on a register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -248,11 +247,11 @@ impl RegisterCalls {
 }
 
 /// Things by number, in the order of their first appearance.
-struct Numbers<T>(HashMap<T, u32>);
+struct Numbers<T>(FxHashMap<T, u32>);
 
 impl<T: Eq + Hash + Debug> Numbers<T> {
     fn new() -> Self {
-        Self(HashMap::new())
+        Self(FxHashMap::default())
     }
 
     fn number(&mut self, thing: T) -> u32 {
@@ -265,22 +264,24 @@ impl<T: Eq + Hash + Debug> Numbers<T> {
     }
 
     fn names(self) -> Vec<RegisterName> {
-        let mut things: Vec<(u32, T)> = self.0.into_iter().map(|(thing, number)| (number, thing)).collect();
-        things.sort_by_rank_of(|(number, _)| *number);
-        let mut taken: HashMap<RegisterName, u32> = HashMap::with_capacity(things.len());
-        let mut names = Vec::with_capacity(things.len());
-        for (number, thing) in things {
-            let text = format!("{thing:?}");
-            let numbered = |name: &RegisterName| RegisterName::Text(format!("{name}#{number}"));
-            let mut name = RegisterName::of(&text);
-            while taken.contains_key(&name) {
-                name = numbered(&name);
-            }
-            taken.insert(name.clone(), number);
-            names.push(name);
+        let mut things: Vec<&dyn Debug> = vec![&(); self.0.len()];
+        for (thing, &number) in &self.0 {
+            things[number as usize] = thing;
         }
-        names
+        distinct_names(&things)
     }
+}
+
+fn distinct_names(things: &[&dyn Debug]) -> Vec<RegisterName> {
+    let mut taken = FxHashSet::default();
+    let name = |(number, thing)| {
+        let mut name = RegisterName::of(&format!("{thing:?}"));
+        while !taken.insert(name.clone()) {
+            name = RegisterName::Text(format!("{name}#{number}"));
+        }
+        name
+    };
+    things.iter().enumerate().map(name).collect()
 }
 
 impl RegisterName {

@@ -117,7 +117,9 @@ impl Words<'_> {
             }
             return Ok(Beside::Nothing);
         }
-        let nothing = is_nothing(self.parts.value) && self.parts.swap.is_none();
+        let has_steps = function == Function::Txn
+            && result.is_some_and(|steps| matches!(tape.token(steps), Token::List(..)));
+        let nothing = is_nothing(self.parts.value) && self.parts.swap.is_none() && !has_steps;
         let is_bit = |value| matches!(tape.token(value), Token::Bool(_));
         if function.is_sync() && self.parts.value.is_some_and(is_bit) {
             return Ok(Beside::Unexplained);
