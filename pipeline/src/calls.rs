@@ -54,6 +54,7 @@ impl Pipeline {
         let option = unknown_to_steps(&self.reader);
         let history = self.reader.adapt(history);
         self.reader.spec.get_or_insert(DataType::BuiltIn(kind));
+        self.counts_anomalies &= !recording.is_encoded_as_registers();
 
         let typed = Typed {
             recording,

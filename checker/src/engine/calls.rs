@@ -205,7 +205,7 @@ pub fn judge_recording(
 
     match (recording.plan(model), translation) {
         (CallPlan::History, Err(error)) => Err(error.clone()),
-        (CallPlan::History, Ok(None)) => Err(recording.lacks_registers(model)),
+        (CallPlan::History, Ok(None)) | (CallPlan::Refusal, _) => Err(recording.lacks_registers(model)),
         (CallPlan::History, Ok(Some(_))) => on_history().map_err(|error| match error {
             CheckError::NotRegisters { .. } | CheckError::NotTransactions { .. } => {
                 recording.lacks_registers(model)

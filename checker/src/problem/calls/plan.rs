@@ -23,6 +23,8 @@ pub(crate) enum CallPlan {
     /// The steps may forbid more than the history does.
     Both,
     Steps,
+    /// The model is not about this data type.
+    Refusal,
 }
 
 /// The calls that a search with the steps gets.
@@ -59,7 +61,9 @@ impl<'a> Recording<'a> {
         let has_unknown =
             || !crashes.is_empty() || self.calls.iter().any(|call| call.outcome == Outcome::Info);
 
-        if !model.is_one_view()
+        if !model.is_one_view() && self.is_encoded_as_registers() {
+            CallPlan::Refusal
+        } else if !model.is_one_view()
             || model == Model::BufferedDurableLinearizable && !crashes.is_empty()
             || model.is_in_real_time() && !levels.is_empty()
         {
@@ -77,6 +81,11 @@ impl<'a> Recording<'a> {
         } else {
             CallPlan::Both
         }
+    }
+
+    /// Whether registers only stand in for the data type, as for a map or a lock. They mean the same only in one order of all calls.
+    pub fn is_encoded_as_registers(&self) -> bool {
+        matches!(self.spec.built_in(&[]), Some((SpecKind::Register, _)))
     }
 
     /// Whether the steps try the witness of the history, so that it must have one.
