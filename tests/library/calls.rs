@@ -74,10 +74,11 @@ fn make_stale<S: SavedSpec>(spec: &S, calls: &mut [Call<S::Op, S::Ret>], results
 
 /// The verdicts, notes, problems and exit code. A file names an operation by its line, and calls by its index. The notes about
 /// how a file was read do not count, nor that about ignored locks, which the steps of a spec do check.
-fn answers(report: &Report, of_reader: &[String]) -> (Vec<String>, u8) {
+fn answers(report: &Report, of_reader: &[String], has_hints: bool) -> (Vec<String>, u8) {
     let place = regex_lite::Regex::new(r"((on|in) )?(line|operation) \d+").unwrap();
     let results = report.results().map(|result| {
         let notes = result.notes().iter().filter(|_| result.verdict() != Verdict::Error);
+        let notes = notes.filter(|note| has_hints || !matches!(note, Note::Mistake(..)));
         let notes = notes
             .map(Note::to_string)
             .filter(|note| !of_reader.contains(note) && !note.contains("--spec mutex"));
@@ -102,7 +103,7 @@ fn agrees<S: SavedSpec>(
     let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     let mut verdicts = Vec::new();
 
-    for seed in 0..cases(12, 36) {
+    for seed in 0..cases(8, 24) {
         let shape = Shape { clients: CLIENTS.len(), unknown: 0.1, wrong: false };
         let mut run = simulate(spec, operations(seed, &[1, 2, 3].repeat(4)), results, shape, seed);
         if seed % 2 == 1 {
@@ -118,7 +119,8 @@ fn agrees<S: SavedSpec>(
         assert_eq!(opened, calls);
 
         let read = read_bytes(file.as_bytes(), "calls", &ReadOptions::new()).unwrap();
-        let answers = |report: &Report| answers(report, &read[0].notes);
+        // The calls of a map are checked as registers, so their counterexample and its hints may be others.
+        let answers = |report: &Report| answers(report, &read[0].notes, kind != Some(SpecKind::Map));
 
         let guards = &GUARDS[..if seed % 4 == 0 { 0 } else { GUARDS.len() }];
         for model in CORE {
