@@ -232,7 +232,7 @@ fn advice(error: &clap::Error) -> Option<String> {
         }
         Misuse::UnknownArgument => {
             let form = word(ContextKind::InvalidArg)?.strip_prefix("--")?;
-            let is_form = ["json", "jsonl", "junit", "github", "html"].contains(&form);
+            let is_form = ["json", "jsonl", "junit", "github", "html", "csv"].contains(&form);
             is_form.then(|| format!("`--{form}` is no option; write --format {form}"))
         }
         _ => None,

@@ -42,6 +42,7 @@ impl Pipeline {
         let tally = requirements.apply(&mut records, problems);
         for (outcome, record) in outcomes.iter_mut().zip(records) {
             outcome.problems = record.problems;
+            outcome.is_optional = record.is_optional;
         }
         HistoryReport { history, outcomes, tally }
     }
@@ -126,6 +127,8 @@ pub struct Requirements {
 impl Requirements {
     /// Adds what they miss to the results of one history, with some further `problems` of it, and returns their tally.
     pub fn apply(&self, records: &mut [Record], mut problems: Vec<Problem>) -> Tally {
+        records.iter_mut().for_each(|record| record.is_optional = !self.requires(record));
+
         for record in records.iter_mut().filter(|record| self.models.is_some() && self.requires(record)) {
             if record.verdict == Kind::Inapplicable && record.reason.as_deref() != Some(NOTHING) {
                 let reason = record.reason.as_deref().unwrap_or_default();

@@ -26,10 +26,12 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         outcome.notes.extend(what_would_help(history).map(Note::Info));
     }
 
-    // In a profile, the other violations follow from the weakest.
-    for outcome in
-        outcomes.iter_mut().filter(|outcome| outcome.standing.is_none_or(|standing| standing.weakest))
-    {
+    // In a profile, the other violations follow from the weakest. It takes no mistake to violate `strict`.
+    let is_telling = |outcome: &Outcome| {
+        let is_wanted = outcome.model != Model::Strict || required.contains(&Model::Strict);
+        outcome.standing.is_none_or(|standing| standing.weakest && is_wanted)
+    };
+    for outcome in outcomes.iter_mut().filter(|outcome| is_telling(outcome)) {
         let (Some(explanation), Some(spec)) = (&outcome.explanation, outcome.spec) else { continue };
         // An error here must not lose the verdict.
         let sign = caught(|| {

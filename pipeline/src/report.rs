@@ -44,11 +44,12 @@ fn findings(outcomes: &[Outcome]) -> Findings<'_> {
     let is_violated = |outcome: &Outcome| matches!(outcome.answer, Answer::Violated(_));
     let is_decided =
         |outcome: &Outcome| is_violated(outcome) || matches!(outcome.answer, Answer::Consistent(_));
+    let shown = || outcomes.iter().filter(|outcome| !outcome.is_incidental());
 
     Findings {
         spec: outcomes.iter().find_map(|outcome| outcome.spec),
-        explanations: outcomes.iter().filter_map(|outcome| outcome.explanation.as_ref()).collect(),
-        is_violated: outcomes.iter().any(is_violated),
+        explanations: shown().filter_map(|outcome| outcome.explanation.as_ref()).collect(),
+        is_violated: shown().any(is_violated),
         is_decided_in_time: outcomes
             .iter()
             .any(|outcome| outcome.model.is_in_real_time() && is_decided(outcome)),

@@ -3,6 +3,7 @@
 use super::finding::Finding;
 use super::human;
 use super::look::Look;
+use super::mark::{INCIDENTAL, Mark};
 use super::record::{Kind, Record, Shown};
 use super::{Exit, NOTHING, Outcome, Problem, ReportFormat, VACUOUS};
 use serde::{Deserialize, Serialize};
@@ -11,7 +12,7 @@ use std::collections::BTreeMap;
 use tribunal_history::history::History;
 
 /// How text in files looks: no terminal, no colours.
-const LOOK: Look = Look { color: false, unicode: true, width: 100 };
+pub(crate) const LOOK: Look = Look { color: false, unicode: true, width: 100 };
 
 /// The verdict of a case that has a [`Problem`].
 pub(crate) const NO_PASS: &str = "no pass";
@@ -65,6 +66,9 @@ pub struct Case {
     /// In a profile: it is among the weakest models that are violated, or the strongest that hold.
     #[serde(default)]
     pub(crate) is_frontier: bool,
+    /// In a profile: nothing is required of it.
+    #[serde(default)]
+    pub(crate) is_optional: bool,
     #[serde(default)]
     pub(crate) finding: Finding,
     /// How the history was recorded, by label.
@@ -79,10 +83,15 @@ impl Case {
     /// The case of a record. An unknown verdict is an error, unless `unknown_passes`.
     pub(crate) fn of(record: &Record, unknown_passes: bool) -> Self {
         let nothing = record.reason.as_deref() == Some(NOTHING);
+        let mark = Mark::of(record);
+        let is_aside = matches!(mark, Mark::Measured | Mark::Incidental);
+        let is_explained = record.known.is_none() && !is_aside;
+
         let status = match record.verdict {
             Kind::Consistent if record.vacuous => Status::Skipped,
             Kind::Consistent => Status::Passed,
             Kind::Violated if record.known.is_some() => Status::Skipped,
+            Kind::Violated if is_aside => Status::Aside,
             Kind::Violated => Status::Failed,
             Kind::Unknown if (unknown_passes || record.tolerated) && !record.is_interrupted() => {
                 Status::Skipped
@@ -113,20 +122,22 @@ impl Case {
                 Kind::Inapplicable if nothing => human::told(NOTHING),
                 Kind::Consistent if record.vacuous => "vacuous",
                 Kind::Violated if record.known.is_some() => KNOWN,
+                _ if is_aside => mark.meaning(),
                 verdict => verdict.word(),
             }
             .into(),
-            message: message(record),
+            message: if mark == Mark::Incidental { INCIDENTAL.into() } else { message(record) },
             bound: record.bound(),
             joined: record.machines.joined.clone(),
             file: record.explanation.as_ref().and_then(|shown| shown.file.clone()),
-            details: record.picture().filter(|_| record.known.is_none()).unwrap_or_default(),
+            details: record.picture().filter(|_| is_explained).unwrap_or_default(),
             notes: record.notes.iter().map(ToString::to_string).collect(),
             line: record.error.as_ref().map_or_else(|| record.explanation.as_ref()?.line, |error| error.line),
             column: record.error.as_ref().and_then(|error| error.column),
             seconds: record.elapsed_ms.max(0.0) / 1e3,
             facts,
-            is_frontier: record.weakest || record.strongest,
+            is_frontier: (record.weakest || record.strongest) && !is_aside,
+            is_optional: record.is_optional && record.problems.is_empty(),
             finding: Finding { anomaly: record.anomaly(), ..Finding::default() },
             provenance: record.explanation.iter().flat_map(|shown| shown.provenance.clone()).collect(),
             options: None,
@@ -149,6 +160,11 @@ impl Case {
 
     fn fails(&self) -> bool {
         matches!(self.status, Status::Failed | Status::Errored)
+    }
+
+    /// Whether it makes the exit code other than 0.
+    pub(crate) fn fails_run(&self) -> bool {
+        self.status == Status::Errored || self.status == Status::Failed && !self.is_optional
     }
 
     fn with_problems(mut self, problems: &[Problem]) -> Self {

@@ -4,14 +4,17 @@
 //! says what it left out. All text of histories is escaped by maud, or goes as base64 into a script element that holds only data.
 //! The page forbids all requests.
 
+mod anomalies;
 mod arrows;
 mod cause;
+mod chart;
 mod clients;
 mod cycle;
 mod faults;
 mod figure;
 mod lattice;
 mod levels;
+mod matrix;
 pub mod network;
 mod overview;
 mod palette;
@@ -28,7 +31,9 @@ pub use svg::svg;
 
 use super::case::{Case, NO_PASS, Status};
 use super::human;
+use super::mark::{MEASURED, Mark};
 use super::markdown::fitting;
+use super::matrix::{Matrix, Row};
 use super::notation::{count, grouped};
 use super::{Outcome, Totals};
 use crate::text::clean_lines;
@@ -45,7 +50,7 @@ const SCRIPT: &str = concat!(include_str!("html/clients.js"), include_str!("html
 const PAGE: usize = 1_950_000;
 
 /// Bytes of sections that a page holds.
-const BYTES: usize = 800_000;
+const BYTES: usize = 1_100_000;
 
 /// Histories that the index lists, and the bytes of its rows.
 const LISTED: usize = 500;
@@ -85,12 +90,15 @@ impl Section {
         });
         let standing = |outcome: &&Outcome| outcome.standing.is_some();
         let profile = outcomes.iter().find(standing).map(|_| {
+            if super::profile::matrix(outcomes).marks().into_iter().eq([Mark::Violated]) {
+                return "no core model holds".to_owned();
+            }
             let remarks = super::profile::remarks(outcomes);
             remarks.first().map_or_else(|| "nothing checked".to_owned(), |(_, _, remark)| remark.clone())
         });
-        let explanations =
-            section::weakest_first(outcomes).into_iter().filter_map(|outcome| outcome.explanation.as_ref());
-        let explanations: Vec<_> = explanations.collect();
+        // The violations of a profile lie all over the history, so its timeline marks only the one that is unfolded.
+        let marked = if profile.is_some() { 1 } else { usize::MAX };
+        let explanations = Vec::from_iter(section::violations(outcomes).iter().take(marked).map(|one| one.1));
         let clients = history.filter(|history| !history.is_protocol()).map_or(String::new(), |history| {
             clients::draw(&explanations, outcomes[0].lines.as_deref(), history, overview).into_string()
         });
@@ -116,6 +124,7 @@ impl Section {
     /// The worst first.
     fn rank(&self) -> u8 {
         let rank = |case: &Case| match case.status {
+            _ if case.is_optional && !case.fails_run() => 3,
             Status::Failed => 0,
             Status::Errored => 1,
             Status::Skipped => 2,
@@ -181,11 +190,15 @@ impl Page {
     }
 
     /// The document. `conclusion` explains an exit code that no verdict does.
-    pub(crate) fn finish(mut self, totals: &Totals, conclusion: Option<&str>) -> String {
+    pub(crate) fn finish(mut self, totals: &Totals, profiles: &Matrix, conclusion: Option<&str>) -> String {
         self.settle();
         let several = self.seen > 1;
         let mut articles = self.articles();
-        let index = (several || articles.iter().all(Option::is_none)).then(|| self.index(totals, &articles));
+        let index = if profiles.compares() {
+            Some(self.comparison(profiles, &articles))
+        } else {
+            (several || articles.iter().all(Option::is_none)).then(|| self.index(totals, &articles))
+        };
         let used = articles
             .iter()
             .flatten()
@@ -208,6 +221,7 @@ impl Page {
         }
         let title = match self.sections.first() {
             Some(section) if !several => format!("{}: {}", clip(&section.name), gist(section)),
+            _ if profiles.compares() => profiles.title(),
             _ => format!("{}: {}", count(self.seen, "history"), told(totals)),
         };
         let title = shortened(&title, 400);
@@ -219,6 +233,23 @@ impl Page {
                 @for article in articles.iter().flatten() { (PreEscaped(article)) }
             },
         )
+    }
+
+    /// What opens a page of several profiles.
+    fn comparison(&self, profiles: &Matrix, articles: &[Option<String>]) -> Markup {
+        let detailed = || self.sections.iter().zip(articles).filter(|(_, article)| article.is_some());
+        let article = |row: &Row| Some(detailed().find(|(section, _)| section.name == row.history)?.0.order);
+
+        html! {
+            section .comparison aria-label="All histories" {
+                h1 { (profiles.title()) }
+                (matrix::comparison(&profiles.at_most(LISTED), self.seen, article))
+                div .charts { (anomalies::staleness(profiles)) }
+                @if detailed().count() < self.seen {
+                    p .faint { "The page has details of " (count(detailed().count(), "history")) ". For another one, profile it alone." }
+                }
+            }
+        }
     }
 
     fn index(&self, totals: &Totals, articles: &[Option<String>]) -> Markup {
@@ -309,10 +340,13 @@ fn article(section: &Section, several: bool) -> Markup {
             @if let Some(case) = section.cases.iter().find(|case| case.verdict == NO_PASS) {
                 p .sentence { "No pass: " (shortened(&case.message, 600)) "." }
             }
+            @for case in section.cases.iter().filter(|case| section.profile.is_some() && case.fails_run() && case.verdict == "violated") {
+                p .sentence { "No pass: " (case.model) " is violated." }
+            }
             // A profile's picture says in one look what its table says in twenty rows.
             @if section.profile.is_some() {
-                details { summary { h3 { "The verdict of every model" } } (verdicts(section)) }
                 (PreEscaped(&section.details))
+                details { summary { h3 { "The verdict of every model" } } (verdicts(section)) }
             } @else {
                 (PreEscaped(&section.details))
                 (verdicts(section))
@@ -369,7 +403,7 @@ fn place(case: &Case) -> String {
 
 /// The class of a status, for its colour.
 fn class(case: Option<&Case>) -> &'static str {
-    match case.map(|case| case.status) {
+    match case.filter(|case| case.verdict != MEASURED).map(|case| case.status) {
         Some(Status::Passed) => "good",
         Some(Status::Failed) => "bad",
         Some(Status::Errored) => "doubt",
@@ -385,6 +419,7 @@ fn colour(section: &Section) -> &'static str {
 /// A status also has a sign, for readers who cannot see its colour.
 fn sign(case: &Case) -> &'static str {
     match case.status {
+        Status::Passed if case.verdict == MEASURED => "=",
         Status::Passed => "✓",
         Status::Failed => "✗",
         Status::Errored => "?",

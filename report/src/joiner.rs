@@ -5,6 +5,7 @@ use super::case::Case;
 use super::github::Annotations;
 #[cfg(feature = "check")]
 use super::html::{Page, Section};
+use super::matrix::{Matrix, Row, csv, terminal};
 use super::piece::{Piece, Renderer};
 use super::record::{Carried, Kind, Named, Record};
 #[cfg(feature = "verdict")]
@@ -29,7 +30,11 @@ impl Renderer {
         certificates: Carried,
     ) -> Vec<Piece> {
         let each = |piece: &dyn Fn(&Outcome) -> Piece| outcomes.iter().map(piece).collect();
-        match self.format {
+        let has_row = self.has_row(outcomes.iter().any(|outcome| outcome.is_optional));
+        let row = has_row.then(|| self.row(outcomes.iter().map(Record::of)));
+
+        let pieces = match self.format {
+            ReportFormat::Csv => Vec::new(),
             ReportFormat::Human => match history {
                 Some(history) if outcomes.iter().any(|outcome| outcome.standing.is_some()) => {
                     let mut text = profile::human(outcomes, history, &self.look, self.quiet);
@@ -76,13 +81,18 @@ impl Renderer {
             ReportFormat::Html => {
                 vec![Piece::Section(Box::new(Section::of(outcomes, history, overview, self.unknown_passes)))]
             }
-        }
+        };
+        row.into_iter().chain(pieces).collect()
     }
 
     /// The results of one history that another run found: each with the JSON object that it was read from.
     pub fn render_records(&self, results: &[(Record, String)]) -> Vec<Piece> {
         let cases = || results.iter().map(|(record, _)| Case::of(record, self.unknown_passes));
-        match self.format {
+        let has_row = self.has_row(results.iter().any(|(record, _)| record.is_optional));
+        let row = has_row.then(|| self.row(results.iter().map(|(record, _)| record.clone())));
+
+        let pieces = match self.format {
+            ReportFormat::Csv => Vec::new(),
             ReportFormat::Human => {
                 let records = || results.iter().map(|result| &result.0);
                 let told: Vec<&Record> =
@@ -99,7 +109,19 @@ impl Renderer {
             }
             #[cfg(feature = "check")]
             ReportFormat::Html => vec![Piece::Section(Box::new(Section::of_cases(cases().collect())))],
-        }
+        };
+        row.into_iter().chain(pieces).collect()
+    }
+
+    /// Whether a history gets a row in the matrix.
+    fn has_row(&self, is_profile: bool) -> bool {
+        let is_for_people =
+            matches!(self.format, ReportFormat::Human | ReportFormat::Markdown) || self.shows_overview();
+        self.format == ReportFormat::Csv || is_profile && is_for_people
+    }
+
+    fn row(&self, records: impl Iterator<Item = Record>) -> Piece {
+        Piece::Row(Box::new(Row::of(&Vec::from_iter(records), self.unknown_passes)))
     }
 
     /// Whether a verdict is reported.
@@ -130,6 +152,9 @@ pub struct Joiner {
     page: Page,
     annotations: Annotations,
     named: Named,
+    matrix: Matrix,
+    /// The text of profiles, which must wait for the matrix above it.
+    held: String,
 }
 
 impl Joiner {
@@ -143,6 +168,8 @@ impl Joiner {
             page: Page::default(),
             annotations: Annotations::default(),
             named: Named::default(),
+            matrix: Matrix::default(),
+            held: String::new(),
         }
     }
 
@@ -155,14 +182,18 @@ impl Joiner {
                     ReportFormat::Jsonl | ReportFormat::Whole => format!("{text}\n"),
                     ReportFormat::Json if first => format!("[{text}"),
                     ReportFormat::Json => format!(",\n {text}"),
-                    _ => github::plain(&text),
+                    _ => self.text(&text),
                 }
             }
             Piece::Told(text, grave) => {
                 if let Some((kind, name)) = grave {
                     self.named.add(kind, name);
                 }
-                github::plain(&text)
+                self.text(&text)
+            }
+            Piece::Row(row) => {
+                self.matrix.rows.push(*row);
+                String::new()
             }
             #[cfg(feature = "check")]
             Piece::Section(section) => {
@@ -176,6 +207,16 @@ impl Joiner {
                 String::new()
             }
         }
+    }
+
+    fn text(&mut self, text: &str) -> String {
+        self.held += &github::plain(text);
+        if self.matrix.rows.is_empty() { self.take_held() } else { String::new() }
+    }
+
+    /// The rest of a text for people that ends without totals.
+    pub fn take_held(&mut self) -> String {
+        std::mem::take(&mut self.held)
     }
 
     /// The text after the last result, where each result that fails says so itself.
@@ -196,8 +237,15 @@ impl Joiner {
             ReportFormat::Json if self.first => "[]\n".into(),
             ReportFormat::Json => "]\n".into(),
             ReportFormat::Jsonl | ReportFormat::Whole => String::new(),
-            ReportFormat::Human if self.renderer.quiet && self.named.kind.is_none() => String::new(),
-            ReportFormat::Human => github::plain(&human::totals(totals, &self.named, &self.renderer.look)),
+            ReportFormat::Human if self.matrix.compares() => {
+                let matrix = github::plain(&terminal::comparison(&self.matrix, &self.renderer.look));
+                if self.renderer.quiet { matrix } else { format!("{matrix}\n{}", self.take_held()) }
+            }
+            ReportFormat::Human if self.renderer.quiet && self.named.kind.is_none() => self.take_held(),
+            ReportFormat::Human => {
+                self.take_held() + &github::plain(&human::totals(totals, &self.named, &self.renderer.look))
+            }
+            ReportFormat::Csv => github::plain(&csv::document(&self.matrix)),
             #[cfg(not(feature = "verdict"))]
             ReportFormat::Junit => unreachable!("only the program asks for this format"),
             #[cfg(feature = "verdict")]
@@ -209,10 +257,14 @@ impl Joiner {
             ReportFormat::Markdown => {
                 let conclusion = conclusion.map_or_else(String::new, |text| format!("**{text}.**\n\n"));
                 // It stands below the heading.
-                markdown::document(&self.cases).replacen("\n\n", &format!("\n\n{conclusion}"), 1)
+                markdown::document(&self.cases, &self.matrix).replacen(
+                    "\n\n",
+                    &format!("\n\n{conclusion}"),
+                    1,
+                )
             }
             #[cfg(feature = "check")]
-            ReportFormat::Html => std::mem::take(&mut self.page).finish(totals, conclusion),
+            ReportFormat::Html => std::mem::take(&mut self.page).finish(totals, &self.matrix, conclusion),
             ReportFormat::Github => std::mem::take(&mut self.annotations).finish(conclusion),
         }
     }

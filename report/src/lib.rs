@@ -26,7 +26,9 @@ mod json;
 mod junit;
 mod lattice;
 mod levels;
+mod mark;
 mod markdown;
+mod matrix;
 mod nemesis;
 mod note;
 mod outcome;
@@ -44,6 +46,7 @@ pub use {
     joiner::Joiner,
     lattice::{Lines, draw as draw_lattice},
     look::{Color, color, colors_wanted},
+    mark::CORE,
     markdown::within_summary,
     notation::{count, short, who},
     note::{Mistake, Note},

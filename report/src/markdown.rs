@@ -1,12 +1,14 @@
 //! Results as Markdown, for a bug tracker or the summary of a CI job.
 //!
-//! One history gets a [bug report](bug). Several get a table with a row each, and then the reports of those that did not pass.
-//! Text of a history stands only in [`code`] spans and blocks.
+//! One history gets a [bug report](bug). Several get a table with a row each, which for profiles is the [`matrix`], and then the
+//! reports of those that did not pass. Text of a history stands only in [`code`] spans and blocks.
 
 mod bug;
 mod code;
+mod matrix;
 
 use super::case::{Case, KNOWN, Status};
+use super::matrix::Matrix;
 use super::notation::count;
 use bug::{Results, urgency};
 use code::span;
@@ -24,13 +26,19 @@ const TABLE: usize = SUMMARY / 4;
 const REPORTS: usize = SUMMARY / 2;
 
 /// The whole document. Cases of one history stand together.
-pub(crate) fn document(cases: &[Case]) -> String {
+pub(crate) fn document(cases: &[Case], profiles: &Matrix) -> String {
     let mut histories: Vec<Results<'_>> =
         cases.chunk_by(|a, b| a.history == b.history).map(Results).collect();
     if let [only] = &histories[..]
-        && let Some(report) = fitting([only.report("##")], REPORTS).pop()
+        && let Some(report) = fitting([only.report("##", matrix::counts(profiles))], REPORTS).pop()
     {
         return report;
+    }
+
+    if profiles.compares() {
+        let table = matrix::comparison(&profiles.at_most(LISTED), histories.len());
+        histories.retain(|results| results.0.iter().any(Case::fails_run));
+        return format!("## tribunal: {}\n\n{table}{}", profiles.title(), reports(&histories, ""));
     }
 
     histories.sort_by_key(|results| (results.worst().status == Status::Passed, urgency(results.worst())));
@@ -47,12 +55,17 @@ pub(crate) fn document(cases: &[Case]) -> String {
         let _ = writeln!(text, "\n{} not listed.", count(histories.len() - rows.len(), "further history"));
     }
 
-    let reports = histories[..failing].iter().take(SHOWN).map(|results| results.report("###"));
-    let reports = fitting(reports, REPORTS);
+    text + &reports(&histories[..failing], if known > 0 { ", or had a known violation" } else { "" })
+}
+
+/// The reports of the histories that did not pass, as far as they fit.
+fn reports(failing: &[Results<'_>], or_known: &str) -> String {
+    let reports = fitting(failing.iter().take(SHOWN).map(|results| results.report("###", None)), REPORTS);
+    let mut text = String::new();
+
     text.extend(reports.iter().map(|report| format!("\n{report}")));
-    if failing > reports.len() {
-        let or_known = if known > 0 { ", or had a known violation" } else { "" };
-        let further = count(failing - reports.len(), "further history");
+    if failing.len() > reports.len() {
+        let further = count(failing.len() - reports.len(), "further history");
         let _ = writeln!(text, "\n{further} did not pass{or_known}.");
     }
     text

@@ -53,6 +53,8 @@ pub struct Outcome {
     pub settle: i64,
     /// In a profile: the position of this model among the others.
     pub standing: Option<Standing>,
+    /// It is part of a profile that does not require its model, so a violation fails nothing.
+    pub is_optional: bool,
     /// How the times of the history were written.
     pub clock: Clock,
     /// The ticks of the history's clock in a second, if the recording states its unit.
@@ -117,6 +119,7 @@ impl Outcome {
             missing: Vec::new(),
             settle: 0,
             standing: None,
+            is_optional: false,
             clock: Clock::Integers,
             ticks_per_second: None,
             bound: None,
@@ -287,6 +290,8 @@ pub enum ReportFormat {
     Github,
     /// Markdown, for a bug tracker or a job summary
     Markdown,
+    /// A row for each history, with its verdicts and counts of anomalies
+    Csv,
     /// One self-contained page
     #[cfg(feature = "check")]
     Html,
@@ -304,6 +309,7 @@ impl ReportFormat {
             "jsonl" => Self::Jsonl,
             "xml" => Self::Junit,
             "md" => Self::Markdown,
+            "csv" => Self::Csv,
             #[cfg(feature = "check")]
             "html" => Self::Html,
             _ => return None,

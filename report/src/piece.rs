@@ -3,6 +3,7 @@
 use super::case::Case;
 #[cfg(feature = "check")]
 use super::html::Section;
+use super::matrix::Row;
 use super::record::Kind;
 use super::{Look, ReportFormat};
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,8 @@ pub enum Piece {
     Told(String, Option<(Kind, String)>),
     /// For test reports.
     Case(Box<Case>),
+    /// For the matrix. It comes before the other pieces of its history.
+    Row(Box<Row>),
     /// A piece of the further report with this number.
     Further(usize, Box<Piece>),
     /// For the page.

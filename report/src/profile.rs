@@ -1,13 +1,14 @@
-//! A profile for people: the lattice with a mark at each model, and a summary.
+//! A profile for people: the core models, the counts of anomalies, the lattice with a mark at each model, and a summary.
 
 use super::human::{facts, notes, paragraph, picture, told};
 use super::lattice::{Lines, draw};
 use super::levels::draw_levels;
 use super::look::{Look, Role, plain_width};
+use super::mark::{INCIDENTAL, Mark, precedence};
+use super::matrix::{Matrix, Row, terminal};
 use super::record::Record;
-use super::{Answer, NOTHING, Outcome, VACUOUS};
+use super::{Answer, Kind, NOTHING, Outcome, VACUOUS};
 use crate::text::clean;
-use std::collections::BTreeMap;
 use std::time::Duration;
 use tribunal_explain::{Explanation, Lattice};
 use tribunal_history::history::History;
@@ -18,12 +19,19 @@ pub(crate) fn human(outcomes: &[Outcome], history: &History, look: &Look, quiet:
     if outcomes.is_empty() {
         return String::new();
     }
+    let levels = outcomes.iter().any(|outcome| matches!(outcome.model, Model::Isolation(_)));
+    let matrix = matrix(outcomes);
+
     let mut text = heading(outcomes, look);
+    if !levels && !history.is_protocol() {
+        text += &terminal::verdicts(&matrix, look);
+    }
+    text += &terminal::counts(&matrix, look);
     if quiet {
         return text + &summary(outcomes, history, look);
     }
+
     let mark = |model: Model| mark_of(outcomes, model, look);
-    let levels = outcomes.iter().any(|outcome| matches!(outcome.model, Model::Isolation(_)));
     let picture = if history.is_protocol() {
         Vec::new()
     } else if levels {
@@ -39,13 +47,18 @@ pub(crate) fn human(outcomes: &[Outcome], history: &History, look: &Look, quiet:
         !Model::NAMED.contains(&outcome.model) && !matches!(outcome.model, Model::Isolation(_))
     });
     for outcome in others {
-        let (mark, role) = self::mark(outcome, look);
+        let (mark, role) = mark(outcome.model);
         text.push_str(&format!("    {}\n", look.paint(role, &format!("{mark} {}", outcome.model))));
     }
     text.push('\n');
-    text.push_str(&legend(outcomes, look));
+    text.push_str(&terminal::legend(outcomes.iter().map(Outcome::mark).collect(), look));
     text.push_str(&summary(outcomes, history, look));
     text
+}
+
+/// The matrix of this history alone.
+pub(crate) fn matrix(outcomes: &[Outcome]) -> Matrix {
+    Matrix { rows: vec![Row::of(&Vec::from_iter(outcomes.iter().map(Record::of)), false)] }
 }
 
 /// The history's name, its size, and the time that all models took.
@@ -93,47 +106,29 @@ fn lines(outcomes: &[Outcome], history: &History) -> Lines {
 
 fn mark_of(outcomes: &[Outcome], model: Model, look: &Look) -> (char, Role) {
     let outcome = outcomes.iter().find(|outcome| outcome.model == model);
-    outcome.map_or((' ', Role::Plain), |outcome| mark(outcome, look))
+    outcome.map(Outcome::mark).map_or((' ', Role::Plain), |mark| (mark.sign(look), mark.role()))
 }
 
-fn mark(outcome: &Outcome, look: &Look) -> (char, Role) {
-    match &outcome.answer {
-        Answer::Consistent(_) if outcome.vacuous => (look.pick('○', '-'), Role::Doubt),
-        Answer::Consistent(_) => (look.pick('✓', 'o'), Role::Good),
-        Answer::Violated(_) => (look.pick('✗', 'x'), Role::Bad),
-        Answer::Unknown { .. } => ('?', Role::Doubt),
-        Answer::Inapplicable { .. } => (look.pick('·', '.'), Role::Faint),
-        Answer::Error { .. } => ('!', Role::Bad),
-    }
+/// The results with a mark, in the order in which people want to see them.
+pub(crate) fn marked(outcomes: &[Outcome], mark: Mark) -> Vec<&Outcome> {
+    let mut marked = Vec::from_iter(outcomes.iter().filter(|outcome| outcome.mark() == mark));
+    marked.sort_by_key(|outcome| (outcome.is_optional, precedence(outcome.model, is_frontier(outcome))));
+    marked
 }
 
-/// What the marks in use mean.
-fn legend(outcomes: &[Outcome], look: &Look) -> String {
-    let meaning = |outcome: &Outcome| match outcome.answer {
-        Answer::Consistent(_) if outcome.vacuous => (1, "vacuous"),
-        Answer::Consistent(_) => (0, "holds"),
-        Answer::Violated(_) => (2, "violated"),
-        Answer::Unknown { .. } => (3, "unknown"),
-        Answer::Inapplicable { .. } => (4, "does not apply"),
-        Answer::Error { .. } => (5, "error"),
-    };
-    let (mut meanings, mut width) = (BTreeMap::new(), 0);
-    for outcome in outcomes {
-        let ((mark, role), meaning) = (mark(outcome, look), meaning(outcome));
-        let plain = format!("{mark} {}", meaning.1);
-        if meanings.insert(meaning, look.paint(role, &plain)).is_none() {
-            width += plain_width(&plain) + 3;
-        }
-    }
-    let gap = if width < look.width { "   " } else { "\n  " };
-    format!("  {}\n\n", meanings.into_values().collect::<Vec<_>>().join(gap))
+/// The strongest models that hold, or the weakest that are violated.
+fn frontier(outcomes: &[Outcome], mark: Mark) -> impl Iterator<Item = &Outcome> {
+    marked(outcomes, mark).into_iter().filter(|outcome| is_frontier(outcome))
+}
+
+fn is_frontier(outcome: &Outcome) -> bool {
+    outcome.standing.is_some_and(|standing| standing.strongest || standing.weakest)
 }
 
 /// The explanations of the weakest violated models, each once, with the names of the models that share it.
 fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
     let mut violations: Vec<(String, &Explanation)> = Vec::new();
-    for outcome in outcomes.iter().filter(|outcome| outcome.standing.is_some_and(|standing| standing.weakest))
-    {
+    for outcome in frontier(outcomes, Mark::Violated) {
         let Some(explanation) = &outcome.explanation else { continue };
         match violations.iter_mut().find(|(_, earlier)| earlier.summary == explanation.summary) {
             Some((models, _)) => *models += &format!(", {}", outcome.model),
@@ -164,6 +159,12 @@ fn summary(outcomes: &[Outcome], history: &History, look: &Look) -> String {
     text
 }
 
+/// Whether the history has anomalies of the kind that has the name of this model.
+fn is_counted(model: Model, outcomes: &[Outcome]) -> bool {
+    let anomalies = outcomes.iter().filter_map(|outcome| outcome.anomalies.as_deref());
+    anomalies.flat_map(|all| &all.counts).any(|(kind, &count)| count > 0 && kind.name() == model.name())
+}
+
 /// The strongest models that hold, the weakest that break and why, how stale reads are, and the models that are unknown or do not
 /// apply.
 pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
@@ -172,9 +173,8 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     let those = |wanted: &dyn Fn(&Outcome) -> bool| -> Vec<String> {
         outcomes.iter().filter(|outcome| wanted(outcome)).map(|outcome| outcome.model.to_string()).collect()
     };
-    let standing = |outcome: &Outcome| outcome.standing.unwrap_or_default();
-    let strongest = those(&|outcome| standing(outcome).strongest);
-    let weakest = those(&|outcome| standing(outcome).weakest);
+    let [strongest, weakest] = [Mark::Holds, Mark::Violated]
+        .map(|mark| Vec::from_iter(frontier(outcomes, mark).map(|outcome| outcome.model.to_string())));
     if !strongest.is_empty() {
         say(format!("strongest that hold: {}", strongest.join(", ")), 0, Role::Good);
     }
@@ -186,6 +186,15 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
         let (prefix, headline) = (format!("{models}: "), explanation.headline());
         say(format!("{prefix}{}.", headline.strip_prefix(&prefix).unwrap_or(&headline)), 1, Role::Plain);
     }
+    let allowed =
+        those(&|outcome| outcome.answer.kind() == Kind::Consistent && is_counted(outcome.model, outcomes));
+    if !allowed.is_empty() {
+        say(
+            format!("consistent, although reads are counted against it: {}", allowed.join(", ")),
+            0,
+            Role::Doubt,
+        );
+    }
     let vacuous = those(&|outcome| outcome.vacuous);
     if !vacuous.is_empty() {
         let all = !outcomes.iter().any(Outcome::is_telling);
@@ -196,13 +205,16 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     let telling = outcomes.iter().filter(|outcome| outcome.is_telling());
     let bounds: Vec<String> = telling.filter_map(|outcome| Record::of(outcome).bound()).collect();
     if !bounds.is_empty() {
-        say(format!("how stale reads are: {}", bounds.join(", ")), 0, Role::Plain);
+        say(format!("least bounds of k-atomic and delta-atomic: {}", bounds.join(", ")), 0, Role::Plain);
     }
     for outcome in outcomes {
         if let Answer::Unknown { reason, progress } = &outcome.answer {
             let progress = if progress.is_empty() { String::new() } else { format!("; {progress}") };
             say(format!("{}: {}{progress}", outcome.model, told(reason)), 0, Role::Doubt);
         }
+    }
+    if outcomes.iter().any(Outcome::is_incidental) {
+        say(INCIDENTAL.into(), 0, Role::Faint);
     }
     let mut reasons: Vec<&str> = Vec::new();
     for outcome in outcomes {

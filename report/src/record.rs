@@ -48,6 +48,9 @@ pub struct Record {
     /// In a profile: it breaks, and no model that it implies does.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) weakest: bool,
+    /// See [`Outcome::is_optional`]. It follows from the options of a run, and is not stored.
+    #[serde(skip)]
+    pub is_optional: bool,
     /// For `eventual`: how long after the last write a read must start to be final.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) settle: Option<i64>,
@@ -228,6 +231,7 @@ impl Record {
             because: standing.because.map(|model| model.to_string()),
             strongest: standing.strongest,
             weakest: standing.weakest,
+            is_optional: outcome.is_optional,
             settle: Some(outcome.settle).filter(|&settle| settle != 0 && outcome.model == Model::Eventual),
             bound: outcome.bound,
             ticks_per_second: outcome.ticks_per_second,

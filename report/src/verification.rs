@@ -72,6 +72,7 @@ impl Verification {
             ReportFormat::Junit | ReportFormat::Github | ReportFormat::Markdown => {
                 Piece::Case(Box::new(self.case()))
             }
+            ReportFormat::Csv => unreachable!("`certify` refuses this format"),
             ReportFormat::Html => Piece::Section(Box::new(Section::of_cases(vec![self.case()]))),
         }
     }
@@ -100,6 +101,7 @@ impl Verification {
             seconds: 0.0,
             facts: Vec::new(),
             is_frontier: false,
+            is_optional: false,
             finding: Finding::default(),
             provenance: BTreeMap::new(),
             options: None,

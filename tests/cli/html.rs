@@ -1,6 +1,7 @@
 //! The page of `--format html`: its bounds and escapes, and how it behaves in a browser (headless Chromium).
 
 mod browser;
+mod charts;
 mod clients;
 #[cfg(all(unix, feature = "run"))]
 mod network;

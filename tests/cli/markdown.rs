@@ -94,7 +94,7 @@ fn its_command_finds_the_violation_again() {
 fn many_histories_have_a_row_each() {
     let folder =
         folder(&[("a.jsonl", CONSISTENT), ("b.jsonl", VIOLATED), ("c.jsonl", "{\"process\":0,\"f\":7}\n")]);
-    let report = markdown(folder.path(), &["profile", "a.jsonl", "b.jsonl", "c.jsonl"]);
+    let report = markdown(folder.path(), &["check", "a.jsonl", "b.jsonl", "c.jsonl"]);
 
     let rows: Vec<&str> = report.lines().filter(|line| line.starts_with("| `")).collect();
     let expected =
@@ -115,7 +115,10 @@ fn the_text_of_a_history_stays_in_code() {
     let (here, histories) = (folder.path(), ["@a`|.jsonl", "@b.jsonl", "@c.jsonl"]);
     run_in(here, &[&["profile", "-o", "results.jsonl"][..], &histories].concat());
 
-    for args in [&[&["profile"][..], &histories].concat()[..], &["merge", "results.jsonl"]] {
+    for args in [
+        &[&["profile", "--require", "linearizable"][..], &histories].concat()[..],
+        &["merge", "results.jsonl"],
+    ] {
         let report = markdown(here, args);
         assert!(report.contains("@x") && !prose(&report).contains(['@', '<']), "{report}");
     }

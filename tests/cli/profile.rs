@@ -1,5 +1,9 @@
 //! `tribunal profile`: every model's verdict on a history.
 
+pub(crate) mod matrix;
+#[cfg(unix)]
+mod standby;
+
 use crate::support::{CONSISTENT, UNTIMED, VIOLATED, folder, holds, objects, run_in, tribunal};
 use tribunal_tiers::by_tier;
 
@@ -154,4 +158,34 @@ fn a_settle_time_is_kept_in_the_result() {
         assert_eq!(run_in(folder.path(), &["certify", "a.hist", "result"]).code, 0, "{settle}");
     }
     assert_eq!(run_in(folder.path(), &["certify", "--settle", "0", "a.hist", "result"]).code, 1);
+}
+
+/// Linearizable, but the first read begins after a write that it does not see.
+const OVERLAPPING: &str = "a: W(x)1@[0,100]\nb: R(x)NIL@[10,20] R(x)1@[110,120]\n";
+
+#[test]
+fn strict_is_explained_only_if_it_is_required() {
+    let folder = folder(&[("a.hist", OVERLAPPING)]);
+    for format in ["human", "markdown", "html", "junit", "github"] {
+        let explains = |more: &[&str]| {
+            let arguments = [&["profile", "--explain", "a.hist", "--format", format], more].concat();
+            run_in(folder.path(), &arguments).out.contains("had begun to write")
+        };
+        assert!(!explains(&[]) && explains(&["--require", "strict"]), "{format}");
+    }
+
+    let strict = &objects(&run_in(folder.path(), &["profile", "a.hist", "--format", "jsonl"]).out)[0];
+    assert!(strict["verdict"] == "violated" && strict["weakest"] == true, "{strict}");
+}
+
+#[test]
+fn eventual_comes_last_and_a_measurement_is_no_guarantee() {
+    let folder = folder(FILES);
+    let report = |format| run_in(folder.path(), &["profile", "causal.hist", "--format", format]).out;
+    let [page, markdown] = ["html", "markdown"].map(report);
+
+    let titles = Vec::from_iter(page.split("Why it is not ").skip(1));
+    assert!(titles[0].starts_with("monotonic-reads") && titles.last().unwrap().starts_with("eventual"));
+    assert!(page.contains(">= k-atomic<") && !page.contains(", k-atomic, delta-atomic"));
+    assert!(markdown.contains("- Measured: `k-atomic`, `delta-atomic`\n"), "{markdown}");
 }

@@ -68,6 +68,9 @@ pub(crate) struct CertifyArgs {
 
 /// Runs `certify`. The worst finding decides the exit code: refuted, bad input, unverified, verified.
 pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
+    if args.format == ReportFormat::Csv {
+        return Err(Failure::Usage("CSV has no columns for certificates: use --format jsonl".into()));
+    }
     let has_histories = console.host.as_ref().is_some_and(|host| !host.histories.is_empty());
     if args.history == "-" && args.certificate == "-" && !has_histories {
         return Err(Failure::Usage("`-` (standard input) can be read only once".into()));

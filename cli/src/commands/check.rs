@@ -138,7 +138,7 @@ pub(crate) struct ResultArgs {
     #[arg(long, value_name = "FORM", help_heading = "Output")]
     format: Option<ReportFormat>,
 
-    /// Also write a report: .html, .md, .xml (JUnit), .json, .jsonl or .txt
+    /// Also write a report: .html, .md, .csv, .xml (JUnit), .json, .jsonl or .txt
     ///
     /// The extension chooses the format. You can repeat this option.
     #[arg(long, value_name = "FILE", value_parser = reports::parse, help_heading = "Output")]
@@ -150,7 +150,7 @@ pub(crate) struct ResultArgs {
 
     /// Leave out consistent histories
     ///
-    /// This affects only the human format, where it also omits the diagram of a profile.
+    /// This affects only the human format, where it also omits the diagram of a profile, and shows only the matrix of several.
     #[arg(short, long, help_heading = "Output")]
     pub(super) quiet: bool,
 

@@ -105,8 +105,8 @@ fn conclude(results: &mut [(Record, String)], requirements: &Requirements, has_o
     for ((stored, json), record) in results.iter_mut().zip(records) {
         if stored.problems != record.problems {
             *json = with_problems(json, &record);
-            *stored = record;
         }
+        *stored = record;
     }
     tally
 }

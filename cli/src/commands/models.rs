@@ -7,11 +7,11 @@ pub(super) mod promises;
 use super::Failure;
 use crate::args::model_parser;
 use crate::console::Console;
-use crate::report::{Exit, Lines, Look, Role, draw_lattice, wrap};
+use crate::report::{CORE, Exit, Lines, Look, Role, draw_lattice, wrap};
 use about::{about, example};
 use clap::Args;
 use std::io::Write;
-use tribunal_checker::model::{Condition, Guarantees, Model, implied};
+use tribunal_checker::model::{Condition, Model, implied};
 
 // The arguments of `models`.
 #[derive(Args, Debug)]
@@ -33,17 +33,6 @@ pub(super) fn run(args: &ModelsArgs, console: &mut Console<'_>) -> Result<Exit, 
     console.stdout.write_all(text.as_bytes())?;
     Ok(Exit::Good)
 }
-
-/// The default model and the classic models of replicated data. The list opens with them.
-const CORE: [Model; 7] = [
-    Model::Linearizable,
-    Model::Sequential,
-    Model::Causal,
-    Model::Fifo,
-    Model::Release,
-    Model::Entry,
-    Model::Session(Guarantees::ALL),
-];
 
 fn list(look: &Look) -> String {
     let others: Vec<Model> = Model::NAMED.iter().copied().filter(|model| !CORE.contains(model)).collect();

@@ -61,6 +61,7 @@ static REPORTS: LazyLock<Patterns> = LazyLock::new(|| {
         r"{NAME}: (profile|{model}: (consistent(, .*)?|VIOLATED))(( |\n +)\(.*)\n|{NAME}: {model}: (consistent: |violated: |unknown: |inapplicable: )?(verified|(UNKNOWN|does not apply|nothing to (check|judge)|REFUTED|UNVERIFIED): .*)\n"
     );
     let totals = r"[\d,]+ histor(y|ies)(, [\d,]+ verdicts)?: \d.*\n((violated|unknown|error): .*\n)?";
+    let matrix = r"profiles of [\d,]+ histories(, [\d,]+ of which did not pass)?\n";
     let (error, indented) = (format!(r"{NAME}: error: .*\n"), r"( .*)?\n");
 
     Patterns::of(&[
@@ -69,14 +70,18 @@ static REPORTS: LazyLock<Patterns> = LazyLock::new(|| {
         r"\[\]\n$",
         r#"\{"text":".*?"results":\[\{"result":\{"history":"#,
         r#"\{("tribunal":1,"verdict":"|"checks":\[\{.*?"holds":)"#,
-        // HTML, JUnit, Markdown and GitHub.
+        // HTML, JUnit, Markdown, CSV and GitHub.
         r"<!DOCTYPE html><html [^\x00]*? · tribunal</title>",
         r#"<\?xml [^>]*>\s*<testsuites name="tribunal""#,
         r"## tribunal: [\d,]+ of [\d,]+ histor(y|ies) passed\n",
+        &format!("## tribunal: {matrix}"),
         r"## .*`.*\n\n(\*\*Exit code .*\n\n)?(- (Store|Settings|Recorded with): .*\n)*- History: `",
+        r#"history,operations,reads,.*,reads_counted,problems,warnings\n((("[^"\n]*")+|[^,\n]*),\d*,\d*,.*\n)*$"#,
         r"((::(error|warning|notice) |error: |warning: ).*\n|  .*\n)*tribunal: \d+ of \d+ verdicts are good\n$",
         // Text: verdicts, profiles and verifications. Errors alone need the signature.
-        &format!("({error}|{indented})*({verdict}|{totals})({verdict}|{totals}|{error}|{indented})*$"),
+        &format!(
+            "({error}|{indented})*({verdict}|{totals}|{matrix})({verdict}|{totals}|{matrix}|{error}|{indented})*$"
+        ),
         &format!(r"(.*\n)+{SIGNATURE}$"),
         // The texts of `show`, `inspect`, `corpus` and `quorum`.
         &format!(r"{NAME}: [\d,]+ operations?(, not checked\n|; its test found |\n$)"),

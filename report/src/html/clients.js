@@ -289,19 +289,30 @@ class Clients {
       const edge = row === this.chosen ? 3 : bold ? 2 : 1;
       this.fill(line, x, y + 2, width, LANE - 4);
       if (width > 2 * edge + 1) this.fill(wrong.has(row.id) ? "bad-soft" : row.outcome === "ok" ? "op" : "panel", x + edge, y + 2 + edge, width - 2 * edge, LANE - 4 - 2 * edge);
-      const ink = wrong.has(row.id) ? "bad" : "ink";
-      if (row.matters && width - 6 < 7.3 * Math.min(row.operation.length, 14)) this.labelBeside(ink, row.operation, { x, y, width }, right);
-      else this.write(ink, row.operation, x + 4, y, width - 6);
       return { x, y, width, row };
     });
+
+    // The labels of the violation choose their places first. A label that would cover another, or a part of the violation, is left out.
+    const parts = this.boxes.filter((box) => box.row.matters);
+    this.labels = [];
+    for (const box of this.boxes.toReversed()) {
+      const overlaps = (place) => (other) => other !== box && other.y === box.y && other.x < place.x + place.width && place.x < other.x + other.width;
+      const place = this.labelPlaces(box, right).find((place) => !parts.some(overlaps(place)) && !this.labels.some(overlaps(place)));
+      if (!place) continue;
+      if (place.isBeside) this.fill("paper", place.x, box.y + 2, place.width, LANE - 4);
+      this.write(wrong.has(box.row.id) ? "bad" : "ink", box.row.operation, place.x + 3, box.y, place.width - 4);
+      this.labels.push({ ...place, y: box.y });
+    }
   }
 
-  // The label of a box that is too narrow for it, on the side that has more room.
-  labelBeside(colour, text, { x, y, width }, right) {
-    const before = x - this.left, after = right - x - width;
-    const room = Math.min(7.3 * Math.min(text.length, 24) + 7, Math.max(before, after));
-    const from = after >= room ? x + width : x - room;
-    this.fill("paper", from, y + 2, room, Clients.LANE - 4);
-    this.write(colour, text, from + 3, y, room - 6);
+  // Where the label of a box may stand, best first. That of a part of the violation goes beside a box that is too narrow.
+  labelPlaces({ x, width, row }, right) {
+    const needed = (letters) => 7.3 * Math.min(row.operation.length, letters) + 5;
+    const inside = width - 2 >= needed(4) ? [{ x: x + 1, width: Math.min(width - 2, needed(Infinity)) }] : [];
+    if (!row.matters || width - 2 >= needed(14)) return inside;
+
+    const after = Math.min(needed(24), right - x - width - 1), before = Math.min(needed(24), x - this.left - 1);
+    const beside = [{ x: x + width + 1, width: after, isBeside: true }, { x: x - before - 1, width: before, isBeside: true }];
+    return [...beside.filter((place) => place.width >= needed(4)).sort((a, b) => b.width - a.width), ...inside];
   }
 }

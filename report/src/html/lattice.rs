@@ -4,7 +4,9 @@
 //! it.
 
 use super::arrows::number;
-use super::palette::{BAD, BAD_SOFT, DOUBT, DOUBT_SOFT, FAINT, GOOD, GOOD_SOFT, LETTERS, LINE, PANEL, PAPER};
+use super::palette::{BAD, BAD_SOFT, DOUBT, DOUBT_SOFT, FAINT, GOOD, GOOD_SOFT, LETTERS, PANEL, PAPER};
+use crate::case::LOOK;
+use crate::mark::Mark;
 use crate::record::Kind;
 use crate::{Outcome, VACUOUS};
 use bitvec::order::Lsb0;
@@ -18,7 +20,7 @@ use tribunal_history::model::{Condition, Guarantees, IMPLICATIONS, Model, implie
 const WIDE: f64 = 1000.0;
 const NARROW: f64 = 372.0;
 
-const ROW: f64 = 54.0;
+const ROW: f64 = 72.0;
 /// The distance between the lines of a wrapped row.
 const LINE_HEIGHT: f64 = 36.0;
 const BOX: f64 = 28.0;
@@ -28,9 +30,7 @@ const GAP: f64 = 8.0;
 /// What is known of a model.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
-    Judged(Kind),
-    /// It holds, and nothing in the history could have violated it.
-    Vacuous,
+    Judged(Mark),
     /// It follows from another verdict: holds, or not.
     Follows(bool),
     Open,
@@ -90,7 +90,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Mode
     let order = Order::of(kind);
     let state = |model: Model| match state(model, outcomes, order) {
         // An implied verdict holds only if the model applies to the history.
-        State::Follows(_) if inapplicable.contains(&model) => State::Judged(Kind::Inapplicable),
+        State::Follows(_) if inapplicable.contains(&model) => State::Judged(Mark::Inapplicable),
         state => state,
     };
     html! {
@@ -101,6 +101,9 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Mode
             p .legend {
                 " " span .key.good { "✓ holds" } " " span .key.bad { "✗ violated" } " " span .key.doubt { "? no verdict" }
                 @if outcomes.iter().any(|outcome| outcome.vacuous) { " " span .key.open { "○ no result could have been wrong" } }
+                @for mark in [Mark::Measured, Mark::Incidental] {
+                    @if outcomes.iter().any(|outcome| outcome.mark() == mark) { " " span .key.open { (mark.key(&LOOK)) } }
+                }
                 " " span .key.follows { "pale: follows from another verdict" } " " span .key.open { "– does not apply; grey: not checked" }
             }
         }
@@ -118,19 +121,31 @@ fn picture(outcomes: &[Outcome], order: &Order, state: &impl Fn(Model) -> State,
         svg class=(if narrow { "lattice narrow" } else { "lattice wide" }) display=[narrow.then_some("none")]
             viewBox={ "0 0 " (number(width)) " " (number(height)) } width="100%" font-family=(LETTERS) font-size="12"
             role="img" aria-label=(spoken(&nodes)) {
-            g .edges fill="none" stroke=(LINE) stroke-width="1.5" {
+            g .edges fill="none" stroke=(FAINT) stroke-width="1.2" {
                 @for (stronger, weaker) in &order.edges {
                     @if let (Some(a), Some(b)) = (find(*stronger), find(*weaker)) {
-                        path d={
-                            "M" (number(a.x)) " " (number(a.y + BOX)) " C" (number(a.x)) " " (number(a.y + BOX + 18.0)) " "
-                            (number(b.x)) " " (number(b.y - 18.0)) " " (number(b.x)) " " (number(b.y))
-                        } {}
+                        path d=(route(a, b, &nodes)) {}
                     }
                 }
             }
             @for node in &nodes { (box_of(node)) }
         }
     }
+}
+
+/// The path of an edge. It passes beside the boxes in its way, because it would seem to end at them.
+fn route(from: &Node, to: &Node, nodes: &[Node]) -> String {
+    let mut path = format!("M{} {}", number(from.x), number(from.y + BOX));
+
+    for line in nodes.chunk_by(|a, b| a.y == b.y).filter(|line| from.y < line[0].y && line[0].y < to.y) {
+        let y = line[0].y;
+        let x = from.x + (to.x - from.x) * (y - from.y) / (to.y - from.y);
+        let reach = |node: &Node| (node.width + GAP) / 2.0;
+        let obstacle = line.iter().find(|node| (x - node.x).abs() < reach(node));
+        let x = obstacle.map_or(x, |node| node.x + reach(node).copysign(x - node.x));
+        path += &format!("L{} {}v{}", number(x), number(y - 3.0), BOX + 6.0);
+    }
+    path + &format!("L{} {}", number(to.x), number(to.y))
 }
 
 /// Pairs of a stronger and a weaker model, without the pairs that follow from others.
@@ -248,7 +263,7 @@ fn spread(
 
 fn state(model: Model, outcomes: &[Outcome], order: &Order) -> State {
     if let Some(outcome) = outcomes.iter().find(|outcome| outcome.model == model) {
-        return if outcome.vacuous { State::Vacuous } else { State::Judged(outcome.answer.kind()) };
+        return State::Judged(outcome.mark());
     }
     let of = |kind: Kind| outcomes.iter().filter(move |outcome| outcome.verdict() == (kind, false));
     if of(Kind::Consistent).any(|outcome| order.implies(outcome.model, model)) {
@@ -263,11 +278,13 @@ fn state(model: Model, outcomes: &[Outcome], order: &Order) -> State {
 /// The class, the sign, and the background and line colours of a state.
 fn look(state: State) -> (&'static str, &'static str, [&'static str; 2]) {
     match state {
-        State::Judged(Kind::Consistent) => ("model good", "✓ ", [GOOD_SOFT, GOOD]),
-        State::Judged(Kind::Violated) => ("model bad", "✗ ", [BAD_SOFT, BAD]),
-        State::Judged(Kind::Unknown | Kind::Error) => ("model doubt", "? ", [DOUBT_SOFT, DOUBT]),
-        State::Judged(Kind::Inapplicable) => ("model open", "– ", [PANEL, FAINT]),
-        State::Vacuous => ("model open", "○ ", [PANEL, FAINT]),
+        State::Judged(Mark::Holds) => ("model good", "✓ ", [GOOD_SOFT, GOOD]),
+        State::Judged(Mark::Violated) => ("model bad", "✗ ", [BAD_SOFT, BAD]),
+        State::Judged(Mark::Unknown | Mark::Error) => ("model doubt", "? ", [DOUBT_SOFT, DOUBT]),
+        State::Judged(Mark::Inapplicable) => ("model open", "– ", [PANEL, FAINT]),
+        State::Judged(Mark::Measured) => ("model open", "= ", [PANEL, FAINT]),
+        State::Judged(Mark::Incidental) => ("model open", "~ ", [PANEL, FAINT]),
+        State::Judged(Mark::Vacuous) => ("model open", "○ ", [PANEL, FAINT]),
         State::Follows(true) => ("model good pale", "✓ ", [PAPER, GOOD]),
         State::Follows(false) => ("model bad pale", "✗ ", [PAPER, BAD]),
         State::Open => ("model open", "", [PANEL, FAINT]),
@@ -288,8 +305,8 @@ fn box_of(node: &Node) -> Markup {
 fn spoken(nodes: &[Node]) -> String {
     let told = |node: &Node| {
         let what = match node.state {
-            State::Judged(kind) => kind.word().to_owned(),
-            State::Vacuous => VACUOUS.to_owned(),
+            State::Judged(Mark::Vacuous) => VACUOUS.to_owned(),
+            State::Judged(mark) => mark.meaning().to_owned(),
             State::Follows(true) => "holds, as another verdict implies".into(),
             State::Follows(false) => "violated, as another verdict implies".into(),
             State::Open => return None,

@@ -2,6 +2,7 @@
 
 use super::{Page, Section, figure, section};
 use crate::case::{Case, Status};
+use crate::matrix::Matrix;
 use crate::notation::{clip, count};
 use crate::record::Record;
 use crate::{Answer, Outcome, Totals};
@@ -84,7 +85,7 @@ pub fn page(checked: Option<Section>, test: &Test) -> String {
 
     let mut page = Page::default();
     page.add(section);
-    page.finish(&Totals::default(), None)
+    page.finish(&Totals::default(), &Matrix::default(), None)
 }
 
 fn case(finding: &Finding, history: &str) -> Case {

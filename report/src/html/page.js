@@ -162,6 +162,16 @@
     }
   })();
 
+  for (const button of document.querySelectorAll(".chart .save")) {
+    button.hidden = false;
+    button.addEventListener("click", () => {
+      const chart = button.closest(".chart").querySelector("svg"), link = element("a");
+      link.href = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(new XMLSerializer().serializeToString(chart))}`;
+      link.download = `${chart.getAttribute("aria-label").toLowerCase().replaceAll(" ", "-")}.svg`;
+      link.click();
+    });
+  }
+
   // The names of the rows stay in sight when a picture scrolls, and so does the state at its left edge.
   for (const view of document.querySelectorAll(".figure")) {
     view.addEventListener("scroll", () => {

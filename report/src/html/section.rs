@@ -1,12 +1,14 @@
 //! One history in detail: the models as a lattice, each violation, the whole history, the operations around.
 
 use super::cause::{Cause, cause};
-use super::{cycle, figure, lattice, levels, overview, timeline};
-use crate::explain::{Justification, Listing, correction, label, said};
+use super::{anomalies, cycle, figure, lattice, levels, matrix, overview, timeline};
+use crate::explain::{Explanation, Justification, Listing, correction, label, said};
+use crate::mark::{CORE, Mark};
 use crate::notation::count;
 use crate::notation::{clip, who};
 use crate::{Outcome, profile};
 use maud::{Markup, html};
+use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{History, Outcome as Effect};
 use tribunal_history::model::Model;
@@ -23,32 +25,25 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
     if history.is_protocol() {
         return events;
     }
-    let mut violated: Vec<(&Outcome, Cause)> = Vec::new();
-    for outcome in weakest_first(outcomes) {
-        if let Some(explanation) = outcome.explanation.as_ref().filter(|told| told.figure.is_none()) {
-            violated.push((outcome, cause(explanation, history)));
-        }
-    }
+    let violated = violations(outcomes).into_iter().filter(|(_, explanation)| explanation.figure.is_none());
+    let violated =
+        Vec::from_iter(violated.map(|(models, explanation)| (models, cause(explanation, history))));
 
     let is_profile = outcomes.iter().any(|outcome| outcome.standing.is_some());
     html! {
-        @if is_profile {
-            ul .remarks {
-                @for (depth, _, remark) in profile::remarks(outcomes) { li .inner[depth > 0] { (clip(&remark, 600)) } }
-            }
-        }
+        @if is_profile { (summary(outcomes, history)) }
         @if is_profile { (levels::table(outcomes).unwrap_or_else(|| lattice::draw(outcomes, history, inapplicable))) }
-        @for (i, (outcome, cause)) in violated.iter().take(DRAWN).enumerate() {
+        @for (i, (models, cause)) in violated.iter().take(DRAWN).enumerate() {
             @if i == 0 && !is_profile { section .violation aria-label="The violation" { (violation(cause, history)) } }
             @else {
                 details .violation open[i == 0] {
-                    summary { h3 { "Why it is not " (outcome.model) } }
+                    summary { h3 { "Why it is not " (models) } }
                     (violation(cause, history))
                 }
             }
         }
         @if violated.len() > DRAWN {
-            p .faint { (count(violated.len() - DRAWN, "further violated model")) " without a picture here." }
+            p .faint { (count(violated.len() - DRAWN, "further violation")) " without a picture here." }
         }
         @for outcome in outcomes {
             @if let Some(why) = &outcome.justification { (justification(outcome.model, why)) }
@@ -60,6 +55,23 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
         @if !is_profile {
             details { summary { h3 { "Other models" } } (lattice::draw(outcomes, history, inapplicable)) }
         }
+    }
+}
+
+/// What opens a profile: the core models, the anomalies, and the findings in words.
+fn summary(outcomes: &[Outcome], history: &History) -> Markup {
+    let own = profile::matrix(outcomes);
+    let counts = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
+    let notes =
+        BTreeSet::from_iter(outcomes.iter().flat_map(|outcome| &outcome.notes).map(ToString::to_string));
+
+    html! {
+        (matrix::summary(&own))
+        @if let Some(counts) = counts { (anomalies::of_history(counts, &own, history)) }
+        ul .remarks {
+            @for (depth, _, remark) in profile::remarks(outcomes) { li .inner[depth > 0] { (clip(&remark, 600)) } }
+        }
+        @for note in notes.iter().take(20) { p .note { "Note: " (clip(note, 600)) } }
     }
 }
 
@@ -85,13 +97,28 @@ fn justification(model: Model, why: &Justification) -> Markup {
     }
 }
 
+/// The explanations in the order of the page, each with the names of its models.
+pub(super) fn violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
+    let is_profile = outcomes.iter().any(|outcome| outcome.standing.is_some());
+    let sorted = if is_profile { profile::marked(outcomes, Mark::Violated) } else { weakest_first(outcomes) };
+
+    let mut violations: Vec<(String, &Explanation)> = Vec::new();
+    for outcome in sorted {
+        let Some(explanation) = &outcome.explanation else { continue };
+        match violations.iter_mut().find(|(_, earlier)| is_profile && earlier.summary == explanation.summary)
+        {
+            Some((models, _)) if CORE.contains(&outcome.model) => *models += &format!(", {}", outcome.model),
+            Some(_) => {}
+            None => violations.push((outcome.model.to_string(), explanation)),
+        }
+    }
+    violations
+}
+
 /// The weakest model says most, because a history that violates it also violates the stronger ones.
-pub(super) fn weakest_first(outcomes: &[Outcome]) -> Vec<&Outcome> {
+fn weakest_first(outcomes: &[Outcome]) -> Vec<&Outcome> {
     let mut sorted: Vec<&Outcome> = outcomes.iter().collect();
-    sorted.sort_by_rank_of(|outcome| {
-        let is_weakest = outcome.standing.is_some_and(|standing| standing.weakest);
-        (is_weakest, Model::NAMED.iter().position(|&model| model == outcome.model))
-    });
+    sorted.sort_by_rank_of(|outcome| Model::NAMED.iter().position(|&model| model == outcome.model));
     sorted.reverse();
     sorted
 }

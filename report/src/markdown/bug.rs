@@ -5,6 +5,7 @@ use super::code::{block, folded, span, spans};
 use crate::case::{Case, KNOWN, Status};
 use crate::finding::{Finding, below_headline};
 use crate::github::file;
+use crate::mark::{MEASURED, precedence};
 use crate::notation::count;
 use crate::text::shell_word;
 use std::collections::BTreeMap;
@@ -54,14 +55,15 @@ impl Results<'_> {
         spans(cases.iter().map(|case| &*case.model).filter(|model| !model.is_empty()))
     }
 
-    /// The report, below a heading of this level.
-    pub(super) fn report(&self, heading: &str) -> String {
+    /// The report, below a heading of this level. A profile has a table of `counts`.
+    pub(super) fn report(&self, heading: &str, counts: Option<String>) -> String {
         let (anomalies, worst) = (self.anomalies(), self.worst());
         let title = match anomalies.first() {
             Some(first) => headline(first),
             None => format!("{}: {}", span(&worst.history), worst.verdict),
         };
         let mut parts = vec![format!("{heading} {title}\n"), self.facts()];
+        parts.extend(counts);
         let script = anomalies.first().and_then(|case| case.provenance.get(crate::script::LABEL));
         parts.extend(script.map(|script| block("sql", script)));
 
@@ -81,7 +83,10 @@ impl Results<'_> {
             model.map_or_else(Vec::new, |model| implied(model, |condition| condition == Condition::Always))
         };
         let mut violated: Vec<&Case> = self.0.iter().filter(|case| case.verdict == "violated").collect();
-        violated.sort_by_cached_key(|case| (!case.is_frontier, below(case).len()));
+        violated.sort_by_cached_key(|case| {
+            let unasked = Model::from_name(&case.model).filter(|_| case.is_optional);
+            (unasked.map(|model| precedence(model, case.is_frontier)), !case.is_frontier, below(case).len())
+        });
 
         let mut shown: Vec<&Case> = Vec::new();
         for case in violated {
@@ -147,10 +152,8 @@ impl Results<'_> {
             let place = case.line.map_or_else(String::new, |line| format!("line {line}: "));
             let has_reason = case.verdict != "violated" && !case.message.is_empty();
             let reason = has_reason.then(|| format!("{place}{}", case.message));
-            let bound = case
-                .bound
-                .as_ref()
-                .filter(|_| case.status == Status::Passed && case.is_frontier == is_profile);
+            let has_bound = case.verdict == MEASURED || case.is_frontier == is_profile;
+            let bound = case.bound.as_ref().filter(|_| case.status == Status::Passed && has_bound);
             let bound = bound.map(|bound| format!("{}: {bound}", case.model));
 
             for remark in reason.into_iter().chain(bound).chain(case.notes.iter().cloned()) {

@@ -20,6 +20,7 @@ const RUNS: &[(&str, i32)] = &[
     ("check good missing", 2),
     ("check --no-such-option", 2),
     ("profile --require linearizable --unknown warn INPUT", 1),
+    ("profile --require linearizable --unknown warn --format csv INPUT", 1),
     ("monitor --unknown warn INPUT", 1),
     ("shrink INPUT", 1),
     ("certify INPUT forged", 1),

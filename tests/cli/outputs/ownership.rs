@@ -17,6 +17,7 @@ const FOREIGN: &[&str] = &[
     "TODO: Fix(this) and that\n",
     "[check]\nmodel = \"causal\"\n",
     "{:type :invoke, :f :read, :value nil, :process 0, :time 1, :index 0}\n",
+    "history,operations,reads,my notes\na,3,1,slow\n",
     "SQLite format 3\0",
     CONSISTENT,
 ];
@@ -43,9 +44,10 @@ fn writers() -> Vec<(String, &'static str)> {
     .to_vec();
 
     let reports = ["check good", "check bad", "check junk", "check untimed", "check good bad", "profile bad"];
-    for command in reports.into_iter().chain(["certify good results", "certify bad results", "merge results"])
-    {
-        let formats = ["human", "json", "jsonl", "junit", "github", "markdown", "html"];
+    let more = ["profile good bad junk", "certify good results", "certify bad results", "merge results"];
+    for command in reports.into_iter().chain(more) {
+        let formats = ["human", "json", "jsonl", "junit", "github", "markdown", "html", "csv"];
+        let formats = formats.iter().filter(|&&format| format != "csv" || !command.starts_with("certify"));
         commands.extend(formats.map(|format| format!("{command} --format {format}")));
     }
     for command in ["convert good", "convert good bad", "shrink bad", "generate -n 9 --seed 1 --spec queue"] {
@@ -55,6 +57,7 @@ fn writers() -> Vec<(String, &'static str)> {
     let others = [
         ("show good -o page.html", "page.html"),
         ("check bad --report report.json", "report.json"),
+        ("profile bad -o table.csv", "table.csv"),
         ("check bad --certificates .", "bad.linearizable.json"),
         ("check bad --checkpoint out", "out"),
         ("shrink bad --export dot=out", "out"),
@@ -124,6 +127,8 @@ fn a_file_that_quotes_a_report_is_not_replaced() {
         "check bad",
         "check junk.log",
         "profile good",
+        "profile good bad",
+        "profile good --format csv",
         "check good --format jsonl",
         "check bad --format github",
     ];

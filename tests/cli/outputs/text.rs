@@ -61,6 +61,8 @@ fn names_of_files_and_values_of_options() {
             &["check", "--format", "github", "-o", &foreign, &history],
             &["merge", "--format", "github", &foreign],
             &["certify", "--format", "github", ".", &foreign],
+            &["profile", &history, &foreign],
+            &["profile", "--format", "csv", &history, &foreign],
             &["inspect", &history],
             &["show", &history],
         ] {

@@ -1,5 +1,6 @@
 //! A report fails exactly if the exit code is not 0, and then says why.
 
+use crate::profile::matrix::csv_rows;
 use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, run_in, slow};
 use serde_json::Value;
 use std::path::Path;
@@ -9,7 +10,7 @@ pub(super) const ONLY_WRITES: &str = "{\"process\":0,\"f\":\"write\",\"value\":1
 /// Runs a command in each format. All must end with `code`, look like it to their readers, and contain `reason`.
 #[track_caller]
 pub(super) fn assert_formats_agree(folder: &Path, arguments: &[&str], code: i32, reason: &str) {
-    for format in ["json", "junit", "github", "markdown", "html"] {
+    for format in ["json", "junit", "github", "markdown", "html", "csv"] {
         let ran = run_in(folder, &[arguments, &["--format", format]].concat());
         let report = ran.out.split("<main").last().unwrap().split("</main>").next().unwrap();
 
@@ -25,9 +26,16 @@ fn looks_failed(format: &str, report: &str) -> bool {
         "github" => &["::error "],
         "markdown" => &["- Violated: ", "- Error: ", "- Unknown: ", "**Exit code "],
         "html" => &["chip bad", "chip doubt", "Exit code "],
+        "csv" => return rows_fail(report),
         _ => return results_fail(&serde_json::from_str(report).unwrap()),
     };
     marks.iter().any(|mark| report.contains(mark))
+}
+
+fn rows_fail(report: &str) -> bool {
+    let rows = csv_rows(report);
+    let is_tested = rows.iter().flatten().any(|(_, cell)| cell == "consistent" || cell == "violated");
+    !is_tested || rows.iter().any(|row| !row["problems"].is_empty())
 }
 
 /// What a program would conclude that knows only the manual.

@@ -65,14 +65,13 @@ impl Reports {
         print: &mut dyn FnMut(&str) -> io::Result<()>,
     ) -> io::Result<()> {
         let omitted = self.omits_totals.then_some(ReportFormat::Human);
-        let end =
-            if omitted == Some(self.renderer.format) { String::new() } else { self.joiner.conclude(tally) };
-        let printed = print(&end);
+        let end = |joiner: &mut Joiner, format| {
+            if omitted == Some(format) { joiner.take_held() } else { joiner.conclude(tally) }
+        };
+        let printed = print(&end(&mut self.joiner, self.renderer.format));
 
         for report in &mut self.further {
-            if omitted != Some(report.renderer.format) {
-                report.text += &report.joiner.conclude(tally);
-            }
+            report.text += &end(&mut report.joiner, report.renderer.format);
             report.write()?;
         }
         printed
@@ -103,7 +102,7 @@ struct Further {
 pub(super) fn parse(text: &str) -> Result<(PathBuf, ReportFormat), String> {
     let path = PathBuf::from(text);
     let format = ReportFormat::of_path(&path)
-        .ok_or("its extension must name a format: .html, .md, .xml, .json, .jsonl or .txt")?;
+        .ok_or("its extension must name a format: .html, .md, .csv, .xml, .json, .jsonl or .txt")?;
     Ok((path, format))
 }
 

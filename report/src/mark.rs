@@ -1,0 +1,123 @@
+//! A verdict as a profile shows it to people, and the order in which they want to see the models.
+
+use crate::look::{Look, Role};
+use crate::outcome::{Kind, Outcome};
+use crate::record::Record;
+use serde::{Deserialize, Serialize};
+use tribunal_history::model::{Guarantees, Model};
+
+/// The default model and the classic models of replicated data.
+pub const CORE: [Model; 7] = [
+    Model::Linearizable,
+    Model::Sequential,
+    Model::Causal,
+    Model::Fifo,
+    Model::Release,
+    Model::Entry,
+    Model::Session(Guarantees::ALL),
+];
+
+/// The verdict of a case that is [`Mark::Measured`].
+pub(crate) const MEASURED: &str = "measured";
+
+/// What a report says in place of the explanation of an [`Mark::Incidental`] violation.
+pub(crate) const INCIDENTAL: &str =
+    "strict does not hold, as in any store whose operations take time; --require strict shows why";
+
+/// A verdict, in the order of a legend.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Debug)]
+pub(crate) enum Mark {
+    Holds,
+    Vacuous,
+    Violated,
+    Unknown,
+    /// `k-atomic` and `delta-atomic` without a bound hold however stale the reads are.
+    Measured,
+    /// `strict` is violated, but nothing that it implies, and nobody has asked for it.
+    Incidental,
+    Inapplicable,
+    Error,
+}
+
+impl Mark {
+    pub(crate) fn of(record: &Record) -> Self {
+        let is_unasked = |model: Model| record.is_optional && record.model == model.name();
+        let is_unbounded = is_unasked(Model::KAtomic(None)) || is_unasked(Model::DeltaAtomic(None));
+        let is_incidental = is_unasked(Model::Strict) && record.weakest && record.known.is_none();
+
+        match record.verdict {
+            Kind::Consistent if record.vacuous => Self::Vacuous,
+            Kind::Consistent if is_unbounded => Self::Measured,
+            Kind::Consistent => Self::Holds,
+            Kind::Violated if is_incidental => Self::Incidental,
+            Kind::Violated => Self::Violated,
+            Kind::Unknown => Self::Unknown,
+            Kind::Inapplicable => Self::Inapplicable,
+            Kind::Error => Self::Error,
+        }
+    }
+
+    pub(crate) fn sign(self, look: &Look) -> char {
+        match self {
+            Self::Holds => look.pick('✓', 'o'),
+            Self::Vacuous => look.pick('○', '-'),
+            Self::Violated => look.pick('✗', 'x'),
+            Self::Unknown => '?',
+            Self::Measured => '=',
+            Self::Incidental => '~',
+            Self::Inapplicable => look.pick('·', '.'),
+            Self::Error => '!',
+        }
+    }
+
+    pub(crate) fn role(self) -> Role {
+        match self {
+            Self::Holds => Role::Good,
+            Self::Violated | Self::Error => Role::Bad,
+            Self::Vacuous | Self::Unknown => Role::Doubt,
+            Self::Measured | Self::Incidental | Self::Inapplicable => Role::Faint,
+        }
+    }
+
+    pub(crate) fn meaning(self) -> &'static str {
+        match self {
+            Self::Holds => "holds",
+            Self::Vacuous => "vacuous",
+            Self::Violated => "violated",
+            Self::Unknown => "unknown",
+            Self::Measured => MEASURED,
+            Self::Incidental => "not expected to hold",
+            Self::Inapplicable => "does not apply",
+            Self::Error => "error",
+        }
+    }
+
+    /// Its entry in a legend.
+    pub(crate) fn key(self, look: &Look) -> String {
+        format!("{} {}", self.sign(look), self.meaning())
+    }
+}
+
+impl Outcome {
+    pub(crate) fn mark(&self) -> Mark {
+        Mark::of(&Record::of(self))
+    }
+
+    /// Whether it is a violation that says nothing about the store, so that reports for people do not explain it.
+    pub fn is_incidental(&self) -> bool {
+        self.model == Model::Strict && self.mark() == Mark::Incidental
+    }
+}
+
+/// The place of a model that nobody has asked for: the least comes first.
+///
+/// Most histories have no locks, and `eventual` fails whenever a run ends without a pause.
+pub(crate) fn precedence(model: Model, is_frontier: bool) -> u8 {
+    match model {
+        Model::Eventual => 4,
+        _ if !is_frontier => 3,
+        _ if model.is_synchronised() => 2,
+        Model::Strict | Model::Session(_) => 0,
+        _ => u8::from(!CORE.contains(&model)),
+    }
+}
