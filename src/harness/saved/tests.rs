@@ -1,4 +1,5 @@
 use super::*;
+use crate::checker::history::OperationLevel;
 use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
 use crate::{Recorder, SequentialSpec};
 use serde::{Deserialize, Serialize};
