@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::report::{Note, Verdict};
 use tribunal::spec::{
-    BoundedQueue, BoundedQueueRet, Channel, ChannelOp, ChannelRet, Counter, Lock, Map, Plain, PriorityQueue,
-    Queue, RegisterCall, Registers, RegistersOp, RegistersRet, Set, Stack, Step, Transaction, Transactions,
+    BoundedQueue, BoundedQueueRet, Cells, Channel, ChannelOp, ChannelRet, Counter, Footprint, Lock, Map,
+    Plain, PriorityQueue, Queue, RegisterCall, Registers, RegistersOp, RegistersRet, RwLock, RwLockOp,
+    Semaphore, SemaphoreOp, Set, Stack, Step, Transaction, Transactions,
 };
 use tribunal::{
     Call, Calls, Check, Failure, Limits, Log, Model, Outcome, Recorder, Report, Require, SavedSpec, SpecKind,
@@ -156,7 +157,11 @@ fn agrees<S: SavedSpec>(
             );
         }
     }
-    assert!(verdicts.contains(&Verdict::Consistent) && verdicts.contains(&Verdict::Violated));
+    assert!(
+        verdicts.contains(&Verdict::Consistent) && verdicts.contains(&Verdict::Violated),
+        "{}",
+        std::any::type_name::<S>()
+    );
 }
 
 fn values() -> Vec<Option<u64>> {
@@ -222,6 +227,24 @@ fn transactions_agree_with_their_file() {
 #[test]
 fn specs_that_only_the_library_reads_agree_with_their_file() {
     agrees(&Lock::new(), None, Lock::operations, &[false, true]);
+
+    let operations =
+        drawn(|_, _, choice| if choice < 2 { SemaphoreOp::Release } else { SemaphoreOp::TryAcquire });
+    agrees(&Semaphore::new(1), None, operations, &[false, true]);
+
+    let operations = drawn(|_, owner, choice| match choice {
+        0 | 1 => RwLockOp::TryRead { owner: owner as u32 },
+        2 | 3 => RwLockOp::TryWrite { owner: owner as u32 },
+        _ => RwLockOp::Unlock { owner: owner as u32 - 1 },
+    });
+    agrees(&RwLock::new(), None, operations, &[true, false]);
+
+    let moves = Cells::new(
+        [(0, 1)],
+        |&(from, to): &(u64, u64)| Footprint::writes([from, to]),
+        |cells, &(from, to)| cells.remove(&from).inspect(|&value| _ = cells.insert(to, value)),
+    );
+    agrees(&moves, None, drawn(|key, _, _| (key, 1 - key)), &values());
 
     let mut results = Vec::from_iter(values().into_iter().flatten().map(BoundedQueueRet::Popped));
     results.extend([BoundedQueueRet::Pushed, BoundedQueueRet::Full, BoundedQueueRet::Empty]);

@@ -105,7 +105,7 @@ pub(super) fn of_history(anomalies: &Anomalies, matrix: &Matrix, history: &Histo
     html! {
         @if occurring(anomalies).next().is_some() && !breakdown.over_time.is_empty() {
             div .charts { (over_time(anomalies).draw()) (staleness(matrix)) }
-            div .charts {
+            div .tables {
                 (table("client", history.process_count(), &Vec::from_iter(clients), anomalies))
                 (table("key", history.key_count(), &Vec::from_iter(keys), anomalies))
             }

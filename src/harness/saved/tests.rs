@@ -218,7 +218,7 @@ fn errors_name_the_line() {
     for (line, expected) in [
         (r#"{"process":0,"f":"jump","start":1,"end":2}"#, "no operation of"),
         (r#"{"process":0,"f":"read","key":"x","value":1,"start":1}"#, "\"end\" is no time"),
-        (r#"{"process":"a","f":"read","key":"x","value":1,"start":1,"end":2}"#, "\"process\" is no number"),
+        (r#"{"process":-1,"f":"read","key":"x","value":1,"start":1,"end":2}"#, "\"process\" is no number"),
         (r#"{"type":"ok","process":0,"f":"read","time":1}"#, "no operation in flight"),
         (r#"{"process":0,"f":"read","key":"x","value":"a","start":1,"end":2}"#, "no result of"),
         (r#"{"nothing":0}"#, "neither an operation"),

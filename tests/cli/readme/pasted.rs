@@ -53,7 +53,7 @@ fn commands(page: &str, language: &str, block: &str) -> Vec<(String, String)> {
             assert!(is_doctest, "src/lib.rs does not run the Rust snippets of {page}");
             Vec::new()
         }
-        "toml" if block.contains("dependencies]") => one(
+        "toml" if block.contains("dependencies]") || block.starts_with("[profile.") => one(
             "mkdir -p src; touch src/lib.rs; (printf '[workspace]\\n[package]\\nname=\"a\"\\n'; cat pasted) >Cargo.toml; cargo metadata --no-deps --offline",
         ),
         "toml" if block.starts_with("[check]") || block.starts_with("[[history]]") => {
