@@ -27,11 +27,11 @@ use AnomalyKind::{Causal, MonotonicReads, MonotonicWrites, ReadYourWrites, Stale
 use accesses::Accesses;
 use graph::Graph;
 use ranking::Ranking;
-use tribunal_base::threads::in_pool;
+use tribunal_base::threads::{in_pool, join};
 use tribunal_history::anomalies::{Anomalies, AnomalyKind};
 
 /// An upper estimate of all tables, in bytes for each operation.
-const BYTES: usize = 128;
+const BYTES: usize = 160;
 
 /// The steps of a brief count: this many for each operation, and some more.
 const BRIEF: (u64, u64) = (64, 1 << 24);
@@ -150,11 +150,10 @@ impl Marks {
 /// Marks all anomalies of these kinds, and maybe some of others.
 fn mark(accesses: &Accesses<'_>, kinds: &[AnomalyKind], meter: &Meter) -> Result<Marks, Stop> {
     let wants = |some: &[AnomalyKind]| some.iter().any(|kind| kinds.contains(kind));
-    let graph = wants(&[MonotonicWrites, WritesFollowReads, Causal]).then(|| Graph::of(accesses));
     let mut marks =
         Marks { kinds: vec![Default::default(); accesses.len()], missed_since: vec![0; accesses.len()] };
 
-    for ranking in Ranking::all(accesses) {
+    let mark_directly = |ranking: Ranking| {
         meter.check()?;
         if wants(&[Stale]) {
             stale::mark(accesses, &ranking, &mut marks);
@@ -162,6 +161,16 @@ fn mark(accesses: &Accesses<'_>, kinds: &[AnomalyKind], meter: &Meter) -> Result
         if wants(&[ReadYourWrites, MonotonicReads, Causal]) {
             own::mark(accesses, &ranking, &mut marks);
         }
+        Ok(ranking)
+    };
+
+    // The graph takes about as long as all that can be done without it.
+    let (rankings, graph) = join(
+        || Ranking::all(accesses).map(mark_directly).collect::<Result<Vec<_>, Stop>>(),
+        || wants(&[MonotonicWrites, WritesFollowReads, Causal]).then(|| Graph::of(accesses)),
+    );
+
+    for ranking in rankings? {
         if let Some(graph) = &graph {
             learned::mark(accesses, graph, &ranking, &mut marks, meter)?;
         }

@@ -128,15 +128,15 @@ impl<Op: SpecValue + 'static, Ret: SpecValue + 'static> Executor<Boxed, Boxed> f
     fn run(&self, job: &Job<'_, Boxed, Boxed>) -> Batch<Boxed> {
         let &Job { scenario, seed, can_wait, may_wait, is_hasty } = job;
         let scenario = &convert(scenario, |op| op.get::<Op>().clone());
-        let typed: &MayWait<'_, Ret> = &|run| may_wait.is_some_and(|may_wait| may_wait(&boxed(run)));
+        let typed: &MayWait<'_, Ret> = &|run| may_wait.is_some_and(|may_wait| may_wait(&boxed(run, None)));
         let batch =
             self.0.run(&Job { scenario, seed, can_wait, may_wait: may_wait.and(Some(typed)), is_hasty });
 
         let mut runs = Vec::with_capacity(batch.runs.len());
         for run in &batch.runs {
-            runs.push(boxed(run));
+            runs.push(boxed(run, runs.last()));
         }
-        let unfinished = batch.unfinished.map(|(run, stop)| (boxed(&run), stop));
+        let unfinished = batch.unfinished.map(|(run, stop)| (boxed(&run, None), stop));
         Batch { runs, unfinished, left_behind: batch.left_behind }
     }
 
@@ -145,10 +145,16 @@ impl<Op: SpecValue + 'static, Ret: SpecValue + 'static> Executor<Boxed, Boxed> f
     }
 }
 
-fn boxed<Ret: SpecValue + 'static>(run: &Run<Ret>) -> Run<Boxed> {
+/// Most results are those of the previous run, and share its boxes.
+fn boxed<Ret: SpecValue + 'static>(run: &Run<Ret>, previous: Option<&Run<Boxed>>) -> Run<Boxed> {
     let mut boxed = Vec::with_capacity(run.len());
     for &Timed { start, end, ref ret } in run {
-        boxed.push(Timed { start, end, ret: ret.clone().map(Boxed::new) });
+        let earlier = previous.and_then(|previous| previous.get(boxed.len())?.ret.as_ref());
+        let ret = ret.as_ref().map(|ret| match earlier {
+            Some(earlier) if earlier.get::<Ret>() == ret => earlier.clone(),
+            _ => Boxed::new(ret.clone()),
+        });
+        boxed.push(Timed { start, end, ret });
     }
     boxed
 }

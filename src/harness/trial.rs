@@ -162,7 +162,7 @@ impl Trial {
     /// client.invoke(RegistersOp::write("x", 1)).ok_at(RegistersRet::Written, 7);
     /// client.invoke(RegistersOp::write("x", 2)).ok_at(RegistersRet::Written, 7);
     /// let failure = Trial::new().judge(&recorder.finish(), &Registers::default(), Model::Linearizable).unwrap_err();
-    /// assert!(failure.to_string().contains("both made that version"));
+    /// assert!(failure.to_string().contains("both made version 7"));
     /// ```
     #[must_use]
     pub fn sparse_versions(self) -> Self {
