@@ -109,7 +109,7 @@ class Result(Mapping[str, Any]):
 
     @property
     def problems(self) -> list[Problem]:
-        """What fails the result whatever its verdict: ``strict``, ``require_ops``, ``at_most``, or the run that recorded the history."""
+        """What fails the result whatever its verdict: ``strict``, ``require_ops``, ``at_most``, or the recording run."""
         return [Problem(one["kind"], one["message"]) for one in self._record.get("problems", ())]
 
     @property
