@@ -1,10 +1,10 @@
 //! What the README and the manual show is what the program prints and draws.
-//! `UPDATE_SNAPSHOTS=1 cargo test --test cli readme` draws the diagram anew.
+//! `UPDATE_SNAPSHOTS=1 cargo test --test cli readme` draws the README's diagram again.
 
 mod links;
 mod pasted;
 
-use crate::support::run_in;
+use crate::support::{folder, run_in};
 use std::path::Path;
 
 /// A user who pastes it into a project gets a passing test. Here it runs as part of `tests/library/harness.rs`.
@@ -20,25 +20,25 @@ fn the_test_of_the_guide_runs_as_it_stands() {
 }
 
 #[test]
-fn the_picture_is_the_programs() {
+fn the_diagram_of_the_readme_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let page = std::fs::read_to_string(root.join("docs/guide/verdicts.md")).unwrap();
-    assert!(page.contains("(../images/stale-cache.svg)"), "a page shows it");
-    let folder = tempfile::tempdir().unwrap();
-    let drawn = folder.path().join("picture.svg");
-    let export = format!("svg={}", drawn.display());
-    let ran = run_in(root, &["shrink", "examples/histories/stale-cache.jsonl", "--export", &export]);
+    let readme = std::fs::read_to_string(root.join("README.md")).unwrap();
+    assert!(readme.contains("(docs/images/forum.svg)"), "the README shows it");
+
+    let history = readme.split("```").find_map(|block| block.strip_prefix("json forum.jsonl\n")).unwrap();
+    let folder = folder(&[("forum.jsonl", history)]);
+    let ran = run_in(folder.path(), &["shrink", "-m", "causal", "forum.jsonl", "--export", "svg=forum.svg"]);
     assert_eq!(ran.code, 1, "{}", ran.err);
-    let drawn = std::fs::read_to_string(drawn).unwrap();
-    let kept = root.join("docs/images/stale-cache.svg");
+
+    let drawn = std::fs::read_to_string(folder.path().join("forum.svg")).unwrap();
+    let kept = root.join("docs/images/forum.svg");
     if std::env::var_os("UPDATE_SNAPSHOTS").is_some() {
         std::fs::write(&kept, &drawn).unwrap();
     }
-    assert!(
-        drawn == std::fs::read_to_string(kept).unwrap(),
-        "docs/images/stale-cache.svg is of another version"
-    );
-    assert!(drawn.starts_with("<svg ") && drawn.contains(">read 40<") && drawn.len() < 40_000, "{drawn}");
+    assert_eq!(drawn, std::fs::read_to_string(kept).unwrap(), "docs/images/forum.svg is out of date");
+
+    assert!(drawn.starts_with("<svg ") && drawn.len() < 40_000, "{drawn}");
+    assert!(drawn.contains(">read post = nothing<"), "{drawn}");
     assert!(!drawn.contains("<script") && !drawn.contains("href"), "it fetches and runs nothing");
 }
 
