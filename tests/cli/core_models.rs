@@ -33,7 +33,9 @@ fn each_model_has_an_example_that_holds_and_one_that_does_not() {
     for model in MODELS {
         for (verdict, options, code) in [("holds", &["--explain"][..], 0), ("violated", &[], 1)] {
             let file = format!("examples/models/{model}-{verdict}.hist");
-            assert!(guide.contains(&file), "{file}");
+            let text = std::fs::read_to_string(root.join(&file)).unwrap();
+            let figure: Vec<_> = text.lines().filter(|line| !line.starts_with("expect:")).collect();
+            assert!(guide.contains(&figure.join("\n")), "the guide lacks {file}");
 
             let ran = run_in(root, &[&["check", "-m", model, &file], options].concat());
             assert_eq!((ran.code, &*ran.err), (code, ""), "{}", ran.out);
