@@ -188,5 +188,5 @@ fn the_documents_tell_of_everything_that_is_offered() {
         assert!(models.contains(&format!("**{model}**")), "docs/models.md lacks {model}");
     }
     let changes = repository_file("CHANGELOG.md");
-    assert!(changes.contains("## Unreleased"), "changes are written down as they are made");
+    assert!(changes.contains(concat!("\n## ", env!("CARGO_PKG_VERSION"))), "this version has a section");
 }
