@@ -362,6 +362,7 @@ fn statements(settings: &Cassandra, system: &QuorumSystem, limits: &Limits) -> V
         };
         statements.push(format!("{verb} at {level} wait for {} {survives}.", plural(waits, "replica")));
     }
+    statements.extend(read_repair(settings));
     // Cassandra's documentation (4.0), "Dynamo", "Data Versioning" and "Simple Query Model".
     statements.push(
         "Concurrent writes are settled by timestamps (the last one wins), whatever the level; use lightweight \
@@ -369,4 +370,17 @@ fn statements(settings: &Cassandra, system: &QuorumSystem, limits: &Limits) -> V
             .to_owned(),
     );
     statements
+}
+
+/// Cassandra's documentation (4.0), "Read repair". That of ScyllaDB makes no such promise.
+fn read_repair(settings: &Cassandra) -> Option<String> {
+    let is_majority = matches!(settings.read.level, ConsistencyLevel::Quorum | ConsistencyLevel::LocalQuorum);
+
+    (is_majority && !settings.scylla).then(|| {
+        format!(
+            "Reads at {} are monotonic with the default read_repair = 'BLOCKING', and not with 'NONE'. That alone does not \
+             make them linearizable.",
+            settings.read
+        )
+    })
 }

@@ -79,6 +79,10 @@ pub(super) fn etcd(settings: &Etcd, limits: &Limits) -> Result<DialectReport, Qu
     }
     // etcd's documentation (3.5), "etcd learner design", "Learner Implementation in v3.4".
     statements.push("Learners have no vote and do not count.".to_owned());
+    // etcd's documentation (3.5), "etcd API guarantees".
+    statements.push(
+        "Reads are linearizable by default, and need a quorum. A serializable read needs one member, and may be stale.".to_owned(),
+    );
     let checks = vec![one_leader(&system, limits)];
     Ok(report("etcd", system, checks, statements))
 }
@@ -90,7 +94,7 @@ pub(super) fn elasticsearch(settings: &Elasticsearch, limits: &Limits) -> Result
         let field = "elasticsearch.minimum_master_nodes";
         return Err(QuorumError::new(field, format!("{least} of {n}"), format!("write {}", n / 2 + 1)));
     }
-    let system = QuorumSystem::from_votes(nodes, &vec![1; n], least as u64, least as u64)?;
+    let system = QuorumSystem::from_votes(nodes, &vec![1; n], 1, least as u64)?;
     let mut check = one_leader(&system, limits);
     let side = |amount: usize| Amount::whole(amount as i128);
     check.inequality =
@@ -102,6 +106,8 @@ pub(super) fn elasticsearch(settings: &Elasticsearch, limits: &Limits) -> Result
     let mut statements =
         vec![format!("A master needs {least} of {} to be elected.", plural(n, "master-eligible node"))];
     statements.extend(tolerates(system.writes(), "master-eligible node", limits));
+    // Elasticsearch Reference, "Zen Discovery", "No master block".
+    statements.push("Without a master, reads go on by default, and may be partial or stale.".to_owned());
     // Elasticsearch Reference, breaking changes in 7.0 and in 8.0, both under "Discovery changes".
     statements.push(
         "This is so up to version 6. Version 7 ignores the setting, version 8 and later know it no more and do not start \
@@ -131,6 +137,10 @@ pub(super) fn zookeeper(settings: &Zookeeper, limits: &Limits) -> Result<Dialect
         // ZooKeeper Administrator's Guide, "Cluster Options", weight.x.
         statements.push(format!("Without weight, and so without a say: {}.", idle.join(", ")));
     }
+    // "ZooKeeper Internals", "Consistency Guarantees"; Administrator's Guide, "Read Only Mode Server".
+    statements.push(
+        "One server answers a read, so reads may be stale. Without a quorum, it answers only in read-only mode.".to_owned(),
+    );
     let checks = vec![one_leader(&system, limits)];
     Ok(report("ZooKeeper", system, checks, statements))
 }

@@ -2,8 +2,8 @@
 //!
 //! `acks=all` waits for every replica that is in sync at the time, and is refused while fewer than
 //! `min.insync.replicas` are: that setting is a floor under the in-sync set, not a number of acknowledgements. A clean
-//! election takes a leader from the in-sync set only. Sources are sections of Apache Kafka's documentation and its own code, of
-//! versions 3.0 to 4.1 unless a sentence names others.
+//! election takes only a leader that has every committed record. Sources are sections of Apache Kafka's documentation and its own
+//! code, of versions 3.0 to 4.1 unless a sentence names others.
 
 use super::{DialectReport, choose, named, plural, report};
 use crate::check::{Amount, Check, Inequality, Witness};
@@ -41,6 +41,15 @@ impl Kafka {
     fn floor(&self) -> usize {
         self.min_insync_replicas.min(self.replication_factor)
     }
+
+    /// The fewest brokers that certainly have an acknowledged record ("Producer Configs", acks).
+    fn copies(&self) -> usize {
+        match self.acks {
+            Acks::None => 0,
+            Acks::Leader => 1,
+            Acks::All => self.floor(),
+        }
+    }
 }
 
 pub(super) fn judge(settings: &Kafka) -> Result<DialectReport, QuorumError> {
@@ -50,8 +59,10 @@ pub(super) fn judge(settings: &Kafka) -> Result<DialectReport, QuorumError> {
         return Err(QuorumError::new("kafka.min_insync_replicas", "0", "write 1 or more"));
     }
     let checks = vec![as_many_as_asked(settings), survives_leader_change(settings), durable(settings)];
-    let floor = settings.floor();
-    let (reads, writes) = (choose(rf - floor + 1, 0..rf)?, choose(floor, 0..rf)?);
+
+    // The in-sync set shrinks as brokers fail, down to the leader. Only writes with acks=all are refused below the floor
+    // (`Partition.scala`, `appendRecordsToLeader`).
+    let (reads, writes) = (choose(1, 0..rf)?, choose(settings.copies().max(1), 0..rf)?);
     let system = QuorumSystem::new(replicas, reads, writes)?;
     Ok(report("Kafka", system, checks, statements(settings)))
 }
@@ -79,9 +90,22 @@ fn statements(settings: &Kafka) -> Vec<String> {
         statements
             .push(format!("An acknowledged record is on {} at least{survives}.", plural(floor, "broker")));
     } else {
-        // `Partition.scala`, `appendRecordsToLeader`: the minimum size applies only to acks=all.
-        statements.push("Other producers are not held to it, whatever it is.".to_owned());
+        statements
+            .push("It refuses only writes with acks=all, so these producers need only a leader.".to_owned());
+
+        if floor > 1 {
+            // `Partition.scala`, `maybeIncrementLeaderHW`; "Design", "Replication".
+            statements.push(format!(
+                "Since Kafka 3.7, consumers do not see new records while fewer than {floor} brokers are in sync."
+            ));
+        }
     }
+
+    // "Design", "Replication".
+    statements.push(
+        "Consumers need only a leader. The counts assume that the remaining brokers were in sync, and that the controller works."
+            .to_owned(),
+    );
     if settings.unclean_leader_election {
         // "Topic Configs", unclean.leader.election.enable.
         statements.push(
@@ -104,6 +128,9 @@ fn as_many_as_asked(settings: &Kafka) -> Check {
     );
     check.inequality =
         Some(Inequality::at_least("replication.factor >= min.insync.replicas", side(rf), side(least)));
+    if holds && least > rf {
+        check.note = Some("only writes with acks=all ask for that many".to_owned());
+    }
     if !holds {
         // `Partition.scala`: `effectiveMinIsr` came with 3.7; 3.6 and earlier compare with the setting itself.
         check.note = Some(format!(
@@ -120,13 +147,7 @@ fn as_many_as_asked(settings: &Kafka) -> Check {
 
 /// Whether every broker that may become leader has every acknowledged record ("Design", "Unclean leader election").
 fn survives_leader_change(settings: &Kafka) -> Check {
-    let rf = settings.replication_factor;
-    // The fewest brokers that certainly have an acknowledged record ("Producer Configs", acks).
-    let sure = match settings.acks {
-        Acks::None => 0,
-        Acks::Leader => 1,
-        Acks::All => settings.floor(),
-    };
+    let (rf, sure) = (settings.replication_factor, settings.copies());
     let clean = settings.acks == Acks::All && !settings.unclean_leader_election;
     let safe = clean || (sure == rf && settings.acks != Acks::None);
     let mut check = Check::new(
@@ -140,18 +161,20 @@ fn survives_leader_change(settings: &Kafka) -> Check {
         let leader: ReplicaSet = std::iter::once(rf - 1).collect();
         check.witness =
             Some(Witness::new(["acknowledged by", "next leader"], vec![acknowledged, leader], true));
-        if settings.acks != Acks::All {
-            check.fix.push("acks=all".to_owned());
-        } else {
-            check.fix.push("unclean.leader.election.enable=false".to_owned());
-        }
+        check.fix = together(&[
+            (settings.acks != Acks::All, "acks=all"),
+            (
+                settings.unclean_leader_election && settings.floor() < rf,
+                "unclean.leader.election.enable=false",
+            ),
+        ]);
     }
     check
 }
 
 /// Whether an acknowledged record is on two brokers or more.
 fn durable(settings: &Kafka) -> Check {
-    let copies = if settings.acks == Acks::All { settings.floor() } else { 1 };
+    let copies = settings.copies();
     let safe = copies >= 2;
     let mut check = Check::new(
         "durability",
@@ -161,13 +184,17 @@ fn durable(settings: &Kafka) -> Check {
     );
     if !safe {
         check.witness = Some(Witness::new(["acknowledged by"], vec![(0..copies).collect()], true));
-        if settings.replication_factor < 2 {
-            check.fix.push("replication.factor=3".to_owned());
-        } else if settings.acks == Acks::All {
-            check.fix.push("min.insync.replicas=2".to_owned());
-        } else {
-            check.fix.push("acks=all, min.insync.replicas=2".to_owned());
-        }
+        check.fix = together(&[
+            (settings.replication_factor < 2, "replication.factor=3"),
+            (settings.acks != Acks::All, "acks=all"),
+            (settings.min_insync_replicas < 2, "min.insync.replicas=2"),
+        ]);
     }
     check
+}
+
+/// One fix, of all the changes that are needed.
+fn together(changes: &[(bool, &str)]) -> Vec<String> {
+    let needed = changes.iter().filter(|(is_needed, _)| *is_needed).map(|(_, change)| *change);
+    vec![Vec::from_iter(needed).join(", ")]
 }

@@ -152,10 +152,19 @@ fn statements(settings: &Mongodb, w: usize, shown: &str, writes: &Formula, limit
     // "Write Concern", "Calculating Majority for Write Concern", its warning.
     if settings.arbiters > 0 && settings.members <= settings.majority() {
         statements.push(
-            "With an arbiter in place of a data-bearing member, w: \"majority\" needs every data-bearing member; with a \
-             data-bearing member instead it would not."
-                .to_owned(),
+            "Arbiters acknowledge nothing, so w: \"majority\" needs every data-bearing member.".to_owned(),
         );
     }
+
+    // "Write Concern", "Acknowledgment Behavior".
+    if matches!(settings.write_concern, WriteConcern::Members(1..)) {
+        statements
+            .push("A numeric w also needs j: true, or a member that restarts may lose the write.".to_owned());
+    }
+
+    // "Read Preference".
+    statements.push(
+        "Reads need a primary by default. With another read preference, one secondary is enough, and it may be stale.".to_owned(),
+    );
     statements
 }

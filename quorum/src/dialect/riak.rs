@@ -52,7 +52,7 @@ pub(super) fn judge(settings: &Riak, limits: &Limits) -> Result<DialectReport, Q
 fn statements(settings: &Riak, strict: bool) -> Vec<String> {
     let Riak { n, r, w, pr, pw } = *settings;
     let sum = if r + w > n { "exceeds" } else { "does not exceed" };
-    // The source of all these statements is "Primary Reads and Writes with PR and PW".
+    // "Primary Reads and Writes with PR and PW". That a read waits for the primaries' answers is in `riak_kv_get_core:enough`.
     let mut statements = vec![format!(
         "R + W = {} {sum} N = {n}; but with sloppy quorums R and W count fallback nodes, so their sum promises nothing.",
         r + w
