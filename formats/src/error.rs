@@ -148,7 +148,7 @@ pub enum WriteError {
     #[error(transparent)]
     Io(#[from] io::Error),
     /// The format cannot express something in the history.
-    #[error("{format} cannot hold this history: {why}; write jsonl instead")]
+    #[error("{format} cannot hold this history: {why}{}", if *.format == "jsonl" { "" } else { "; write jsonl instead" })]
     Inexpressible {
         /// The format's name.
         format: &'static str,

@@ -37,6 +37,7 @@ pub(super) enum Action {
 
 // The arguments of `maelstrom test`.
 #[derive(Args, Debug)]
+#[command(mut_arg("timeout", |timeout| timeout.help("Time for checking each model [default: 60s]")))]
 pub(super) struct TestArgs {
     /// Arguments for the program; put `--` before any that begins with a dash
     #[arg(value_name = "ARGUMENT")]
