@@ -27,6 +27,7 @@ use tribunal_quorum::dialect::Dialect;
 use tribunal_quorum::{QuorumError, QuorumSystem, Requirements, Rules, Workload};
 
 use fields::Fields;
+pub use products::product_zones;
 pub use stale::Staleness;
 pub use value::{Notation, Value, text};
 
@@ -40,7 +41,7 @@ pub enum Subject {
         /// The protocol's rules.
         rules: Rules,
     },
-    /// The settings of a product.
+    /// The settings of a product. [`product_zones`] reads its zones.
     Product(Dialect),
 }
 
@@ -97,7 +98,10 @@ pub fn decode(value: &Value) -> Result<QuorumConfig, QuorumError> {
             let mend = "write n, r and w instead of a product";
             return Err(QuorumError::new("staleness", "it is known for equal votes only", mend));
         }
-        Subject::Product(_) => (demands::requirements(&top, None)?, None),
+        Subject::Product(product) => {
+            product_zones(&value, product)?;
+            (demands::requirements(&top, None)?, None)
+        }
         Subject::System { system, .. } => {
             system.set_of("down", &down)?;
             (demands::requirements(&top, Some(system))?, stale::decode(&top, system)?)

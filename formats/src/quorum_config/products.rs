@@ -32,7 +32,7 @@ pub(super) fn decode(top: &Fields<'_>) -> Result<Option<Subject>, QuorumError> {
         "kafka" => Dialect::Kafka(kafka(fields)?),
         "zookeeper" => Dialect::Zookeeper(zookeeper(fields)?),
         "etcd" => {
-            let fields = fields.only(&["members"])?;
+            let fields = fields.only(&["members", "zones"])?;
             Dialect::Etcd(Etcd { members: needed(&fields, "members")? })
         }
         _ => {
@@ -43,6 +43,34 @@ pub(super) fn decode(top: &Fields<'_>) -> Result<Option<Subject>, QuorumError> {
             })
         }
     })))
+}
+
+/// The `zones` of the members of `[etcd]` or the servers of `[zookeeper]`, in their order. It is empty if none are given.
+///
+/// `product` is what [`decode`](super::decode) made of the configuration, and has no place for them.
+///
+/// # Errors
+///
+/// When they are not one name for each replica.
+pub fn product_zones(configuration: &Value, product: &Dialect) -> Result<Vec<String>, QuorumError> {
+    let (section, replicas) = match product {
+        Dialect::Etcd(etcd) => ("etcd", etcd.members),
+        Dialect::Zookeeper(zookeeper) => ("zookeeper", zookeeper.groups.iter().flatten().count()),
+        _ => return Ok(Vec::new()),
+    };
+
+    let Some(fields) = Fields::of("", configuration)?.table(section)? else { return Ok(Vec::new()) };
+    let Some(zones) = fields.texts("zones")? else { return Ok(Vec::new()) };
+
+    let problem = if zones.len() != replicas {
+        format!("the list has length {}, not {replicas}", zones.len())
+    } else if zones.iter().any(|zone| zone.trim().is_empty()) {
+        "a zone has no name".to_owned()
+    } else {
+        return Ok(zones.into_iter().map(str::to_owned).collect());
+    };
+    let mend = "name the zone of each replica in turn, such as [\"east\", \"east\", \"west\"]";
+    Err(QuorumError::new(fields.at("zones"), problem, mend))
 }
 
 fn needed(fields: &Fields<'_>, key: &str) -> Result<usize, QuorumError> {
@@ -171,7 +199,7 @@ fn kafka(fields: Fields<'_>) -> Result<Kafka, QuorumError> {
 
 /// `servers = 5`, or `groups` of names with optional `weights`.
 fn zookeeper(fields: Fields<'_>) -> Result<Zookeeper, QuorumError> {
-    let fields = fields.only(&["servers", "groups", "weights"])?;
+    let fields = fields.only(&["servers", "groups", "weights", "zones"])?;
     let names: Vec<Vec<String>> = match (fields.count("servers")?, fields.get("groups")) {
         (Some(n), None) => {
             if n == 0 || n > MAX_REPLICAS {
