@@ -17,13 +17,13 @@ pub use tribunal_quorum::*;
 use serde::{Serialize, Serializer};
 use std::fmt;
 use std::time::Duration;
-use tribunal_formats::quorum_config::{Value, decode};
-use tribunal_pipeline::quorum::evaluate;
+use tribunal_formats::quorum_config::Value;
+use tribunal_pipeline::quorum::{Request, evaluate};
 use tribunal_report::Look;
 use tribunal_report::quorum::{Outcome, human, json};
 
-/// The program's default for `--timeout`.
-const TIMEOUT: Duration = Duration::from_secs(30);
+/// The program's defaults for JSON.
+const REQUEST: Request = Request { timeout: Duration::from_secs(30), quorums: 0, shows_load: true };
 
 /// Checks `n` replicas, of which a read contacts `r` and a write `w`, as `tribunal quorum -n N -r R -w W` does.
 ///
@@ -45,7 +45,7 @@ pub fn check(n: u64, r: u64, w: u64) -> Result<QuorumReport, QuorumError> {
     config.set(&["quorum", "r"], Value::Integer(r.into()));
     config.set(&["quorum", "w"], Value::Integer(w.into()));
 
-    evaluate(&decode(&config)?, TIMEOUT, 0, &|_, _| None).map(QuorumReport)
+    evaluate(&config, REQUEST, &|_, _| None).map(QuorumReport)
 }
 
 /// The result of [`check`]. It displays as the output of `tribunal quorum`, and serialises as that of `--format json`.
@@ -54,6 +54,8 @@ pub struct QuorumReport(Outcome);
 
 impl QuorumReport {
     /// Whether every write quorum was shown to intersect every read quorum and every other write quorum.
+    ///
+    /// That does not make plain reads linearizable. The report says what clients get.
     #[must_use]
     pub fn is_safe(&self) -> bool {
         self.judgement().verdict == Verdict::Safe
@@ -68,7 +70,7 @@ impl QuorumReport {
 
 impl fmt::Display for QuorumReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human::render(&self.0, &Look::detect(false)))
+        f.write_str(&human::render(&self.0, false, &Look::detect(false)))
     }
 }
 

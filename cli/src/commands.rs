@@ -35,7 +35,7 @@ pub(crate) enum Command {
     Check(check::CheckArgs),
     /// Check every model, and name the strongest ones that hold
     Profile(profile::ProfileArgs),
-    /// Check whether a quorum configuration is safe, and which failures it survives
+    /// Check whether a quorum configuration is safe, what clients get, and what it survives
     #[cfg(feature = "quorum")]
     Quorum(Box<quorum::QuorumArgs>),
     /// List the consistency models, or explain one

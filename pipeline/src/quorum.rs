@@ -2,16 +2,19 @@
 
 use std::time::{Duration, Instant};
 
-use tribunal_formats::quorum_config::{QuorumConfig, Staleness, Subject};
+use tribunal_formats::quorum_config::{QuorumConfig, Staleness, Subject, Value, decode, product_zones};
 use tribunal_quorum::dialect::{self, DialectReport};
 use tribunal_quorum::staleness::{fresh_after, t_visibility};
 use tribunal_quorum::{
     Formula, Judgement, Limits, Protocol, QuorumError, QuorumSystem, Stopped, WhatIf, Workload, judge,
     measure, minimal_quorums, what_ifs,
 };
+use tribunal_report::quorum::clients::Clients;
 use tribunal_report::quorum::{Listing, Outcome, Product, Stale, Visibility};
 
 use crate::supervisor::Guard;
+
+mod guarantees;
 
 /// The load of a system with more replicas is computed only if a workload is given.
 const MOST_UNASKED: usize = 128;
@@ -33,41 +36,51 @@ impl Work<'_> {
     }
 }
 
+/// What the caller asks for, beside the configuration.
+#[derive(Clone, Copy)]
+pub struct Request {
+    pub timeout: Duration,
+    /// How many minimal quorums to list.
+    pub quorums: usize,
+    /// The report shows the load, even if the configuration does not ask for it.
+    pub shows_load: bool,
+}
+
 /// Checks first and measures afterwards, so that there is a verdict even if time runs out.
 ///
-/// It lists up to `quorums` minimal quorums. `on_step` gets the name of each step that begins, and the time that is left.
+/// `on_step` gets the name of each step that begins, and the time that is left.
 ///
 /// # Errors
-/// If the rules or the settings do not fit the replicas.
+/// If the configuration is not valid, or its rules or settings do not fit the replicas.
 pub fn evaluate(
-    config: &QuorumConfig,
-    timeout: Duration,
-    quorums: usize,
+    configuration: &Value,
+    request: Request,
     on_step: &dyn Fn(&str, Option<Duration>) -> Guard,
 ) -> Result<Outcome, QuorumError> {
-    let work = Work { limits: Limits::within(timeout), on_step };
+    let config = &decode(configuration)?;
+    let work = Work { limits: Limits::within(request.timeout), on_step };
+
     match &config.subject {
         Subject::System { system, rules } => {
             let judgement =
                 work.step("checking that the quorums meet", |limits| judge(system, rules, limits))?;
-            let asked = config.workload.clone();
-            let unasked = || (system.replicas().len() <= MOST_UNASKED).then(|| Workload::reads(0.5));
+            let clients = match rules.protocol {
+                Protocol::Register => guarantees::of(system, &judgement.checks[0]),
+                _ => Clients::default(),
+            };
+
+            let has_load =
+                (request.shows_load || asks_for_load(config)) && system.replicas().len() <= MOST_UNASKED;
             // Stand-ins answer in the replicas' place, whatever the thresholds are.
             let sloppy = matches!(rules.protocol, Protocol::Sloppy);
-            let mut outcome = measured(
-                config,
-                system,
-                judgement,
-                asked.or_else(unasked).as_ref(),
-                [sloppy; 2],
-                quorums,
-                &work,
-            )?;
+            let mut outcome =
+                measured(config, system, judgement, has_load, [sloppy; 2], request.quorums, &work)?;
+
             if !sloppy {
                 outcome.what_ifs =
                     work.step("trying other configurations", |limits| what_ifs(system, rules, limits));
             }
-            Ok(outcome)
+            Ok(Outcome { clients, asks_for_staleness: configuration.get("staleness").is_some(), ..outcome })
         }
         Subject::Product(settings) => {
             let DialectReport { product, mut system, judgement, statements, pairs } =
@@ -75,33 +88,39 @@ pub fn evaluate(
             for replica in system.replicas_mut() {
                 replica.fail_p = config.fail_p;
             }
+            for (replica, zone) in
+                system.replicas_mut().iter_mut().zip(product_zones(configuration, settings)?)
+            {
+                replica.zone = Some(zone);
+            }
+
             // Real products choose the replicas to contact themselves. A strategy is hypothetical, so it is computed only on
             // request.
-            let require = &config.require;
-            let wanted = [require.max_load, require.min_capacity, require.max_latency_ms];
-            let unasked = || wanted.iter().any(Option::is_some).then(|| Workload::reads(0.5));
-            let workload = config.workload.clone().or_else(unasked);
-            let outlives = settings.outlives_replicas();
-            let mut outcome =
-                measured(config, &system, judgement, workload.as_ref(), outlives, quorums, &work)?;
-            outcome.product = Some(Product { name: product, statements, pairs });
-            Ok(outcome)
+            let (has_load, outlives) = (asks_for_load(config), settings.outlives_replicas());
+            let outcome = measured(config, &system, judgement, has_load, outlives, request.quorums, &work)?;
+            Ok(Outcome { product: Some(Product { name: product, statements, pairs }), ..outcome })
         }
     }
 }
 
+fn asks_for_load(QuorumConfig { workload, require, .. }: &QuorumConfig) -> bool {
+    workload.is_some() || require.max_load.or(require.min_capacity).or(require.max_latency_ms).is_some()
+}
+
+/// With `has_load`, a configuration without a workload gets one of as many reads as writes.
 fn measured(
     config: &QuorumConfig,
     system: &QuorumSystem,
     judgement: Judgement,
-    workload: Option<&Workload>,
+    has_load: bool,
     outlives: [bool; 2],
     quorums: usize,
     work: &Work<'_>,
 ) -> Result<Outcome, QuorumError> {
+    let workload = config.workload.clone().or_else(|| has_load.then(|| Workload::reads(0.5)));
     let down = system.set_of("down", &config.down)?;
     let mut measures = work.step("computing resilience, availability and load", |limits| {
-        measure(system, workload, &down, limits)
+        measure(system, workload.as_ref(), &down, limits)
     });
     for (tolerance, outlives) in [&mut measures.reads, &mut measures.writes].into_iter().zip(outlives) {
         if outlives {
@@ -120,7 +139,10 @@ fn measured(
             .staleness
             .as_ref()
             .map(|asked| work.step("simulating stale reads", |limits| stale(asked, limits))),
+        asks_for_staleness: false,
         product: None,
+        clients: Clients::default(),
+        asks_for_load: asks_for_load(config),
         system: system.clone(),
         judgement,
         measures,

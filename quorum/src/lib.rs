@@ -40,6 +40,7 @@ mod measure;
 mod protocol;
 mod set;
 mod shape;
+mod stale_reads;
 pub mod staleness;
 mod system;
 mod voting;
@@ -59,6 +60,8 @@ pub use num_rational::BigRational;
 pub use protocol::{FailProne, MembershipChange, Protocol, Rules, judge};
 pub use set::ReplicaSet;
 pub use shape::Shape;
+#[doc(hidden)]
+pub use stale_reads::{StaleRead, stale_reads};
 pub use system::{MAX_REPLICAS, QuorumSystem, Replica};
 pub use voting::{MAX_VOTES, Voting};
 pub use whatif::{WhatIf, what_ifs};

@@ -19,6 +19,8 @@ pub mod network;
 mod overview;
 mod palette;
 mod place;
+#[cfg(feature = "quorum")]
+mod quorum;
 mod rows;
 mod section;
 mod single;
@@ -26,6 +28,8 @@ mod states;
 mod svg;
 mod timeline;
 
+#[cfg(feature = "quorum")]
+pub use quorum::quorum_page;
 pub use single::page;
 pub use svg::svg;
 
@@ -298,8 +302,13 @@ fn cleaned(markup: Markup) -> String {
     clean_lines(&markup.into_string()).into_owned()
 }
 
-/// The whole document around its main part.
+/// A whole document about histories.
 fn document(title: &str, main: &Markup) -> String {
+    framed(title, "consistency of recorded histories", main, &section::footer())
+}
+
+/// The whole document around its main part.
+fn framed(title: &str, topic: &str, main: &Markup, footer: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -315,9 +324,9 @@ fn document(title: &str, main: &Markup) -> String {
             body {
                 a .skip href="#main" { "Skip to the verdicts" }
                 (arrows::markers())
-                header .top { span .brand { "tribunal" } span { "consistency of recorded histories" } }
+                header .top { span .brand { "tribunal" } span { (topic) } }
                 main #main { (main) }
-                footer { (section::footer()) }
+                footer { (footer) }
                 script { (PreEscaped(SCRIPT)) }
             }
         }

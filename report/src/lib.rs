@@ -73,3 +73,6 @@ pub use {
     html::{network, page, svg},
     verification::{Verification, Worth},
 };
+
+#[cfg(all(feature = "check", feature = "quorum"))]
+pub use html::quorum_page;

@@ -3,23 +3,37 @@
 use tribunal_quorum::dialect::Pair;
 use tribunal_quorum::{Judgement, Measures, QuorumSystem, ReplicaSet, Requirement, Stopped, WhatIf};
 
-mod drawing;
+pub mod clients;
+pub(crate) mod drawing;
 pub mod human;
 pub mod json;
+pub(crate) mod words;
 
 /// All results for one configuration.
 pub struct Outcome {
     pub system: QuorumSystem,
     pub judgement: Judgement,
+    pub clients: clients::Clients,
     pub measures: Measures,
+    /// The configuration has a workload, or a requirement that depends on one.
+    pub asks_for_load: bool,
     pub requirements: Vec<Requirement>,
     pub what_ifs: Vec<WhatIf>,
     pub down: ReplicaSet,
     /// Present if a product's settings were checked.
     pub product: Option<Product>,
     pub staleness: Option<Stale>,
+    /// Quorums that can miss each other have a `staleness` even if nobody asks.
+    pub asks_for_staleness: bool,
     /// Minimal quorums of reads and of writes, where they were asked for.
     pub listings: [Option<Result<Listing, Stopped>>; 2],
+}
+
+impl Outcome {
+    /// Whether it was checked by Gifford's conditions.
+    pub(crate) fn is_register(&self) -> bool {
+        !self.clients.guarantees.is_empty()
+    }
 }
 
 /// Some minimal quorums.

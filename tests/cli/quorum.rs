@@ -1,5 +1,8 @@
 //! `tribunal quorum` end to end: exit codes, the JSON schema, drawings, errors.
 
+mod products;
+mod reports;
+
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
@@ -197,7 +200,7 @@ fn votes_that_decide_nothing_are_named() {
 }
 
 #[test]
-fn results_take_one_of_three_forms_and_go_to_a_file() {
+fn results_take_the_form_that_is_named_and_go_to_a_file() {
     let base = ["-n", "3", "-r", "2", "-w", "2"];
     let json = |form| tribunal(&[&base[..], &["--format", form]].concat(), "").stdout;
     assert_eq!(json("json"), json("jsonl"));

@@ -6,15 +6,14 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use tribunal_formats::quorum_config;
-use tribunal_pipeline::quorum::evaluate;
+use tribunal_pipeline::quorum::{Request, evaluate};
 use tribunal_quorum::Verdict;
 
 use super::Failure;
 use crate::args::{Offered, OutputArgs};
 use crate::console::{Console, Output, file};
 use crate::inputs;
-use crate::report::{Exit, Look, quorum as report};
+use crate::report::{Exit, Look, ReportFormat, quorum as report, quorum_page};
 use crate::units;
 
 mod flags;
@@ -55,6 +54,8 @@ pub(super) enum QuorumFormat {
     Json,
     /// The same; a line for each configuration.
     Jsonl,
+    /// A page with the quorums that miss each other, and the histories.
+    Html,
 }
 
 // Check a quorum configuration: is it safe, what does it survive, what does it cost.
@@ -137,9 +138,14 @@ pub(crate) struct QuorumArgs {
     /// When to give up, such as 30s or 500ms.
     #[arg(long, value_name = "TIME", default_value = "30s", value_parser = units::duration)]
     timeout: Duration,
-    /// How the result is written.
-    #[arg(long, value_enum, value_name = "FORM", default_value_t = QuorumFormat::Human, help_heading = "Output")]
-    format: QuorumFormat,
+    /// Also show the load, the strategy, all neighbouring configurations and all histories
+    #[arg(long, help_heading = "Output")]
+    all: bool,
+    /// The format of the result [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_enum, value_name = "FORM", help_heading = "Output")]
+    format: Option<QuorumFormat>,
     #[command(flatten)]
     output: OutputArgs,
 }
@@ -148,11 +154,15 @@ pub(crate) struct QuorumArgs {
 pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
     inputs::spare(args.config.as_slice(), &args.output)?;
     args.output.output.as_deref().map_or(Ok(()), file::check_report)?;
+
+    let format = args.format.unwrap_or_else(|| format_of_file(&args.output, console));
+    let shows_load = args.all || format != QuorumFormat::Human;
+    let request = Request { timeout: args.timeout, quorums: args.quorums, shows_load };
+
     let outcome = flags::read(args, &mut console.take_stdin())
-        .and_then(|value| quorum_config::decode(&value))
         .and_then(|config| {
             let progress = console.progress_of_steps(&args.output);
-            evaluate(&config, args.timeout, args.quorums, &|text, left| {
+            evaluate(&config, request, &|text, left| {
                 let step = progress.step(format_args!("{text}"), None, left)?;
                 Some(step)
             })
@@ -163,12 +173,27 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     }
 
     let mut output = Output::open(&args.output, console)?;
-    output.print(&match args.format {
-        QuorumFormat::Human => report::human::render(&outcome, &Look::detect(output.terminal)),
+    output.print(&match format {
+        QuorumFormat::Human => report::human::render(&outcome, args.all, &Look::detect(output.terminal)),
         QuorumFormat::Json | QuorumFormat::Jsonl => format!("{}\n", report::json::object(&outcome)),
+        QuorumFormat::Html => quorum_page(&outcome),
     })?;
     output.finish()?;
     Ok(exit(&outcome))
+}
+
+/// The format that the extension of the output file names.
+fn format_of_file(output: &OutputArgs, console: &mut Console<'_>) -> QuorumFormat {
+    match output.output.as_deref().and_then(ReportFormat::of_path) {
+        None | Some(ReportFormat::Human) => QuorumFormat::Human,
+        Some(ReportFormat::Json | ReportFormat::Jsonl) => QuorumFormat::Json,
+        Some(ReportFormat::Html) => QuorumFormat::Html,
+        Some(_) => {
+            console
+                .warn("the file gets plain text; the other formats of `quorum` are .html, .json and .jsonl");
+            QuorumFormat::Human
+        }
+    }
 }
 
 /// A warning about two zones whose names differ only in case, spaces or punctuation. A system seems to survive more with them.

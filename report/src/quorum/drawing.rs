@@ -83,7 +83,7 @@ pub(super) fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(plain_width(text))))
 }
 
-fn stand_ins(number: usize) -> String {
+pub(crate) fn stand_ins(number: usize) -> String {
     match number {
         0 => String::new(),
         1 => "  + 1 stand-in".to_owned(),
@@ -91,7 +91,7 @@ fn stand_ins(number: usize) -> String {
     }
 }
 
-fn common(system: &QuorumSystem, witness: &Witness) -> String {
+pub(crate) fn common(system: &QuorumSystem, witness: &Witness) -> String {
     match witness.common.len() {
         0 => "no replica in common".to_owned(),
         n => format!("only {n} in common: {}", system.names(&witness.common).join(" ")),

@@ -6,6 +6,7 @@ use tribunal_quorum::{
     Tolerance, Witness, zones,
 };
 
+use super::clients::{Guarantee, Standing};
 use super::{Listing, Outcome, Stale};
 
 /// The whole result.
@@ -16,6 +17,7 @@ pub fn object(outcome: &Outcome) -> Value {
         "verdict": outcome.judgement.verdict.to_string(),
         "replicas": system.replicas().iter().map(|replica| replica.name.as_str()).collect::<Vec<_>>(),
         "checks": outcome.judgement.checks.iter().map(|check| one_check(system, check)).collect::<Vec<_>>(),
+        "guarantees": outcome.clients.guarantees.iter().map(guarantee).collect::<Vec<_>>(),
         "metrics": metrics(outcome),
         "requirements": outcome.requirements.iter().map(|requirement| json!({
             "name": requirement.name,
@@ -56,6 +58,16 @@ pub fn object(outcome: &Outcome) -> Value {
     }
     if let Some(stale) = &outcome.staleness {
         object["staleness"] = staleness(stale);
+    }
+    object
+}
+
+fn guarantee((Guarantee { model, write_back }, standing): &(Guarantee, Standing)) -> Value {
+    let mut object = json!({"write_back": write_back, "model": model.name(), "holds": standing.holds()});
+    match standing {
+        Standing::Holds => {}
+        Standing::Fails(operations) => object["counterexample"] = json!(operations),
+        Standing::Unknown(reason) => object["reason"] = json!(reason),
     }
     object
 }

@@ -38,6 +38,7 @@ fn writers() -> Vec<(String, &'static str)> {
         "corpus --family textbook -m sequential",
         "corpus --family textbook -m sequential --format jsonl",
         "quorum -n 3 -r 1 -w 1",
+        "quorum -n 3 -r 1 -w 1 --format html",
         "quorum -n 3 -r 2 -w 2 --format json",
     ]
     .map(String::from)

@@ -32,6 +32,7 @@ fn quorums(name: &str) -> Vec<Value> {
         json!({"nodes": [name, "b"], "quorum": {"r": 1, "w": 1}, "down": ["d"]}),
         json!({"cassandra": {"replication": {name: 3, "b": 3}, "write": level("LOCAL_QUORUM"), "read": level("LOCAL_ONE")}}),
         json!({"zookeeper": {"groups": [[name, "b"], ["c"]], "weights": {name: 0}}}),
+        json!({"etcd": {"members": 3, "zones": [name, name, "z"]}}),
     ]
 }
 
@@ -39,11 +40,23 @@ fn quorums(name: &str) -> Vec<Value> {
 fn names_in_the_report_of_a_quorum() {
     HOSTILE.par_iter().flat_map(|name| quorums(name)).for_each(|config| {
         let folder = folder(&[("q.json", &config.to_string())]);
-        let ran = run_in(folder.path(), &["quorum", "q.json", "--quorums", "3"]);
 
-        assert!(ran.code < 2 || config["down"] == json!(["d"]), "{config}: {}", ran.err);
-        assert_inert(&ran, &config.to_string());
+        for option in ["--quorums=3", "--all"] {
+            let ran = run_in(folder.path(), &["quorum", "q.json", option]);
+            assert!(ran.code < 2 || config["down"] == json!(["d"]), "{config}: {}", ran.err);
+            assert_inert(&ran, &config.to_string());
+        }
     });
+}
+
+#[test]
+fn names_in_the_page_of_a_quorum() {
+    for config in quorums("<img src=x>\u{1b}").iter().filter(|config| config["down"] != json!(["d"])) {
+        let folder = folder(&[("q.json", &config.to_string())]);
+        let page = run_in(folder.path(), &["quorum", "q.json", "--quorums=3", "--format=html"]).out;
+
+        assert!(page.contains("&lt;img") && !page.contains("<img") && !page.contains('\u{1b}'), "{config}");
+    }
 }
 
 #[test]

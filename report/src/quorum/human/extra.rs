@@ -9,19 +9,15 @@ use super::{mark, paragraph};
 use crate::look::Look;
 use crate::text::clean;
 
-/// The product's statements, and Cassandra's table of levels.
-pub(super) fn product(text: &mut String, product: &Product, look: &Look) {
+pub(super) fn statements(text: &mut String, product: &Product, look: &Look) {
     text.push('\n');
     for statement in &product.statements {
         paragraph(text, &format!("  {statement}"), 4, look);
     }
-    if !product.pairs.is_empty() {
-        pairs(text, &product.pairs, look);
-    }
 }
 
 /// Rows are levels of writes, columns levels of reads.
-fn pairs(text: &mut String, pairs: &[Pair], look: &Look) {
+pub(super) fn pairs(text: &mut String, pairs: &[Pair], look: &Look) {
     // A level may name a data centre.
     let name = |level: &dyn ToString| clean(&level.to_string()).into_owned();
 
@@ -44,7 +40,8 @@ fn pairs(text: &mut String, pairs: &[Pair], look: &Look) {
 pub(super) fn influence(text: &mut String, outcome: &Outcome, look: &Look) {
     let (system, measures) = (&outcome.system, &outcome.measures);
     for (name, own) in ["read", "write"].into_iter().zip(&measures.influence) {
-        if !own.dictators.is_empty() {
+        // If every replica is needed, the resilience says so already.
+        if (1..system.replicas().len()).contains(&own.dictators.len()) {
             let names = system.names(&own.dictators).join(" ");
             paragraph(text, &format!("  in every {name} quorum (dictators): {names}"), 4, look);
         }

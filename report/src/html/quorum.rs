@@ -1,0 +1,157 @@
+//! The page of a quorum configuration: the verdict, the quorums that miss each other, and the histories.
+
+use super::cause::cause;
+use super::{cleaned, clip, framed, section};
+use crate::case::LOOK;
+use crate::quorum::clients::{ASSUMPTION, Clients, Counterexample};
+use crate::quorum::{Outcome, drawing, human, words};
+use maud::{Markup, PreEscaped, html};
+use tribunal_quorum::{Check, QuorumSystem, ReplicaSet, Verdict, Witness, WitnessQuorum};
+
+/// The whole page.
+pub fn quorum_page(outcome: &Outcome) -> String {
+    let Outcome { system, judgement, clients, .. } = outcome;
+    let subject = words::subject(outcome);
+    let is_safe = (judgement.verdict != Verdict::Undecided).then_some(judgement.verdict == Verdict::Safe);
+
+    let mut measures = String::new();
+    human::measures(&mut measures, outcome, true, &LOOK);
+
+    let article = html! {
+        article .quorum aria-label=(subject) {
+            h1 { (subject) " " span class={ "word " (style(is_safe).0) } { (judgement.verdict) } }
+            @if let Some(proposal) = words::proposal(outcome) { p .lead { (proposal) } }
+            @for requirement in &outcome.requirements {
+                p { (chip(requirement.met, "required")) " " (words::requirement(requirement)) }
+            }
+
+            @for check in &judgement.checks { (condition(outcome, check)) }
+            @if outcome.is_register() { (guarantees(clients)) }
+            (survival(outcome))
+            @if let Some(product) = &outcome.product {
+                ul .remarks { @for statement in &product.statements { li { (statement) } } }
+            }
+
+            @for counterexample in &clients.counterexamples { (history(system, counterexample)) }
+            @if !measures.is_empty() {
+                details open[outcome.asks_for_load || outcome.asks_for_staleness] {
+                    summary { h3 { "Further measures" } }
+                    pre .scroll .mono tabindex="0" { (measures.trim_matches('\n')) }
+                }
+            }
+        }
+    };
+
+    let footer = html! { p { "tribunal " (env!("CARGO_PKG_VERSION")) "." } };
+    let title = format!("{subject}: {}", judgement.verdict);
+    framed(&title, "a quorum configuration", &PreEscaped(cleaned(article)), &footer)
+}
+
+/// The class, the sign and the word for something that holds, fails or is not known.
+fn style(holds: Option<bool>) -> (&'static str, &'static str, &'static str) {
+    match holds {
+        Some(true) => ("good", "✓", "holds"),
+        Some(false) => ("bad", "✗", "fails"),
+        None => ("doubt", "?", "not known"),
+    }
+}
+
+fn chip(holds: Option<bool>, text: &str) -> Markup {
+    let (class, sign, word) = style(holds);
+    html! { span class={ "chip " (class) } { span role="img" aria-label=(word) { (sign) } " " (text) } }
+}
+
+fn condition(outcome: &Outcome, check: &Check) -> Markup {
+    html! {
+        section aria-label=(check.id) {
+            (chip(check.exact.ok(), &check.id)) " " (words::rule(check, "—"))
+            @for remark in words::remarks(outcome, check) { p .faint { (remark) } }
+            @if let Some(witness) = &check.witness { (disjoint(&outcome.system, witness)) }
+        }
+    }
+}
+
+fn disjoint(system: &QuorumSystem, witness: &Witness) -> Markup {
+    html! {
+        (members(system, &witness.quorums))
+        @if witness.quorums.len() > 1 { p .faint { (drawing::common(system, witness)) } }
+    }
+}
+
+/// A column for each replica, and a row for each quorum.
+fn members(system: &QuorumSystem, quorums: &[WitnessQuorum]) -> Markup {
+    html! {
+        div .scroll tabindex="0" {
+            table .members aria-label="Replicas of each quorum" {
+                thead { tr { td {} @for replica in system.replicas() { th scope="col" { (clip(&replica.name)) } } } }
+                tbody {
+                    @for quorum in quorums {
+                        tr {
+                            th scope="row" { (quorum.role) }
+                            @for replica in 0..system.replicas().len() {
+                                @if quorum.members.contains(replica) { td .member { "●" } } @else { td { "·" } }
+                            }
+                            @if quorum.stand_ins > 0 { td { (drawing::stand_ins(quorum.stand_ins)) } }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn guarantees(clients: &Clients) -> Markup {
+    html! {
+        section {
+            h3 { "What clients get" } ", " (ASSUMPTION)
+            table aria-label="Guarantees" {
+                @for (reads, write_back) in [("with plain reads", false), ("with write-back", true)] {
+                    tr {
+                        th scope="row" { (reads) }
+                        td { @for (model, holds) in clients.models(write_back) { (chip(holds, model.name())) " " } }
+                    }
+                }
+            }
+            @if let Some(reason) = clients.doubt() { p { "Not known: " (reason) "." } }
+            p .faint { "With write-back, a read stores its result at a write quorum before it returns." }
+        }
+    }
+}
+
+fn survival(outcome: &Outcome) -> Markup {
+    html! {
+        section {
+            h3 { "What it survives" }
+            @if let Some(down) = words::down(outcome) { ", " (down) }
+            table aria-label="Failures that it survives" {
+                @for (side, lines) in words::survival(outcome) {
+                    tr { th scope="row" { (side) } td { @for line in lines { div { (line) } } } }
+                }
+            }
+        }
+    }
+}
+
+fn history(system: &QuorumSystem, counterexample: &Counterexample) -> Markup {
+    let Counterexample { replicas, history, explanation, .. } = counterexample;
+    let row = |role: &str, set: &ReplicaSet| WitnessQuorum {
+        role: role.into(),
+        members: set.clone(),
+        stand_ins: 0,
+    };
+
+    let mut rows = vec![row("write 1", &replicas.stored)];
+    rows.extend(replicas.earlier_read.iter().map(|quorum| row("read 1", quorum)));
+    rows.push(row("read nothing", &replicas.read));
+    if !replicas.is_after_write() {
+        rows.push(row("write 1, later", &replicas.late));
+    }
+
+    html! {
+        section .violation aria-label="A violation" {
+            h3 .lead { (counterexample.title()) }
+            (section::violation(&cause(explanation, history), history))
+            (members(system, &rows))
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! The phrases that the terminal and the page share.
+
+use tribunal_quorum::{Check, Inequality, Requirement, Resilience, Stopped, Tolerance, Verdict, zones};
+
+use super::Outcome;
+
+const WRITE_WRITE: &str = "write-write";
+
+/// The product, or the replicas and the sizes of their quorums.
+pub(crate) fn subject(outcome: &Outcome) -> String {
+    if let Some(product) = &outcome.product {
+        return product.name.to_owned();
+    }
+
+    let system = &outcome.system;
+    let n = system.replicas().len();
+    let replicas = if n == 1 { "1 replica".to_owned() } else { format!("{n} replicas") };
+    match system.voting() {
+        Some(voting) if voting.votes().iter().all(|&vote| vote == 1) => {
+            format!("{replicas}, N_R = {}, N_W = {}", voting.r(), voting.w())
+        }
+        Some(voting) => {
+            format!("{replicas}, {} votes, N_R = {}, N_W = {}", voting.total(), voting.r(), voting.w())
+        }
+        None => replicas,
+    }
+}
+
+/// The smallest read and write quorums, at least the current sizes, with which reads intersect writes and writes intersect each
+/// other. Only a register is made safe by that.
+pub(crate) fn proposal(outcome: &Outcome) -> Option<String> {
+    let mut failed = outcome.judgement.checks.iter().filter(|check| check.exact == Ok(false));
+    let is_about_sizes = failed.all(|check| ["read-write", WRITE_WRITE].contains(&&*check.id));
+    if outcome.judgement.verdict != Verdict::Unsafe || !outcome.is_register() || !is_about_sizes {
+        return None;
+    }
+
+    let voting = outcome.system.voting()?;
+    let w = voting.w().max(voting.total() / 2 + 1);
+    let r = voting.r().max(voting.total() - w + 1);
+    Some(format!("to make it safe: r={r}, w={w}"))
+}
+
+/// The rule of a check, with the inequality that proves it or with the trouble that it no longer prevents.
+pub(crate) fn rule(check: &Check, dash: &str) -> String {
+    let rule = &check.rule;
+    match (check.exact, proof(check)) {
+        (_, Some(inequality)) => format!("{rule} ({})", numbers(inequality)),
+        (Ok(true), None) => format!("{rule} {dash} holds"),
+        (Ok(false), None) => format!("{rule} {dash} allows {}", check.prevents),
+        (Err(stopped), None) => format!("{rule} {dash} undecided: {stopped}"),
+    }
+}
+
+/// The lines below the [`rule`].
+pub(crate) fn remarks(outcome: &Outcome, check: &Check) -> Vec<String> {
+    let inequality = check.inequality.as_ref().filter(|_| proof(check).is_none()).map(|inequality| {
+        format!("{} {}", numbers(inequality), if inequality.holds { "holds" } else { "does not hold" })
+    });
+    let fix = (!check.fix.is_empty()).then(|| format!("fix: {}", check.fix.join(", or ")));
+
+    let mut remarks = Vec::from_iter(inequality.into_iter().chain(fix).reduce(|a, b| format!("{a}; {b}")));
+    if check.id == WRITE_WRITE && outcome.is_register() {
+        remarks.push("needed where a write takes its lock or its version from its write quorum".to_owned());
+    }
+    remarks.extend(check.note.iter().map(|note| format!("note: {note}")));
+    remarks
+}
+
+fn proof(check: &Check) -> Option<&Inequality> {
+    check.inequality.as_ref().filter(|inequality| inequality.holds && check.exact == Ok(true))
+}
+
+fn numbers(Inequality { formula, lhs, rhs, .. }: &Inequality) -> String {
+    let relation = if formula.contains(">=") { ">=" } else { ">" };
+    format!("{formula}: {lhs} {relation} {rhs}")
+}
+
+pub(crate) fn requirement(requirement: &Requirement) -> String {
+    let found = match (requirement.found, &requirement.reason) {
+        (Some(found), _) if found < 0.0 => "blocked already".to_owned(),
+        (Some(found), _) => format!("found {found}"),
+        (None, Some(reason)) => reason.clone(),
+        (None, None) => "not known".to_owned(),
+    };
+    format!("{} {}: {found}", requirement.name, requirement.wanted)
+}
+
+/// The replicas that the measures leave out.
+pub(crate) fn down(outcome: &Outcome) -> Option<String> {
+    (!outcome.down.is_empty())
+        .then(|| format!("with {} down", outcome.system.names(&outcome.down).join(", ")))
+}
+
+/// What reads and writes survive: replicas, zones, and random failures.
+pub(crate) fn survival(outcome: &Outcome) -> [(&'static str, Vec<String>); 2] {
+    let (replicas, zones) = (outcome.system.replicas(), zones(&outcome.system));
+
+    let lines = |tolerance: &Tolerance| {
+        let mut lines = vec![survives(&tolerance.resilience, "replica", &|i| replicas[i].name.clone())];
+        lines.extend(tolerance.zones.iter().map(|found| survives(found, "zone", &|i| zones[i].0.clone())));
+        lines.extend(tolerance.blocked.map(|blocked| match blocked {
+            Ok(blocked) => format!("available {}, blocked {blocked:.4e}", 1.0 - blocked),
+            Err(stopped) => format!("availability not known: {stopped}"),
+        }));
+        lines
+    };
+    [("reads", lines(&outcome.measures.reads)), ("writes", lines(&outcome.measures.writes))]
+}
+
+fn survives(found: &Result<Resilience, Stopped>, unit: &str, name: &dyn Fn(usize) -> String) -> String {
+    match found {
+        Err(stopped) => format!("resilience not known: {stopped}"),
+        Ok(Resilience { survives: 0, blocking: None }) => "blocked already".to_owned(),
+        Ok(Resilience { blocking: None, .. }) => format!("go on with every {unit} down"),
+        Ok(Resilience { survives, blocking: Some(blocking) }) => {
+            let lost = match survives {
+                0 => format!("the loss of no {unit}"),
+                1 => format!("any 1 {unit}"),
+                many => format!("any {many} {unit}s"),
+            };
+            let names: Vec<String> = blocking.iter().map(name).collect();
+            format!("survive {lost}; blocked without {}", names.join(" "))
+        }
+    }
+}
