@@ -1,5 +1,8 @@
 //! `quorum::check` says what `tribunal quorum` says.
 
+mod guarantees;
+mod register;
+
 use std::process::{Command, Output};
 use tribunal::quorum::{MAX_REPLICAS, check};
 
