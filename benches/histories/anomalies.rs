@@ -1,7 +1,7 @@
 //! Counting all anomalies, beside the check of causal consistency on the same history.
 
 use super::arguments::Arguments;
-use super::shapes::in_sessions;
+use super::sessions::in_sessions;
 use super::stores::record;
 use super::table;
 use std::hint::black_box;

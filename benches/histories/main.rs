@@ -23,6 +23,7 @@ mod models;
 mod parse;
 mod repeated;
 mod scaling;
+mod sessions;
 mod shapes;
 mod skewed;
 mod stores;

@@ -1,10 +1,11 @@
-//! The core models on simulated stores that guarantee nothing stronger, without and with timeouts.
+//! The core models on simulated stores that guarantee nothing stronger: plain, with timeouts, and with short sessions on many keys.
 //!
 //! A client whose operation times out continues under a new name, as in Jepsen. So the number of processes grows with the history,
 //! although only a few are live at any time.
 
 use super::arguments::Arguments;
 use super::case::{Cost, Temporary, judge_file, make};
+use super::sessions::in_sessions;
 use super::skewed::skewed;
 use super::table;
 use std::time::Duration;
@@ -22,8 +23,9 @@ pub(crate) const MODELS: [Model; 7] = [
     Model::Session(Guarantees::ALL),
 ];
 
-/// The fraction of reads and writes that time out.
-const TIMEOUTS: f64 = 0.02;
+/// A name, the fraction of reads and writes that time out, the number of registers, and the operations of a session.
+const KINDS: [(&str, f64, usize, Option<usize>); 3] =
+    [("complete", 0.0, 20, None), ("timeouts", 0.02, 20, None), ("sessions", 0.0, 2000, Some(5))];
 
 /// The fastest of this many runs counts.
 const ROUNDS: usize = 3;
@@ -31,7 +33,7 @@ const ROUNDS: usize = 3;
 /// Runs the benchmark.
 pub(crate) fn run(arguments: &Arguments) {
     let sizes = if arguments.full { [100_000, 1_000_000] } else { [10_000, 100_000] };
-    table::title("Stores: 20 registers, unique values; seconds to read and check, on one thread and on two");
+    table::title("Stores: unique values; seconds to read and check, on one thread and on two");
     let [short, long] = sizes.map(|size| size.to_string());
     print_row(
         "model, clients, history",
@@ -41,26 +43,36 @@ pub(crate) fn run(arguments: &Arguments) {
 
     for model in MODELS {
         for processes in [5, 16] {
-            for (kind, info) in [("complete", 0.0), ("timeouts", TIMEOUTS)] {
+            for (kind, info, keys, session) in KINDS {
                 let name = format!("{model}, {processes}, {kind}");
-                let store =
-                    Generate { model, processes, info, keys: 20, ..Generate::new(SpecKind::Register) };
+                let store = Generate { model, processes, info, keys, ..Generate::new(SpecKind::Register) };
                 if arguments.wants(&name) {
-                    measure(&name, &store, sizes, arguments);
+                    measure(&name, &store, session, sizes, arguments);
                 }
             }
         }
     }
 }
 
-fn measure(name: &str, store: &Generate, [short, long]: [usize; 2], arguments: &Arguments) {
+fn measure(
+    name: &str,
+    store: &Generate,
+    session: Option<usize>,
+    [short, long]: [usize; 2],
+    arguments: &Arguments,
+) {
+    let history = |operations| match session {
+        Some(length) => in_sessions(record(store, operations), length),
+        None => record(store, operations),
+    };
+
     let cost = |file: &Temporary, threads| fastest(file, store.model, &arguments.with_threads(threads));
-    let short = cost(&record(store, short), 1);
+    let short = cost(&history(short), 1);
     if short.verdict != "consistent" {
         return print_row(name, ["–"; 6], &short.verdict);
     }
 
-    let file = record(store, long);
+    let file = history(long);
     let [alone, together] = [1, 2].map(|threads| cost(&file, threads));
     let seconds = |cost: &Cost| table::seconds(total(cost));
     if let Some(other) = [&alone, &together].into_iter().find(|cost| cost.verdict != short.verdict) {
