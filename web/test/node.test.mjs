@@ -33,6 +33,12 @@ test("every example gets the verdicts of the native program", () => {
   assert.deepEqual(own, verdicts(run(native, args)));
 });
 
+test("the engine confirms the histories of a quorum system without threads", () => {
+  const args = ["quorum", "-n", "4", "-r", "2", "-w", "2", "--format", "json"];
+  const guarantees = ({ stdout }) => JSON.parse(stdout).guarantees;
+  assert.deepEqual(guarantees(here(args)), guarantees(run(native, args)));
+});
+
 test("paths, standard input and exit codes are those of any program", () => {
   const history = '{"process":0,"f":"write","value":1,"start":1,"end":2}\n{"process":1,"f":"read","value":2,"start":3,"end":4}\n';
   mkdirSync(join(folder, "inner"));
