@@ -20,8 +20,6 @@ struct Run {
 
 #[derive(Deserialize)]
 struct Checkpoint {
-    /// A program with another version number starts again, as the manual says.
-    version: String,
     /// The times of its results. A run that does not resume takes other times.
     elapsed_ms: Vec<f64>,
 }
@@ -60,8 +58,7 @@ impl Run {
         }
 
         let times = results.iter().filter_map(|result| result["elapsed_ms"].as_f64());
-        let saved = self.resumes.as_ref().filter(|saved| saved.version == env!("CARGO_PKG_VERSION"));
-        if saved.is_some_and(|saved| !times.eq(saved.elapsed_ms.iter().copied())) {
+        if self.resumes.as_ref().is_some_and(|saved| !times.eq(saved.elapsed_ms.iter().copied())) {
             differences.push(format!("it did not resume: {errors}"));
         }
         differences

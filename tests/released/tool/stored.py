@@ -245,8 +245,7 @@ class Store:
         """A run that resumes prints the results of the first run, and so the times that they took."""
         command = ["check", "--checkpoint", file, *arguments]
         times = [result["elapsed_ms"] for _, result in self.program.results(*command)]
-        version = self.program.run("--version").stdout.split()[-1]
-        self.record(*command, "--format", "jsonl", resumes={"version": version, "elapsed_ms": times})
+        self.record(*command, "--format", "jsonl", resumes={"elapsed_ms": times})
 
     def joined(self) -> None:
         """A history of several files, whose results name them. It is violated unless their clocks may differ."""

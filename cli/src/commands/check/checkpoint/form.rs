@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub(super) struct Header {
     /// The version of this form.
     checkpoint: u8,
-    /// The version of the program, because other versions may check differently.
+    /// The version of the program, because another [`series`] may check differently.
     version: String,
     /// The options that results depend on.
     options: String,
@@ -108,7 +108,7 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
     let found = serde_json::from_slice::<Header>(first).ok().filter(|_| checkpoint == FORM);
     match found {
         None => return refused("is a checkpoint of another version"),
-        Some(found) if found.version != header.version => {
+        Some(found) if series(&found.version) != series(&header.version) => {
             return refused(&format!("is a checkpoint of version {}", found.version));
         }
         Some(found) if chosen(&found.options) != chosen(&header.options) => {
@@ -117,6 +117,11 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
         Some(_) => {}
     }
     content(first, &bytes[first.len()..]).ok_or_else(|| Unfit::Refused("is torn".into()))
+}
+
+/// A version without its patch number. The releases of one series resume each other's checkpoints.
+fn series(version: &str) -> &str {
+    version.rsplit_once('.').map_or(version, |(series, _)| series)
 }
 
 /// The tokens of the options that are set. Each release knows more options, and one that is not set changes no result.
