@@ -4,5 +4,6 @@
 static ALLOCATOR: tribunal::cli::Allocator = tribunal::cli::Allocator;
 
 fn main() {
+    tribunal::cli::set_commit(tribunal_commit::commit!());
     tribunal::cli::main()
 }

@@ -22,6 +22,7 @@ mod progress;
 mod shard;
 mod signals;
 mod units;
+mod version;
 mod watchdog;
 
 #[cfg(feature = "check")]
@@ -30,6 +31,8 @@ pub use args::settings::Settings;
 pub use console::Terminal;
 pub use host::Host;
 pub use process::{Allocator, main};
+#[doc(hidden)]
+pub use version::set_commit;
 
 use crate::report::{Color, color};
 use clap::error::{ContextKind, ContextValue, ErrorKind as Misuse};
@@ -46,7 +49,7 @@ use tribunal_report as report;
 
 /// Checks recorded histories for linearizability and other consistency models, and shows what is wrong.
 #[derive(Parser, Debug)]
-#[command(name = "tribunal", version, after_help = EXIT_CODES)]
+#[command(name = "tribunal", version = version::text(), after_help = EXIT_CODES)]
 struct Cli {
     /// Read options from this file [default: tribunal.toml in the working directory]
     #[arg(long = "config", value_name = "FILE", global = true, hide_short_help = true)]

@@ -1,6 +1,12 @@
 //! The program as its own process. Only then may it take the steps that enforce a limit whatever the work does.
 
-use std::alloc::{GlobalAlloc, Layout, System};
+// musl's allocator is slow, and all threads share its one lock.
+#[cfg(target_env = "musl")]
+use mimalloc::MiMalloc as Heap;
+#[cfg(not(target_env = "musl"))]
+use std::alloc::System as Heap;
+
+use std::alloc::{GlobalAlloc, Layout};
 use std::cell::Cell;
 use std::io::{stderr, stdin, stdout};
 use std::ptr::null_mut;
@@ -39,8 +45,13 @@ pub fn main() -> ! {
     if let Some(folder) = std::env::var_os("PWD") {
         _ = std::env::set_current_dir(folder);
     }
+
+    // The memory limit counts resident pages. Those that one check has freed must not count against the next.
+    #[cfg(target_env = "musl")]
+    mimalloc::option_set(mimalloc::sys::mi_option_purge_delay, 0);
+
     // SAFETY: the layout has a size.
-    RESERVE.store(unsafe { System.alloc(RESERVED) }, Ordering::Relaxed);
+    RESERVE.store(unsafe { Heap.alloc(RESERVED) }, Ordering::Relaxed);
     IS_OWN.store(true, Ordering::Relaxed);
     std::process::exit(super::run(std::env::args_os(), stdin(), &mut stdout(), &mut stderr()));
 }
@@ -70,8 +81,8 @@ pub(crate) fn is_starved() -> bool {
     STARVED.load(Ordering::Relaxed) > 0
 }
 
-/// The system's allocator, for a process that keeps its memory limits. When there is no memory, a working thread waits, and the
-/// watching threads stop it. The process does not abort, and its results are reported.
+/// The system's allocator (mimalloc with musl), for a process that keeps its memory limits. When there is no memory, a working
+/// thread waits, and the watching threads stop it. The process does not abort, and its results are reported.
 ///
 /// # Examples
 /// ```
@@ -115,7 +126,7 @@ impl Allocator {
             let reserve = RESERVE.swap(null_mut(), Ordering::Relaxed);
             if !reserve.is_null() {
                 // SAFETY: it was allocated with this layout, and only the thread that takes it out frees it.
-                unsafe { System.dealloc(reserve, RESERVED) };
+                unsafe { Heap.dealloc(reserve, RESERVED) };
                 found = ask();
             }
         }
@@ -125,24 +136,24 @@ impl Allocator {
 }
 
 // The methods are inlined into the program, because this crate is optimised for size.
-// SAFETY: the system's allocator does all the work and has the same contract. Waiting does not unwind.
+// SAFETY: `Heap` does all the work and has the same contract. Waiting does not unwind.
 unsafe impl GlobalAlloc for Allocator {
     #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.
-        Self::get(layout.size(), || unsafe { System.alloc(layout) })
+        Self::get(layout.size(), || unsafe { Heap.alloc(layout) })
     }
 
     #[inline]
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         // SAFETY: as the caller promises.
-        Self::get(layout.size(), || unsafe { System.alloc_zeroed(layout) })
+        Self::get(layout.size(), || unsafe { Heap.alloc_zeroed(layout) })
     }
 
     #[inline]
     unsafe fn realloc(&self, old: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         // SAFETY: as the caller promises; where this fails, the old block stays as it is.
-        Self::get(size.saturating_sub(layout.size()), || unsafe { System.realloc(old, layout, size) })
+        Self::get(size.saturating_sub(layout.size()), || unsafe { Heap.realloc(old, layout, size) })
     }
 
     #[inline]
@@ -151,6 +162,6 @@ unsafe impl GlobalAlloc for Allocator {
             GROWN.set(GROWN.get().saturating_sub(layout.size()));
         }
         // SAFETY: as the caller promises.
-        unsafe { System.dealloc(old, layout) }
+        unsafe { Heap.dealloc(old, layout) }
     }
 }

@@ -87,18 +87,24 @@ fn a_harness_builds_little() {
     assert_eq!(found, pinned, "a dependency more is a harness's, too");
 }
 
-/// The components of the program and their licences. Anyone who distributes a binary has to list them.
+/// The components of the program and the wheel, and their licences. Anyone who distributes a binary has to list them.
 #[test]
 #[ignore = "slow: downloads the crates that only other systems need"]
 fn the_page_of_licences_is_whole() {
-    let out = Command::new(env!("CARGO"))
-        .current_dir(root())
-        .args(["tree", "--locked", "-p", "tribunal", "--target", "all"])
-        .args(["-e", "normal", "--prefix", "none", "--format", "| [{p}]({r}) | {l} |"])
-        .output()
-        .expect("cargo");
-    assert!(out.status.success(), "{}", String::from_utf8_lossy(&out.stderr));
-    let text = String::from_utf8_lossy(&out.stdout);
+    let tree = |package: [&str; 2]| {
+        let out = Command::new(env!("CARGO"))
+            .current_dir(root())
+            .args(["tree", "--locked", "--target", "all"])
+            .args(package)
+            .args(["-e", "normal", "--prefix", "none", "--format", "| [{p}]({r}) | {l} |"])
+            .output()
+            .expect("cargo");
+        assert!(out.status.success(), "{}", String::from_utf8_lossy(&out.stderr));
+        String::from_utf8(out.stdout).expect("text")
+    };
+    let text =
+        [["-p", "tribunal"], ["--manifest-path=python/Cargo.toml", "--all-features"]].map(tree).concat();
+
     // Our own crates have their folder after the version, and a crate that was named before has a star.
     let others = text.lines().filter(|line| !line.contains(" (/")).map(|line| {
         let line = line.trim_end_matches(" (*)").replace(" (proc-macro)", "");
