@@ -1,4 +1,4 @@
-//! Links the unoptimised program at a fixed address. The loader then has no relocations to apply, and tests start it thousands of times.
+//! Passes options to the linker of the program.
 
 use std::env;
 
@@ -6,8 +6,16 @@ fn main() {
     println!("cargo::rerun-if-changed=build.rs");
 
     let is = |variable: &str, value: &str| env::var(variable).is_ok_and(|found| found == value);
+
+    // At a fixed address, the loader has no relocations to apply. Tests start the unoptimised program thousands of times.
     if is("OPT_LEVEL", "0") && is("TARGET", "x86_64-unknown-linux-gnu") && !is_static() {
         println!("cargo::rustc-link-arg-bins=-no-pie");
+    }
+
+    // The main thread gets the stack that it has on Linux, where deeply nested input is tested. MSVC's default is 1 MiB.
+    if is("CARGO_CFG_TARGET_OS", "windows") {
+        let option = if is("CARGO_CFG_TARGET_ENV", "msvc") { "/STACK:" } else { "-Wl,--stack," };
+        println!("cargo::rustc-link-arg-bins={option}{}", 8 << 20);
     }
 }
 
