@@ -21,13 +21,22 @@ inputs:
 runs:
   using: composite
   steps:
+    - name: Download tribunal
+      id: download
+      shell: bash
+      env:
+        # With `uses: ./`, the action has no repository of its own.
+        REPOSITORY_URL: ${{ github.server_url }}/${{ github.action_repository || github.repository }}
+      run: bash "$GITHUB_ACTION_PATH/.ci/download"
+
     # hashFiles() cannot see the action's checkout, which is outside the workspace.
     - name: Hash the sources
       id: sources
+      if: steps.download.outputs.found != 'true'
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        hash=$(find Cargo.toml Cargo.lock checker cli corpus formats pipeline quorum report runner src -name target -prune -o -type f -print0 |
+        hash=$(find Cargo.toml Cargo.lock build.rs checker cli corpus formats pipeline quorum report runner src -name target -prune -o -type f -print0 |
           LC_ALL=C sort -z | xargs -0 git hash-object | git hash-object --stdin)
         echo "hash=$hash" >> "$GITHUB_OUTPUT"
         # A program that was built on a newer image may need a newer C library.
@@ -35,21 +44,22 @@ runs:
 
     - uses: actions/cache/restore@v5
       id: cache
+      if: steps.download.outputs.found != 'true'
       with:
         path: ${{ runner.temp }}/tribunal/bin
         key: tribunal-${{ runner.os }}-${{ runner.arch }}-${{ steps.sources.outputs.image }}-${{ steps.sources.outputs.hash }}
 
     - name: Build tribunal
-      if: steps.cache.outputs.cache-hit != 'true'
+      if: steps.download.outputs.found != 'true' && steps.cache.outputs.cache-hit != 'true'
       shell: bash
       run: |
         cd "$GITHUB_ACTION_PATH"
-        cargo install --path . --locked --no-default-features --features cli \
+        cargo install --path . --locked --force --no-default-features --features cli \
           --root "$RUNNER_TEMP/tribunal" --target-dir "$RUNNER_TEMP/tribunal-build"
 
     # actions/cache would save only after a successful job, so every violation would cost a rebuild.
     - uses: actions/cache/save@v5
-      if: steps.cache.outputs.cache-hit != 'true'
+      if: steps.download.outputs.found != 'true' && steps.cache.outputs.cache-hit != 'true'
       with:
         path: ${{ runner.temp }}/tribunal/bin
         key: ${{ steps.cache.outputs.cache-primary-key }}

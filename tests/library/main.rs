@@ -1,5 +1,7 @@
 //! The library as its users call it, and the structure of the workspace.
 
+#[cfg(target_os = "linux")]
+mod action;
 mod architecture;
 #[cfg(feature = "formats")]
 mod calls;
