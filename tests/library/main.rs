@@ -13,6 +13,10 @@ mod face;
 mod footprints;
 mod harness;
 mod litmus;
+// Only the executable for musl has this module. Here its test runs against glibc.
+#[cfg(all(target_arch = "x86_64", target_env = "gnu", unix))]
+#[path = "../../src/memmove.rs"]
+mod memmove;
 #[cfg(feature = "cli")]
 mod quorum;
 mod report;
