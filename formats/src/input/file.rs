@@ -111,9 +111,12 @@ fn read_at(file: &File, out: &mut [u8], at: u64) -> io::Result<usize> {
     std::os::unix::fs::FileExt::read_at(file, out, at)
 }
 
+/// Windows moves the position of the file. It must stay at the beginning, or a second pass would skip what the first has read.
 #[cfg(windows)]
-fn read_at(file: &File, out: &mut [u8], at: u64) -> io::Result<usize> {
-    std::os::windows::fs::FileExt::seek_read(file, out, at)
+fn read_at(mut file: &File, out: &mut [u8], at: u64) -> io::Result<usize> {
+    let read = std::os::windows::fs::FileExt::seek_read(file, out, at);
+    io::Seek::rewind(&mut file)?;
+    read
 }
 
 #[cfg(not(any(unix, windows)))]
