@@ -53,7 +53,13 @@ pub fn main() -> ! {
     // SAFETY: the layout has a size.
     RESERVE.store(unsafe { Heap.alloc(RESERVED) }, Ordering::Relaxed);
     IS_OWN.store(true, Ordering::Relaxed);
-    std::process::exit(super::run(std::env::args_os(), stdin(), &mut stdout(), &mut stderr()));
+
+    // The shells of Windows leave wildcards to the program.
+    #[cfg(windows)]
+    let args = wild::args_os();
+    #[cfg(not(windows))]
+    let args = std::env::args_os();
+    std::process::exit(super::run(args, stdin(), &mut stdout(), &mut stderr()));
 }
 
 /// Whether the process may be ended from here.

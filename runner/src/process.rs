@@ -30,9 +30,14 @@ pub struct Process {
 
 /// A command line for the system's shell.
 pub(crate) fn shell(line: &str, environment: &Environment) -> Command {
-    let (program, flag) = if cfg!(windows) { ("cmd", "/C") } else { ("sh", "-c") };
-    let mut command = Command::new(program);
-    command.args([flag, line]);
+    let mut command = Command::new(if cfg!(windows) { "cmd" } else { "sh" });
+
+    // `cmd` does not understand escaped quotes. With `/S`, it removes the outer pair and keeps the rest.
+    #[cfg(windows)]
+    std::os::windows::process::CommandExt::raw_arg(&mut command, format!("/S /C \"{line}\""));
+    #[cfg(not(windows))]
+    command.args(["-c", line]);
+
     environment.apply(&mut command);
     command
 }

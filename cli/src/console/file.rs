@@ -39,6 +39,11 @@ impl NewFile {
     /// # Errors
     /// If it could not be written in the end: the folder is missing, the old file is read-only or is not ours.
     pub(crate) fn create(path: &Path, purpose: Purpose) -> io::Result<Self> {
+        // The null device of Windows has no metadata.
+        if cfg!(windows) && path.as_os_str().eq_ignore_ascii_case("nul") {
+            return Ok(Self { file: File::options().write(true).open(path)?, draft: None, head: None });
+        }
+
         let target = followed(path);
         let old = match fs::metadata(&target) {
             Ok(old) if old.is_dir() => return Err(ErrorKind::IsADirectory.into()),

@@ -40,6 +40,15 @@ pub(super) fn may_be_history(file: &Path) -> bool {
     HISTORIES.contains(&&*extension(file))
 }
 
+/// A path names its history in results and decides its shard, so it must be the same on every system.
+fn with_slashes(path: PathBuf) -> PathBuf {
+    match path.to_str() {
+        // After the prefix `\\?\`, a slash is no separator.
+        Some(text) if cfg!(windows) && !text.starts_with(r"\\") => text.replace('\\', "/").into(),
+        _ => path,
+    }
+}
+
 /// Files and their lengths.
 pub(super) type Files = Vec<(PathBuf, Option<u64>)>;
 
@@ -97,7 +106,7 @@ impl Listing {
         let (mut files, mut inner) = (Files::new(), Vec::new());
         for entry in std::fs::read_dir(folder)? {
             let entry = entry?;
-            let (name, path) = (entry.file_name(), entry.path());
+            let (name, path) = (entry.file_name(), with_slashes(entry.path()));
             match look(&path) {
                 _ if name.as_encoded_bytes().starts_with(b".") => {}
                 (true, _) => inner.push(path),
