@@ -91,7 +91,7 @@ fn violates(register: &Register<'_>, calls: &Calls, model: Model) -> bool {
 }
 
 /// Compares each guarantee in the report of a system with the runs of some programs.
-fn compare(system: &System, programs: &[&str], runs: impl Fn(&Register<'_>) -> BTreeSet<Calls>) {
+fn compare<'a>(system: &'a System, programs: &[&str], runs: impl Fn(&Register<'a>) -> BTreeSet<Calls>) {
     let System { arguments, quorums } = system;
     let output = program(&format!("quorum --format json {arguments}")).output().unwrap();
     let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
@@ -177,7 +177,7 @@ fn all_orders_of_messages_among_up_to_three_replicas() {
     let sizes = (1..=3).flat_map(|n| (1..=n).flat_map(move |r| (1..=n).map(move |w| (n, r, w))));
 
     sizes.par_bridge().for_each(|(n, r, w)| {
-        compare(&voting(&vec![1; n as usize], r, w), programs, |register| register.all_runs());
+        compare(&voting(&vec![1; n as usize], r, w), programs, Register::all_runs);
     });
 }
 
