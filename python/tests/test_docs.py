@@ -45,7 +45,8 @@ def test_a_snippet_runs(code, tmp_path, monkeypatch, request):
     if "traces" in code:
         Path("traces").mkdir()
         frame = pytest.importorskip("pandas").DataFrame(list(tribunal.generate(100, keys=2)))
-        frame.assign(run=1).to_parquet("traces/a.parquet")
+        # Where musl is installed beside glibc, as for a release, Spark loads the wrong library for Snappy.
+        frame.assign(run=1).to_parquet("traces/a.parquet", compression=None)
     if "redis" in code:
         request.getfixturevalue("own_redis")
         exec(code, {})

@@ -66,7 +66,9 @@ def test_files_and_shuffled_events(spark, way, tmp_path):
         for at, (f, value) in enumerate([("write", 4), ("write", 5), ("read", seen)])
         for kind in ("invoke", "ok")
     ]
-    pandas.DataFrame(calls).sample(frac=1, random_state=3).to_parquet(tmp_path / "events.parquet")
+    # See test_docs.py for why the file is not compressed.
+    events = pandas.DataFrame(calls).sample(frac=1, random_state=3)
+    events.to_parquet(tmp_path / "events.parquet", compression=None)
     trial = tribunal.spark.check(tmp_path / "events.parquet", "sequential", by="run")
     assert trial.counts == {"violated": 1, "consistent": 1}
     assert [group["run"] for group in trial.violated] == [2]
