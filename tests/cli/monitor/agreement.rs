@@ -152,3 +152,42 @@ fn a_violation_behind_a_false_alarm_is_told_while_the_writer_goes_on() {
     assert!(told.contains("line 8 proves it") && told.contains("in the order in which they came"), "{told}");
     assert_eq!(child.wait().expect("it ends").code(), Some(1));
 }
+
+/// A write of 5 and a read, in EDN and in JSON, with and without a list around them. Each event takes two lines.
+fn layouts(read: u32) -> [String; 4] {
+    let events = [("invoke", "write", 5), ("ok", "write", 5), ("invoke", "read", read), ("ok", "read", read)];
+    let edn =
+        events.map(|(kind, f, value)| format!("{{:process 0 :type :{kind}\n:f :{f} :value {value}}}\n"));
+    let json = events.map(|(kind, f, value)| {
+        format!("{{\"process\":0,\"type\":\"{kind}\",\n\"f\":\"{f}\",\"value\":{value}}}\n")
+    });
+
+    [edn.concat(), format!("[{}]\n", edn.concat()), json.concat(), format!("[{}]\n", json.join(","))]
+}
+
+#[test]
+fn a_pause_after_any_line_is_not_the_end_of_the_input() {
+    for (read, code) in [(5, 0), (6, 1)] {
+        for text in layouts(read) {
+            let (mut child, _out) = running(&[]);
+            let mut input = child.stdin.take().expect("a pipe");
+            for line in text.lines() {
+                // The monitor may have stopped at the violation.
+                _ = writeln!(input, "{line}");
+                std::thread::sleep(std::time::Duration::from_millis(100));
+            }
+
+            drop(input);
+            assert_eq!(child.wait().expect("it ends").code(), Some(code), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_list_may_stay_open_beyond_the_bound_but_not_at_the_end() {
+    let [events, ..] = layouts(5);
+    let open = format!("[{}", long(&events).repeat(2));
+
+    assert_eq!(agreed(&[], &format!("{open}]\n")), 0);
+    assert_eq!(agreed(&[], &open), 2);
+}
