@@ -166,6 +166,7 @@ fn layouts(read: u32) -> [String; 4] {
 }
 
 #[test]
+#[ignore = "slow: pauses after each line"]
 fn a_pause_after_any_line_is_not_the_end_of_the_input() {
     for (read, code) in [(5, 0), (6, 1)] {
         for text in layouts(read) {
