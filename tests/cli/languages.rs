@@ -25,34 +25,55 @@ fn output_of(command: &mut Command) -> Output {
     command.output().unwrap_or_else(|error| panic!("install {}: {error}", command.get_program().display()))
 }
 
-/// Runs a snippet.
-fn run(language: &str, file: &str, interpreter: &str) -> Output {
+/// Runs a snippet, and then more code.
+fn run(language: &str, file: &str, interpreter: &str, more: &str) -> Output {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("snippet-{language}"));
     std::fs::create_dir_all(&directory).unwrap();
-    std::fs::write(directory.join(file), snippet(language)).unwrap();
+    std::fs::write(directory.join(file), snippet(language) + more).unwrap();
     output_of(Command::new(interpreter).arg(file).current_dir(&directory).env("PATH", path()))
 }
 
-/// First a yes, then a no.
-fn gives_both_verdicts(language: &str, file: &str, interpreter: &str) {
-    let output = run(language, file, interpreter);
+/// The snippet must print a pass and a violation. In `after_timeout`, a client then misses its own write.
+fn gives_both_verdicts(language: &str, file: &str, interpreter: &str, after_timeout: &str) {
+    let output = run(language, file, interpreter, after_timeout);
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{out}{err}");
     let mut lines = out.lines();
     assert!(lines.next().is_some_and(|line| line.starts_with("consistent")), "{out}{err}");
     assert!(lines.next().is_some_and(|line| line.starts_with("violated P0 read")), "{out}{err}");
+    assert_eq!(lines.next(), Some("violated"), "{out}{err}");
 }
 
 #[test]
 #[ignore = "needs python3"]
 fn python() {
-    gives_both_verdicts("python", "check.py", "python3");
+    let after_timeout = r#"
+def time_out():
+    raise TimeoutError
+
+history.clear()
+client.call("write", "x", 1, lambda: None)
+client.call("write", "y", 2, time_out)
+client.call("read", "x", None, lambda: None)
+print(check(history, "causal")["verdict"])
+"#;
+    gives_both_verdicts("python", "check.py", "python3", after_timeout);
 }
 
 #[test]
 #[ignore = "needs node"]
 fn node() {
-    gives_both_verdicts("javascript", "check.js", "node");
+    let after_timeout = r#"
+setImmediate(async () => {
+  history.length = 0;
+  const call = client();
+  await call("write", "x", 1, () => null);
+  await call("write", "y", 2, () => Promise.reject());
+  await call("read", "x", null, () => null);
+  console.log(check(history, "causal").verdict);
+});
+"#;
+    gives_both_verdicts("javascript", "check.js", "node", after_timeout);
 }
 
 /// Runs the tests of a folder with this program.
