@@ -171,3 +171,16 @@ fn a_package_without_our_licences_is_not_released() {
     let log = job.shell(r#""$ROOT/.ci/pack" seal "$PWD/release""#).unwrap_err();
     assert!(log.contains("a.tgz lacks LICENSE-MIT"), "{log}");
 }
+
+#[test]
+#[ignore = "needs bash, curl, git"]
+fn the_archive_has_every_file_that_its_manual_links_to() {
+    let job = Job::after("tar -xzf release/*.tar.gz");
+    let links =
+        job.shell("grep -roE --include='*.md' ']\\([^)#:]+[)#]' tribunal-*/README.md tribunal-*/docs");
+
+    for line in links.expect("the manual has links").lines() {
+        let (page, link) = line.trim_end_matches([')', '#']).split_once(":](").expect("a page and a link");
+        assert!(job.folder.path().join(page).with_file_name(link).exists(), "{page} links to {link}");
+    }
+}
