@@ -1,7 +1,7 @@
 //! Calls that a test harness has saved. `add` compiles this file against a release, which writes them; today's library must read the
 //! same calls from those files.
 //!
-//! So this file keeps to the API of the oldest release, and `later_calls.rs` and `typed_calls.rs` have the rest.
+//! So this file keeps to the API of the oldest release, and the other `*_calls.rs` have the rest.
 
 use serde::{Deserialize, Serialize};
 use std::path::Path;

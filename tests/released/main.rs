@@ -7,9 +7,12 @@
 mod adapters;
 mod calls;
 mod checks;
+mod fields;
 mod flags;
 mod forged;
 mod later_calls;
+mod later_checks;
+mod named_calls;
 mod runs;
 mod typed_calls;
 
@@ -23,7 +26,7 @@ use tribunal::{Calls, Model, Trial, assert_consistent};
 fn releases() -> Vec<PathBuf> {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/stored");
     let folders: Vec<PathBuf> = fs::read_dir(stored).unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert!(folders.len() >= 6, "the releases were found");
+    assert!(folders.len() >= 7, "the releases were found");
     folders
 }
 
@@ -49,12 +52,17 @@ fn saved_calls_open_whole() {
         if folder.join("queue.jsonl").exists() {
             typed_calls::hold(Files::Read(&folder));
         }
+        if folder.join("sessions.jsonl").exists() {
+            named_calls::hold(Files::Read(&folder));
+        }
     }
 }
 
 #[test]
 fn a_program_that_uses_check_gets_the_same_answers() {
-    checks::hold(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/inputs"));
+    let inputs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/inputs");
+    checks::hold(&inputs);
+    later_checks::hold(&inputs);
 }
 
 #[test]

@@ -1,11 +1,12 @@
-//! Repeats the runs of each release, and compares exit codes, verdicts and verifications. Wording may change.
+//! Repeats the runs of each release, and compares exit codes, verdicts, verifications and selected fields. Wording may change.
 
-use crate::{releases, tribunal};
+use crate::{fields, releases, tribunal};
 use rayon::prelude::*;
 use serde::Deserialize;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
+use std::process::Output;
 
 /// A line of `runs.jsonl`.
 #[derive(Deserialize)]
@@ -13,9 +14,20 @@ struct Run {
     folder: String,
     arguments: Vec<String>,
     exit: i32,
-    /// For each result, its verification if it has one, or else its verdict.
-    found: Vec<String>,
+    #[serde(flatten)]
+    expected: Expected,
     resumes: Option<Checkpoint>,
+}
+
+/// What the release printed.
+#[derive(Deserialize)]
+enum Expected {
+    /// For each result, its verification if it has one, or else its verdict.
+    #[serde(rename = "found")]
+    Verdicts(Vec<String>),
+    /// Some fields of some records, such as counts of anomalies or the guarantees of a quorum.
+    #[serde(rename = "fields")]
+    Fields(Vec<Value>),
 }
 
 #[derive(Deserialize)]
@@ -28,19 +40,50 @@ impl Run {
     /// How today's run differs.
     fn differences(&self, release: &Path, corrected: &[&str]) -> Vec<String> {
         let ran = tribunal(&release.join(&self.folder), &self.arguments);
+        match &self.expected {
+            Expected::Verdicts(verdicts) => self.changed_verdicts(&ran, verdicts, corrected),
+            Expected::Fields(records) => self.changed_fields(&ran, records, corrected),
+        }
+    }
+
+    fn changed_fields(&self, ran: &Output, records: &[Value], corrected: &[&str]) -> Vec<String> {
+        let printed = fields::records(&String::from_utf8_lossy(&ran.stdout));
+
+        let mut differences = Vec::new();
+        let mut is_better = false;
+        for before in records {
+            let changes = fields::changes_among("", before, &printed);
+
+            // The report of a quorum does not name its file, which is the last argument.
+            let input = before["history"].as_str().unwrap_or(self.arguments.last().unwrap());
+            if corrected.contains(&input) {
+                is_better |= !changes.is_empty();
+            } else {
+                differences.extend(changes.iter().map(|change| format!("{input}: {change}")));
+            }
+        }
+
+        if ran.status.code() != Some(self.exit) && !is_better {
+            let errors = String::from_utf8_lossy(&ran.stderr);
+            differences.push(format!("{}, not {}: {errors}", ran.status, self.exit));
+        }
+        differences
+    }
+
+    fn changed_verdicts(&self, ran: &Output, verdicts: &[String], corrected: &[&str]) -> Vec<String> {
         let printed = String::from_utf8_lossy(&ran.stdout);
         let lines = printed.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
         let results: Vec<Value> = lines.filter(|line| line.get("history").is_some()).collect();
         let errors = String::from_utf8_lossy(&ran.stderr);
 
         let mut differences = Vec::new();
-        if results.len() != self.found.len() {
-            differences.push(format!("{} results, not {}: {errors}", results.len(), self.found.len()));
+        if results.len() != verdicts.len() {
+            differences.push(format!("{} results, not {}: {errors}", results.len(), verdicts.len()));
         }
 
         // A wrong result may be corrected, and the verifier may learn to confirm more. Both change the exit code too.
         let mut is_better = false;
-        for (result, before) in results.iter().zip(&self.found) {
+        for (result, before) in results.iter().zip(verdicts) {
             let now = result.get("verification").unwrap_or(&result["verdict"]);
             if now == before {
                 continue;

@@ -7,3 +7,4 @@ include!("../../../tests/released/api/src/prelude.rs");
 include!("releases/605c2d87.rs");
 include!("releases/b1e34d2d.rs");
 include!("releases/68887dfc.rs");
+include!("releases/40b8b5e0.rs");

@@ -5,9 +5,11 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import anomalies
 import api
 import driven
 import mapped
+import quorums
 from program import Program
 from release import ROOT, Release
 from stored import INPUTS, Store
@@ -19,6 +21,13 @@ HARNESS = {
     "calls": "src/lib.rs",
     "later_calls": "src/spec/transactions.rs",
     "typed_calls": "src/spec/containers.rs",
+    "named_calls": "src/harness/log.rs",
+}
+
+# The same for the modules that assert what the library answers.
+PROGRAMS = {
+    "checks": "src/checking.rs",
+    "later_checks": "src/harness/log.rs",
 }
 
 
@@ -55,6 +64,15 @@ def save_calls(release: Release, folder: Path) -> None:
     run_program(release, modules, called, folder)
 
 
+def confirm_answers(release: Release) -> None:
+    """Runs the test's assertions against the release, because the test may only expect what the release did."""
+    modules = [module for module, needed in PROGRAMS.items() if (release.source / needed).exists()]
+    called = "".join(f'{module}::hold(".".as_ref());' for module in modules)
+
+    if modules:
+        run_program(release, modules, called, INPUTS)
+
+
 def store(release: Release) -> None:
     """Writes the release's folder in `stored`."""
     folder = RELEASED / "stored" / release.name
@@ -62,9 +80,7 @@ def store(release: Release) -> None:
     folder.mkdir(parents=True)
 
     save_calls(release, folder / "calls")
-    if (release.source / "src" / "checking.rs").exists():
-        # The test may only expect of `Check` what the release did.
-        run_program(release, ["checks"], 'checks::hold(".".as_ref());', INPUTS)
+    confirm_answers(release)
 
     files = Store(release.program, release.source, folder)
     files.write()
@@ -73,6 +89,9 @@ def store(release: Release) -> None:
     if files.program.has("check", "--join"):
         files.joined()
         files.rare_certificates()
+    if files.program.has("check", "--at-most"):
+        anomalies.write(files)
+        quorums.write(files)
     if "run" in files.program.commands():
         driven.write(files)
     files.save_runs()

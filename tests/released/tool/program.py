@@ -24,7 +24,7 @@ SAMPLES = [
     "register",
 ]
 SAMPLES += ["linearizable", "monitor", "raft", "majority", "max_load=1", "exponential:1", "dot=graph.dot"]
-SAMPLES += ["mapping.toml", "report.html"]
+SAMPLES += ["mapping.toml", "report.html", "stale=1%"]
 
 
 def listed(text: str) -> list[str]:

@@ -53,11 +53,16 @@ class Workspace:
         """Rustdoc's JSON of a package. `cargo doc` would compile every dependency a second time."""
         library = self.library(package["id"])
         name = library["target"]["name"]
-        command = ["rustdoc", library["target"]["src_path"], "--crate-name", name, "--crate-type", "lib"]
+        command = ["rustdoc", library["target"]["src_path"], "--crate-name", name]
         command += ["--edition", package["edition"], "--cap-lints", "allow", *self.externs(package["id"])]
         command += ["-Zunstable-options", "--output-format", "json", "-o", str(self.target / "json")]
         for feature in library["features"]:
             command += ["--cfg", f'feature="{feature}"']
+
+        if library["target"]["kind"] == ["proc-macro"]:
+            command += ["--crate-type", "proc-macro", "--extern", "proc_macro"]
+        else:
+            command += ["--crate-type", "lib"]
 
         environment = {
             "RUSTC_BOOTSTRAP": "1",

@@ -1,13 +1,14 @@
 """Lets a release write the files that its users have stored, and records how it ran on them.
 
 `runs.jsonl` has a line for each run: the arguments, the exit code, and the verdicts or verifications that it printed.
+A run that measures something has selected `fields` of its output in place of the verdicts.
 """
 
 import json
 import re
 import shutil
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -68,6 +69,11 @@ def corrected(release: str) -> set[str]:
     return {row[1] for row in rows if row[:1] == [release]}
 
 
+def select(record: Json, *names: str) -> Json:
+    """Those of the named fields that an object has."""
+    return {name: record[name] for name in names if name in record}
+
+
 class Store:
     """The folder of a release's files."""
 
@@ -110,6 +116,17 @@ class Store:
             return
         self.runs.append(
             {"folder": folder, "arguments": arguments, "exit": ran.returncode, "found": found, **more}
+        )
+
+    def record_fields(self, *arguments: str, folder: str, fields: Callable[[str], list[Json]]) -> None:
+        """Runs the program, and notes its exit code and the fields that a function selects from its output."""
+        ran = Program(self.program.path, self.folder / folder).run(*arguments)
+        assert ran.stdout, f"{' '.join(arguments)}: {ran.stderr}"
+
+        selected = fields(ran.stdout)
+        assert selected, f"{' '.join(arguments)} printed nothing to compare"
+        self.runs.append(
+            {"folder": folder, "arguments": arguments, "exit": ran.returncode, "fields": selected}
         )
 
     def check(self, model: str, histories: list[str]) -> list[Result]:

@@ -27,3 +27,4 @@ include!("releases/3a1aac3f.rs");
 include!("releases/ade89551.rs");
 include!("releases/b1e34d2d.rs");
 include!("releases/68887dfc.rs");
+include!("releases/40b8b5e0.rs");
