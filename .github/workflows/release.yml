@@ -25,6 +25,10 @@ jobs:
             echo "::error::The tag of this commit must be v$version"
             exit 1
           fi
+          if [ "$GITHUB_EVENT_NAME" = push ] && grep -q '^## Unreleased' CHANGELOG.md; then
+            echo "::error::CHANGELOG.md has changes without a version"
+            exit 1
+          fi
 
   build:
     needs: version

@@ -21,6 +21,10 @@ use tribunal_report::{Explanation, Mistake, Note, who};
 /// Clocks that differ show anywhere in a history, so this many operations beside a counterexample are examined for them.
 const SAMPLE: usize = 1 << 13;
 
+/// The advice for an update that may have taken effect twice. Without its exception, it would hide a store's failure to deduplicate.
+const IF_RETRIED: &str = "if the client library retries, record each attempt, unless the store promises to apply a request once: \
+                          then the attempts are one operation, and a second effect is a bug";
+
 /// The trace of a mistake.
 #[derive(Debug)]
 struct Sign {

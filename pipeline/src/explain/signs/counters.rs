@@ -1,6 +1,6 @@
 //! Signs in sums: a counter that is higher than all its increments could have made it.
 
-use super::{Mistake, Signs, place};
+use super::{IF_RETRIED, Mistake, Signs, place};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, KeyId, OpId, Outcome, Value};
@@ -34,7 +34,7 @@ pub(super) fn find(history: &History, operations: &[OpId], signs: &mut Signs) {
             };
             if sum > most + bound.failed {
                 signs.add(Mistake::Retry, || {
-                    format!("{}; this happens if the client library retries, if timeouts are left out, or if data is left from an earlier run", seen())
+                    format!("{}; this happens if timeouts are left out, or if data is left from an earlier run; {IF_RETRIED}", seen())
                 });
             } else if sum > most {
                 signs.add(Mistake::FailedTookEffect, || {

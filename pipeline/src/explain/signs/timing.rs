@@ -1,6 +1,6 @@
 //! Signs in how long things took: a lock that was held until it may have expired, an operation that was slow enough to be sent again.
 
-use super::{Mistake, Signs, place};
+use super::{IF_RETRIED, Mistake, Signs, place};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Function, History, OpId, Outcome};
@@ -91,7 +91,7 @@ fn slow_change(history: &History, operations: &[OpId], usual: i64, signs: &mut S
     if let Some(op) = history.ops().find(is_slow) {
         signs.add(Mistake::Retry, || {
             let (slow, times) = (place(history, op), duration(history, op) / usual);
-            format!("{slow} took {times} times as long as usual, and no outcome is unknown; if the client library retries after a timeout, turn that off")
+            format!("{slow} took {times} times as long as usual, and no outcome is unknown; {IF_RETRIED}")
         });
     }
 }

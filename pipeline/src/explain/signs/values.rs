@@ -1,6 +1,6 @@
 //! Signs in where a returned value came from: only a failed write, a write in another form, a later write, or none.
 
-use super::{Mistake, Signs, place};
+use super::{IF_RETRIED, Mistake, Signs, place};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, NEVER, OpId, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
@@ -317,9 +317,7 @@ impl<'h> Index<'h> {
 
     fn twice(&self, op: OpId, value: &Datum, writer: OpId) -> String {
         let (reader, writer, value) = (place(self.history, op), place(self.history, writer), shown(value));
-        format!(
-            "{reader} found {value} more often than it was written, by {writer}; if the client library retries, turn that off"
-        )
+        format!("{reader} found {value} more often than it was written, by {writer}; {IF_RETRIED}")
     }
 }
 
