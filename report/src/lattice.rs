@@ -88,8 +88,10 @@ fn names(line: &[char]) -> Vec<(usize, usize, Model)> {
     let mut at = 0;
     while at < line.len() {
         let end = at + line[at..].iter().take_while(|&&c| in_name(c)).count();
-        let name: String = line[at..end].iter().collect();
-        found.extend(Model::from_name(&name).map(|model| (at, end, model)));
+        if end > at {
+            let name: String = line[at..end].iter().collect();
+            found.extend(Model::from_name(&name).map(|model| (at, end, model)));
+        }
         at = end.max(at + 1);
     }
     found
