@@ -8,7 +8,7 @@ fn corpus(args: &[&str]) -> (i32, String) {
 }
 
 #[test]
-#[ignore = "slow: tests/library checks the same histories in the first tier"]
+#[ignore = "slow: tests/quick checks the same histories in the first tier"]
 fn every_verdict_is_as_expected() {
     let (code, text) = corpus(&[]);
     assert_eq!(code, 0, "{text}");

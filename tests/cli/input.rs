@@ -1,10 +1,7 @@
 //! How the program reads files.
 
-mod bad_input;
 mod coarse_clocks;
 mod files;
-mod folders;
-mod mapping;
+mod process;
 mod protocols;
-mod signs;
 mod text;

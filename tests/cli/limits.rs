@@ -4,7 +4,7 @@ mod explanations;
 #[cfg(unix)]
 mod signals;
 
-use crate::support::{folder, run_in, slow, timeless};
+use crate::support::{VIOLATED, folder, run_in, slow, timeless};
 use rayon::prelude::*;
 use tribunal::{Function, Model, SpecKind};
 use tribunal_tiers::by_tier;
@@ -208,4 +208,17 @@ fn addresses_that_are_used_up_are_no_abort() {
         String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
     assert!(output.status.code().is_some_and(|code| code <= 3), "{:?} {told}", output.status);
     assert_eq!(told.matches("\"verdict\"").count(), 2, "{told}");
+}
+
+#[test]
+fn a_bound_does_not_pass_without_memory_to_measure_it() {
+    let folder = folder(&[("stale", VIOLATED)]);
+
+    for command in ["check -m sequential", "profile"] {
+        let command = format!("{command} --at-most stale=9 stale --memory 1 --unknown warn");
+        let ran = run_in(folder.path(), &Vec::from_iter(command.split(' ')));
+
+        let said = Vec::from_iter(ran.out.split_whitespace().chain(ran.err.split_whitespace())).join(" ");
+        assert!(ran.code == 2 && said.contains("cannot be measured"), "{command}: {said}");
+    }
 }

@@ -9,6 +9,8 @@ mod corpus;
 mod diagrams;
 mod exits;
 mod extremes;
+#[path = "../quick/tests/fixtures.rs"]
+mod fixtures;
 mod forms;
 mod generate;
 mod html;
@@ -21,16 +23,15 @@ mod monitor;
 mod outputs;
 mod own_types;
 mod passes;
-mod pipeline;
 mod profile;
 mod quorum;
 mod readme;
 mod recovery;
 mod reports;
+#[path = "../quick/tests/schema.rs"]
 mod schema;
 mod scripts;
 mod sentences;
-mod sessions;
 mod shards;
 mod show;
 mod shrink;

@@ -1,6 +1,6 @@
 //! `tribunal profile`: every model's verdict on a history.
 
-pub(crate) mod matrix;
+mod matrix;
 #[cfg(unix)]
 mod standby;
 

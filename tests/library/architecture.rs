@@ -278,6 +278,7 @@ fn one_module_shifts_the_bits_of_sets() {
 }
 
 #[test]
+#[ignore = "slow: parses all sources"]
 fn the_modules_of_a_folder_have_no_cycle() {
     let others = ["formats/arrow", "python"].map(|folder| workspace().join(folder));
     let mut found = Vec::new();

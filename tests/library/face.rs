@@ -138,7 +138,7 @@ fn oldest() -> String {
 }
 
 /// Nothing that is built asks for a later compiler than the manifest does. (That our own code does not is for clippy's
-/// `incompatible_msrv`, and the test below.)
+/// `incompatible_msrv`, and `.ci/run all oldest`.)
 #[test]
 fn no_dependency_needs_a_later_compiler() {
     let compiler = Command::new("rustc").arg("-vV").output().expect("rustc").stdout;
@@ -163,22 +163,4 @@ fn no_dependency_needs_a_later_compiler() {
         .map(|(name, version)| format!("{name} needs {version}"))
         .collect();
     assert!(packages.len() > 50 && later.is_empty(), "{later:?}");
-}
-
-/// `rustup toolchain install` of the version in the manifest makes this worth running.
-#[test]
-#[ignore = "manual: builds with the oldest compiler"]
-fn the_oldest_compiler_builds_it() {
-    let toolchain = format!("+{}", oldest());
-    let target = Path::new(env!("CARGO_TARGET_TMPDIR")).join("oldest");
-    for features in ["--no-default-features", "--all-features"] {
-        let out = Command::new("cargo")
-            .current_dir(root())
-            .env_remove("RUSTUP_TOOLCHAIN")
-            .env("CARGO_TARGET_DIR", &target)
-            .args([&toolchain, "check", "--offline", "--locked", "-p", "tribunal", features])
-            .output()
-            .expect("cargo");
-        assert!(out.status.success(), "{features}: {}", String::from_utf8_lossy(&out.stderr));
-    }
 }

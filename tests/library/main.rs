@@ -12,7 +12,6 @@ mod face;
 #[cfg(feature = "cli")]
 mod footprints;
 mod harness;
-mod litmus;
 // Only the executable for musl has this module. Here its test runs against glibc.
 #[cfg(all(target_arch = "x86_64", target_env = "gnu", unix))]
 #[path = "../../src/memmove.rs"]

@@ -36,13 +36,22 @@ impl Project {
     }
 
     /// Adds a crate that plain `cargo test` leaves out.
-    fn add_member(&self, manifest: &str, tests: &str) {
+    fn add_member(&self, tests: &str) {
         let (root, member) = (self.0.path(), self.0.path().join("other"));
         fs::write(root.join("Cargo.toml"), format!("{PACKAGE}[workspace]\nmembers = ['other']\n")).unwrap();
 
         fs::create_dir_all(&member).unwrap();
-        fs::write(member.join("Cargo.toml"), manifest).unwrap();
+        fs::write(member.join("Cargo.toml"), PACKAGE.replace("small", "other")).unwrap();
         fs::write(member.join("lib.rs"), tests).unwrap();
+    }
+
+    /// Adds a test executable that plain `cargo test` does not build.
+    fn add_executable(&self, tests: &str) {
+        let manifest = self.0.path().join("Cargo.toml");
+        let target = "[[test]]\nname = 'extra'\npath = 'extra.rs'\ntest = false\n";
+
+        fs::write(&manifest, fs::read_to_string(&manifest).unwrap() + target).unwrap();
+        fs::write(self.0.path().join("extra.rs"), tests).unwrap();
     }
 
     /// Returns whether `tests/all` succeeded, and what it printed.
@@ -109,24 +118,27 @@ fn a_failed_test_or_an_unknown_reason_fails_the_run() {
 #[ignore = "needs python3"]
 fn the_second_tier_is_what_cargo_test_leaves_out() {
     let project = Project::new(
-        r#"//! ```
-           //! panic!()
-           //! ```
-           #[test] fn first() { panic!() }
+        r#"#[test] fn first() { panic!() }
            #[test] #[ignore = "slow: waits"] fn second() {}"#,
     );
+    project.add_member("//! ```\n//! assert!(true);\n//! ```\n#[test] fn elsewhere() {}");
+    project.add_executable("#[test] fn unbuilt() {}");
 
-    let manifest = "[package]\nname = 'other'\nedition = '2024'\n[lib]\npath = 'lib.rs'\n";
-    project.add_member(manifest, "#[test] fn elsewhere() {}");
     let (succeeded, text) = project.run(&["--second-tier"], &[]);
-    assert!(!succeeded && text.contains("other: its doctests would not run"), "{text}");
+    assert!(succeeded, "{text}");
+    for test in ["second", "elsewhere", "unbuilt", "other/lib.rs - (line 1)"] {
+        assert_eq!(text.matches(&format!("test {test} ... ok")).count(), 1, "{test}: {text}");
+    }
+}
 
-    project.add_member(&format!("{manifest}doctest = false\n"), "#[test] fn elsewhere() {}");
-    let (succeeded, text) = project.run(&["--second-tier"], &[]);
-    assert!(
-        succeeded && text.contains("test second ... ok") && text.contains("test elsewhere ... ok"),
-        "{text}"
-    );
+#[test]
+#[ignore = "needs python3"]
+fn a_failure_in_an_executable_of_the_second_tier_fails_the_run() {
+    let project = Project::new("");
+    project.add_executable("#[test] fn unbuilt() { panic!() }");
+
+    let (succeeded, text) = project.run(&[], &[]);
+    assert!(!succeeded && text.contains("1 failed"), "{text}");
 }
 
 /// The crates that Cargo builds for the tests of a selection, each with its features.
@@ -149,4 +161,15 @@ fn both_tiers_share_one_build() {
 
     let built_twice: Vec<&String> = first.difference(&second).collect();
     assert!(built_twice.is_empty(), "add their other features in tests/tiers/Cargo.toml: {built_twice:?}");
+}
+
+#[test]
+fn the_quick_tests_use_the_engine_and_the_readers_of_the_first_verdict() {
+    let verdict =
+        built_for(&["--package=tribunal", "--no-default-features", "--features=verdict", "--edges=no-dev"]);
+    let quick = built_for(&["--package=tribunal-quick"]);
+
+    // These gain the other commands and their reports.
+    let changed: Vec<&str> = verdict.difference(&quick).filter_map(|line| line.split(' ').next()).collect();
+    assert_eq!(changed, ["tribunal", "tribunal-cli", "tribunal-report"]);
 }

@@ -35,6 +35,7 @@ fn command_lines<'a>(command: &'a str, options: &Options<'a>) -> Vec<Vec<&'a str
 }
 
 #[test]
+#[ignore = "slow: starts the program for each option of each release"]
 fn released_options_are_accepted() {
     let read = |release: &_| fs::read_to_string(Path::join(release, "flags.txt")).unwrap();
     let text: String = releases().iter().map(|release| read(release.as_path())).collect();

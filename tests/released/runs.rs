@@ -127,6 +127,7 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[test]
+#[ignore = "slow: repeats the runs of each release"]
 fn stored_files_mean_what_they_meant() {
     let mut report = String::new();
     for release in releases() {

@@ -18,7 +18,7 @@ mod partitions;
 mod protocol;
 mod safety;
 mod scenarios;
-#[path = "../cli/schema.rs"]
+#[path = "../quick/tests/schema.rs"]
 mod schema;
 mod scripts;
 mod serial;

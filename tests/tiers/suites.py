@@ -20,20 +20,49 @@ NEEDS = {
     "web": ["rustup", "npm", "chromium"],
 }
 
+# The options of Cargo that select targets.
+TARGET_OPTIONS = ["--lib", "--bin", "--bins", "--test", "--tests", "--doc", "--all-targets"]
 
-def packages_of_first_tier(arguments: list[str]) -> list[str]:
-    """The packages that plain `cargo test` tests. Only they may have doctests, which the second tier leaves out."""
+
+def cargo_test(log: Path, tested: list[str], arguments: list[str]) -> list[str]:
+    """A command that tests the workspace. Of the packages in `tested`, it runs only ignored tests and doctests."""
+    runner = [sys.executable, "-B", str(HERE / "executable.py"), str(log), ",".join(tested)]
+    config = f'target."cfg(all())".runner={json.dumps(runner, ensure_ascii=False)}'
+    return [
+        "cargo",
+        "test",
+        "--workspace",
+        "--all-features",
+        "--no-fail-fast",
+        "--config",
+        config,
+        *arguments,
+    ]
+
+
+def rust_commands(arguments: list[str], is_second_tier: bool, log: Path) -> list[list[str]]:
+    """The commands that run the Rust tests."""
+    if any(word.partition("=")[0] in TARGET_OPTIONS for word in arguments):
+        return [cargo_test(log, [], arguments)]
+
     manifest = [word for word in arguments if word.startswith("--manifest-path=")]
     command = ["cargo", "metadata", "--no-deps", "--format-version=1", *manifest]
     metadata = json.loads(subprocess.check_output(command))
 
-    names = []
+    tested, left_out = [], []
     for package in metadata["packages"]:
-        if package["id"] in metadata["workspace_default_members"]:
-            names.append(package["name"])
-        elif any(target["doctest"] for target in package["targets"]):
-            sys.exit(f"{package['name']}: its doctests would not run; set `doctest = false`")
-    return names
+        if is_second_tier and package["id"] in metadata["workspace_default_members"]:
+            tested.append(package["name"])
+
+        # Cargo builds an executable with `test = false` only if it is named.
+        for target in package["targets"]:
+            if target["kind"] == ["test"] and not target["test"]:
+                left_out.append(f"--test={target['name']}")
+
+    found = [cargo_test(log, tested, arguments)]
+    if left_out:
+        found.append(cargo_test(log, [], [*left_out, *arguments]))
+    return found
 
 
 def commands(suite: str, options: argparse.Namespace, log: Path) -> list[list[str]]:
@@ -51,20 +80,27 @@ def commands(suite: str, options: argparse.Namespace, log: Path) -> list[list[st
             ["env", f"TRIBUNAL={program}", "npm", "test", "--prefix", "web", *arguments],
         ]
 
-    tested = packages_of_first_tier(arguments) if options.second_tier else []
-    targets = ["--tests"] if options.second_tier else []
+    return rust_commands(arguments, options.second_tier, log)
 
-    runner = [sys.executable, "-B", str(HERE / "executable.py"), str(log), ",".join(tested)]
-    config = f'target."cfg(all())".runner={json.dumps(runner, ensure_ascii=False)}'
-    everything = ["--workspace", "--all-features", "--no-fail-fast"]
-    return [["cargo", "test", *everything, *targets, "--config", config, *arguments]]
+
+def passes(suite: str, options: argparse.Namespace, log: Path) -> bool:
+    """Runs a suite. Only the commands for Rust are independent, so only they go on after a failure."""
+    has_passed = True
+    for command in commands(suite, options, log):
+        if has_passed or suite == "rust":
+            has_passed &= subprocess.call(command) == 0
+    return has_passed
 
 
 def parse_arguments() -> argparse.Namespace:
     """Reads the command line."""
     parser = argparse.ArgumentParser(prog="tests/all", description=__doc__)
     parser.add_argument("--strict", action="store_true", help="fail if a prerequisite is not installed")
-    parser.add_argument("--second-tier", action="store_true", help="leave out what `cargo test` runs")
+    parser.add_argument(
+        "--second-tier",
+        action="store_true",
+        help="leave out what `cargo test` runs, except doctests and named targets",
+    )
     parser.add_argument("suite", nargs="?", choices=NEEDS, help="run only this suite")
     parser.add_argument(
         "arguments", nargs=argparse.REMAINDER, help="passed to cargo test, pytest or npm test"
@@ -90,7 +126,7 @@ def main() -> int:
         for suite in [options.suite] if options.suite else NEEDS:
             if obstacle := first_obstacle(NEEDS[suite]):
                 not_run.add(log, f"the {suite} suite", obstacle)
-            elif any(subprocess.call(command) != 0 for command in commands(suite, options, log)):
+            elif not passes(suite, options, log):
                 failures.append(f"the {suite} suite")
         ignored = not_run.read(log)
 

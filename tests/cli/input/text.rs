@@ -100,3 +100,13 @@ fn a_pipe_gets_no_colours() {
     let piped = run_in(folder.path(), &["check", "bad.jsonl"]);
     assert!(!piped.out.contains('\u{1b}'));
 }
+
+#[test]
+fn inspect_shows_each_field_and_function() {
+    let history = "client,op,val,status,rack,t_start,t_end\n0,SET,1,200,r1,1,5\n1,SET,2,503,r1,2,6\n2,GET,1,200,r2,4,8\n";
+    let folder = folder(&[("run", history)]);
+
+    let ran = run_in(folder.path(), &["inspect", "run"]);
+    assert_eq!(ran.code, 0, "{}", ran.err);
+    holds("inspect.txt", &(ran.out + &run_in(folder.path(), &["inspect", "--format", "toml", "run"]).out));
+}

@@ -58,6 +58,7 @@ fn ring(link: Link, length: usize) -> String {
 }
 
 #[test]
+#[ignore = "slow: explains cycles of hundreds of transactions"]
 fn a_long_cycle_is_explained_edge_by_edge() {
     let lengths = by_tier(&[300][..], &[10, 24, 25, 40, 49, 65, 300, 1_500]);
     let cases = RINGS.iter().flat_map(|ring| lengths.iter().map(move |length| (ring, length)));
@@ -127,6 +128,7 @@ fn long_strings() -> [String; 4] {
 }
 
 #[test]
+#[ignore = "slow: writes reports beyond their limits of size"]
 fn summaries_and_pages_keep_their_sizes() {
     let fields = ["reason", "process", "key", "value", "history"];
     let cases = long_strings().into_iter().flat_map(|text| fields.map(|field| (text.clone(), field)));

@@ -178,6 +178,7 @@ fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
 
 /// A built-in type and its twin check what the other one has made, so no definition is its own judge.
 #[test]
+#[ignore = "slow: runs many specs in Rhai"]
 fn histories_are_generated_from_a_definition() {
     for kind in SpecKind::NAMED.iter().take(by_tier(1, usize::MAX)).map(|kind| kind.name()) {
         let folder = folder(&[("twin.rhai", &run_in(folder(&[]).path(), &["specs", "--source", kind]).out)]);

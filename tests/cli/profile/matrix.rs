@@ -1,37 +1,14 @@
 //! The matrix of several histories, in each format, against their results in JSON.
 
 use super::FILES;
-use crate::support::{NO_TIME, VIOLATED, folder, holds, objects, run_in, slow};
-use regex_lite::Regex;
+use crate::support::{NO_TIME, VIOLATED, captures, csv_rows, folder, holds, objects, run_in, slow};
 use serde_json::Value;
-use std::collections::BTreeMap;
 use tribunal_tiers::by_tier;
 
 const CORE: [&str; 7] =
     ["linearizable", "sequential", "causal", "fifo", "release", "entry", "client-centric"];
 const KINDS: [&str; 6] =
     ["stale", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "causal"];
-
-/// The first group of each match.
-fn captures(pattern: &str, text: &str) -> Vec<String> {
-    Regex::new(pattern).unwrap().captures_iter(text).map(|found| found[1].to_owned()).collect()
-}
-
-/// The rows of a CSV document, by column.
-pub(crate) fn csv_rows(text: &str) -> Vec<BTreeMap<String, String>> {
-    let unquoted = |cell: String| match cell.strip_prefix('"') {
-        Some(rest) => rest[..rest.len() - 1].replace("\"\"", "\""),
-        None => cell,
-    };
-    let mut lines = text.lines().map(|line| captures(r#"((?:"[^"]*")+|[^,"]*),"#, &format!("{line},")));
-    let heads = lines.next().unwrap();
-
-    let row = |cells: Vec<String>| {
-        assert_eq!(cells.len(), heads.len(), "{text}");
-        heads.iter().cloned().zip(cells.into_iter().map(unquoted)).collect()
-    };
-    lines.map(row).collect()
-}
 
 /// A verdict in CSV, and as a sign.
 fn spelled(result: &Value) -> (&str, &str) {

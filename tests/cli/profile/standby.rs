@@ -1,7 +1,6 @@
 //! The example of the guide to measuring, on a real PostgreSQL with a delayed standby.
 
-use super::matrix::csv_rows;
-use crate::support::{folder, objects, run_in};
+use crate::support::{csv_rows, folder, objects, run_in};
 use serde_json::Value;
 use std::process::Command;
 

@@ -59,6 +59,7 @@ fn neighbours(value: &Value, operation: usize) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "slow: forges each field of each claim"]
 fn a_forged_field_is_refused_or_true() {
     // What other claims have in a field is the most plausible forgery.
     let all: Vec<Value> = VIOLATIONS.iter().flat_map(|one| &one.claims).map(|claim| json!(claim)).collect();

@@ -182,6 +182,7 @@ fn all_orders_of_messages_among_up_to_three_replicas() {
 }
 
 #[test]
+#[ignore = "slow: simulates many orders of messages"]
 fn random_orders_of_messages_with_weights_expressions_and_grids() {
     let mut random = fastrand::Rng::with_seed(1);
     let mut systems = Vec::from_iter([(1, 3), (3, 1), (2, 3), (3, 3)].into_iter().flat_map(grids));

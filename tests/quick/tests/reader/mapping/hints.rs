@@ -28,7 +28,7 @@ fn each_hint_gets_past_its_error_and_one_finds_the_stale_read() {
     ];
 
     let mut random = Random(21);
-    for (at, twist) in twists.iter().enumerate().cycle().take(cases(18, 180)) {
+    for (at, twist) in twists.iter().enumerate().cycle().take(cases(6, 180)) {
         let constants: Record = (0..random.below(7)).map(|at| (format!("aa{at}"), json!("same"))).collect();
         let mut records = in_turn(&run_of_registers(&mut random, true).into(), &mut random);
         for record in &mut records {

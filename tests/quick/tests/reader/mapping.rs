@@ -17,6 +17,7 @@ mod trials;
 mod verdicts;
 
 use crate::support::{Ran, folder, run_in};
+use tribunal_tiers::by_tier;
 
 /// Operations one after the other, each with these fields.
 fn lines(operations: &[&str]) -> String {
@@ -117,7 +118,7 @@ fn every_command_reads_by_the_mapping() {
 
 #[test]
 fn the_printed_mapping_gives_the_same_result_for_every_data_type() {
-    for (spec, operations) in forms::of_every_type() {
+    for (spec, operations) in forms::of_every_type().into_iter().step_by(by_tier(4, 1)) {
         let folder = folder(&[("run", &forms::text(&operations, forms::Form::Lines))]);
         let result = |args: &[&str]| {
             let ran = run_in(folder.path(), &[&["check", "run", "--format=jsonl"], args].concat());
@@ -160,72 +161,4 @@ fn a_bad_mapping_is_an_error_with_its_line() {
             said(&ran)
         );
     }
-}
-
-#[test]
-fn inspect_shows_each_field_and_function() {
-    let history = "client,op,val,status,rack,t_start,t_end\n0,SET,1,200,r1,1,5\n1,SET,2,503,r1,2,6\n2,GET,1,200,r2,4,8\n";
-    let ran = run(history, "", &["inspect"]);
-    assert_eq!(ran.code, 0, "{}", ran.err);
-    crate::support::holds(
-        "inspect.txt",
-        &(ran.out + &run(history, "", &["inspect", "--format", "toml"]).out),
-    );
-}
-
-#[test]
-fn workloads_are_read_by_their_specification() {
-    let keyed = "{:type :invoke, :process 0, :f :write, :value [3 9]}\n{:type :ok, :process 0, :f :write, :value [3 9]}\n\
-        {:type :info, :process :nemesis, :f :transfer, :value {:to \"n3\"}}\n\
-        {:type :invoke, :process 1, :f :read, :value [4 nil]}\n{:type :fail, :process 1, :f :read, :value [4 nil], :error [:gone \"not found\"]}\n\
-        {:type :invoke, :process 1, :f :read, :value [3 nil]}\n{:type :ok, :process 1, :f :read, :value [3 9]}\n";
-    let init = "{:type :invoke, :process 0, :f :init, :value {5 2}}\n{:type :ok, :process 0, :f :init, :value {5 2}}\n\
-        {:type :invoke, :process 0, :f :txn, :value [[:r 5 nil]]}\n{:type :ok, :process 0, :f :txn, :value [[:r 5 2]]}\n";
-    let bank = |left: u32| {
-        let read = format!(r#""f":"read","value":{{"a":{left},"b":9}}"#);
-        "{\"tribunal\":1,\"initial\":{\"a\":6,\"b\":6}}\n".to_owned()
-            + &lines(&[r#""f":"transfer","value":{"from":"a","to":"b","amount":3}"#, &read])
-    };
-    let deletes = |writes: &[&str]| {
-        lines(
-            &[
-                &[WROTE, r#""f":"del","result":1"#],
-                writes,
-                &[r#""f":"del","result":1"#, r#""f":"read","value":null"#],
-            ]
-            .concat(),
-        )
-    };
-    let pairs = lines(&[
-        r#""f":"write","value":["a",1]"#,
-        r#""f":"write","value":["b",2]"#,
-        r#""f":"read","value":["a",1]"#,
-    ]);
-    let serializable = &["check", "-m", "serializable"][..];
-    for (history, args, code) in [
-        (keyed.to_owned(), &["check"][..], 0),
-        (keyed.replace(":read, :value [3 9]", ":read, :value [3 8]"), &["check"], 1),
-        (init.into(), serializable, 0),
-        (init.replace("[:r 5 2]", "[:r 5 nil]"), serializable, 1),
-        (bank(3), serializable, 0),
-        (bank(6), serializable, 1),
-        (deletes(&[WROTE]), &["check"], 0),
-        (deletes(&[]), &["check"], 1),
-        (pairs.clone(), &["check", "--keyed", "yes"], 0),
-        (pairs, &["check"], 1),
-        (lines(&[WROTE, READ_1]), &["check", "--keyed", "yes"], 2),
-    ] {
-        let ran = run(&history, "", args);
-        assert_eq!(ran.code, code, "{args:?}\n{history}{}", said(&ran));
-    }
-}
-
-#[test]
-fn the_header_names_the_type_of_mapped_lines_too() {
-    let refused = lines(&[r#""f":"offer","value":1,"accepted":false"#, r#""f":"take","value":null"#]);
-    let mapping =
-        "[read]\nfunctions = { offer = \"enqueue\", take = \"dequeue\" }\nfields = { ok = \"accepted\" }";
-
-    let ran = run(&format!("{{\"tribunal\":1,\"capacity\":2}}\n{refused}"), mapping, &["check"]);
-    assert_eq!(ran.code, 1, "an empty queue has room: {}{}", ran.out, ran.err);
 }

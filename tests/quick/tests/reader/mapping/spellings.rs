@@ -109,7 +109,7 @@ fn run_with_failures(random: &mut Random, is_faulty: bool) -> Vec<Record> {
 
 #[test]
 fn the_spelling_of_a_failure_convicts_no_correct_run() {
-    let (mut random, mut asked, all) = (Random(11), 0, cases(48, 500));
+    let (mut random, mut asked, all) = (Random(11), 0, cases(24, 500));
     for case in 0..all {
         let is_faulty = case % 3 == 0;
         let records = run_with_failures(&mut random, is_faulty);

@@ -1,7 +1,6 @@
 //! A report fails exactly if the exit code is not 0, and then says why.
 
-use crate::profile::matrix::csv_rows;
-use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, folder, run_in, slow};
+use crate::support::{CONSISTENT, NO_TIME, UNTIMED, VIOLATED, csv_rows, folder, run_in, slow};
 use serde_json::Value;
 use std::path::Path;
 

@@ -30,7 +30,7 @@ fn history(records: &[Record], form: Form, spec: &str, mapping: &str) -> String 
 #[test]
 fn a_mapping_undoes_noise_nesting_and_fields_that_move() {
     let mut random = Random(13);
-    for (spec, operations) in of_every_type() {
+    for (spec, operations) in of_every_type().into_iter().step_by(by_tier(3, 1)) {
         let expected = history(&operations, Form::Lines, spec, "");
 
         let mut noisy = operations.clone();

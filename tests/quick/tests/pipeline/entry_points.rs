@@ -7,10 +7,9 @@ use fastrand::Rng;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::Command;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::{Check, Model, Report};
-use tribunal_tiers::cases;
+use tribunal_tiers::{cases, is_full};
 
 /// One history and one way to check it.
 #[derive(Debug)]
@@ -70,8 +69,10 @@ fn all_entry_points_give_the_same_answer() {
 
             compare_commands(&case, &checked);
             compare_library(&case, &checked);
-            compare_bounds(&case);
-            assert_formats_agree(case.folder, &case.arguments("check -m"), checked.code, "");
+            if seed == 0 || is_full() {
+                compare_bounds(&case);
+                assert_formats_agree(case.folder, &case.arguments("check -m"), checked.code, "");
+            }
         }
     }
     assert_eq!(codes, BTreeSet::from([0, 1, 2, 4]));
@@ -167,9 +168,7 @@ fn compare_library(case: &Case<'_>, checked: &Ran) {
     );
 
     // Both take the locale and the width from this environment. The digits of a time decide where a line breaks.
-    let printed =
-        Command::new(env!("CARGO_BIN_EXE_tribunal")).args(case.arguments("check -m")).output().unwrap();
-    assert_eq!(words(&report.to_string()), words(&String::from_utf8(printed.stdout).unwrap()));
+    assert_eq!(words(&report.to_string()), words(&case.run("check -m").out));
 
     let of_bytes = first_result(&case.library().bytes(case.text));
     assert_eq!((meaning(&of_bytes), &of_bytes["notes"]), (meaning(expected), &expected["notes"]), "{case:?}");

@@ -1,6 +1,6 @@
 //! Input that is not a history gives a clear error with its place and exit code 2. The other inputs are still checked.
 
-use crate::support::{CONSISTENT, VIOLATED, folder, objects, run_in, tribunal};
+use crate::support::{CONSISTENT, VIOLATED, folder, objects, run_in};
 use serde_json::Value;
 
 /// A file, and what its error must say.
@@ -195,28 +195,6 @@ fn every_model_has_a_result_for_what_cannot_be_read() {
     assert_eq!(models, ["strict", "sequential"]);
     let ran = run_in(folder.path(), &["check", "-m", "strict,sequential", "junk.jsonl"]);
     assert_eq!(ran.out.matches("error:").count(), 1, "people are told once: {}", ran.out);
-}
-
-/// A line of more bytes than any history's: ignored, not kept.
-#[test]
-#[ignore = "manual: writes 1 GiB through a pipe"]
-fn a_line_of_a_gigabyte() {
-    let script = "(head -c 1073741824 /dev/zero | tr '\\0' x; echo; echo '{}') | \"$0\" check --memory 512MiB --input-format jsonl -";
-    let output = std::process::Command::new("sh")
-        .args(["-c", script, env!("CARGO_BIN_EXE_tribunal")])
-        .output()
-        .unwrap();
-    assert_eq!(output.status.code(), Some(2), "{}", String::from_utf8_lossy(&output.stdout));
-    assert!(String::from_utf8_lossy(&output.stdout).contains("-:1: error: "));
-}
-
-#[test]
-fn standard_input_is_read_like_a_file() {
-    let assert = tribunal(&["check", "-"]).write_stdin(VIOLATED).assert().code(1);
-    let out = String::from_utf8_lossy(&assert.get_output().stdout).into_owned();
-    assert!(out.starts_with("-: linearizable: VIOLATED"), "{out}");
-    tribunal(&["check", "-"]).write_stdin("").assert().code(4);
-    tribunal(&["check", "-"]).write_stdin("{").assert().code(2);
 }
 
 #[test]

@@ -4,6 +4,7 @@ use crate::support::{objects, run_in};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::sync::LazyLock;
 use tribunal::formats::columns::{self, Cell, Heading};
 use tribunal::formats::{Format, ReadOptions, Recording, read_bytes, returns_value};
 use tribunal_checker::history::History;
@@ -53,6 +54,11 @@ impl Random {
 
 /// A few operations of each data type, one after the other.
 pub(super) fn of_every_type() -> Vec<(&'static str, Vec<Record>)> {
+    static GENERATED: LazyLock<Vec<(&str, Vec<Record>)>> = LazyLock::new(generate_every_type);
+    GENERATED.clone()
+}
+
+fn generate_every_type() -> Vec<(&'static str, Vec<Record>)> {
     let generated = |kind: &SpecKind| {
         let args =
             ["generate", "--spec", kind.name(), "-n", "14", "-p", "3", "--fail", "0.1", "--info", "0.1"];

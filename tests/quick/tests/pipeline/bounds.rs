@@ -94,7 +94,6 @@ fn a_bound_passes_only_if_it_is_known_to_hold() {
         ("causal=0 untimed", 0, ""),
         ("causal=9 queue", 2, "no reads of registers"),
         ("causal=9 lanes --mapping overlap.toml", 2, "several calls in flight"),
-        ("stale=9 lagging --memory 1 --unknown warn", 2, "cannot be measured"),
         ("stale good", 2, "expected KIND=BOUND"),
         ("old=1 good", 2, "no kind of anomaly"),
         ("stale=0.5 good", 2, "a number of reads"),

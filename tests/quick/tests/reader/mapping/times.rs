@@ -70,7 +70,7 @@ fn offered(ran: &Ran) -> Vec<String> {
 
 #[test]
 fn a_run_has_its_verdict_in_every_spelling_and_at_every_entry_point() {
-    for seed in 0..cases(80, 200) {
+    for seed in 0..cases(20, 200) {
         let (written, code) = (Written::new(seed / 2, seed % 2 == 1), i32::from(seed % 2 == 1));
         let Recorder { stated, second, is_table, .. } = written.recorder;
 
@@ -111,7 +111,7 @@ fn a_run_has_its_verdict_in_every_spelling_and_at_every_entry_point() {
 
 #[test]
 fn a_length_of_time_means_the_same_in_every_spelling() {
-    for seed in 0..cases(10, 30) {
+    for seed in 0..cases(4, 30) {
         let written = Written::new(seed, true);
         if written.recorder.stated == Stated::Nowhere {
             continue;

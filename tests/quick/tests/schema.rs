@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 /// The compiler also validates the schema itself.
 static SCHEMA: LazyLock<(Schemas, SchemaIndex)> = LazyLock::new(|| {
-    let schema = serde_json::from_str(include_str!("../../docs/schema/result.schema.json")).unwrap();
+    let schema = serde_json::from_str(include_str!("../../../docs/schema/result.schema.json")).unwrap();
     let (mut compiler, mut schemas) = (Compiler::new(), Schemas::new());
     compiler.add_resource("urn:result", schema).unwrap();
 

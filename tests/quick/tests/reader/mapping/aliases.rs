@@ -68,16 +68,3 @@ fn an_alias_is_read_as_its_function() {
     }
     assert!(compared > 50, "{compared}");
 }
-
-#[test]
-fn an_addition_to_a_counter_keeps_its_sum() {
-    for (field, sum, code) in [("f", 2, 1), ("kind", 2, 1), ("kind", 4, 0)] {
-        let history = format!("process,{field},value,result,start,end\n1,add,2,2,0,1\n2,add,2,{sum},2,3\n");
-        let ran = run(&history, "", &["check", "--spec", "counter"]);
-        assert_eq!(ran.code, code, "{history}{}", said(&ran));
-
-        // A read of a number shows the data type too.
-        let ran = run(&format!("{history}1,read,,4,4,5\n"), "", &["check"]);
-        assert_eq!(ran.code, code, "{history}{}", said(&ran));
-    }
-}

@@ -157,15 +157,3 @@ fn a_rule_silences_only_what_it_explains() {
     assert_exit(0, &strict(taken), read(true));
     assert_exit(2, &strict(taken), read(false));
 }
-
-#[test]
-fn transactions_need_no_function() {
-    let operations =
-        "{\"process\":0,\"value\":[[\"w\",\"x\",1]]}\n{\"process\":1,\"value\":[[\"r\",\"x\",2]]}\n";
-    let table = "process,value\n0,\"[[\"\"w\"\",\"\"x\"\",1]]\"\n1,\"[[\"\"r\"\",\"\"x\"\",2]]\"\n";
-
-    for text in [operations, table] {
-        let ran = run_in(folder(&[("run", text)]).path(), &["check", "-m", "serializable", "run"]);
-        assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
-    }
-}

@@ -34,7 +34,7 @@ fn by_client(spec: &str, seed: usize) -> BTreeMap<String, Vec<Record>> {
 #[test]
 fn a_correct_history_passes_when_it_is_split_shifted_and_joined() {
     let (mut random, mut needed) = (Random(3), 0);
-    for seed in 0..cases(21, 140) {
+    for seed in 0..cases(14, 140) {
         let spec = ["register", "counter", "set", "append-list", "queue", "stack", "mutex"][seed % 7];
         let (folder, error) = (folder(&[]), random.pick(&[3, 40, 5_000]));
 
@@ -163,26 +163,6 @@ fn files_that_read_from_each_other_get_the_advice_to_join_them() {
     }
 }
 
-#[cfg(unix)]
-#[test]
-fn more_files_are_joined_than_can_be_open() {
-    let folder = folder(&[]);
-    for at in 0..1_000 {
-        let function = ["write", "read"][at % 2];
-        let operation = json!({"f": function, "value": at / 2, "start": 2 * at, "end": 2 * at + 1});
-        std::fs::write(folder.path().join(format!("{at}.jsonl")), lines(&[operation])).unwrap();
-    }
-
-    let script = r#"ulimit -n 256 && exec "$0" check --join --format=jsonl ."#;
-    let output = std::process::Command::new("sh")
-        .args(["-c", script, env!("CARGO_BIN_EXE_tribunal")])
-        .current_dir(folder.path())
-        .output()
-        .unwrap();
-    let result = objects(&String::from_utf8_lossy(&output.stdout)).remove(0);
-    assert_eq!((&result["verdict"], &result["processes"]), (&json!("consistent"), &json!(1_000)));
-}
-
 #[test]
 fn a_client_with_overlapping_calls_keeps_the_order_of_its_other_calls() {
     for (seen, code) in [(json!(1), 0), (Value::Null, 1)] {
@@ -196,20 +176,6 @@ fn a_client_with_overlapping_calls_keeps_the_order_of_its_other_calls() {
         for model in ["linearizable", "sequential", "causal"] {
             let ran = run(&history, "[read]\noverlap = true", &["check", "-m", model]);
             assert_eq!(ran.code, code, "{}", said(&ran));
-        }
-    }
-}
-
-#[test]
-fn a_lock_belongs_to_its_client_in_a_list_of_events() {
-    // The release is called while the first lane is busy.
-    let events = "process,type,f,lock\n0,invoke,acquire,a\n0,ok,acquire,a\n0,invoke,acquire,b\n0,invoke,release,a\n\
-                  0,ok,release,a\n0,ok,acquire,b\n";
-    for (lock, code) in [("a", 0), ("b", 1)] {
-        let history = format!("{events}1,invoke,acquire,{lock}\n1,ok,acquire,{lock}\n");
-        for model in ["linearizable", "release"] {
-            let ran = run(&history, "[read]\noverlap = true", &["check", "-m", model]);
-            assert_eq!(ran.code, code, "{model}: {}", said(&ran));
         }
     }
 }

@@ -1,0 +1,12 @@
+//! The tests of `cargo quick`. They run in process, from bytes to the report, with every command but `run`, `maelstrom` and `quorum`.
+//!
+//! A test that needs a real process, `--memory`, a snapshot or a spec in Rhai belongs in `tests/cli`.
+
+mod fixtures;
+mod litmus;
+mod oracle;
+mod pipeline;
+mod reader;
+mod schema;
+mod sessions;
+mod support;

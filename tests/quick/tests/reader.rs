@@ -1,0 +1,7 @@
+//! How records get their meaning, and what happens to input that has none.
+
+mod bad_input;
+mod cases;
+mod folders;
+mod mapping;
+mod signs;

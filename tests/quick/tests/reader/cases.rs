@@ -1,0 +1,141 @@
+//! The reader's cases as data. Each file in `tests/quick/cases` is a test, and each of its tables is a [`Case`].
+//!
+//! A case is checked as a file, as standard input and, if `Check` has its options, through the library.
+
+use crate::support::{folder, pipe_in, run_in};
+use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use tribunal::formats::Mapping;
+use tribunal::report::Note;
+use tribunal::{Check, Model, SpecKind};
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/cases");
+
+macro_rules! files {
+    ($($name:ident,)*) => {
+        const FILES: &[&str] = &[$(stringify!($name)),*];
+
+        $(#[test] fn $name() { assert_file(stringify!($name)) })*
+    };
+}
+
+files! {
+    a_lock_belongs_to_its_client_in_a_list_of_events,
+    a_pass_that_could_not_fail_is_no_pass,
+    a_retry_that_must_apply_once_is_one_operation,
+    a_vector_clock_may_be_a_list,
+    absent_results_of_other_data_types_are_questioned,
+    an_addition_to_a_counter_keeps_its_sum,
+    notes_of_the_reader_have_their_kind,
+    the_header_names_the_type_of_mapped_lines_too,
+    the_old_value_that_an_append_returns_is_checked,
+    transactions_need_no_function,
+    workloads_are_read_by_their_specification,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+struct Case {
+    input: String,
+    /// Options of `check`, each as `--name` or `--name=value`.
+    #[serde(default)]
+    options: Vec<String>,
+    /// The entries of `[read]` in `tribunal.toml`.
+    #[serde(default)]
+    mapping: String,
+    exit: i32,
+    /// A kind of note that the result must have: a variant of `Note`, such as `Unused`, or of `Mistake`, such as `Mistake::Retry`.
+    note: Option<String>,
+    /// A kind of note that it must not have.
+    no_note: Option<String>,
+}
+
+impl Case {
+    fn assert_command(&self, name: &str) {
+        let folder = folder(&[("run", &self.input), ("tribunal.toml", &format!("[read]\n{}", self.mapping))]);
+        let options: Vec<&str> = self.options.iter().map(String::as_str).collect();
+
+        let file = run_in(folder.path(), &[&["check", "run"], &options[..]].concat());
+        let pipe = pipe_in(folder.path(), &[&["check", "-"], &options[..]].concat(), &self.input);
+
+        for ran in [file, pipe] {
+            // A misspelt option exits with 2 as well, but prints no report.
+            assert!(!ran.out.is_empty(), "{name}: {}", ran.err);
+            assert_eq!(ran.code, self.exit, "{name}: {}{}", ran.out, ran.err);
+        }
+    }
+
+    fn assert_library(&self, name: &str) {
+        let Some(check) = self.check() else {
+            assert!(
+                self.note.is_none() && self.no_note.is_none(),
+                "{name}: only `Check` has kinds of notes, and it lacks an option"
+            );
+            return;
+        };
+
+        let report = check.bytes(&self.input);
+        assert_eq!(i32::from(report.exit_code()), self.exit, "{name}: {report}");
+
+        let kinds: Vec<String> = report.results().flat_map(|result| result.notes()).map(kind).collect();
+        if let Some(note) = &self.note {
+            assert!(kinds.contains(note), "{name}: no {note} in {kinds:?}: {report}");
+        }
+        if let Some(note) = &self.no_note {
+            assert!(!kinds.contains(note), "{name}: unexpected {note}: {report}");
+        }
+    }
+
+    /// The same check in the library, unless an option has no counterpart here.
+    fn check(&self) -> Option<Check> {
+        let model = self.options.iter().find_map(|option| option.strip_prefix("--model="));
+        let model = model.map_or(Model::Linearizable, |name| name.parse().expect("a model"));
+        let mut check =
+            Check::new(model).mapping(Mapping::from_toml(&self.mapping, "mapping").expect("a mapping"));
+
+        for option in &self.options {
+            check = match option.split_once('=').unwrap_or((option, "")) {
+                ("--model", _) => check,
+                ("--spec", name) => check.spec(SpecKind::from_name(name).expect("a data type")),
+                ("--strict", _) => check.strict(),
+                _ => return None,
+            };
+        }
+        Some(check)
+    }
+}
+
+/// The name of a note's variant.
+fn kind(note: &Note) -> String {
+    match note {
+        Note::Mistake(mistake, _) => format!("Mistake::{mistake:?}"),
+        _ => format!("{note:?}").chars().take_while(char::is_ascii_alphanumeric).collect(),
+    }
+}
+
+fn assert_file(file: &str) {
+    let path = format!("{FOLDER}/{file}.toml");
+    let text = fs::read_to_string(&path).expect(&path);
+    let cases: BTreeMap<String, Case> =
+        toml::from_str(&text).unwrap_or_else(|error| panic!("{path}: {error}"));
+    assert!(!cases.is_empty(), "{path} has no case");
+
+    for (name, case) in &cases {
+        // A misspelt kind would be absent from every result.
+        let is_known = case.no_note.is_none() || cases.values().any(|other| other.note == case.no_note);
+        assert!(is_known, "{name}: another case of this file must have its `no-note` as `note`");
+
+        case.assert_command(name);
+        case.assert_library(name);
+    }
+}
+
+#[test]
+fn every_file_is_a_test() {
+    let entries = fs::read_dir(FOLDER).unwrap();
+    let found: BTreeSet<String> =
+        entries.map(|entry| entry.unwrap().file_name().display().to_string()).collect();
+
+    assert_eq!(found, FILES.iter().map(|name| format!("{name}.toml")).collect());
+}
