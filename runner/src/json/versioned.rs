@@ -51,8 +51,9 @@ impl Display for Versioned<'_> {
                 )
             }
             Ok(Response::Listed { revision, entries }) => {
-                let range = format_args!(r#"{{"KVs":{},"Count":{}}}"#, List(entries, entry), entries.len());
-                write!(f, r#","Output":{{"Range":{range},"Revision":{revision}}},"Return":{end}"#)
+                let (list, count) = (List(entries, entry), entries.len());
+                write!(f, r#","Output":{{"Range":{{"KVs":{list},"Count":{count}}}"#)?;
+                write!(f, r#","Revision":{revision}}},"Return":{end}"#)
             }
             Err(_) if is_impossible => write!(f, r#","impossible":{reason}"#),
             // An empty error would stand for success.

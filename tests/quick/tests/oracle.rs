@@ -23,6 +23,7 @@ fn assert_agrees(name: &str) {
     let (mut passes, mut violations) = (0, 0);
 
     for text in (0..cases(40, 200)).flat_map(|seed| histories(&mut Random(seed))) {
+        // Without times the program refuses this model, but the oracle does not.
         if name == "linearizable" && !text.contains("\"start\"") {
             continue;
         }
