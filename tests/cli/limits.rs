@@ -4,7 +4,7 @@ mod explanations;
 #[cfg(unix)]
 mod signals;
 
-use crate::support::{VIOLATED, folder, run_in, slow, timeless};
+use crate::support::{VIOLATED, folder, run_in, said, slow, timeless};
 use rayon::prelude::*;
 use tribunal::{Function, Model, SpecKind};
 use tribunal_tiers::by_tier;
@@ -218,7 +218,7 @@ fn a_bound_does_not_pass_without_memory_to_measure_it() {
         let command = format!("{command} --at-most stale=9 stale --memory 1 --unknown warn");
         let ran = run_in(folder.path(), &Vec::from_iter(command.split(' ')));
 
-        let said = Vec::from_iter(ran.out.split_whitespace().chain(ran.err.split_whitespace())).join(" ");
+        let said = said(&ran);
         assert!(ran.code == 2 && said.contains("cannot be measured"), "{command}: {said}");
     }
 }

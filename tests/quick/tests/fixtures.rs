@@ -32,6 +32,11 @@ pub(crate) struct Ran {
     pub(crate) err: String,
 }
 
+/// All that a run printed, without its line breaks.
+pub(crate) fn said(ran: &Ran) -> String {
+    format!("{} {}", ran.out, ran.err).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
 /// A folder with these files.
 pub(crate) fn folder(files: &[(&str, &str)]) -> tempfile::TempDir {
     let folder = tempfile::tempdir().expect("a temporary folder");

@@ -1,7 +1,7 @@
 //! The line of anomalies in `check`, and `--at-most`.
 
 use super::formats::assert_formats_agree;
-use crate::support::{CONSISTENT, NO_TIME, UNTIMED, folder, objects, run_in, slow, timeless};
+use crate::support::{CONSISTENT, NO_TIME, UNTIMED, folder, objects, run_in, said, slow, timeless};
 use tempfile::TempDir;
 
 /// One of two reads returns the set-up write, 10 ticks after the client's own write.
@@ -47,7 +47,7 @@ fn project(config: &str) -> TempDir {
 #[track_caller]
 fn assert_ends(project: &TempDir, command: &str, code: i32, text: &str) {
     let ran = run_in(project.path(), &Vec::from_iter(command.split(' ')));
-    let said = Vec::from_iter(ran.out.split_whitespace().chain(ran.err.split_whitespace())).join(" ");
+    let said = said(&ran);
     assert!(ran.code == code && said.contains(text), "{command} ends with {}: {said}", ran.code);
 }
 

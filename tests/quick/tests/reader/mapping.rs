@@ -16,7 +16,7 @@ mod times;
 mod trials;
 mod verdicts;
 
-use crate::support::{Ran, folder, run_in};
+use crate::support::{Ran, folder, run_in, said};
 use tribunal_tiers::by_tier;
 
 /// Operations one after the other, each with these fields.
@@ -29,11 +29,6 @@ fn lines(operations: &[&str]) -> String {
 fn run(history: &str, mapping: &str, args: &[&str]) -> Ran {
     let folder = folder(&[("run", history), ("tribunal.toml", mapping)]);
     run_in(folder.path(), &[args, &["run"]].concat())
-}
-
-/// All that a run printed, without its line breaks.
-fn said(ran: &Ran) -> String {
-    format!("{} {}", ran.out, ran.err).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 const WROTE: &str = r#""f":"write","value":1"#;
