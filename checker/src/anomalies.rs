@@ -8,6 +8,8 @@
 //! | `stale` | stale reads | the earliest end in the range |
 //! | `own` | read-your-writes, monotonic-reads | the highest rank that the session has written or read |
 //! | `learned` | monotonic-writes, writes-follow-reads, the rest of causal | sweeps over windows of the causal `graph` |
+//!
+//! The writes that are newer than one of unknown outcome may be several ranges. Then monotonic-reads needs the sweeps too.
 
 mod accesses;
 mod graph;
@@ -32,6 +34,9 @@ use tribunal_history::anomalies::{Anomalies, AnomalyKind};
 
 /// An upper estimate of all tables, in bytes for each operation.
 const BYTES: usize = 160;
+
+/// The further bytes for each read of a write of unknown outcome.
+const BYTES_OF_SIGHTING: usize = 200;
 
 /// The steps of a brief count: this many for each operation, and some more.
 const BRIEF: (u64, u64) = (64, 1 << 24);
@@ -87,6 +92,7 @@ fn fill(
     meter.check()?;
     meter.charge(BYTES.saturating_mul(history.len()))?;
     let accesses = Accesses::of(registers, anomalies);
+    meter.charge(BYTES_OF_SIGHTING.saturating_mul(accesses.sightings.len()))?;
 
     let mut kinds = Vec::new();
     for &kind in request.kinds {
@@ -165,14 +171,19 @@ fn mark(accesses: &Accesses<'_>, kinds: &[AnomalyKind], meter: &Meter) -> Result
     };
 
     // The graph takes about as long as all that can be done without it.
-    let (rankings, graph) = join(
+    let wants_learned = wants(&[MonotonicWrites, WritesFollowReads, Causal]);
+    let (rankings, mut graph) = join(
         || Ranking::all(accesses).map(mark_directly).collect::<Result<Vec<_>, Stop>>(),
-        || wants(&[MonotonicWrites, WritesFollowReads, Causal]).then(|| Graph::of(accesses)),
+        || wants_learned.then(|| Graph::of(accesses)),
     );
 
     for ranking in rankings? {
-        if let Some(graph) = &graph {
+        if let Some(graph) = graph.as_ref().filter(|_| wants_learned) {
             learned::mark(accesses, graph, &ranking, &mut marks, meter)?;
+        }
+        if !ranking.scattered.is_empty() && (wants_learned || wants(&[MonotonicReads])) {
+            let graph = graph.get_or_insert_with(|| Graph::of(accesses));
+            learned::mark_scattered(accesses, graph, &ranking, &mut marks, meter)?;
         }
     }
     Ok(marks)

@@ -3,6 +3,7 @@
 use crate::history::{Function, History, OpId, Outcome, ProcessId};
 use crate::limits::ask_at;
 use crate::problem::reads_from::{NONE, UNKNOWN, sources_of_operations};
+use tribunal_base::sort::Sort;
 use tribunal_base::threads::order_of;
 use tribunal_history::anomalies::{Anomalies, Uncounted};
 
@@ -17,6 +18,13 @@ pub(super) enum Role {
     UnknownWrite,
 }
 
+/// A read that returned a write of unknown outcome, and so shows that it took effect.
+#[derive(Clone, Copy)]
+pub(super) struct Sighting {
+    pub(super) write: u32,
+    pub(super) read: u32,
+}
+
 /// An access has the number of its operation. A cas is two: its write has that number, and its read one after all operations.
 pub(super) struct Accesses<'a> {
     pub(super) history: &'a History,
@@ -29,6 +37,8 @@ pub(super) struct Accesses<'a> {
     pub(super) reads: Vec<u32>,
     /// By their starts.
     pub(super) writes: Vec<u32>,
+    /// By their writes.
+    pub(super) sightings: Vec<Sighting>,
     /// For each operation, its further read or [`NONE`]. Empty if none has one.
     read_of: Vec<u32>,
 }
@@ -82,7 +92,14 @@ impl<'a> Accesses<'a> {
             let order = order_of(&Vec::from_iter(writes.iter().map(start)));
             writes = order.into_iter().map(|at| writes[at as usize]).collect();
         }
-        Self { history, roles, sources, cas, reads, writes, read_of }
+
+        let mut sightings = Vec::new();
+        if roles.contains(&Role::UnknownWrite) {
+            let all = reads.iter().map(|&read| Sighting { write: sources[read as usize], read });
+            sightings.extend(all.filter(|one| roles.get(one.write as usize) == Some(&Role::UnknownWrite)));
+            sightings.sort_by_rank_of(|sighting| sighting.write);
+        }
+        Self { history, roles, sources, cas, reads, writes, sightings, read_of }
     }
 
     pub(super) fn len(&self) -> usize {

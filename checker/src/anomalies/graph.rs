@@ -58,6 +58,12 @@ impl Graph {
         let cycles = cycles.into_iter().map(range).collect();
         Self { edges, layers, order, positions, cycles }
     }
+
+    /// The layer of the previous read of a session.
+    #[inline]
+    pub(super) fn layer_before(&self, read: u32) -> Option<u32> {
+        self.layers.get(self.edges[read as usize].read as usize).copied()
+    }
 }
 
 fn edges(accesses: &Accesses<'_>) -> Vec<Edges> {

@@ -4,7 +4,8 @@
 //! A read is a *suspect* if some newer write is in a layer of the [`Graph`] no later than that of the session's previous read. The
 //! layers between the two are its *window*. Suspects with the same newer writes are one *target*. A sweep over a window labels the
 //! writes with one word, and joins the labels along the edges. The word has a bit for each of 64 targets whose windows overlap. Where
-//! it is cheaper, the word is the highest rank in one group, which answers all targets of that group.
+//! it is cheaper, the word is the highest rank in one group, which answers all targets of that group. A source whose newer
+//! writes are scattered over several ranges is one target with one bit, however many processes have read it.
 //!
 //! # Why it is correct
 //! No edge leads to an earlier layer. So every path from a newer write to the previous read lies within the window.
@@ -21,7 +22,7 @@ use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::NONE;
 use std::ops::{BitOr, Range};
 use tribunal_base::sort::Sort;
-use tribunal_history::anomalies::AnomalyKind::{Causal, MonotonicWrites, WritesFollowReads};
+use tribunal_history::anomalies::AnomalyKind::{Causal, MonotonicReads, MonotonicWrites, WritesFollowReads};
 
 /// The targets of one sweep.
 const BITS: usize = u64::BITS as usize;
@@ -37,11 +38,11 @@ pub(super) fn mark(
     meter: &Meter,
 ) -> Result<(), Stop> {
     let first_layers = ranking.suffix_minima(NONE, |write| graph.layers[write as usize]);
-    let last_layer = |read: u32| graph.layers.get(graph.edges[read as usize].read as usize).copied();
 
     let suspect = |&read: &u32| {
         let rank = ranking.first_newer(read)?;
-        (first_layers[rank as usize] <= last_layer(read)?).then_some((rank, read))
+        let is_suspect = first_layers[rank as usize] <= graph.layer_before(read)?;
+        (is_suspect && !ranking.is_scattered(read)).then_some((rank, read))
     };
     let mut suspects = Vec::from_iter(accesses.reads.iter().filter_map(suspect));
     if suspects.is_empty() {
@@ -52,7 +53,7 @@ pub(super) fn mark(
     let mut targets = Vec::new();
     for suspects in suspects.chunk_by(|a, b| a.0 == b.0) {
         let rank = suspects[0].0;
-        let last = suspects.iter().filter_map(|&(_, read)| last_layer(read)).max().unwrap_or(0);
+        let last = suspects.iter().filter_map(|&(_, read)| graph.layer_before(read)).max().unwrap_or(0);
         let window = graph.order.range(first_layers[rank as usize]).start..graph.order.range(last).end;
         targets.push(Target { rank, group: ranking.group(rank), window, suspects });
     }
@@ -72,6 +73,49 @@ pub(super) fn mark(
     sweeper.by_bits(&mut rest, ranking.group_count())
 }
 
+/// The same for the reads whose newer writes are scattered. It also finds their anomalies of monotonic-reads.
+pub(super) fn mark_scattered(
+    accesses: &Accesses<'_>,
+    graph: &Graph,
+    ranking: &Ranking,
+    marks: &mut Marks,
+    meter: &Meter,
+) -> Result<(), Stop> {
+    let first_layers = ranking.suffix_minima(NONE, |write| graph.layers[write as usize]);
+    let targets = ranking.scattered.iter().filter_map(|scattered| {
+        let first = scattered.newer.iter().map(|range| first_layers[range.start as usize]).min()?;
+        let is_suspect = |&read: &u32| graph.layer_before(read) >= Some(first);
+        let suspects = Vec::from_iter(scattered.reads.iter().copied().filter(is_suspect));
+
+        let last = suspects.iter().filter_map(|&read| graph.layer_before(read)).max()?;
+        let window = graph.order.range(first).start..graph.order.range(last).end;
+        Some(ScatteredTarget { newer: &scattered.newer, window, suspects })
+    });
+
+    let mut targets = Vec::from_iter(targets);
+    if targets.is_empty() {
+        return Ok(());
+    }
+    targets.sort_by_rank_of(|target| batch_order(&target.window));
+
+    let mut sweeper =
+        Sweeper { graph, nodes: nodes(accesses, graph, ranking), labels: Vec::new(), marks, meter };
+    let mut rest = &targets[..];
+    while !rest.is_empty() {
+        let (length, window) = next_batch(rest.iter().map(|target| &target.window));
+        sweeper.by_ranges(&rest[..length], &window)?;
+        rest = &rest[length..];
+    }
+    Ok(())
+}
+
+/// The suspects for which the writes in some disjoint ranges of ranks are newer.
+struct ScatteredTarget<'a> {
+    newer: &'a [Range<u32>],
+    window: Range<usize>,
+    suspects: Vec<u32>,
+}
+
 /// The suspects for which the writes from one rank on are newer.
 #[derive(Clone)]
 struct Target<'a> {
@@ -89,15 +133,19 @@ fn span(targets: &[Target<'_>]) -> Range<usize> {
     windows.reduce(|a, b| a.start.min(b.start)..a.end.max(b.end)).unwrap_or_default()
 }
 
-/// How many of the first targets share a sweep: their windows leave no gap.
-fn batch_length(targets: &[Target<'_>]) -> usize {
-    let mut span = targets[0].window.clone();
-    let overlaps = |target: &&Target<'_>| {
-        let overlaps = span.contains(&target.window.start);
-        span.end = span.end.max(target.window.end);
-        overlaps
-    };
-    targets.iter().take(BITS).take_while(overlaps).count()
+/// Windows are sorted by their length first, because one long window in each batch would make all sweeps long.
+fn batch_order(window: &Range<usize>) -> (u8, u32) {
+    (window.len().max(SHORT).ilog2() as u8 / 2, window.start as u32)
+}
+
+/// How many of the first windows share a sweep, because they leave no gap, and the window of that sweep.
+fn next_batch<'a>(mut windows: impl Iterator<Item = &'a Range<usize>>) -> (usize, Range<usize>) {
+    let (mut length, mut span) = (1, windows.next().cloned().unwrap_or_default());
+    while let Some(window) = windows.next().filter(|window| length < BITS && span.contains(&window.start)) {
+        span.end = span.end.max(window.end);
+        length += 1;
+    }
+    (length, span)
 }
 
 /// An access at its position in the order of the graph.
@@ -163,15 +211,13 @@ impl Sweeper<'_> {
 
     /// Answers any targets, in batches.
     fn by_bits(&mut self, mut targets: &mut [Target<'_>], groups: usize) -> Result<(), Stop> {
-        // One long window in each batch would make all sweeps long.
-        targets.sort_by_rank_of(|target| {
-            (target.window.len().max(SHORT).ilog2() as u8 / 2, target.window.start as u32)
-        });
+        targets.sort_by_rank_of(|target| batch_order(&target.window));
 
         // The bits of each group's targets in the batch, and their ranks.
         let (mut bits, mut ranks) = (vec![0_u64; groups], [0; BITS]);
         while !targets.is_empty() {
-            let (batch, rest) = targets.split_at_mut(batch_length(targets));
+            let (length, window) = next_batch(targets.iter().map(|target| &target.window));
+            let (batch, rest) = targets.split_at_mut(length);
             targets = rest;
 
             batch.sort_by_rank_of(|target| target.rank);
@@ -180,7 +226,6 @@ impl Sweeper<'_> {
                 ranks[bit] = target.rank;
             }
 
-            let window = span(batch);
             let label = |node: &Node| match bits.get(node.group as usize) {
                 None | Some(0) => 0,
                 Some(bits) => {
@@ -193,6 +238,30 @@ impl Sweeper<'_> {
             for (bit, target) in batch.iter().enumerate() {
                 self.answer(target, window.start, |label| label & 1 << bit != 0);
                 bits[target.group] = 0;
+            }
+        }
+        Ok(())
+    }
+
+    /// Answers one batch of scattered targets.
+    fn by_ranges(&mut self, batch: &[ScatteredTarget<'_>], window: &Range<usize>) -> Result<(), Stop> {
+        // A target's bit flips at both ends of each of its ranges.
+        let mut flips = Vec::new();
+        for (bit, target) in (0_u32..).zip(batch) {
+            flips.extend(target.newer.iter().flat_map(|range| [(range.start, bit), (range.end, bit)]));
+        }
+        flips.sort_by_rank();
+
+        let mut bits_after = vec![0_u64];
+        for (done, &(_, bit)) in flips.iter().enumerate() {
+            bits_after.push(bits_after[done] ^ (1 << bit));
+        }
+        let label = |node: &Node| bits_after[flips.partition_point(|&(rank, _)| rank <= node.rank)];
+        self.sweep(window, label, u64::bitor)?;
+
+        for (bit, target) in batch.iter().enumerate() {
+            for &read in &target.suspects {
+                self.answer_read(read, window.start, |label| label & 1 << bit != 0);
             }
         }
         Ok(())
@@ -257,12 +326,17 @@ impl Sweeper<'_> {
     /// Marks the suspects of a target, after a sweep from `start`.
     fn answer(&mut self, target: &Target<'_>, start: usize, has_newer: impl Fn(u64) -> bool) {
         for &(_, read) in target.suspects {
-            let previous = self.graph.edges[read as usize].read;
-            let learned = self.labels[self.graph.positions[previous as usize] as usize - start];
-
-            self.marks.set_if(read, MonotonicWrites, has_newer(learned.written));
-            self.marks.set_if(read, WritesFollowReads, has_newer(learned.seen));
-            self.marks.set_if(read, Causal, has_newer(learned.past));
+            self.answer_read(read, start, &has_newer);
         }
+    }
+
+    fn answer_read(&mut self, read: u32, start: usize, has_newer: impl Fn(u64) -> bool) {
+        let previous = self.graph.edges[read as usize].read;
+        let learned = self.labels[self.graph.positions[previous as usize] as usize - start];
+
+        self.marks.set_if(read, MonotonicReads, has_newer(learned.own));
+        self.marks.set_if(read, MonotonicWrites, has_newer(learned.written));
+        self.marks.set_if(read, WritesFollowReads, has_newer(learned.seen));
+        self.marks.set_if(read, Causal, has_newer(learned.past));
     }
 }

@@ -23,7 +23,8 @@ pub(super) fn mark(accesses: &Accesses<'_>, ranking: &Ranking, marks: &mut Marks
             Role::Read => {
                 if let Some(rank) = ranking.first_newer(access) {
                     marks.set_if(access, ReadYourWrites, written[ranking.group(rank)] >= stamp(rank));
-                    marks.set_if(access, MonotonicReads, seen[ranking.group(rank)] >= stamp(rank));
+                    let has_seen = seen[ranking.group(rank)] >= stamp(rank);
+                    marks.set_if(access, MonotonicReads, has_seen && !ranking.is_scattered(access));
                 }
                 if let Some(source) = accesses.source(access) {
                     raise(&mut seen, source);

@@ -6,6 +6,10 @@
 //! | has no version | any | real time; program order | a key; a key and a process |
 //! | has a version | has none | the same two | the same |
 //! | has a version | has one | versions | a key |
+//!
+//! A write of [unknown] outcome precedes nothing by itself. In real time and program order, its reads stand in for it.
+
+mod unknown;
 
 use super::accesses::{Accesses, Role};
 use crate::history::{History, OpId};
@@ -14,6 +18,7 @@ use crate::problem::reads_from::NONE;
 use crate::sort;
 use std::borrow::Cow;
 use tribunal_base::csr::Csr;
+use unknown::Scattered;
 
 /// Writes in groups, each from old to new. The *rank* of a write is its position among all.
 pub(super) struct Ranking {
@@ -23,6 +28,9 @@ pub(super) struct Ranking {
     groups: Vec<u32>,
     /// By access: the rank of a write, or the least rank that is newer than the source of a read. Otherwise [`NONE`].
     ranks: Vec<u32>,
+    pub(super) scattered: Vec<Scattered>,
+    /// By access: whether it is a read of one of those. Empty if there are none.
+    is_scattered: Vec<bool>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,7 +46,11 @@ impl Ranking {
         let history = accesses.history;
         let versioned = accesses.writes.iter().filter(|&&write| has_version(history, write)).count();
         let (some_have, some_lack) = (versioned > 0, versioned < accesses.writes.len());
-        let needs_program = !history.is_timed() || !history.is_apart() || history.clock_error() > 0;
+
+        // Real time does not order the two halves of a cas.
+        let is_seen_by_cas = accesses.sightings.iter().any(|one| accesses.is_write(accesses.op(one.read).0));
+        let needs_program =
+            !history.is_timed() || !history.is_apart() || history.clock_error() > 0 || is_seen_by_cas;
 
         let rankings = [
             Some((Order::RealTime, false)),
@@ -89,7 +101,12 @@ impl Ranking {
                 None => NONE,
             };
         }
-        Self { writes, groups, ranks }
+
+        let mut ranking = Self { writes, groups, ranks, scattered: Vec::new(), is_scattered: Vec::new() };
+        if order != Order::Versions && !accesses.sightings.is_empty() {
+            ranking.add_sightings(accesses, order, is_versioned, &by_key);
+        }
+        ranking
     }
 
     /// The rank of a write, if it can be newer than another.
@@ -98,10 +115,16 @@ impl Ranking {
         Some(self.ranks[write as usize]).filter(|&rank| rank != NONE)
     }
 
-    /// The writes from this rank to the end of its group are newer than the source of the read.
+    /// The writes from this rank to the end of its group are newer than the source of the read. If it is [`Scattered`], that holds
+    /// for the successful ones, and they include all newer writes of the read's own process.
     #[inline]
     pub(super) fn first_newer(&self, read: u32) -> Option<u32> {
         self.rank(read)
+    }
+
+    #[inline]
+    pub(super) fn is_scattered(&self, read: u32) -> bool {
+        self.is_scattered.get(read as usize) == Some(&true)
     }
 
     #[inline]

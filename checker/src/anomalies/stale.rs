@@ -22,11 +22,28 @@ pub(super) fn mark(accesses: &Accesses<'_>, ranking: &Ranking, marks: &mut Marks
             (end, Some(own)) if end < history.start(op) => own.earliest_end(history.process(op).0, rank),
             _ => continue,
         };
-        if since < history.start(op) && (!marks.has(read, Stale) || since < marks.missed_since[read as usize])
-        {
-            marks.missed_since[read as usize] = since;
-            marks.set_if(read, Stale, true);
+        if since < history.start(op) {
+            mark_since(marks, read, since);
         }
+    }
+
+    // So far, these reads were compared only with the range of their own process.
+    for scattered in &ranking.scattered {
+        let since = scattered.newer.iter().map(|range| earliest[range.start as usize]).min().unwrap_or(NEVER);
+        for &read in &scattered.reads {
+            if since.saturating_add(history.clock_error()) < history.start(accesses.op(read)) {
+                mark_since(marks, read, since);
+            }
+        }
+    }
+}
+
+/// A read has missed a write that ended at this time.
+#[inline]
+fn mark_since(marks: &mut Marks, read: u32, since: i64) {
+    if !marks.has(read, Stale) || since < marks.missed_since[read as usize] {
+        marks.missed_since[read as usize] = since;
+        marks.set_if(read, Stale, true);
     }
 }
 

@@ -46,15 +46,20 @@ pub fn reads(history: &History) -> Vec<Option<Read>> {
         }
         past
     };
+    let readers: Vec<Vec<usize>> =
+        all().map(|u| all().filter(|&read| sources[read] == Some(Some(u))).collect()).collect();
     let is_older = |u: usize, v: usize| match (ops[u].version, ops[v].version) {
         (Some(first), Some(second)) => first < second,
-        _ => made[v].contains(&u) || precedes(history, &ops[u], &ops[v]),
+        _ if ops[u].is_answered() => made[v].contains(&u) || precedes(history, &ops[u], &ops[v]),
+        _ => readers[u].iter().any(|&read| {
+            ops[read].process == ops[v].process && read <= v || precedes(history, &ops[read], &ops[v])
+        }),
     };
 
     let measure = |read: usize| {
         let source = sources[read]?;
         let writes = all().filter(|&v| ops[v].key == ops[read].key && written(&ops[v]).is_some());
-        let newer: Writes = writes.filter(|&v| source.is_none_or(|u| is_older(u, v))).collect();
+        let newer: Writes = writes.filter(|&v| source.is_none_or(|u| u != v && is_older(u, v))).collect();
 
         let due: [Writes; 6] = [
             newer.iter().copied().filter(|&v| precedes(history, &ops[v], &ops[read])).collect(),

@@ -10,3 +10,4 @@ mod reader;
 mod schema;
 mod sessions;
 mod support;
+mod unknown_writes;

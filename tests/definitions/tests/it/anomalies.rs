@@ -13,7 +13,7 @@ const LONG: usize = 600;
 /// Clients whose reads return the value of any nearby write. Each feature has its own frequency in each history.
 fn operations(random: &mut Random, length: usize) -> Vec<Value> {
     let [reconnects, failures, deletes, cas, damage, future] =
-        [20, 15, 4, 25, 5, 3].map(|percent| random.one(&[0, percent]));
+        [20, 40, 4, 25, 5, 3].map(|percent| random.one(&[0, percent]));
     let (keys, versions, lag) =
         (random.one(&[1, 2, 5, 20]), random.one(&[0, 0, 60, 100]), random.one(&[2, 6, 400]));
     // Only long lags on one key fill several sweeps, and make a sweep by rank the cheaper one.
