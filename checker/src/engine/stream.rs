@@ -23,7 +23,8 @@
 //! - **linearizable**: the calls in flight, and the states that the objects may be in (`linearizable`).
 //! - **causal**, **causal-convergent**, **causal-weak**, **fifo** and the client-centric guarantees, where each value is written
 //!   once to a key: the recent operations (`window`), and the values that were written (`written`).
-//! - The other models, and values that repeat: the history (`recheck`).
+//! - The other models, and values that repeat: the history (`recheck`). If the first repeat or cas comes after operations were
+//!   dropped, the window goes on, and reports the violations that do not depend on it.
 
 mod engine;
 mod events;
@@ -93,6 +94,8 @@ pub struct Online {
     options: Options,
     /// The caller promises that each value is written once to a key, and the initial value never.
     unique: bool,
+    /// Answered operations are dropped when there are this many.
+    rows: usize,
     spec: Option<SpecKind>,
     /// An event has shown that only the whole history can be checked.
     whole: bool,
@@ -118,6 +121,10 @@ pub struct Online {
 }
 
 impl Online {
+    /// Answered operations are dropped when there are this many, unless the whole history is needed.
+    #[doc(hidden)]
+    pub const ROWS: usize = 1 << 16;
+
     /// A checker without any events.
     ///
     /// # Errors
@@ -138,6 +145,7 @@ impl Online {
             model,
             options: options.clone(),
             unique: false,
+            rows: Self::ROWS,
             spec: None,
             whole: false,
             lists: false,
@@ -160,6 +168,13 @@ impl Online {
     #[must_use]
     pub fn with_unique_values(self) -> Self {
         Self { unique: true, ..self }
+    }
+
+    /// Replaces [`ROWS`](Self::ROWS), so that a test needs no long stream.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_rows(self, rows: usize) -> Self {
+        Self { rows, ..self }
     }
 
     /// The data type, once it is known.
@@ -219,10 +234,13 @@ impl Online {
         self.standing.clone()
     }
 
-    /// Checks the events that wait for their window to fill, because the caller is about to give up the stream or its text.
+    /// Checks the events that wait for their batch to fill, because the caller is about to give up the stream or its text.
     #[doc(hidden)]
     pub fn catch_up(&mut self, stream: &mut HistoryBuilder) -> Standing {
         self.check_window(stream, Window::check);
+        if self.standing.is_fine() && self.is_certain() {
+            self.recheck_if(stream, |_| true);
+        }
         self.standing.clone()
     }
 

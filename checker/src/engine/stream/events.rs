@@ -15,9 +15,6 @@ use crate::model::Model;
 use crate::spec::{SpecKind, content_is_known, infer};
 use std::sync::Arc;
 
-/// Answered operations are dropped when there are this many.
-const ROWS: usize = 1 << 16;
-
 /// Up to this many events whose functions fit several data types are held back, until an event reveals the type.
 const HELD: usize = 256;
 
@@ -61,7 +58,7 @@ impl Online {
             self.decide_again(stream, error)?;
         }
         let whole = matches!(self.judge, Judge::None | Judge::Recheck(_));
-        if stream.len() >= ROWS && !whole && self.standing.is_fine() {
+        if stream.len() >= self.rows && !whole && self.standing.is_fine() {
             self.let_go(stream);
         }
         Ok(self.standing.clone())
@@ -70,10 +67,14 @@ impl Online {
     /// Uses a pause in the stream.
     pub(super) fn rest(&mut self, stream: &mut HistoryBuilder) {
         self.check_window(stream, Window::check_in_pause);
+        self.recheck_if(stream, Recheck::has_rested);
+    }
 
+    /// Checks the history so far, if it is kept whole.
+    pub(super) fn recheck_if(&mut self, stream: &mut HistoryBuilder, is_due: fn(&Recheck) -> bool) {
         let early = self.tells_early();
         let Judge::Recheck(recheck) = &mut self.judge else { return };
-        if early && recheck.has_rested() {
+        if early && is_due(recheck) {
             // The reason why a model does not apply is reported at the end.
             if let Ok(found) = stream.lend(|history| recheck.judge(history)) {
                 self.found(found);
@@ -88,6 +89,11 @@ impl Online {
         }
 
         self.check_window(stream, Window::check);
+        if matches!(self.judge, Judge::Window(_, None)) {
+            self.conclude_by_window();
+            return Ok(());
+        }
+
         // A read of a failed write may have another source.
         if self.written.repeats() && matches!(&self.judge, Judge::Window(window, _) if window.waiting() > 0) {
             self.take_over(stream);
@@ -122,12 +128,28 @@ impl Online {
             // No operation has written the awaited value.
             Judge::Window(window, _) if window.waiting() > 0 => {
                 let (operation, event) = self.last;
-                let prefix = if self.gone == 0 { stream.clone().finish().ok().map(Arc::new) } else { None };
+                let prefix = stream.clone().finish().ok().map(Arc::new);
                 self.standing = Standing::Violated(Violation { operation, event, prefix });
             }
             _ => {}
         }
         Ok(())
+    }
+
+    /// Handles the end of a stream of which only the window is left.
+    fn conclude_by_window(&mut self) {
+        let (Judge::Window(window, _), Standing::Fine) = (&mut self.judge, &self.standing) else { return };
+
+        self.standing = match window.finish(&self.written, &self.meter) {
+            Ok(Checked::Fine) => Standing::Fine,
+            Ok(Checked::Violated { operation, event }) => {
+                let prefix =
+                    self.doubt.take().filter(|doubt| doubt.event == event).and_then(|doubt| doubt.prefix);
+                Standing::Violated(Violation { operation, event, prefix })
+            }
+            Ok(Checked::Forgotten) => Standing::Unknown(Stop::Forgotten),
+            Err(stop) => Standing::Unknown(stop),
+        };
     }
 
     /// Chooses the data type, if the events so far reveal it or `last` says that no more will come.
@@ -138,7 +160,7 @@ impl Online {
             let kind: SpecKind = options.spec.map_or_else(|| infer(history), Ok)?;
             let named = options.spec.is_some() || history.declared_spec().is_some();
             let known = match kind {
-                SpecKind::AppendList => content_is_known(history) || held > ROWS,
+                SpecKind::AppendList => content_is_known(history) || held > Self::ROWS,
                 _ => named || history.ops().any(|op| tells(history, op)) || held > HELD,
             };
             match data_type(history, model, options) {
@@ -194,7 +216,9 @@ impl Online {
             Model::Linearizable if !whole => Judge::Stream(linearizable(kind)),
             model => {
                 let recheck = Box::new(Recheck::new(model, kind, self.options.clone()));
-                match Window::new(model, &self.options.limits, ROWS).filter(|_| kind == SpecKind::Register) {
+                match Window::new(model, &self.options.limits, self.rows)
+                    .filter(|_| kind == SpecKind::Register)
+                {
                     Some(window) => Judge::Window(Box::new(window), Some(recheck)),
                     None => Judge::Recheck(recheck),
                 }
@@ -276,6 +300,7 @@ impl Online {
         let was_certain = self.is_certain();
         let Judge::Window(window, all) = &mut self.judge else { return Ok(()) };
         let (id, place) = self.last;
+        let has_all = all.is_some();
 
         let is_supported = stream.lend(|history| {
             fits(history, op)?;
@@ -283,8 +308,12 @@ impl Online {
             if let Some(all) = all {
                 all.note(history, op, id, place, is_answer);
             }
+
+            // A window cannot pass a cas, so the whole history takes over while it can.
+            let is_taken =
+                window.push(history, op, is_answer, &self.written) && !(has_all && window.has_cas());
             // After a doubt, all that matters is whether a value is written again.
-            Ok::<_, CheckError>(self.doubt.is_some() || window.push(history, op, is_answer, &self.written))
+            Ok::<_, CheckError>(self.doubt.is_some() || is_taken)
         });
 
         // What the earlier events have proved stands, even if this one is an error or repeats a value.
@@ -292,7 +321,7 @@ impl Online {
         if (ends_certainty || is_supported == Ok(false))
             && let Some(violation) = self.violation_in_window(stream, Window::check)
         {
-            if was_certain && violation.event < place {
+            if was_certain && violation.event < place || self.is_certain() {
                 self.standing = Standing::Violated(violation);
                 return Ok(());
             }
@@ -300,7 +329,7 @@ impl Online {
         }
 
         let is_supported = is_supported?;
-        let needs_all = if self.doubt.is_some() { self.written.repeats() } else { !is_supported };
+        let needs_all = if self.doubt.is_some() { has_all && self.written.repeats() } else { !is_supported };
         if needs_all {
             self.take_over(stream);
         } else if matches!(&self.judge, Judge::Window(window, _) if window.is_due()) {
@@ -311,11 +340,17 @@ impl Online {
 
     /// Checks the window, if there is one, and acts on the result.
     pub(super) fn check_window(&mut self, stream: &mut HistoryBuilder, check: WindowCheck) {
-        match self.violation_in_window(stream, check) {
-            // A read may have had another source than the window chose.
-            Some(_) if self.written.repeats() => self.take_over(stream),
-            Some(violation) => self.take(violation),
-            None => {}
+        let Some(violation) = self.violation_in_window(stream, check) else { return };
+
+        // Where values repeat, a read may have had another source than the window chose.
+        match &self.judge {
+            Judge::Window(window, None) => match window.failure_stands(&self.written, &self.meter) {
+                Ok(true) => self.take(violation),
+                Ok(false) => {}
+                Err(stop) => self.standing = Standing::Unknown(stop),
+            },
+            _ if self.written.repeats() => self.take_over(stream),
+            _ => self.take(violation),
         }
     }
 
@@ -351,7 +386,7 @@ impl Online {
     }
 
     /// Whether a violation of the events so far is also a violation of every continuation.
-    fn is_certain(&self) -> bool {
+    pub(super) fn is_certain(&self) -> bool {
         self.goes_by_time() || self.unique && self.is_unique()
     }
 

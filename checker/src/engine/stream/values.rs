@@ -12,8 +12,6 @@
 //! # Complexity
 //! Amortised O(log n) per value. A look-up reads at most [`MARK`] intervals of each run.
 
-use crate::history::Value;
-
 /// The number of intervals between two marks.
 const MARK: usize = 64;
 
@@ -34,8 +32,8 @@ struct Run {
 }
 
 impl Values {
-    /// Adds values.
-    pub(super) fn add(&mut self, values: impl IntoIterator<Item = (u32, Value)>) {
+    /// Adds values, each as its key and its bits.
+    pub(super) fn add(&mut self, values: impl IntoIterator<Item = (u32, u64)>) {
         let mut numbers: Vec<u128> = values.into_iter().map(|(key, value)| number(key, value)).collect();
         numbers.sort_unstable();
         let mut run = merge(numbers.into_iter().map(|number| (number, number)), std::iter::empty());
@@ -48,14 +46,14 @@ impl Values {
     }
 
     /// Whether a value was added.
-    pub(super) fn contains(&self, key: u32, value: Value) -> bool {
+    pub(super) fn contains(&self, key: u32, value: u64) -> bool {
         let number = number(key, value);
         self.runs.iter().any(|run| run.contains(number))
     }
 }
 
-fn number(key: u32, value: Value) -> u128 {
-    u128::from(key) << 64 | u128::from(value.bits())
+fn number(key: u32, value: u64) -> u128 {
+    u128::from(key) << 64 | u128::from(value)
 }
 
 impl Run {
@@ -146,10 +144,11 @@ pub(super) fn take(bytes: &[u8], at: &mut usize) -> Option<u128> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::history::Value;
     use std::collections::HashSet;
 
-    fn int(int: i64) -> Value {
-        Value::small_int(int).unwrap()
+    fn int(int: i64) -> u64 {
+        Value::small_int(int).unwrap().bits()
     }
 
     #[test]

@@ -16,12 +16,14 @@
 //! # Correctness
 //! The order of the past, followed by a witness for the window, is a witness for the whole stream. So a pass rests on no guess. A
 //! violation is one of a part of the history, which every continuation has too if values do not repeat (see `recheck`). A window
-//! that was never cut is the whole history, so widening ends with a verdict, unless the journal has overflowed.
+//! that was never cut is the whole history, so widening ends with a verdict, unless the journal has overflowed. Where values
+//! repeat, or with a cas, the [end] of the stream decides what still holds.
 //!
 //! # Complexity
 //! Each operation is checked twice, and again for each widening. Memory: the window, the past and the journal.
 
 mod arbitration;
+mod end;
 mod journal;
 mod part;
 mod past;
@@ -30,14 +32,14 @@ mod recent;
 mod tests;
 mod view;
 
-use super::written::Written;
-use crate::history::{Function, History, OpId, Outcome};
+use super::written::{self, Written};
+use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
 use journal::{Action, Event, Journal};
 use part::Part;
 use past::Past;
-use recent::Recent;
+use recent::{Access, Recent};
 use std::time::Instant;
 use tribunal_base::threads::in_pool;
 
@@ -84,6 +86,9 @@ pub(super) struct Window {
     capacity: usize,
     /// This many events are known to show no violation.
     checked: u64,
+    /// The event with which a check has failed. The window then stays as it is, and only the journal goes on.
+    failed: Option<u64>,
+    has_cas: bool,
     /// Pauses before this instant are ignored.
     rests_until: Option<Instant>,
 }
@@ -101,21 +106,37 @@ impl Window {
             width,
             capacity: width,
             checked: 0,
+            failed: None,
+            has_cas: false,
             rests_until: None,
         })
     }
 
     /// Adds an invocation or a response. Returns false if only a check of the whole history can handle it.
     pub(super) fn push(&mut self, history: &History, op: OpId, is_response: bool, written: &Written) -> bool {
-        let Some(action) = self.action(history, op, is_response, written) else { return false };
-        let event = Event { process: history.process(op).0, action };
+        let Some(action) = self.action(history, op, is_response, written) else {
+            self.journal = None;
+            return false;
+        };
 
-        self.apply(event);
+        self.has_cas |= history.function(op) == Function::Cas;
+        self.record(Event { process: history.process(op).0, action });
+        self.failed.is_none() || self.journal.is_some()
+    }
+
+    /// A cas counts as a plain write. That asks less of the store, so a violation holds, but a pass does not.
+    pub(super) fn has_cas(&self) -> bool {
+        self.has_cas
+    }
+
+    fn record(&mut self, event: Event) {
+        if self.failed.is_none() {
+            self.apply(event);
+        }
         self.journal.take_if(|journal| journal.is_full());
         if let Some(journal) = &mut self.journal {
             journal.push(event);
         }
-        true
     }
 
     /// Whether enough has been added for another check.
@@ -151,7 +172,7 @@ impl Window {
     /// # Errors
     /// The limit that was reached.
     pub(super) fn check(&mut self, meter: &Meter) -> Result<Checked, Stop> {
-        if self.checked == self.recent.events {
+        if self.checked == self.recent.events || self.failed.is_some() {
             return Ok(Checked::Fine);
         }
         in_pool(self.limits.threads, || self.decide(meter))
@@ -168,7 +189,8 @@ impl Window {
                 Probe::Fails(guess) => self.first_failure(guess, meter)?,
             };
 
-            if !self.recent.is_cut || self.fails_by_itself(event + 1, meter)? {
+            if !self.recent.is_cut || self.fails_by_itself(event + 1, Access::has_source, meter)? {
+                self.failed = Some(event);
                 return Ok(Checked::Violated { operation: self.recent.operation_of(event), event });
             }
 
@@ -185,7 +207,8 @@ impl Window {
         }
 
         let meter = &self.meter(meter)?;
-        let part = Part::new(self.model, &self.recent, events, |read| self.past.is_shared_by(read), meter)?;
+        let is_checked = |read: &Access| read.has_source() || self.past.is_shared_by(read);
+        let part = Part::new(self.model, &self.recent, events, is_checked, meter)?;
         Ok(match suspects(&part, meter)? {
             Some(suspects) => Probe::Fails(suspects.iter().map(|&at| self.recent[at].counts_since()).max()),
             None if self.past.views_extend(&self.recent, &part, meter)? => Probe::Holds(Box::new(part)),
@@ -193,10 +216,15 @@ impl Window {
         })
     }
 
-    /// Whether the first `events` events are violated, whatever the past was.
-    fn fails_by_itself(&self, events: u64, meter: &Meter) -> Result<bool, Stop> {
+    /// Whether the first `events` events are violated, whatever the reads that are not checked have returned.
+    fn fails_by_itself(
+        &self,
+        events: u64,
+        is_checked: impl Fn(&Access) -> bool,
+        meter: &Meter,
+    ) -> Result<bool, Stop> {
         let meter = &self.meter(meter)?;
-        let part = Part::new(self.model, &self.recent, events, |_| false, meter)?;
+        let part = Part::new(self.model, &self.recent, events, is_checked, meter)?;
         Ok(suspects(&part, meter)?.is_some())
     }
 
@@ -258,28 +286,21 @@ impl Window {
     }
 
     fn action(&self, history: &History, op: OpId, is_response: bool, written: &Written) -> Option<Action> {
-        let accessed = || {
-            let micro = history.micro(op);
-            let key = micro.key()?;
-            Some((key.0, (micro.value != history.initial(key)).then_some(micro.value.bits())))
+        let pair_of = |(key, value): (u32, Value)| {
+            (key, (value != history.initial(KeyId(key))).then_some(value.bits()))
         };
 
         Some(match (history.function(op), is_response.then(|| history.outcome(op))) {
-            // A cas is more than a read followed by a write.
-            (Function::Cas, _) => return None,
-            (Function::Write, None) => Action::Write(accessed()?),
+            _ if written.has_late_value() => return None,
+            (Function::Write | Function::Cas, None) => Action::Write(pair_of(written::written(history, op)?)),
             (_, None) => Action::Invoke,
-            _ if !self.recent.is_busy(history.process(op).0) => return None,
-            (Function::Write, Some(Outcome::Ok))
-                if accessed() != self.recent.writing(history.process(op).0) =>
-            {
-                return None;
-            }
+            _ if self.failed.is_none() && !self.recent.is_busy(history.process(op).0) => return None,
+            (Function::Cas, Some(Outcome::Ok)) if history.answer(op) == Some(false) => Action::Fail,
             (Function::Read, Some(Outcome::Ok)) if history.micro(op).value.is_known() => {
-                let pair @ (key, value) = accessed()?;
-                let is_written = self.recent.has_write(pair)
-                    || value.is_none()
-                    || written.contains(key, history.micro(op).value);
+                let micro = history.micro(op);
+                let pair @ (key, value) = pair_of((micro.key()?.0, micro.value));
+                let is_written =
+                    self.recent.has_write(pair) || value.is_none() || written.contains(key, micro.value);
                 if is_written { Action::Read(pair) } else { Action::EarlyRead(pair) }
             }
             (_, Some(Outcome::Ok)) => Action::Succeed,

@@ -10,16 +10,39 @@ const RECENT: usize = 1 << 12;
 /// A key and a value.
 type Pair = (u32, Value);
 
+/// A set of keys with the bits of values.
+#[derive(Default, Debug)]
+struct Pairs {
+    recent: FxHashSet<(u32, u64)>,
+    old: Values,
+}
+
+impl Pairs {
+    fn insert(&mut self, key: u32, bits: u64) {
+        self.recent.insert((key, bits));
+        if self.recent.len() >= RECENT {
+            self.old.add(self.recent.drain());
+        }
+    }
+
+    fn contains(&self, key: u32, bits: u64) -> bool {
+        self.recent.contains(&(key, bits)) || self.old.contains(key, bits)
+    }
+}
+
 /// The values that were written so far.
 #[derive(Default, Debug)]
 pub(super) struct Written {
-    recent: FxHashSet<Pair>,
-    old: Values,
+    all: Pairs,
+    /// Those that were written again, and the keys whose initial value was written.
+    repeated: Pairs,
+    reset: FxHashSet<u32>,
     /// By key. Most values grow, and then need no look-up.
     greatest: FxHashMap<u32, u64>,
     /// What each process is writing now.
     flight: FxHashMap<ProcessId, Pair>,
     repeats: bool,
+    has_late_value: bool,
 }
 
 impl Written {
@@ -29,19 +52,20 @@ impl Written {
         let process = history.process(op);
         if !is_answer {
             // A failed write counts too: an operation may have waited for the value, and another one may still write it.
-            let greatest = self.greatest.entry(pair.0).or_default();
-            let is_old = pair.1.bits() <= *greatest && self.old.contains(pair.0, pair.1);
-            *greatest = pair.1.bits().max(*greatest);
+            let (key, bits) = (pair.0, pair.1.bits());
+            let greatest = self.greatest.entry(key).or_default();
+            let is_again = bits <= *greatest && self.all.contains(key, bits);
+            let is_initial = pair.1 == history.initial(KeyId(key));
+            *greatest = bits.max(*greatest);
 
-            let first = !is_old && self.recent.insert(pair);
-            self.repeats |= !first || pair.1 == history.initial(KeyId(pair.0));
+            let pairs = if is_again { &mut self.repeated } else { &mut self.all };
+            pairs.insert(key, bits);
+            self.reset.extend(is_initial.then_some(key));
+            self.repeats |= is_again || is_initial;
             self.flight.insert(process, pair);
-            if self.recent.len() >= RECENT {
-                self.old.add(self.recent.drain());
-            }
         } else if let Some(called) = self.flight.remove(&process) {
             // A value that appears only in the answer was not checked.
-            self.repeats |= called != pair;
+            self.has_late_value |= called != pair;
             // A refused cas saw another value than it expected, perhaps one that is written later.
             self.repeats |= history.answer(op) == Some(false);
         }
@@ -49,12 +73,23 @@ impl Written {
 
     /// Whether a write of the value to the key was invoked.
     pub(super) fn contains(&self, key: u32, value: Value) -> bool {
-        self.recent.contains(&(key, value)) || self.old.contains(key, value)
+        self.all.contains(key, value.bits())
+    }
+
+    /// Whether a read of the value with these bits may have several sources. `None` is the key's initial value.
+    pub(super) fn is_repeated(&self, (key, bits): (u32, Option<u64>)) -> bool {
+        self.has_late_value
+            || bits.map_or_else(|| self.reset.contains(&key), |bits| self.repeated.contains(key, bits))
+    }
+
+    /// Whether the response to a write had another value than its invocation.
+    pub(super) fn has_late_value(&self) -> bool {
+        self.has_late_value
     }
 
     /// Whether a value was written again, or the initial value was written, or the source of an operation is not known.
     pub(super) fn repeats(&self) -> bool {
-        self.repeats
+        self.repeats || self.has_late_value
     }
 }
 

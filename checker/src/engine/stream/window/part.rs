@@ -23,7 +23,7 @@ pub(super) struct Part {
 impl Part {
     /// The operations that count after this many events, and do not wait. The value of a write is its index.
     ///
-    /// A read of the past returns the initial value if it `is_checked`. Otherwise it reads a key that nobody writes. It cannot be
+    /// A read of the past returns the initial value. Unless a read `is_checked`, it reads a key that nobody writes. It cannot be
     /// left out, because under writes-follow-reads any read passes on what its process sees.
     pub(super) fn new(
         model: Model,
@@ -46,10 +46,9 @@ impl Part {
             let key = builder.key(name);
             let micros = [match access.role {
                 Role::Write => Micro::new(Function::Write, key, builder.int(index.into())),
+                _ if !is_checked(access) => Micro::new(Function::Read, unwritten, Value::NULL),
                 Role::Read(write) => Micro::new(Function::Read, key, builder.int(write.into())),
-                _ => {
-                    Micro::new(Function::Read, if is_checked(access) { key } else { unwritten }, Value::NULL)
-                }
+                _ => Micro::new(Function::Read, key, Value::NULL),
             }];
 
             let outcome = access.outcome_after(events);

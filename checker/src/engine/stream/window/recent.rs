@@ -60,6 +60,15 @@ impl Access {
         !matches!(self.role, Role::Nothing | Role::Write)
     }
 
+    /// Whether it is a read of a write in the window.
+    pub(super) fn has_source(&self) -> bool {
+        matches!(self.role, Role::Read(_))
+    }
+
+    pub(super) fn pair(&self) -> Pair {
+        (self.key, self.value)
+    }
+
     pub(super) fn as_version(&self) -> Version {
         Version { id: self.id, value: self.value }
     }
@@ -130,10 +139,12 @@ impl Recent {
         self.flights.contains_key(&process)
     }
 
-    /// What the write in flight of a process writes.
-    pub(super) fn writing(&self, process: u32) -> Option<Pair> {
-        let write = &self[self.flights.get(&process)?.index];
-        Some((write.key, write.value))
+    /// Whether an operation is a read whose write has failed or not begun, after this many events.
+    pub(super) fn lacks_source(&self, access: &Access, events: u64) -> bool {
+        match access.role {
+            Role::Read(write) => !self[write].counts_after(events),
+            role => role == Role::EarlyRead,
+        }
     }
 
     /// The id of the operation of an event since the last cut.
@@ -166,13 +177,10 @@ impl Recent {
     /// For each operation, whether it waits after this many events: for a write, or behind an operation that does.
     pub(super) fn waiting(&self, events: u64) -> Vec<bool> {
         let counted = || (0..).zip(&self.accesses).filter(|(_, access)| access.counts_after(events));
-        let lacks_source = |access: &Access| match access.role {
-            Role::Read(write) => !self[write].counts_after(events),
-            role => role == Role::EarlyRead,
-        };
-
-        let unsourced: Vec<u32> =
-            counted().filter(|(_, access)| lacks_source(access)).map(|(index, _)| index).collect();
+        let unsourced: Vec<u32> = counted()
+            .filter(|(_, access)| self.lacks_source(access, events))
+            .map(|(index, _)| index)
+            .collect();
         if unsourced.is_empty() {
             return vec![false; self.len()];
         }
