@@ -52,6 +52,8 @@ use history::{
 use history::{of_run, research, sections, unused};
 use language::{absent, clock, keyed, ledger, meaning, order, roles, stamps, usage, words};
 
+#[doc(hidden)]
+pub use absent::AbsentCount;
 pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};
 #[doc(hidden)]

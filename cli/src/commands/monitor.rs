@@ -374,6 +374,12 @@ impl<'a> Monitor<'a, '_> {
             self.trial = Some(Trial::begin(self.setting.judge, self.args, self.follower.name())?);
         }
         let Some(trial) = &mut self.trial else { return Ok(true) };
+
+        // A violation that waits for the end may be older than all operations that are left then.
+        if !is_answer && self.follower.stream().len() == Online::ROWS && !self.args.model.needs_times() {
+            self.follower.review_results();
+        }
+
         let line = self.follower.line_number();
         trial.event(self.follower.stream(), op, is_answer, line);
         self.tell_if_decided()
@@ -468,12 +474,17 @@ impl<'a> Monitor<'a, '_> {
         let objection =
             disorder.as_ref().map(unreadable).or_else(|| self.bound.objection(&mut self.follower, &outcome));
 
+        let absent = bound::absent_results(&self.follower, &outcome, &judge.pipeline.reader);
+        let objection = objection.or(absent.map(|warning| outcome.notes.extend(warning)).err());
+
         let mut history = None;
         if let Some(answer) = objection {
             outcome = Outcome { answer, vacuous: false, notes: Vec::new(), ..outcome };
         } else if outcome.answer.kind() == Kind::Violated {
             history = self.trial.as_ref().and_then(|trial| trial.add_evidence(judge, &mut outcome));
             outcome.notes.extend(self.follower.is_timed().then(|| Note::Info(kept::AS_THEY_CAME.into())));
+        } else if outcome.answer.kind() == Kind::Error {
+            self.tell_doubt();
         }
         outcome.notes.extend(self.follower.notes().iter().map(|note| Note::of_text(note)));
 
@@ -528,6 +539,9 @@ impl<'a> Monitor<'a, '_> {
     }
 
     fn tell_error(&mut self, answer: &Answer) -> Result<(), Failure> {
+        // The lines that could not be read may explain a violation, but it must not go unmentioned.
+        self.tell_doubt();
+
         let report = self.setting.judge.pipeline.without_history(&self.follower.name(), answer);
         self.tell(vec![report]).map(drop)
     }

@@ -152,10 +152,12 @@ impl Ledger {
             return Ok(());
         }
 
+        // A null says nothing new, unless it may be the result that a read lacks.
+        let lacks_result = || succeeded && builder.function(op).returns_value() && !has_result(builder, op);
         let value = value();
         if record.is_followed
             && self.entries[at].variety.insert(builder.function(op), &value)
-            && value != Datum::Null
+            && (value != Datum::Null || lacks_result())
             && !source.options.mapping.tests(name)
         {
             self.novelty.get_or_insert_with(|| (name.into(), line));
@@ -368,7 +370,7 @@ impl Ledger {
 
     /// Makes sure that the transactions do not ask for different isolation levels, which no model could honour.
     pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), FormatError> {
-        if self.has_null_results && !self.has_results && !has_header {
+        if self.has_odd_nulls(has_header) {
             source.doubt();
         }
         let is_left = |name: &str| self.by_name.get(name).is_some_and(|&at| self.entries[at].lines > 0);
@@ -378,6 +380,11 @@ impl Ledger {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Whether a null in the field for results may say that an update was refused.
+    pub(crate) fn has_odd_nulls(&self, has_header: bool) -> bool {
+        self.has_null_results && !self.has_results && !has_header
     }
 
     /// The name of an unused field to which the whole history may give a meaning.

@@ -55,7 +55,7 @@ mod vectors;
 mod workloads;
 mod zeros;
 
-pub(crate) use doubt::{could_tell_more, may_spell_nothing};
+pub(crate) use doubt::{could_tell_more, has_odd_results, may_spell_nothing};
 pub(crate) use fields::FieldMapper;
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::is_known as is_function;

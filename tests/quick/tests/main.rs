@@ -4,6 +4,7 @@
 
 mod fixtures;
 mod litmus;
+mod long_streams;
 mod oracle;
 mod pipeline;
 mod reader;

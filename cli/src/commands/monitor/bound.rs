@@ -1,7 +1,7 @@
 //! When the lines of a history are forgotten, and which verdicts hold without them.
 
 use super::claim::{is_read_alike, only_history};
-use crate::report::{Answer, Outcome};
+use crate::report::{Answer, Kind, Note, Outcome, count};
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
@@ -91,6 +91,33 @@ impl Bound {
         );
         Some(Answer::Unknown { reason: Stop::Forgotten.reason(), progress })
     }
+}
+
+/// For a pass: the warning about absent results. `check` tries their other reading, which needs the forgotten lines.
+///
+/// # Errors
+/// The answer that replaces the pass, where `check` would give an error if that reading were violated.
+pub(super) fn absent_results(
+    follower: &Follower<'_>,
+    outcome: &Outcome,
+    reader: &Reader,
+) -> Result<Option<Note>, Answer> {
+    let Some(absent) = follower.absent_results().filter(|_| outcome.answer.kind() == Kind::Consistent) else {
+        return Ok(None);
+    };
+
+    let message = format!(
+        "the verdict may depend on {} without a result, from line {} on: {} may be violated if that means that \
+         nothing was there, and the earlier lines are no longer kept; {}",
+        count(absent.reads, "read"),
+        absent.first_line,
+        outcome.model,
+        AbsentResults::entries(),
+    );
+    if reader.is_strict || !absent.has_standard_names {
+        return Err(Answer::Unknown { reason: Stop::Forgotten.reason(), progress: message });
+    }
+    Ok(Some(Note::AbsentResults(message)))
 }
 
 fn doubtful_field(history: &History, tried: &[Tried]) -> Option<String> {

@@ -22,6 +22,7 @@ use super::layouts::Layouts;
 use super::mapped::Mapped;
 use super::operation::{Phase, outcome, parts};
 use super::row::{Field, Found, Row};
+use crate::absent::AbsentCount;
 use crate::clock::Unit;
 use crate::error::FormatError;
 use crate::event::Form;
@@ -78,6 +79,9 @@ pub(super) struct Draft<'s> {
     unit: Unit,
     /// Set if events are checked as they come. Their position is then their time, and this clock checks that this is right.
     followed: Option<Clock>,
+    /// In a followed history: its absent results, and whether it has had a time that cannot be read by itself.
+    absent: AbsentCount,
+    has_odd_time: bool,
     /// The events, if the first of them is an answer, and whether they have been sorted since.
     backwards: Option<Backwards<backwards::Held>>,
     /// All lines, if their words are interpreted together.
@@ -130,6 +134,8 @@ impl<'s> Draft<'s> {
             position: 0,
             unit: Unit::default(),
             followed: None,
+            absent: AbsentCount::default(),
+            has_odd_time: false,
             backwards: None,
             told: is_together.then(usage),
             alone: (!is_together && source.options.rewrites()).then(usage),

@@ -87,9 +87,8 @@ fn written<'h>(history: &'h History, functions: &'h [Function]) -> impl Iterator
 
 /// Whether a read returned a word for nothing, in any spelling, that nobody stored. It is not asked of a history with a header, whose
 /// strings may be values that tribunal wrote.
-pub(crate) fn may_spell_nothing(history: &Result<History, FormatError>) -> bool {
+pub(crate) fn may_spell_nothing(history: &History) -> bool {
     use Function::{Enqueue, Insert, Push, Put, Write};
-    let Ok(history) = history else { return false };
     let values = history.values();
     // Such a word is the part of a string before any colon or bracket. Most values have a digit there.
     let may_be_word = |text: &[u8]| {
@@ -108,7 +107,7 @@ pub(crate) fn may_spell_nothing(history: &Result<History, FormatError>) -> bool 
 
 /// Whether reads return something else than what was written: a word for nothing, a quoted number, the elements of a set, a value
 /// with its version, balances in another shape.
-fn has_odd_results(history: &History) -> bool {
+pub(crate) fn has_odd_results(history: &History) -> bool {
     // Looking up the words takes longer than reading a short history.
     if results(history).all(|value| value == Value::NULL) {
         return false;

@@ -1,8 +1,9 @@
 //! What a follower knows about its history as a whole: its lines, or after these are forgotten, signs that they would be needed.
 
 use super::{Draft, Follower, Transcript};
+use crate::absent::AbsentCount;
 use crate::recording::Heed;
-use crate::usage::{could_tell_more, may_spell_nothing};
+use crate::usage::{could_tell_more, has_odd_results, may_spell_nothing};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The state for one history.
@@ -16,6 +17,9 @@ pub(super) struct Whole {
     /// The signs that the forgotten lines showed. The caller has found them harmless.
     had_odd_words: bool,
     had_odd_results: bool,
+    had_odd_nulls: bool,
+    /// Operations that the builder may have dropped since had odd results.
+    dropped_odd_results: bool,
 }
 
 impl Whole {
@@ -70,7 +74,22 @@ impl<'s> Follower<'s> {
         self.whole.transcript = None;
         self.whole.had_odd_words = self.has_odd_words();
         self.whole.had_odd_results = self.has_odd_results();
+        self.whole.had_odd_nulls = self.has_odd_nulls();
         self.draft.ledger().novelty = None;
+    }
+
+    /// Looks for a [novelty](Self::novelty) among the results so far, because the builder is about to drop them.
+    #[doc(hidden)]
+    pub fn review_results(&mut self) {
+        let (header, builder) = self.draft.header_mut();
+        self.whole.dropped_odd_results |= builder
+            .lend(|history| has_odd_results(history) || header.is_none() && may_spell_nothing(history));
+    }
+
+    /// The reads of this history whose absent results may mean that nothing was there.
+    #[doc(hidden)]
+    pub fn absent_results(&self) -> Option<AbsentCount> {
+        self.draft.absent_count()
     }
 
     /// Describes something that came after [`forget`](Self::forget), and whose meaning only all lines together could show.
@@ -84,6 +103,7 @@ impl<'s> Follower<'s> {
         }
 
         let is_new = !self.whole.had_odd_words && self.has_odd_words()
+            || !is_violated && !self.whole.had_odd_nulls && self.has_odd_nulls()
             || is_violated && !self.whole.had_odd_results && self.has_odd_results();
         (is_new && !self.stream().is_of_run()).then(|| "a result of a new form".into())
     }
@@ -113,9 +133,16 @@ impl<'s> Follower<'s> {
         matches!(self.source.words, Heed::First(flag) if flag.load(Ordering::Relaxed))
     }
 
+    fn has_odd_nulls(&mut self) -> bool {
+        let has_header = self.draft.header_mut().0.is_some();
+        self.draft.ledger().has_odd_nulls(has_header)
+    }
+
     fn has_odd_results(&mut self) -> bool {
         let (header, builder) = self.draft.header_mut();
         let history = self.source.finish(builder.clone());
-        history.is_ok() && could_tell_more(&history) || header.is_none() && may_spell_nothing(&history)
+        self.whole.dropped_odd_results
+            || history.is_ok() && could_tell_more(&history)
+            || header.is_none() && history.as_ref().is_ok_and(may_spell_nothing)
     }
 }

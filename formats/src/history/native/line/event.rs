@@ -9,9 +9,9 @@ use super::{Draft, Scratch, Style, refused, spec};
 use crate::error::FormatError;
 use crate::format::NilRead;
 use crate::json::Token;
-use crate::ledger;
 use crate::meaning::{Beside, record_drained};
 use crate::names::{self, Verb};
+use crate::{absent, ledger};
 use tribunal_history::history::{
     EventKind, Function, Micro, OpId, Operation, Outcome, ProcessId, Response, Value,
 };
@@ -61,6 +61,10 @@ impl Draft<'_> {
         };
         self.last = Some((op, outcome.is_some()));
         if self.followed.is_some() {
+            if outcome == Some(Outcome::Ok) {
+                self.absent.add(&mut self.builder, op, row.line);
+            }
+
             let process = process(row, &mut self.builder)?;
             // An unknown outcome may be reported at any time.
             self.watch(row, Some((process, outcome.is_none())).filter(|_| outcome != Some(Outcome::Info)));
@@ -168,13 +172,24 @@ impl Draft<'_> {
             && self.builder.function(call) == function
         {
             beside = self.results(row, verb, call, scratch)?;
+            if self.fills_absent_results() && (function.returns_value() || function == Function::Txn) {
+                absent::fill_response(
+                    &mut self.builder,
+                    call,
+                    &mut scratch.values,
+                    &self.source.options.initial,
+                );
+            }
             record_drained(call, verb, &mut scratch.values, &mut self.builder);
         }
+        let implied =
+            (function == Function::Contains && outcome == Outcome::Ok && self.fills_absent_results())
+                .then_some(false);
         let response = Response {
             process,
             function: Some(function),
             outcome,
-            answer: answer(row, function, spec(&self.source, self.header.as_ref()))?,
+            answer: answer(row, function, spec(&self.source, self.header.as_ref()))?.or(implied),
             values: &scratch.values,
             time,
             line: row.line,
@@ -293,14 +308,6 @@ impl Draft<'_> {
             let left_out = scratch.values.iter_mut().filter(|value| **value == Some(Value::ABSENT));
             left_out.for_each(|value| *value = Some(Value::NULL));
         }
-        // A whole history gets this reading at its end.
-        if self.followed.is_some()
-            && self.source.options.mapping.absent_is_none == Some(true)
-            && (function.returns_value() || function == Function::Txn)
-        {
-            let absent = scratch.values.iter_mut().filter(|value| **value == Some(Value::ABSENT));
-            absent.for_each(|value| *value = Some(Value::NULL));
-        }
         if self.source.options.nil_read == Some(NilRead::Any) {
             let own = self.builder.micro_count(call);
             for (i, value) in scratch.values.iter_mut().enumerate().take(own) {
@@ -311,6 +318,24 @@ impl Draft<'_> {
             }
         }
         Ok(beside)
+    }
+
+    /// Whether a response without a result says that nothing was there. A whole history gets this reading at its end.
+    fn fills_absent_results(&self) -> bool {
+        self.followed.is_some() && self.source.options.mapping.absent_is_none == Some(true)
+    }
+
+    /// Notes the first time of a followed history that `check` would refuse, or read only together with all others.
+    fn note_odd_time(&mut self, row: &Row<'_>) {
+        let time = row.get(Field::Time);
+        if self.has_odd_time || matches!(time, Token::Absent | Token::Null) {
+            return;
+        }
+
+        if typed(time).and_then(|time| self.unit.take(time)).is_none() {
+            self.has_odd_time = true;
+            self.ledger.novelty.get_or_insert_with(|| (Field::Time.name().into(), row.line));
+        }
     }
 
     /// Compares the time of an event with earlier times, if events are checked as they come.
@@ -327,6 +352,7 @@ impl Draft<'_> {
     pub(super) fn mark(&mut self, row: &Row<'_>, beside: bool) -> Result<(), FormatError> {
         self.position += 1;
         if self.followed.is_some() {
+            self.note_odd_time(row);
             return Ok(());
         }
         let time = match row.get(Field::Time) {

@@ -2,6 +2,7 @@
 
 use super::again::Original;
 use super::{Draft, Style};
+use crate::absent::AbsentCount;
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{EventOrder, NilRead};
 use crate::input::Line;
@@ -67,7 +68,7 @@ impl Draft<'_> {
                 self.build(begins_late)
             }
         };
-        if self.header.is_none() && usage::may_spell_nothing(&history) {
+        if self.header.is_none() && history.as_ref().is_ok_and(usage::may_spell_nothing) {
             self.source.doubt();
         }
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
@@ -116,20 +117,33 @@ impl Draft<'_> {
 
     /// Gives [absent results](crate::absent) the meaning that the mapping names, or notes that they have two.
     fn with_absent_results(&mut self, history: History, mapping: &Mapping) -> History {
-        let options = self.source.options;
-        let is_settled = self.header.as_ref().is_some_and(|header| header.is_recorded)
-            || options.nil_read == Some(NilRead::Any)
-            || self.ignores_results;
-
-        match mapping.absent_is_none {
-            Some(true) => return absent::as_nothing(history, &options.initial),
-            None if !is_settled => {
-                let has_standard_names = !self.has_own_names && mapping.fields.is_empty();
-                self.ledger.absent = AbsentResults::find(&history, has_standard_names, self.implied_nulls);
-            }
-            _ => {}
+        if mapping.absent_is_none == Some(true) {
+            return absent::as_nothing(history, &self.source.options.initial);
+        }
+        if !self.settles_absent_results(mapping) {
+            self.ledger.absent =
+                AbsentResults::find(&history, self.has_standard_names(mapping), self.implied_nulls);
         }
         history
+    }
+
+    /// The absent results of a followed history, if they have two meanings.
+    pub(in crate::history::native) fn absent_count(&self) -> Option<AbsentCount> {
+        let mapping = &self.source.options.mapping;
+        let is_open = self.absent.nulls <= self.implied_nulls && !self.settles_absent_results(mapping);
+        (is_open && self.absent.reads > 0)
+            .then(|| AbsentCount { has_standard_names: self.has_standard_names(mapping), ..self.absent })
+    }
+
+    fn settles_absent_results(&self, mapping: &Mapping) -> bool {
+        mapping.absent_is_none.is_some()
+            || self.header.as_ref().is_some_and(|header| header.is_recorded)
+            || self.source.options.nil_read == Some(NilRead::Any)
+            || self.ignores_results
+    }
+
+    fn has_standard_names(&self, mapping: &Mapping) -> bool {
+        !self.has_own_names && mapping.fields.is_empty()
     }
 
     /// Names the options that were given, and that mean nothing for this history.
