@@ -14,19 +14,9 @@ pub(crate) fn records(printed: &str) -> Vec<Value> {
         return Deserializer::from_str(printed).into_iter().map(|record| record.expect("JSON")).collect();
     }
 
-    let mut rows = printed.lines();
-    let header = rows.next().unwrap_or_default();
-    rows.map(|row| cells(header).zip(cells(row)).collect()).collect()
-}
-
-/// Only messages have quotes inside a cell. They are not compared, so nothing is unescaped.
-fn cells(row: &str) -> impl Iterator<Item = &str> {
-    let mut is_quoted = false;
-    let cells = row.split(move |character| {
-        is_quoted ^= character == '"';
-        character == ',' && !is_quoted
-    });
-    cells.map(|cell| cell.trim_matches('"'))
+    let mut reader = csv::Reader::from_reader(printed.as_bytes());
+    let header = reader.headers().expect("a header").clone();
+    reader.records().map(|row| header.iter().zip(&row.expect("CSV")).collect()).collect()
 }
 
 /// How a stored object differs from the most similar of today's objects that have its keys.

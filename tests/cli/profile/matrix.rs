@@ -1,7 +1,8 @@
 //! The matrix of several histories, in each format, against their results in JSON.
 
 use super::FILES;
-use crate::support::{NO_TIME, VIOLATED, captures, csv_rows, folder, holds, objects, run_in, slow};
+use crate::support::{NO_TIME, VIOLATED, csv_rows, folder, holds, objects, run_in, slow};
+use regex_lite::Regex;
 use serde_json::Value;
 use tribunal_tiers::by_tier;
 
@@ -143,4 +144,9 @@ fn a_name_stays_text() {
 
     let page = report("html");
     assert!(!page.contains("<img") && page.contains(">&lt;img src=x&gt;&amp; (n = 1)</text>"));
+}
+
+/// The first group of each match.
+fn captures(pattern: &str, text: &str) -> Vec<String> {
+    Regex::new(pattern).unwrap().captures_iter(text).map(|found| found[1].to_owned()).collect()
 }

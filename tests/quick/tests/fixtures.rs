@@ -1,6 +1,5 @@
 //! Histories to run the program on, and readers of its output. `tests/cli` shares this file.
 
-use regex_lite::Regex;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -100,23 +99,7 @@ fn timeless_line(line: &str) -> String {
     format!("{digits}TIME){}", &line[end.len()..])
 }
 
-/// The first group of each match.
-pub(crate) fn captures(pattern: &str, text: &str) -> Vec<String> {
-    Regex::new(pattern).unwrap().captures_iter(text).map(|found| found[1].to_owned()).collect()
-}
-
 /// The rows of a CSV document, by column.
 pub(crate) fn csv_rows(text: &str) -> Vec<BTreeMap<String, String>> {
-    let unquoted = |cell: String| match cell.strip_prefix('"') {
-        Some(rest) => rest[..rest.len() - 1].replace("\"\"", "\""),
-        None => cell,
-    };
-    let mut lines = text.lines().map(|line| captures(r#"((?:"[^"]*")+|[^,"]*),"#, &format!("{line},")));
-    let heads = lines.next().unwrap();
-
-    let row = |cells: Vec<String>| {
-        assert_eq!(cells.len(), heads.len(), "{text}");
-        heads.iter().cloned().zip(cells.into_iter().map(unquoted)).collect()
-    };
-    lines.map(row).collect()
+    csv::Reader::from_reader(text.as_bytes()).deserialize().map(|row| row.expect(text)).collect()
 }
