@@ -4,6 +4,7 @@ use crate::checker::engine::Recording;
 #[cfg(feature = "formats")]
 use crate::formats::{Format, Mapping};
 use crate::harness::{Context, entry};
+use crate::report::WarningKind;
 use crate::{Calls, Datum, History, Limits, Model, Report, SequentialSpec, SpecKind};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -115,6 +116,32 @@ impl Check {
     /// Makes the exit code 4 if a history has fewer operations than this.
     pub fn require_ops(mut self, operations: usize) -> Self {
         self.pipeline.require_ops = operations;
+        self
+    }
+
+    /// Makes the exit code 4 in place of 0 if there is a warning. Later releases may add warnings.
+    ///
+    /// # Examples
+    /// The only write was refused, so a store that stores nothing would pass:
+    /// ```
+    /// use tribunal::report::WarningKind;
+    /// use tribunal::{Check, Model};
+    ///
+    /// let log = r#"{"process":1,"f":"write","value":7,"outcome":"fail"}
+    /// {"process":1,"f":"read","value":null}"#;
+    ///
+    /// let check = Check::new(Model::Causal).deny_warnings();
+    /// assert_eq!(check.bytes(log).exit_code(), 4);
+    /// check.allow(WarningKind::Untested).bytes(log).assert_ok();
+    /// ```
+    pub fn deny_warnings(mut self) -> Self {
+        self.pipeline.warnings.denies = true;
+        self
+    }
+
+    /// Exempts one kind from [`deny_warnings`](Self::deny_warnings). The report still shows it.
+    pub fn allow(mut self, kind: WarningKind) -> Self {
+        self.pipeline.warnings.allowed.push(kind);
         self
     }
 

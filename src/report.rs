@@ -5,7 +5,7 @@ mod result;
 pub use result::{Explanation, ModelResult, Verdict};
 pub use tribunal_report::{
     Anomalies, AnomalyKind, Mistake, Note, Problem, ProblemKind, Reads, Remark, StalenessDistribution,
-    Uncounted,
+    Uncounted, WarningKind,
 };
 
 use serde::ser::{Error, Serialize, Serializer};
@@ -54,7 +54,7 @@ impl Report {
     /// | 1 | a history violates a model |
     /// | 2 | an input cannot be read or checked |
     /// | 3 | a verdict is unknown |
-    /// | 4 | no result could have been wrong |
+    /// | 4 | no result could have been wrong, or a warning is [denied](crate::Check::deny_warnings) |
     /// | 0 | none of these |
     #[must_use]
     pub fn exit_code(&self) -> u8 {

@@ -6,6 +6,7 @@ pub(crate) mod settings;
 
 use super::data_type::{DataType, DataTypeParser, Listed, ListedParser};
 use super::units;
+use crate::report::WarningKind;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Args, Command, ValueEnum};
@@ -22,6 +23,7 @@ use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::Promise;
 use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions};
+use tribunal_pipeline::WarningPolicy;
 use tribunal_pipeline::read::Reader;
 
 // How histories are read.
@@ -208,6 +210,28 @@ impl ReadArgs {
 
     pub(crate) fn is_strict(&self) -> bool {
         self.strict
+    }
+}
+
+// Which warnings fail a job.
+#[derive(Args, Clone, Default, Debug)]
+pub(crate) struct WarningArgs {
+    /// Exit with 4 instead of 0 if there is a warning
+    ///
+    /// Later releases may add warnings.
+    #[arg(long)]
+    deny_warnings: bool,
+
+    /// Exempt the warnings of this name from --deny-warnings
+    ///
+    /// Each warning begins with its name in brackets. You can repeat this option.
+    #[arg(long, value_name = "NAME", value_delimiter = ',', hide_short_help = true)]
+    allow: Vec<WarningKind>,
+}
+
+impl WarningArgs {
+    pub(crate) fn policy(&self) -> WarningPolicy {
+        WarningPolicy { denies: self.deny_warnings, allowed: self.allow.clone() }
     }
 }
 

@@ -31,7 +31,7 @@ const MAPPING: &str = "mapping";
 const OPTION: &str = "config_file";
 
 /// The commands that take rules.
-const RULED: [&str; 3] = ["check", "profile", "monitor"];
+const RULED: [&str; 4] = ["check", "profile", "monitor", "merge"];
 
 /// The command line with what the configuration adds, and its rules. `args` has the program's name first; `program` makes the parser.
 pub(crate) fn with_config(
@@ -86,9 +86,12 @@ fn restrict(rule: &mut Rule, command: &str, given: &ArgMatches) {
         (rule.models, rule.adds_violated) = (Vec::new(), false);
     }
     rule.tolerates_unknown &= !is_given("unknown");
+    if is_given("deny_warnings") {
+        rule.denies_warnings = None;
+    }
 
     let typed = || given.get_many::<Bound>("at_most").into_iter().flatten();
-    rule.at_most.retain(|bound| command != "monitor" && !bound.is_replaced_by(typed()));
+    rule.at_most.retain(|bound| matches!(command, "check" | "profile") && !bound.is_replaced_by(typed()));
 }
 
 /// Commands that only list things have nothing to configure.

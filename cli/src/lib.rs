@@ -15,6 +15,7 @@ mod desk;
 mod heads;
 mod host;
 mod inputs;
+mod job_warnings;
 mod memory;
 mod paths;
 mod process;

@@ -2,12 +2,18 @@
 //!
 //! A history's shard depends only on its name. So jobs need not talk to each other, and a history that only some of them see does
 //! not move the others. The results of a shard end with a [`Closing`], which tells `merge` what belongs to the run. So `merge`
-//! notices results that are cut off, left out or counted twice.
+//! notices results that are cut off, left out or counted twice. Each result also names its shard, in case no job reaches its end.
 
 use super::args::UnknownArg;
+use crate::report::{Piece, Warning};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
+use tribunal_pipeline::{Pipeline, Question};
+
+/// The field of a result that names its shard. Released versions of `merge` take any object with `shard` for a [`Closing`].
+pub(crate) const IN_SHARD: &str = "in_shard";
 
 /// A part of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -78,6 +84,15 @@ pub(crate) struct Closing {
     /// For a profile: the models that were required. Only their violations count.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) required: Option<Vec<String>>,
+    /// The models and bounds of the run. Earlier releases do not store them.
+    #[serde(default)]
+    pub(crate) asked: Option<BTreeSet<String>>,
+    /// Whether the following warnings fail the run. Each result has its own problems.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) deny_warnings: bool,
+    /// The warnings about the whole run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) warnings: Vec<Warning>,
     /// The version of this form.
     pub(crate) tribunal: u8,
 }
@@ -89,10 +104,31 @@ impl Closing {
         self.results += results;
     }
 
+    /// Adds the name of this shard to a result, which is a JSON object.
+    pub(crate) fn mark(&self, result: &mut Piece) {
+        if let Piece::Text(object) = result {
+            object.insert_str(object.len() - 1, &format!(",\"{IN_SHARD}\":\"{}\"", self.shard));
+        }
+    }
+
     /// The object, without a line end.
     pub(crate) fn to_json(&self) -> String {
         serde_json::to_string(self).expect("texts and numbers are JSON")
     }
+}
+
+/// The models and bounds that all shards of a run must share. Part of the interface: jobs of different versions must agree.
+pub(crate) fn asked(pipeline: &Pipeline) -> BTreeSet<String> {
+    let mut asked = BTreeSet::from_iter(pipeline.at_most.iter().map(ToString::to_string));
+    if let Question::Models(models) = &pipeline.question {
+        asked.extend(models.iter().map(|model| format!("--model {model}")));
+    }
+
+    for rule in &pipeline.rules {
+        asked.extend(rule.models.iter().map(|model| format!("--model {model} for {}", rule.pattern)));
+        asked.extend(rule.at_most.iter().map(|bound| format!("{bound} for {}", rule.pattern)));
+    }
+    asked
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The bounds of `--at-most`: their syntax, and whether counts keep them.
 
 use crate::lengths::length;
+use std::fmt;
 use std::str::FromStr;
 use tribunal_checker::history::History;
 use tribunal_checker::history::units::{Length, SECOND};
@@ -71,6 +72,12 @@ impl FromStr for Bound {
     }
 }
 
+impl fmt::Display for Bound {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "--at-most {}={}", self.name, self.amount)
+    }
+}
+
 fn count_or_rate(kind: AnomalyKind, amount: &str) -> Option<Limit> {
     let Some(percent) = amount.strip_suffix('%') else {
         return Some(Limit::Count(kind, amount.parse().ok()?));
@@ -93,6 +100,15 @@ impl Bound {
         }
     }
 
+    /// Whether it allows no anomaly at all.
+    pub(crate) fn is_zero(&self, history: &History) -> bool {
+        match self.limit {
+            Limit::Count(_, most) => most == 0,
+            Limit::Rate(_, most) => most == 0,
+            Limit::Staleness(_, most) => most.ticks(history) == 0,
+        }
+    }
+
     /// Whether it is converted with a unit that the times only seem to have.
     pub(crate) fn assumes_unit(&self, history: &History) -> bool {
         matches!(self.limit, Limit::Staleness(_, length) if length.assumes_unit(history))
@@ -111,10 +127,9 @@ impl Bound {
             (Some(anomalies), Some(history)) => self.excess(anomalies, history),
         };
 
-        let bound = format!("--at-most {}={}", self.name, self.amount);
         Some(match excess {
-            Ok(found) => Problem::new(ProblemKind::AboveBound, format!("{bound} is exceeded: {}", found?)),
-            Err(why) => Problem::new(ProblemKind::Unmeasured, format!("{bound} cannot be measured: {why}")),
+            Ok(found) => Problem::new(ProblemKind::AboveBound, format!("{self} is exceeded: {}", found?)),
+            Err(why) => Problem::new(ProblemKind::Unmeasured, format!("{self} cannot be measured: {why}")),
         })
     }
 

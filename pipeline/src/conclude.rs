@@ -5,11 +5,17 @@
 
 pub mod conclusion;
 
-use crate::pipeline::{Pipeline, Question};
+use crate::pipeline::{Pipeline, Question, WarningPolicy};
 use crate::report::HistoryReport;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_report::{Answer, Kind, NOTHING, Note, Outcome, Problem, ProblemKind, Record, Tally, count};
+use tribunal_explain::notation::grouped;
+use tribunal_report::{
+    Answer, Kind, NOTHING, Note, Outcome, Problem, ProblemKind, Record, Tally, WarningKind, count,
+};
+
+/// A pass warns unless one in this many operations succeeded.
+const SUCCESS_ONE_IN: usize = 10;
 
 impl Pipeline {
     /// The report of one history with these results.
@@ -33,14 +39,19 @@ impl Pipeline {
                 Some(required.iter().map(|&model| meant(model, history.as_ref()).to_string()).collect())
             }
         };
+        let name = outcomes.first().map_or("", |outcome| &outcome.history);
+        let warnings = self.warnings.for_history(name, &self.rules);
         let requirements =
-            Requirements { models, operations: self.require_ops, is_strict: self.reader.is_strict };
+            Requirements { models, operations: self.require_ops, is_strict: self.reader.is_strict, warnings };
         let mut problems = self.problems_of_run(recorded, &mut outcomes);
         problems.extend(self.problems_of_bounds(&outcomes, history.as_ref()));
 
         let mut records: Vec<Record> = outcomes.iter().map(Record::of).collect();
         let tally = requirements.apply(&mut records, problems);
         for (outcome, record) in outcomes.iter_mut().zip(records) {
+            outcome.notes = record.notes;
+            outcome.hardly_tested = record.hardly_tested;
+            outcome.allowed.clone_from(&requirements.warnings.allowed);
             outcome.problems = record.problems;
             outcome.is_optional = record.is_optional;
         }
@@ -122,6 +133,7 @@ pub struct Requirements {
     pub operations: usize,
     /// A history must have a result that could have been wrong, even if others do.
     pub is_strict: bool,
+    pub warnings: WarningPolicy,
 }
 
 impl Requirements {
@@ -139,6 +151,13 @@ impl Requirements {
 
         problems.extend(self.too_few(records));
         problems.extend(self.vacuous(records));
+
+        for record in &mut *records {
+            self.warn_of_few_successes(record);
+            record.list_warnings(&self.warnings.allowed);
+        }
+        problems.extend(self.deny_warnings(records));
+
         if !problems.is_empty() {
             self.representatives(records).into_iter().for_each(|at| add(&mut records[at], &problems));
         }
@@ -159,6 +178,52 @@ impl Requirements {
             let message = format!("the history has {found}, and --require-ops asks for {}", self.operations);
             Problem::new(ProblemKind::TooFewOperations, message)
         })
+    }
+
+    fn warn_of_few_successes(&self, record: &mut Record) {
+        let Some(succeeded) = record.succeeded.filter(|_| !record.vacuous) else { return };
+        let minimum = if succeeded.saturating_mul(SUCCESS_ONE_IN) < record.operations {
+            String::new()
+        } else if succeeded < self.operations && self.operations <= record.operations {
+            format!(", and --require-ops asks for {}", self.operations)
+        } else {
+            return;
+        };
+
+        let message = format!(
+            "only {} of {} succeeded{minimum}",
+            grouped(succeeded),
+            count(record.operations, "operation")
+        );
+        let warning = Note::Warning(WarningKind::FewSuccesses, message);
+        record.hardly_tested = true;
+        if (record.strongest || !record.is_optional) && !record.notes.contains(&warning) {
+            record.notes.push(warning);
+        }
+    }
+
+    /// Fails the required results whose warnings are denied. Returns the problems that the others cause for their history.
+    fn deny_warnings(&self, records: &mut [Record]) -> Vec<Problem> {
+        let mut of_history = Vec::new();
+        for record in records.iter_mut().filter(|record| record.verdict != Kind::Error) {
+            let denied = Vec::from_iter(
+                record.warnings.iter().filter_map(|warning| self.warnings.problem(warning.name)),
+            );
+            if record.is_optional {
+                of_history.extend(denied);
+            } else if record.verdict != Kind::Violated || record.known.is_some() {
+                add(record, &denied);
+            }
+        }
+
+        // Nearly every profile has some vacuous verdict, so only all of them together count.
+        if records
+            .iter()
+            .all(|record| record.is_optional && !record.is_telling() && record.verdict != Kind::Error)
+        {
+            of_history.extend(self.warnings.problem(WarningKind::Vacuous));
+        }
+        of_history
     }
 
     fn vacuous(&self, records: &[Record]) -> Option<Problem> {

@@ -52,8 +52,9 @@ pub use decide::{error, fill, unfinished, unreported};
 pub use explain::attach_lines;
 pub use explain::{Violation, signs};
 pub use pairing::Unpaired;
-pub use pipeline::{Case, Detail, Pipeline, Question, Rule};
-pub use qualify::{coverage, reads, substance};
+pub use pipeline::{Case, Detail, Pipeline, Question, Rule, WarningPolicy};
+pub use qualify::stream::StreamCoverage;
+pub use qualify::{coverage, substance};
 pub use report::{HistoryReport, INLINE, carried_by_default};
 pub use supervisor::{Guard, Supervisor, Task};
 

@@ -1,5 +1,7 @@
 //! Counts anomalies: all of them for a profile, and for a check those of its models and its bounds.
 
+mod safeguards;
+
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::{caught, clock_error};
 use tribunal_checker::anomalies::{self, Request};
@@ -7,7 +9,7 @@ use tribunal_checker::engine::Options;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_explain::notation::words;
-use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, rates};
+use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, WarningKind, rates};
 
 const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
     (Guarantees::READ_YOUR_WRITES, AnomalyKind::ReadYourWrites),
@@ -30,8 +32,13 @@ impl Pipeline {
             self.measure_profile(outcomes, case);
         }
 
-        if bounds.iter().any(|bound| bound.assumes_unit(case.history)) {
-            outcomes.iter_mut().for_each(|outcome| add_note(outcome, Note::AssumedTimeUnit));
+        let Some(anomalies) = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref()) else {
+            return;
+        };
+        let warnings =
+            Vec::from_iter(bounds.iter().flat_map(|bound| self.safeguards(bound, anomalies, outcomes, case)));
+        for outcome in outcomes.iter_mut().filter(|outcome| outcome.anomalies.is_some()) {
+            warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
         }
     }
 
@@ -68,7 +75,14 @@ impl Pipeline {
 
             // A result does not depend on the other models of its check.
             outcome.anomalies = Some(Box::new(only(all.clone(), &[&own, bounded].concat())));
-            if let Some(note) = line.or_else(|| rates::uncounted(&all).map(Note::Unused)) {
+            if let Some(line) = line {
+                add_note(outcome, line);
+                continue;
+            }
+
+            let uncounted =
+                rates::uncounted(&all).map(|text| Note::Warning(WarningKind::UncountedReads, text));
+            for note in uncounted.into_iter().chain(rates::lower_bounds(&all).map(Note::Info)) {
                 add_note(outcome, note);
             }
         }
@@ -80,7 +94,7 @@ impl Pipeline {
         let is_shown = match outcome.answer.kind() {
             // The verdict rests on the order in the logs of replicas, which the counts do not know.
             _ if is_of_sessions && !history.logs().is_empty() => false,
-            Kind::Violated => self.detail != Detail::Verdicts,
+            Kind::Violated => self.detail != Detail::Verdicts && !self.ends_at_violation,
             // That procedure has shown that the history is linearizable.
             Kind::Consistent => is_of_sessions && outcome.method != Some("columns"),
             _ => false,

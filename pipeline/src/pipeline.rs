@@ -1,5 +1,9 @@
 //! The settings of the pipeline, and a history on its way through it.
 
+mod policy;
+
+pub use policy::WarningPolicy;
+
 use crate::at_most::Bound;
 use crate::read::Reader;
 use crate::supervisor::Supervisor;
@@ -9,7 +13,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_explain::make::JUSTIFIED;
-use tribunal_report::{Look, Problem};
+use tribunal_report::{Look, Problem, WarningKind};
 
 /// How histories are checked.
 #[derive(Clone, Debug)]
@@ -21,12 +25,14 @@ pub struct Pipeline {
     pub detail: Detail,
     /// A pass says why it is one.
     pub explains_passes: bool,
-    /// Off where only a part of a history may be checked, whose rates would mislead.
     pub counts_anomalies: bool,
+    /// A violated history may be only the beginning of a stream, whose rates would mislead.
+    pub ends_at_violation: bool,
     /// A pass keeps its witness if the history has at most this many operations.
     pub witnesses_up_to: Option<usize>,
     pub require_ops: usize,
     pub at_most: Vec<Bound>,
+    pub warnings: WarningPolicy,
     pub rules: Vec<Rule>,
     /// Why the run that has just recorded the histories is no pass.
     pub run_problems: Vec<Problem>,
@@ -44,9 +50,11 @@ impl Pipeline {
             detail: Detail::FirstViolation,
             explains_passes: false,
             counts_anomalies: true,
+            ends_at_violation: false,
             witnesses_up_to: None,
             require_ops: 0,
             at_most: Vec::new(),
+            warnings: WarningPolicy::default(),
             rules: Vec::new(),
             run_problems: Vec::new(),
             typed_options: Vec::new(),
@@ -155,17 +163,32 @@ pub struct Rule {
     pub at_most: Vec<Bound>,
     /// An unknown verdict is no failure.
     pub tolerates_unknown: bool,
+    pub denies_warnings: Option<bool>,
+    pub allowed: Vec<WarningKind>,
 }
 
 // A checkpoint knows its run by this text.
 impl fmt::Debug for Rule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { pattern, matches: _, models, violates, adds_violated, reason, at_most, tolerates_unknown } =
-            self;
+        let Self {
+            pattern,
+            matches: _,
+            models,
+            violates,
+            adds_violated,
+            reason,
+            at_most,
+            tolerates_unknown,
+            denies_warnings,
+            allowed,
+        } = self;
         (pattern, models, violates, adds_violated, reason).fmt(f)?;
 
         if !at_most.is_empty() || *tolerates_unknown {
             (at_most, tolerates_unknown).fmt(f)?;
+        }
+        if denies_warnings.is_some() || !allowed.is_empty() {
+            (denies_warnings, allowed).fmt(f)?;
         }
         Ok(())
     }

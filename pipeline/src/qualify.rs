@@ -4,8 +4,10 @@ pub mod coverage;
 #[cfg(feature = "formats")]
 pub(crate) mod doubts;
 mod guards;
-pub mod reads;
+pub(crate) mod reads;
+pub(crate) mod stream;
 pub mod substance;
+pub(crate) mod tested;
 
 use crate::pipeline::{Case, Pipeline};
 use tribunal_checker::model::Model;

@@ -1,16 +1,21 @@
 //! What follows the evidence: what a pass did not test, and the recording mistake that a violation looks like.
 
 use crate::explain::{signs, unsupported};
+use crate::qualify::tested::{self, Obligations};
 use crate::qualify::{coverage, reads};
 use crate::{caught, clock_error};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_report::{Answer, Mistake, Note, Outcome};
+use tribunal_report::{Answer, Kind, Mistake, Note, Outcome};
 
 /// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
 pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
-    let reads = (!history.is_protocol()).then(|| reads::of(history));
-    outcomes.iter_mut().for_each(|outcome| outcome.reads = reads);
+    if !history.is_protocol() {
+        let (reads, succeeded) = reads::of(history);
+        for outcome in &mut *outcomes {
+            (outcome.reads, outcome.succeeded) = (Some(reads), Some(succeeded));
+        }
+    }
 
     // Warnings differ only in whether the model needs times.
     let mut warnings = [None, None];
@@ -22,6 +27,8 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         outcome.notes.extend(coverage::split_clients(history, outcome.model));
         outcome.notes.extend(coverage::of_machines(history, outcome.model));
     }
+
+    mark_untested(outcomes, history, required);
 
     for outcome in outcomes.iter_mut().filter(|outcome| matches!(outcome.answer, Answer::Unknown { .. })) {
         outcome.notes.extend(what_would_help(history).map(Note::Info));
@@ -53,6 +60,43 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         let is_needed = |sign: &Note| excuse.is_none() || !matches!(sign, Note::Mistake(Mistake::Clocks, _));
         outcome.notes.extend(sign.ok().flatten().filter(is_needed));
         outcome.notes.extend(excuse.map(Note::Info));
+    }
+}
+
+/// Marks the passes that no read has tested, and warns of those that the user has asked for.
+///
+/// Few runs test every model. So a profile warns of another one only if it has tested none of those that hold.
+fn mark_untested(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
+    let holds = |outcome: &&mut Outcome| outcome.verdict() == (Kind::Consistent, false);
+    let (mut is_any_tested, mut has_warned) = (false, false);
+    let mut strongest = None;
+
+    for outcome in outcomes.iter_mut().filter(holds) {
+        let Some(obligations) = Obligations::of(outcome.model, history) else { continue };
+        let Some(spec) = outcome.spec.filter(|&spec| tested::applies(history, spec)) else { continue };
+        let Some(link) = tested::missing_link(history, spec, obligations) else {
+            is_any_tested = true;
+            continue;
+        };
+
+        outcome.hardly_tested = true;
+        let warning = tested::warning(&outcome.model, &link);
+        if outcome.standing.is_none() || required.contains(&outcome.model) {
+            outcome.notes.push(warning.clone());
+            has_warned = true;
+        }
+        strongest.get_or_insert((outcome, warning));
+    }
+
+    let Some((strongest, warning)) = strongest.filter(|_| !is_any_tested) else { return };
+    if !has_warned {
+        strongest.notes.push(warning);
+    }
+
+    // The models outside the core rest on the same orders, and on real time.
+    let is_time_untested = strongest.model.needs_times();
+    for outcome in outcomes.iter_mut().filter(holds) {
+        outcome.hardly_tested |= is_time_untested || !outcome.model.needs_times();
     }
 }
 

@@ -96,6 +96,14 @@ def test_dask_says_what_one_machine_says():
     assert tribunal.dask.check(frame(counter, 1)), "a counter that is only read is one, too"
 
 
+@pytest.mark.parametrize("options", [{"deny_warnings": True}, {"at_most": "stale=0"}])
+def test_a_cluster_refuses_what_it_would_not_enforce(options):
+    import tribunal.dask
+
+    with pytest.raises(tribunal.UsageError, match="does not apply on a cluster"):
+        tribunal.dask.check(frame(pandas.DataFrame(STALE)), **options)
+
+
 @pytest.mark.parametrize("names", ["int64", "str", "category"])
 def test_requirements_are_about_histories_and_not_their_keys(names):
     import tribunal.dask

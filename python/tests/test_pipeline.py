@@ -49,7 +49,7 @@ def foreign_history(rng):
 
 
 def meaning(results):
-    fields = ("model", "spec", "verdict", "vacuous", "notes", "problems", "summary", "error")
+    fields = ("model", "spec", "verdict", "vacuous", "notes", "warnings", "problems", "summary", "error")
     return [{field: result.get(field) for field in fields} for result in results]
 
 
@@ -113,6 +113,31 @@ def test_only_verdicts():
     result = tribunal.check(STALE, no_explain=True)
     assert (result.verdict, result.explanation) == ("violated", None)
     assert not any(one.explanation for one in tribunal.profile(STALE, no_explain=True).values())
+
+
+def test_a_denied_warning_makes_a_result_false():
+    refused = [
+        {"process": 0, "f": "write", "value": 1, "outcome": "fail"},
+        {"process": 0, "f": "read", "value": None},
+    ]
+    result = tribunal.check(refused, "causal")
+    assert result
+    assert [warning["name"] for warning in result["warnings"]] == ["untested"]
+
+    denied = tribunal.check(refused, "causal", deny_warnings=True, allow=[])
+    assert [problem.kind for problem in denied.problems] == ["denied-warning"]
+    assert not tribunal.profile(refused, deny_warnings=True)
+    assert tribunal.check(refused, "causal", deny_warnings=True, allow=["no-overlap", "untested"])
+    with pytest.raises(tribunal.UsageError, match="did you mean `untested`"):
+        tribunal.check(refused, "causal", allow="untest")
+
+
+def test_a_skipped_file_can_be_denied(tmp_path):
+    (tmp_path / "run.hist").write_text("P1: W(x)1 R(x)1\n")
+    (tmp_path / "notes.txt").write_text("no history")
+    for check in (tribunal.check_all, tribunal.profile_all):
+        assert not check(tmp_path, deny_warnings=True)
+        assert check(tmp_path, deny_warnings=True, allow="skipped-files")
 
 
 def test_a_profile_with_a_problem_is_false():

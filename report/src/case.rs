@@ -5,7 +5,7 @@ use super::human;
 use super::look::Look;
 use super::mark::{INCIDENTAL, Mark};
 use super::record::{Kind, Record, Shown};
-use super::{Exit, NOTHING, Outcome, Problem, ReportFormat, VACUOUS};
+use super::{Exit, NOTHING, Note, Outcome, Problem, ReportFormat, VACUOUS, Warning};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -52,6 +52,9 @@ pub struct Case {
     /// More lines, such as a picture; may be empty.
     pub(crate) details: String,
     pub(crate) notes: Vec<String>,
+    /// The warnings that the user has not accepted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) warnings: Vec<Warning>,
     /// The files of a joined history, and the one that the line is in.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) joined: Vec<String>,
@@ -131,7 +134,8 @@ impl Case {
             joined: record.machines.joined.clone(),
             file: record.explanation.as_ref().and_then(|shown| shown.file.clone()),
             details: record.picture().filter(|_| is_explained).unwrap_or_default(),
-            notes: record.notes.iter().map(ToString::to_string).collect(),
+            notes: record.notes.iter().map(Note::labelled).collect(),
+            warnings: record.open_warnings().cloned().collect(),
             line: record.error.as_ref().map_or_else(|| record.explanation.as_ref()?.line, |error| error.line),
             column: record.error.as_ref().and_then(|error| error.column),
             seconds: record.elapsed_ms.max(0.0) / 1e3,

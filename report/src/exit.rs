@@ -17,7 +17,7 @@ pub enum Exit {
     BadInput = 2,
     /// A verdict is `unknown`; a certificate could not be verified.
     Unknown = 3,
-    /// No result in any history could have been wrong, or one history had fewer operations than required.
+    /// No result in any history could have been wrong, one history had fewer operations than required, or a warning is denied.
     Empty = 4,
 }
 
@@ -33,6 +33,7 @@ impl Exit {
             ProblemKind::RunInconclusive
             | ProblemKind::TooFewOperations
             | ProblemKind::Vacuous
+            | ProblemKind::DeniedWarning
             | ProblemKind::ViolatedPair => Self::Empty,
         }
     }
@@ -83,10 +84,14 @@ impl Tally {
             for problem in &record.problems {
                 tally.unfit |= problem.kind == ProblemKind::Inapplicable;
                 tally.too_few |= problem.kind == ProblemKind::TooFewOperations;
-                tally.problem = gravest([tally.problem, Some(problem.kind)]);
+                tally.add_problem(problem.kind);
             }
         }
         tally
+    }
+
+    pub fn add_problem(&mut self, kind: ProblemKind) {
+        self.problem = gravest([self.problem, Some(kind)]);
     }
 
     /// Takes in what another part of the run has seen.

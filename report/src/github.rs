@@ -1,12 +1,12 @@
 //! Results for GitHub: workflow commands, which become annotations at the files of histories.
 //!
-//! A violation, an error and an unknown verdict are `::error`. A result that passes without proof is a `::warning`. GitHub keeps
+//! A violation, an error and an unknown verdict are `::error`. A result that passes without proof, or with a warning, is a `::warning`. GitHub keeps
 //! ten of each for a step, so the worst come at the end, and the others come before them as plain lines. Text is escaped for
 //! GitHub (`%`, line ends; `:` and `,` in properties), so no text in a history can begin a command.
 
 use super::case::{Case, NO_PASS, Status};
 use super::notation::count;
-use crate::text::clean_lines;
+use crate::text::{clean, clean_lines};
 use std::fmt::Write as _;
 use std::path::Path;
 use tribunal_base::sort::Sort;
@@ -38,18 +38,18 @@ impl Annotations {
     /// Adds a case. Returns the text that goes to the log at once.
     pub(crate) fn add(&mut self, case: &Case) -> String {
         self.seen += 1;
+        self.passed += usize::from(matches!(case.status, Status::Passed | Status::Aside));
+
         let (kind, gravity) = match (case.status, &*case.verdict) {
-            (Status::Passed | Status::Aside, _) => {
-                self.passed += 1;
-                return String::new();
-            }
+            (Status::Passed, _) if !case.warnings.is_empty() => ("warning", 1),
+            (Status::Passed | Status::Aside, _) => return String::new(),
             (Status::Failed, _) => ("error", 0),
             (Status::Errored, "unknown") => ("error", 2),
             (Status::Errored, _) => ("error", 1),
             (Status::Skipped, _) => ("warning", 0),
         };
         let kept = if kind == "error" { &mut self.errors } else { &mut self.warnings };
-        let line = format!("{kind}: {}: {}\n", title(case), case.message);
+        let line = format!("{kind}: {}: {}\n", title(case), message(case));
         kept.push(Annotation {
             rank: (gravity, self.seen),
             command: annotation(case, kind),
@@ -71,9 +71,9 @@ impl Annotations {
             text.extend(kept.iter().map(|annotation| annotation.command.as_str()));
         }
         if self.left > 0 {
-            let (all, left) = (self.seen - self.passed, self.left);
+            let (all, left) = (self.errors.len() + self.warnings.len() + self.left, self.left);
             let more = format!(
-                "{} did not pass; GitHub shows the worst. The log of this step has the other {left}, above its last lines.",
+                "{} did not pass, or had a warning; GitHub shows the worst. The log of this step has the other {left}, above its last lines.",
                 count(all, "verdict")
             );
             let _ = writeln!(text, "::notice title=tribunal::{}", data(&more));
@@ -94,6 +94,18 @@ fn title(case: &Case) -> String {
     }
 }
 
+/// What is wrong, in one line. Where the verdict is good, the warnings say that.
+fn message(case: &Case) -> String {
+    let mut parts = Vec::new();
+    if case.status == Status::Passed || case.verdict == NO_PASS {
+        parts.extend(case.warnings.iter().map(|warning| clean(&warning.to_string()).into_owned()));
+    }
+    if !case.message.is_empty() {
+        parts.push(case.message.clone());
+    }
+    parts.join("; ")
+}
+
 /// The command of a case, with its line end.
 fn annotation(case: &Case, kind: &str) -> String {
     let mut text = format!("::{kind} ");
@@ -105,9 +117,9 @@ fn annotation(case: &Case, kind: &str) -> String {
             }
         }
     }
-    let body = if case.details.is_empty() { &case.message } else { case.details.trim_matches('\n') };
+    let body = if case.details.is_empty() { message(case) } else { case.details.trim_matches('\n').into() };
     let problems = case.notes.iter().filter(|note| note.starts_with(NO_PASS));
-    let body = problems.fold(body.to_owned(), |body, problem| format!("{body}\n  {problem}"));
+    let body = problems.fold(body, |body, problem| format!("{body}\n  {problem}"));
     let spec = case.facts.iter().find(|(name, _)| *name == "spec");
     let spec = spec.map_or_else(String::new, |(_, spec)| format!("\n  checked as a {spec}"));
     let _ =

@@ -102,7 +102,7 @@ fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
         }
     }
     let shown = |note: &Note| match note.is_warning() {
-        true => paragraph(&clean(&note.to_string()), "  ", look, Role::Doubt),
+        true => paragraph(&clean(&note.labelled()), "  ", look, Role::Doubt),
         false => paragraph(&clean(&format!("note: {note}")), "  ", look, Role::Faint),
     };
     told.iter().map(shown).collect()

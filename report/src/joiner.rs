@@ -10,7 +10,7 @@ use super::piece::{Piece, Renderer};
 use super::record::{Carried, Kind, Named, Record};
 #[cfg(feature = "verdict")]
 use super::{Look, junit};
-use super::{Outcome, Problem, ReportFormat, Tally, Totals, github, human, json, markdown, profile};
+use super::{Outcome, ReportFormat, Tally, Totals, github, human, json, markdown, profile};
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
 
@@ -47,8 +47,9 @@ impl Renderer {
                     vec![Piece::Text(text)]
                 }
                 _ => {
-                    let told =
-                        outcomes.iter().filter(|outcome| self.tells(outcome.verdict(), &outcome.problems));
+                    let told = outcomes
+                        .iter()
+                        .filter(|outcome| !self.quiet || needs_attention(&Record::of(outcome)));
                     let told: Vec<&Outcome> = told.collect();
                     let news = outcomes.iter().filter(|outcome| outcome.known.is_none());
                     let grave = gravest(news.map(|outcome| (outcome.answer.kind(), &outcome.history)));
@@ -96,7 +97,7 @@ impl Renderer {
             ReportFormat::Human => {
                 let records = || results.iter().map(|result| &result.0);
                 let told: Vec<&Record> =
-                    records().filter(|record| self.tells(record.verdict(), &record.problems)).collect();
+                    records().filter(|record| !self.quiet || needs_attention(record)).collect();
                 let news = records().filter(|record| record.known.is_none());
                 let grave = gravest(news.map(|record| (record.verdict, &record.history)));
                 vec![Piece::Told(human::records(&told, &self.look), grave)]
@@ -124,15 +125,17 @@ impl Renderer {
         Piece::Row(Box::new(Row::of(&Vec::from_iter(records), self.unknown_passes)))
     }
 
-    /// Whether a verdict is reported.
-    fn tells(&self, verdict: (Kind, bool), problems: &[Problem]) -> bool {
-        !self.quiet || !problems.is_empty() || verdict != (Kind::Consistent, false)
-    }
-
     /// A result as a JSON object, whatever the format: the content of a certificate's file.
     pub fn object(outcome: &Outcome, history: Option<&History>) -> String {
         json::object(outcome, history, Carried::All)
     }
+}
+
+/// Whether a result is reported in spite of `--quiet`.
+fn needs_attention(record: &Record) -> bool {
+    record.verdict() != (Kind::Consistent, false)
+        || !record.problems.is_empty()
+        || record.open_warnings().any(|warning| warning.name.is_grave())
 }
 
 /// The worst verdict of a history, with the history's name, if the verdict is serious.

@@ -38,6 +38,7 @@ mod profile;
 pub mod rates;
 mod record;
 mod script;
+mod warning;
 
 pub use {
     exit::{Exit, INTERRUPTED, Tally},
@@ -56,6 +57,7 @@ pub use {
     record::{Carried, Kind, Record},
     tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},
     tribunal_history::remark::Remark,
+    warning::{Warning, WarningKind},
 };
 
 #[cfg(feature = "check")]

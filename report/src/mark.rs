@@ -28,6 +28,7 @@ pub(crate) const INCIDENTAL: &str =
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Debug)]
 pub(crate) enum Mark {
     Holds,
+    HardlyTested,
     Vacuous,
     Violated,
     Unknown,
@@ -48,6 +49,7 @@ impl Mark {
         match record.verdict {
             Kind::Consistent if record.vacuous => Self::Vacuous,
             Kind::Consistent if is_unbounded => Self::Measured,
+            Kind::Consistent if record.hardly_tested => Self::HardlyTested,
             Kind::Consistent => Self::Holds,
             Kind::Violated if is_incidental => Self::Incidental,
             Kind::Violated => Self::Violated,
@@ -60,6 +62,7 @@ impl Mark {
     pub(crate) fn sign(self, look: &Look) -> char {
         match self {
             Self::Holds => look.pick('✓', 'o'),
+            Self::HardlyTested => look.pick('△', '^'),
             Self::Vacuous => look.pick('○', '-'),
             Self::Violated => look.pick('✗', 'x'),
             Self::Unknown => '?',
@@ -74,7 +77,7 @@ impl Mark {
         match self {
             Self::Holds => Role::Good,
             Self::Violated | Self::Error => Role::Bad,
-            Self::Vacuous | Self::Unknown => Role::Doubt,
+            Self::HardlyTested | Self::Vacuous | Self::Unknown => Role::Doubt,
             Self::Measured | Self::Incidental | Self::Inapplicable => Role::Faint,
         }
     }
@@ -82,6 +85,7 @@ impl Mark {
     pub(crate) fn meaning(self) -> &'static str {
         match self {
             Self::Holds => "holds",
+            Self::HardlyTested => "holds, but hardly tested",
             Self::Vacuous => "vacuous",
             Self::Violated => "violated",
             Self::Unknown => "unknown",

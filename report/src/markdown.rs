@@ -12,6 +12,7 @@ use super::matrix::Matrix;
 use super::notation::count;
 use bug::{Results, urgency};
 use code::span;
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 /// This many histories that did not pass get a report, and this many of all are listed.
@@ -94,5 +95,9 @@ fn row(results: &Results<'_>) -> String {
     let [history, models] =
         [span(&worst.history), results.models(&worst.verdict)].map(|cell| cell.replace('|', "\\|"));
     let stress = if worst.status == Status::Passed { "" } else { "**" };
-    format!("| {history} | {stress}{}{stress} | {models} |\n", worst.verdict)
+
+    let names =
+        BTreeSet::from_iter(results.0.iter().flat_map(|case| &case.warnings).map(|warning| warning.name));
+    let warnings: String = names.iter().map(|name| format!(", warning `{name}`")).collect();
+    format!("| {history} | {stress}{}{stress}{warnings} | {models} |\n", worst.verdict)
 }

@@ -2,6 +2,7 @@
 
 use crate::notation::count;
 use crate::text::shell_word;
+use crate::warning::{Warning, WarningKind};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use tribunal_base::limits::Stop;
@@ -73,31 +74,56 @@ pub enum Note {
     Anomalies(String),
     /// Session guarantees hold, although some reads are anomalies of their kinds.
     AllowedAnomalies(String),
+    /// Any other warning, with its sentence.
+    Warning(WarningKind, String),
 }
 
 impl Note {
     /// Whether it is a reason to trust the verdict less.
     #[must_use]
     pub fn is_warning(&self) -> bool {
-        matches!(
-            self,
-            Self::Unused(_)
-                | Self::Excused(_)
-                | Self::AbsentResults(_)
-                | Self::NoOrder
-                | Self::SplitClients(_)
-                | Self::NoUpdates
-                | Self::LongClockError
-                | Self::AssumedTimeUnit
-                | Self::Lanes
-                | Self::ClockErrorWithinProcess
-                | Self::CoarseClock
-                | Self::NoOverlap
-                | Self::UnreadWrites(_)
-                | Self::UnmetExpectation(_)
-                | Self::IncompleteRun(_)
-                | Self::AllowedAnomalies(_)
-        )
+        self.warning_kind().is_some()
+    }
+
+    /// Its kind, if it is a warning.
+    #[must_use]
+    pub fn warning_kind(&self) -> Option<WarningKind> {
+        Some(match self {
+            Self::Warning(kind, _) => *kind,
+            Self::Unused(_) => WarningKind::UnusedInput,
+            Self::Excused(_) => WarningKind::Excerpt,
+            Self::AbsentResults(_) => WarningKind::AbsentResults,
+            Self::NoOrder | Self::NoUpdates => WarningKind::Vacuous,
+            Self::SplitClients(_) => WarningKind::SplitClients,
+            Self::LongClockError => WarningKind::LongClockError,
+            Self::AssumedTimeUnit => WarningKind::AssumedTimeUnit,
+            Self::Lanes | Self::ClockErrorWithinProcess => WarningKind::PartialOrder,
+            Self::CoarseClock => WarningKind::CoarseClock,
+            Self::NoOverlap => WarningKind::NoOverlap,
+            Self::UnreadWrites(_) => WarningKind::UnreadWrites,
+            Self::UnmetExpectation(_) => WarningKind::UnmetExpectation,
+            Self::IncompleteRun(_) => WarningKind::IncompleteRun,
+            Self::AllowedAnomalies(_) => WarningKind::AllowedAnomalies,
+            Self::Observed(_)
+            | Self::MissingResults(_)
+            | Self::OnlyInitialBalances
+            | Self::Unguarded(_)
+            | Self::GuessedType(_)
+            | Self::Mistake(..)
+            | Self::Extent { .. }
+            | Self::Info(_)
+            | Self::Anomalies(_) => return None,
+        })
+    }
+
+    pub(crate) fn warning(&self) -> Option<Warning> {
+        Some(Warning::new(self.warning_kind()?, self.to_string().split_off(WARNING.len())))
+    }
+
+    /// The sentence as reports show it. That of a warning begins with its name.
+    #[doc(hidden)]
+    pub fn labelled(&self) -> String {
+        self.warning().map_or_else(|| self.to_string(), |warning| format!("{WARNING}{warning}"))
     }
 
     /// A note from a released form that has only text. It displays as that text.
@@ -145,6 +171,7 @@ impl fmt::Display for Note {
             Self::Unused(text)
             | Self::AbsentResults(text)
             | Self::Mistake(_, text)
+            | Self::Warning(_, text)
             | Self::UnmetExpectation(text)
             | Self::IncompleteRun(text)
             | Self::Info(text)

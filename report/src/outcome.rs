@@ -1,6 +1,6 @@
 //! The result of one check as reports see it, and the totals of a run.
 
-use crate::{Explanation, Note, Problem};
+use crate::{Explanation, Note, Problem, WarningKind};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tribunal_explain::{Justification, Labelling, Missing};
@@ -20,7 +20,8 @@ pub struct Outcome {
     pub spec: Option<SpecKind>,
     pub answer: Answer,
     pub size: Size,
-
+    /// The number of operations that succeeded.
+    pub succeeded: Option<usize>,
     pub reads: Option<Reads>,
     /// The reads that returned old values. One result of a profile has them for the whole history.
     pub anomalies: Option<Box<Anomalies>>,
@@ -30,6 +31,8 @@ pub struct Outcome {
     pub elapsed: Duration,
     /// The model holds only because there is nothing to check.
     pub vacuous: bool,
+    /// The model holds, but no read tested it, or few operations succeeded.
+    pub hardly_tested: bool,
     /// What a violation is about.
     pub explanation: Option<Explanation>,
     /// Why it passes, if that was asked.
@@ -37,6 +40,8 @@ pub struct Outcome {
     /// Further violations, drawn as text.
     pub examples: Vec<String>,
     pub notes: Vec<Note>,
+    /// The kinds of warnings that the user accepts for this history.
+    pub allowed: Vec<WarningKind>,
     /// Why it is no pass, whatever the verdict.
     pub problems: Vec<Problem>,
     /// For a violation that the user expects: the reason.
@@ -101,16 +106,19 @@ impl Outcome {
             spec,
             answer,
             size: Size::default(),
+            succeeded: None,
             reads: None,
             anomalies: None,
             machines: Machines::default(),
             method: None,
             elapsed: Duration::ZERO,
             vacuous: false,
+            hardly_tested: false,
             explanation: None,
             justification: None,
             examples: Vec::new(),
             notes: Vec::new(),
+            allowed: Vec::new(),
             problems: Vec::new(),
             known: None,
             tolerated: false,

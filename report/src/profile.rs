@@ -71,6 +71,7 @@ fn heading(outcomes: &[Outcome], look: &Look) -> String {
         justification: None,
         examples: Vec::new(),
         notes: Vec::new(),
+        allowed: Vec::new(),
         missing: Vec::new(),
         explanation: None,
         answer: Answer::Unknown { reason: "", progress: String::new() },
@@ -173,10 +174,12 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     let those = |wanted: &dyn Fn(&Outcome) -> bool| -> Vec<String> {
         outcomes.iter().filter(|outcome| wanted(outcome)).map(|outcome| outcome.model.to_string()).collect()
     };
-    let [strongest, weakest] = [Mark::Holds, Mark::Violated]
-        .map(|mark| Vec::from_iter(frontier(outcomes, mark).map(|outcome| outcome.model.to_string())));
+    let names = |mark| frontier(outcomes, mark).map(|outcome| outcome.model.to_string());
+    let strongest = Vec::from_iter(names(Mark::Holds).chain(names(Mark::HardlyTested)));
+    let weakest = Vec::from_iter(names(Mark::Violated));
     if !strongest.is_empty() {
-        say(format!("strongest that hold: {}", strongest.join(", ")), 0, Role::Good);
+        let role = if names(Mark::Holds).next().is_some() { Role::Good } else { Role::Doubt };
+        say(format!("strongest that hold: {}", strongest.join(", ")), 0, role);
     }
     if !weakest.is_empty() {
         say(format!("weakest that are violated: {}", weakest.join(", ")), 0, Role::Bad);
@@ -194,6 +197,15 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
             0,
             Role::Doubt,
         );
+    }
+    let hardly_tested = those(&|outcome| outcome.hardly_tested);
+    if !hardly_tested.is_empty() {
+        let models = if marked(outcomes, Mark::Holds).is_empty() {
+            "all models that hold".into()
+        } else {
+            hardly_tested.join(", ")
+        };
+        say(format!("hardly tested: {models}"), 0, Role::Doubt);
     }
     let vacuous = those(&|outcome| outcome.vacuous);
     if !vacuous.is_empty() {

@@ -32,6 +32,12 @@ pub fn uncounted(anomalies: &Anomalies) -> Option<String> {
         .then(|| format!("{} cannot be counted, because the value was {reasons}", count(reads, "read")))
 }
 
+/// The sentence about counts that may be too low, if these are such.
+pub fn lower_bounds(anomalies: &Anomalies) -> Option<String> {
+    let sentence = "the counts are lower bounds, because neither times nor versions order the writes of different processes";
+    anomalies.lower_bounds.then(|| sentence.into())
+}
+
 /// `107 of 1,135 reads (9.4 %) miss the client's own write`, for those of the kinds that occur.
 pub fn sentence(anomalies: &Anomalies, kinds: &[AnomalyKind]) -> Option<String> {
     let mut parts = Vec::new();
@@ -47,7 +53,8 @@ pub fn sentence(anomalies: &Anomalies, kinds: &[AnomalyKind]) -> Option<String> 
     }
 
     let rest = uncounted(anomalies).map(|rest| format!("; another {rest}")).unwrap_or_default();
-    (!parts.is_empty()).then(|| parts.join(", ") + &rest)
+    let at_least = if anomalies.lower_bounds { "at least " } else { "" };
+    (!parts.is_empty()).then(|| format!("{at_least}{}{rest}", parts.join(", ")))
 }
 
 #[deny(clippy::wildcard_enum_match_arm)]

@@ -2,7 +2,7 @@
 //! read from the results of another.
 
 pub use super::outcome::Kind;
-use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, Reads, VACUOUS};
+use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, Reads, VACUOUS, Warning, WarningKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal_base::limits::Stop;
@@ -30,6 +30,9 @@ pub struct Record {
     pub(crate) elapsed_ms: f64,
     /// The version of this form.
     pub(crate) tribunal: u8,
+    /// For a pass: the number of operations that succeeded, unless all did.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub succeeded: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) reads: Option<Reads>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -79,19 +82,25 @@ pub struct Record {
     /// It is consistent, but no result could have been wrong.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub vacuous: bool,
+    /// It is consistent, but no read tested the model, or few operations succeeded.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hardly_tested: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) properly_labelled: Option<bool>,
     /// Two operations that conflict and are not ordered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) race: Option<[u32; 2]>,
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "crate::note::stored")]
-    pub(crate) notes: Vec<Note>,
+    pub notes: Vec<Note>,
+    /// The notes that are warnings, with their names. A vacuous result that is required counts as one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
     /// Why it is no pass, whatever the verdict.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<Problem>,
     /// For a violation that the user expects: the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) known: Option<String>,
+    pub known: Option<String>,
     /// The verdict is unknown, and the user lets that pass for this history.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) tolerated: bool,
@@ -170,6 +179,38 @@ impl Record {
         self
     }
 
+    /// Gives the notes of a result that was read the kinds that are stored beside them.
+    pub fn with_stored_kinds(mut self) -> Self {
+        let mut kinds = self.warnings.iter().map(|warning| warning.name);
+        for note in &mut self.notes {
+            if let Note::Unused(text) = note {
+                *note = Note::Warning(kinds.next().unwrap_or(WarningKind::Unnamed), std::mem::take(text));
+            }
+        }
+        self
+    }
+
+    /// Derives `warnings` from the rest of the result.
+    pub fn list_warnings(&mut self, allowed: &[WarningKind]) {
+        self.warnings = self.notes.iter().filter_map(Note::warning).collect();
+
+        let is_vacuous = self.vacuous || self.reason.as_deref() == Some(NOTHING);
+        let is_listed = self.warnings.iter().any(|warning| warning.name == WarningKind::Vacuous);
+        if is_vacuous && !self.is_optional && !is_listed {
+            self.warnings
+                .push(Warning::new(WarningKind::Vacuous, self.summary.as_deref().unwrap_or(VACUOUS)));
+        }
+
+        for warning in &mut self.warnings {
+            warning.allowed = allowed.contains(&warning.name);
+        }
+    }
+
+    /// The warnings that the user has not accepted.
+    pub(crate) fn open_warnings(&self) -> impl Iterator<Item = &Warning> {
+        self.warnings.iter().filter(|warning| !warning.allowed)
+    }
+
     /// The picture of a result that was read. A file may hold anything, so it is cleaned.
     pub(crate) fn picture(&self) -> Option<String> {
         let shown = self.explanation.as_ref().filter(|shown| !shown.picture.is_empty())?;
@@ -208,7 +249,7 @@ impl Record {
             _ => None,
         };
         let standing = outcome.standing.unwrap_or_default();
-        Self {
+        let mut record = Self {
             history: outcome.history.clone(),
             model: outcome.model.to_string(),
             spec: outcome.spec.map(SpecKind::name).map(str::to_owned),
@@ -219,6 +260,9 @@ impl Record {
             method: outcome.method.map(str::to_owned),
             elapsed_ms: (outcome.elapsed.as_secs_f64() * 1e6).round() / 1e3,
             tribunal: 1,
+            succeeded: outcome.succeeded.filter(|&succeeded| {
+                outcome.answer.kind() == Kind::Consistent && succeeded < outcome.size.operations
+            }),
             reads: outcome.checked_reads(),
             anomalies: outcome.anomalies.clone(),
             machines: outcome.machines.clone(),
@@ -256,12 +300,14 @@ impl Record {
             missing: outcome.missing.iter().take(MISSING).map(gap).collect(),
             summary: summary(outcome),
             vacuous: outcome.vacuous,
+            hardly_tested: outcome.hardly_tested,
             properly_labelled: outcome.labelling.map(|labelling| labelling == Labelling::Proper),
             race: match outcome.labelling {
                 Some(Labelling::Race(a, b)) => Some([a.0, b.0]),
                 _ => None,
             },
             notes: outcome.notes.clone(),
+            warnings: Vec::new(),
             problems: outcome.problems.clone(),
             known: outcome.known.clone(),
             tolerated: outcome.tolerated,
@@ -269,7 +315,10 @@ impl Record {
             error,
             explanation: None,
         }
-        .without_pretence()
+        .without_pretence();
+
+        record.list_warnings(&outcome.allowed);
+        record
     }
 }
 

@@ -101,7 +101,7 @@ impl<'a> ModelResult<'a> {
         }
     }
 
-    /// Warnings and remarks. They do not change the exit code.
+    /// Warnings and remarks. They change the exit code only under [`deny_warnings`](crate::Check::deny_warnings).
     #[must_use]
     pub fn notes(&self) -> &'a [Note] {
         &self.outcome.notes

@@ -163,7 +163,13 @@ fn github_has_an_annotation_for_each_fault() {
     let out = run(folder.path(), "github", &[]);
     let (commands, plain): (Vec<&str>, Vec<&str>) = out.lines().partition(|line| line.starts_with("::"));
     assert_eq!(plain, ["tribunal: 4 of 10 verdicts are good"]);
-    assert_eq!(commands.len(), 6, "{out}");
+    assert_eq!(commands.len(), 8, "{out}");
+    // A single read of another process cannot test sequential consistency.
+    assert!(
+        commands[6..]
+            .iter()
+            .all(|line| line.starts_with("::warning ") && line.contains("[untested] sequential"))
+    );
     let bad = "::error file=bad.jsonl,line=3,title=bad.jsonl%3A linearizable%3A violated::  P1";
     assert!(commands[0].starts_with(bad), "{out}");
     assert!(commands[0].contains("%0A") && commands[0].contains("━read 1━"), "it has the picture: {out}");

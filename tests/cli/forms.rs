@@ -267,7 +267,7 @@ fn many_verdicts_end_with_what_matters() {
     let text = run_in(folder.path(), &["check", "--format", "github", "many.jsonl"]).out;
     assert_eq!(text.lines().filter(|line| line.starts_with("::error ")).count(), 10, "{text}");
     assert_eq!(text.lines().filter(|line| line.starts_with("error: many.jsonl#h")).count(), 3, "{text}");
-    assert!(text.contains("::notice title=tribunal::13 verdicts did not pass;"), "{text}");
+    assert!(text.contains("::notice title=tribunal::13 verdicts did not pass, or had a warning;"), "{text}");
     assert!(text.ends_with("tribunal: 27 of 40 verdicts are good\n"), "{text}");
 }
 

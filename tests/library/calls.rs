@@ -402,7 +402,7 @@ fn a_log_reports_its_misuse() {
     let twice = log.invoke("ann", RegistersOp::read(0_u64), 2);
     log.ok(twice, RegistersRet::read(1), 3);
     log.fail(twice, 4);
-    assert!(check(&log).contains("warning: the outcome at 4 was ignored"), "{}", check(&log));
+    assert!(check(&log).contains("warning: [unused-input] the outcome at 4 was ignored"), "{}", check(&log));
 
     let backwards = log.invoke("bob", RegistersOp::read(0_u64), 90);
     log.ok(backwards, RegistersRet::read(1), 80);

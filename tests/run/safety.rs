@@ -35,7 +35,7 @@ fn a_signal_heals_cleans_up_and_keeps_the_history() {
         lab.ran(&run.wait_with_output().unwrap()).assert(3, "interrupted");
 
         assert_healed_and_ended(&lab);
-        lab.check("-m strict-serializable").assert(0, "warning: the run was interrupted");
+        lab.check("-m strict-serializable").assert(0, "warning: [incomplete-run] the run was interrupted");
     }
 }
 

@@ -21,6 +21,13 @@ pub struct Anomalies {
     pub uncounted: BTreeMap<Uncounted, usize>,
     /// The number of anomalies of each kind that was measured. A read can be of several kinds.
     pub counts: BTreeMap<AnomalyKind, usize>,
+    /// The counts are only lower bounds, because several processes write a key, and neither times nor versions order their writes.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lower_bounds: bool,
+    /// The reads that ended before their write began, beyond the clock error. Only in a result of this run.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub early_reads: usize,
     /// Why a kind could not be measured. The wording may change.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unmeasured: BTreeMap<AnomalyKind, String>,

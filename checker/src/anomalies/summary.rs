@@ -43,11 +43,42 @@ pub(super) fn add(
         anomalies.breakdown = breakdown(history, accesses, marks);
     }
 
+    anomalies.lower_bounds = has_unordered_writers(history, accesses);
+    if !request.is_brief {
+        anomalies.early_reads =
+            accesses.reads.iter().filter(|&&read| is_early(history, accesses, read)).count();
+    }
+
     for &kind in request.kinds {
         let first = reads_of(kind).map(|read| accesses.op(read)).min_by_key(|&op| (history.start(op), op));
         anomalies.first.extend(first.map(|op| (kind, op.0)));
         anomalies.counts.insert(kind, reads_of(kind).count());
     }
+}
+
+/// Whether several processes write some key, although no write ends before another begins, and versions do not order them either.
+fn has_unordered_writers(history: &History, accesses: &Accesses<'_>) -> bool {
+    let Some(&last) = accesses.writes.last() else { return false };
+    let mut writes = accesses.writes.iter().copied().map(OpId);
+    if writes.clone().any(|write| precedes(history, write, OpId(last))) {
+        return false;
+    }
+
+    let mut previous = vec![None; accesses.history.key_count()];
+    writes.any(|write| {
+        previous[accesses.key(write.0) as usize].replace(write).is_some_and(|other| {
+            history.process(other) != history.process(write)
+                && (history.version(other).is_none() || history.version(write).is_none())
+        })
+    })
+}
+
+fn is_early(history: &History, accesses: &Accesses<'_>, read: u32) -> bool {
+    accesses.source(read).is_some_and(|write| precedes(history, accesses.op(read), OpId(write)))
+}
+
+fn precedes(history: &History, first: OpId, second: OpId) -> bool {
+    history.end(first).saturating_add(history.clock_error()) < history.start(second)
 }
 
 fn has_clock(history: &History) -> bool {

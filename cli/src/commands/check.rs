@@ -15,12 +15,13 @@ mod retry;
 mod series;
 
 use super::Failure;
-use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
+use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, WarningArgs, model_parser};
 use crate::batch::{Folders, Reading, Work, in_order};
 use crate::console::{Console, Output, file};
+use crate::job_warnings::Denied;
 use crate::progress::Progress;
-use crate::report::{Exit, Look, Piece, Problem, ReportFormat, Tally};
-use crate::shard::{Closing, Shard};
+use crate::report::{Exit, Look, Piece, Problem, ReportFormat, Tally, Warning, WarningKind};
+use crate::shard::{self, Closing, Shard};
 use crate::{inputs, units, watchdog};
 use checkpoint::Checkpoint;
 use clap::Args;
@@ -38,7 +39,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::{Bound, Detail, Pipeline, Question};
+use tribunal_pipeline::{Bound, Detail, Pipeline, Question, WarningPolicy};
 
 // The arguments of `check`.
 #[derive(Args, Debug)]
@@ -72,6 +73,9 @@ pub(crate) struct TrialArgs {
     /// Exit with 4 if a history has fewer operations than this
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true, hide_short_help = true)]
     require_ops: usize,
+
+    #[command(flatten)]
+    warnings: WarningArgs,
 
     /// Exit with 1 above a bound on anomalies, such as read-your-writes=0, stale=1% or staleness-p99=50ms
     ///
@@ -150,7 +154,7 @@ pub(crate) struct ResultArgs {
 
     /// Leave out consistent histories
     ///
-    /// This affects only the human format, where it also omits the diagram of a profile, and shows only the matrix of several.
+    /// Passes that may have tested nothing are still shown. This affects only the human format, where it also omits the diagram of a profile, and shows only the matrix of several.
     #[arg(short, long, help_heading = "Output")]
     pub(super) quiet: bool,
 
@@ -318,6 +322,9 @@ pub(super) fn try_all(
         if !args.at_most.is_empty() {
             later += &format!("{:?}", args.at_most);
         }
+        if args.warnings.policy() != WarningPolicy::default() {
+            later += &format!("{:?}", args.warnings.policy());
+        }
         let (opened, found, warning) = Checkpoint::open(path, args.every, format!("{options:?}{later}"))?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }
@@ -328,6 +335,7 @@ pub(super) fn try_all(
         explains_passes: renderer.walks,
         require_ops: args.require_ops,
         at_most: args.at_most,
+        warnings: args.warnings.policy(),
         rules: std::mem::take(&mut console.rules),
         run_problems: args.run_problems,
         typed_options: args.given.0,
@@ -357,6 +365,9 @@ pub(super) fn try_all(
         unknown: args.unknown,
         require_ops: args.require_ops,
         required,
+        asked: Some(shard::asked(&judge.pipeline)),
+        deny_warnings: judge.pipeline.warnings.denies,
+        warnings: Vec::new(),
         tribunal: 1,
     });
     let mut report = Report {
@@ -368,10 +379,12 @@ pub(super) fn try_all(
         waiting: Waiting::default(),
         checkpoint,
     };
+    let mut warnings = Vec::new();
     let written = report.write(reading, &work, &mut output).and_then(|()| {
         report.judge_again(&judge, rounds, threads, &mut output)?;
         report.tally.interrupted |= judge.watchdog.interrupted();
-        report.finish(&mut output)
+        warnings = job_warnings(&judge, &folders);
+        report.finish(&warnings, &judge.pipeline.warnings, &mut output)
     });
     match written {
         Ok(()) => {}
@@ -387,9 +400,7 @@ pub(super) fn try_all(
     drop(progress);
     let strangers = checkpoint.as_ref().and_then(Checkpoint::remark);
     refused.iter().chain(&strangers).for_each(|refused| console.warn(refused));
-    for folder in folders.lock().unwrap_or_else(PoisonError::into_inner).iter() {
-        folder.remarks().iter().for_each(|remark| console.warn(remark));
-    }
+    warnings.iter().for_each(|warning| console.warn(&warning.to_string()));
     if let Some(unwritten) = judge.unwritten.as_ref().filter(|_| tally.fails) {
         let inputs = inputs::expand(histories, args.folders, &args.results.output);
         let timer = inputs::Timer::start(&judge.watchdog, args.limits.timeout);
@@ -398,6 +409,27 @@ pub(super) fn try_all(
             .inspect(|advice| console.warn(advice));
     }
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
+}
+
+/// The warnings about the folders of a job, once all their histories are checked.
+fn job_warnings(judge: &Judge, folders: &Folders) -> Vec<Warning> {
+    let folders = folders.lock().unwrap_or_else(PoisonError::into_inner);
+    let skipped = folders.iter().flat_map(|folder| folder.remarks());
+    let mut warnings = Vec::from_iter(skipped.map(|remark| Warning::new(WarningKind::SkippedFiles, remark)));
+
+    // Whoever names single files does not expect every entry to apply.
+    if !folders.is_empty() && !judge.watchdog.interrupted() {
+        for rule in judge.unmatched_rules() {
+            let message =
+                format!("the [[history]] entry {:?} matches no history, so it had no effect", rule.pattern);
+            warnings.push(Warning::new(WarningKind::UnmatchedEntry, message));
+        }
+    }
+
+    for warning in &mut warnings {
+        warning.allowed = judge.pipeline.warnings.allowed.contains(&warning.name);
+    }
+    warnings
 }
 
 /// The report, as it is being written.
@@ -458,6 +490,9 @@ impl Report {
             if let Some(checkpoint) = &mut self.checkpoint {
                 checkpoint.add(&mut judged);
             }
+            if let Some(closing) = self.closing.as_ref().filter(|_| self.is_json()) {
+                judged.results.iter_mut().for_each(|piece| closing.mark(piece));
+            }
             self.tally.add(&judged.tally);
             texts += &self.reports.add(judged.results);
             files.extend(judged.files);
@@ -469,15 +504,33 @@ impl Report {
         Ok(())
     }
 
-    /// Writes the text that follows all results.
-    fn finish(&mut self, output: &mut Output<'_>) -> io::Result<()> {
-        if let Some(closing) = &mut self.closing {
-            closing.histories = self.histories;
+    fn is_json(&self) -> bool {
+        matches!(self.reports.renderer.format, ReportFormat::Json | ReportFormat::Jsonl)
+    }
+
+    /// Writes the text that follows all results. The `warnings` are those of the whole job.
+    fn finish(
+        &mut self,
+        warnings: &[Warning],
+        policy: &WarningPolicy,
+        output: &mut Output<'_>,
+    ) -> io::Result<()> {
+        let mut pieces = match Denied::of(warnings, policy, &mut self.tally) {
+            Some(denied) => reports::for_each(&self.reports.renderers(), |renderer| denied.render(renderer)),
+            None => Vec::new(),
+        };
+
+        if let Some(closing) = self.closing.take() {
+            let closing = Closing { histories: self.histories, warnings: warnings.to_vec(), ..closing };
             self.tally.elsewhere = closing.positions.is_empty() && closing.histories > 0;
-            if matches!(self.reports.renderer.format, ReportFormat::Json | ReportFormat::Jsonl) {
-                output.print(&self.reports.add(vec![Piece::Text(closing.to_json())]))?;
+            if self.is_json() {
+                // Every shard has the same warnings, so `merge` makes their result.
+                pieces.retain(|piece| matches!(piece, Piece::Further(..)));
+                pieces.push(Piece::Text(closing.to_json()));
             }
         }
+
+        output.print(&self.reports.add(pieces))?;
         self.reports.finish(&self.tally, &mut |end| self.progress.aside(|| output.print(end)))?;
         self.go_on(output)?;
         self.checkpoint.as_mut().map_or(Ok(()), Checkpoint::write)

@@ -187,7 +187,7 @@ fn describe(
     }
     for remark in remarks {
         let label = if remark.is_warning() { "" } else { "note: " };
-        _ = writeln!(text, "  {label}{}", clean(&remark.to_string()));
+        _ = writeln!(text, "  {label}{}", clean(&remark.labelled()));
     }
 }
 

@@ -1,20 +1,22 @@
 //! `tribunal merge`: the results of several jobs as one.
 
+mod fields;
 mod parts;
 
 use super::Failure;
-use crate::args::{OutputArgs, UnknownArg};
+use crate::args::{OutputArgs, UnknownArg, WarningArgs};
 use crate::console::{Console, Output};
 use crate::inputs;
-use crate::report::{Carried, Exit, Joiner, Look, ProblemKind, Record, Renderer, ReportFormat, Tally};
+use crate::job_warnings::Denied;
+use crate::report::{
+    Carried, Exit, Joiner, Look, ProblemKind, Record, Renderer, ReportFormat, Tally, WarningKind,
+};
 use clap::Args;
 use parts::{Merged, Part};
 use serde_json::json;
-use serde_json::value::RawValue;
-use std::collections::HashMap;
 use std::path::PathBuf;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::{Pipeline, Question, Requirements, error};
+use tribunal_pipeline::{Pipeline, Question, Requirements, Rule, WarningPolicy, error};
 
 // The arguments of `merge`.
 #[derive(Args, Debug)]
@@ -30,6 +32,9 @@ pub(crate) struct MergeArgs {
     /// Exit with 4 if a history has fewer operations than this [default: as in the shards]
     #[arg(long, value_name = "N")]
     require_ops: Option<usize>,
+
+    #[command(flatten)]
+    warnings: WarningArgs,
 
     /// The format of the results
     #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
@@ -56,18 +61,31 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
         let text = console.read_text(path)?;
         parts.extend(Part::read(&name, &text).map_err(Failure::Usage)?);
     }
-    let Merged { mut histories, complaints, unknown, require_ops, required } = parts::merge(parts);
+    let Merged { mut histories, complaints, unknown, require_ops, required, denies_warnings, warnings } =
+        parts::merge(parts);
     drop(progress);
     let unknown_passes = args.unknown.or(unknown) == Some(UnknownArg::Warn);
     let operations = args.require_ops.or(require_ops).unwrap_or(0);
-    let requirements = Requirements { models: required, operations, is_strict: false };
+    let policy = args.warnings.policy();
+    let rules = std::mem::take(&mut console.rules);
+
     let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: args.quiet, walks: false };
     let (mut joiner, mut tally) = (Joiner::new(renderer), Tally::default());
     for results in &mut histories {
+        let warnings = policy_for(results, &policy, &rules);
+        let requirements = Requirements { models: required.clone(), operations, is_strict: false, warnings };
+
         tally.add(&conclude(results, &requirements, args.require_ops.is_some()));
         for piece in renderer.render_records(results) {
+            output.print(&joiner.piece(piece))?;
+        }
+    }
+
+    let policy = WarningPolicy { denies: policy.denies || denies_warnings, ..policy };
+    if let Some(denied) = Denied::of(&warnings, &policy, &mut tally) {
+        for piece in denied.render(&renderer) {
             output.print(&joiner.piece(piece))?;
         }
     }
@@ -85,6 +103,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     }
     output.print(&joiner.conclude(&tally))?;
     output.finish()?;
+    warnings.iter().for_each(|warning| console.warn(&warning.to_string()));
     for complaint in &complaints {
         console.complain(complaint);
     }
@@ -94,32 +113,40 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     Ok(tally.conclude(unknown_passes, &mut |warning| console.warn(warning)))
 }
 
+/// The policy for one history. What its job has allowed stays so, and what it has denied passes only if `merge` allows that by name.
+fn policy_for(results: &[(Record, String)], policy: &WarningPolicy, rules: &[Rule]) -> WarningPolicy {
+    let (first, _) = &results[0];
+    let mut own = policy.for_history(&first.history, rules);
+
+    for (record, _) in results {
+        own.denies |= record.problems.iter().any(|problem| problem.kind == ProblemKind::DeniedWarning);
+        own.allowed
+            .extend(record.warnings.iter().filter(|warning| warning.allowed).map(|warning| warning.name));
+    }
+    own
+}
+
 /// Holds the stored results of a history to the requirements. With `has_own_minimum`, the jobs' `--require-ops` no longer counts.
 fn conclude(results: &mut [(Record, String)], requirements: &Requirements, has_own_minimum: bool) -> Tally {
     let mut records = Vec::from_iter(results.iter().map(|(record, _)| record.clone()));
-    for record in records.iter_mut().filter(|_| has_own_minimum) {
-        record.problems.retain(|problem| problem.kind != ProblemKind::TooFewOperations);
+    for record in &mut records {
+        record.problems.retain(|problem| problem.kind != ProblemKind::DeniedWarning);
+
+        if has_own_minimum {
+            record.problems.retain(|problem| problem.kind != ProblemKind::TooFewOperations);
+            record.notes.retain(|note| note.warning_kind() != Some(WarningKind::FewSuccesses));
+        }
     }
     let tally = requirements.apply(&mut records, Vec::new());
 
     for ((stored, json), record) in results.iter_mut().zip(records) {
-        if stored.problems != record.problems {
-            *json = with_problems(json, &record);
+        if stored.problems != record.problems || stored.warnings != record.warnings {
+            let new = json!(record);
+            let changes =
+                ["hardly_tested", "notes", "warnings", "problems"].map(|name| (name, new.get(name)));
+            *json = fields::with_fields(json, &changes);
         }
         *stored = record;
     }
     tally
-}
-
-/// A stored result with the problems of `record`. Its other members keep their text and their order.
-fn with_problems(json: &str, record: &Record) -> String {
-    let members: HashMap<String, &RawValue> = serde_json::from_str(json).unwrap_or_default();
-    let mut members = Vec::from_iter(members.into_iter().filter(|(name, _)| name != "problems"));
-    members.sort_by_key(|(_, value)| value.get().as_ptr());
-
-    let mut texts = Vec::from_iter(members.iter().map(|(name, value)| format!("{}:{value}", json!(name))));
-    if !record.problems.is_empty() {
-        texts.push(format!("\"problems\":{}", json!(record.problems)));
-    }
-    format!("{{{}}}", texts.join(","))
 }

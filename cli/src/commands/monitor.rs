@@ -13,7 +13,7 @@ mod trial;
 
 use super::Failure;
 use super::check::Judge;
-use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, model_parser};
+use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, WarningArgs, model_parser};
 use crate::console::{Console, Log, Output};
 use crate::inputs;
 use crate::progress::Progress;
@@ -81,6 +81,9 @@ pub(crate) struct MonitorArgs {
     require_ops: usize,
 
     #[command(flatten)]
+    warnings: WarningArgs,
+
+    #[command(flatten)]
     read: ReadArgs,
 
     #[command(flatten)]
@@ -120,7 +123,8 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     let renderer = Renderer { format: args.format, look, unknown_passes, quiet: false, walks: false };
     let pipeline = Pipeline {
         reader: args.read.reader(),
-        counts_anomalies: false,
+        ends_at_violation: true,
+        warnings: args.warnings.policy(),
         require_ops: args.require_ops,
         rules: std::mem::take(&mut console.rules),
         ..Pipeline::new(Question::of_models(&[args.model]))
@@ -471,15 +475,17 @@ impl<'a> Monitor<'a, '_> {
     fn tell_online(&mut self, mut outcome: Outcome) -> Result<bool, Failure> {
         let judge = self.setting.judge;
         let disorder = self.follower.disorder().filter(|_| outcome.is_telling());
-        let objection =
+        let mut objection =
             disorder.as_ref().map(unreadable).or_else(|| self.bound.objection(&mut self.follower, &outcome));
 
-        let absent = bound::absent_results(&self.follower, &outcome, &judge.pipeline.reader);
-        let objection = objection.or(absent.map(|warning| outcome.notes.extend(warning)).err());
+        match bound::absent_results(&self.follower, &outcome, &judge.pipeline.reader) {
+            Ok(warning) => outcome.notes.extend(warning),
+            Err(answer) => objection = objection.or(Some(answer)),
+        }
 
         let mut history = None;
         if let Some(answer) = objection {
-            outcome = Outcome { answer, vacuous: false, notes: Vec::new(), ..outcome };
+            outcome = Outcome { answer, vacuous: false, hardly_tested: false, notes: Vec::new(), ..outcome };
         } else if outcome.answer.kind() == Kind::Violated {
             history = self.trial.as_ref().and_then(|trial| trial.add_evidence(judge, &mut outcome));
             outcome.notes.extend(self.follower.is_timed().then(|| Note::Info(kept::AS_THEY_CAME.into())));

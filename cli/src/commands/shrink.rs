@@ -216,7 +216,7 @@ impl Session<'_> {
     fn describe(&mut self, outcome: &Outcome) {
         let Outcome { history: name, model, .. } = outcome;
         for warning in outcome.notes.iter().filter(|note| note.is_warning()) {
-            self.say(name, &warning.to_string());
+            self.say(name, &warning.labelled());
         }
 
         match &outcome.answer {

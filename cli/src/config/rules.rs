@@ -27,6 +27,7 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
     let (mut name, mut reason) = (None, "");
     let (mut checked, mut violates) = (Vec::new(), Vec::new());
     let (mut at_most, mut tolerates_unknown) = (Vec::new(), false);
+    let (mut denies_warnings, mut allowed) = (None, Vec::new());
     for (key, value) in entries {
         match &**key.get_ref() {
             "name" => name = Some(value),
@@ -36,16 +37,22 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
             "at-most" => at_most = list(value)?,
             "unknown" if text(value)? == "warn" => tolerates_unknown = true,
             "unknown" => return Err(at(value, "an entry can only set `unknown` to \"warn\"")),
+            "deny-warnings" => denies_warnings = Some(flag(value)?),
+            "allow" => allowed = list(value)?,
             other => {
-                let keys = "name, model, violates, reason, at-most and unknown";
+                let keys = "name, model, violates, reason, at-most, unknown, deny-warnings and allow";
                 return Err(at(key, format!("`{other}` is no key of [[history]]; they are {keys}")));
             }
         }
     }
 
     let name = name.ok_or_else(|| at(table, "this entry needs a `name`, such as \"cache-*.jsonl\""))?;
-    if checked.is_empty() && violates.is_empty() && at_most.is_empty() && !tolerates_unknown {
-        return Err(at(table, "this entry needs `model`, `violates`, `at-most` or `unknown`"));
+    let has_policy = tolerates_unknown || denies_warnings.is_some() || !allowed.is_empty();
+    if checked.is_empty() && violates.is_empty() && at_most.is_empty() && !has_policy {
+        return Err(at(
+            table,
+            "this entry needs `model`, `violates`, `at-most`, `unknown`, `deny-warnings` or `allow`",
+        ));
     }
     if !violates.is_empty() && reason.is_empty() {
         return Err(at(table, "a known violation needs a `reason`"));
@@ -62,6 +69,8 @@ fn rule(table: &Value<'_>) -> Result<Rule, Error> {
         reason: reason.into(),
         at_most,
         tolerates_unknown,
+        denies_warnings,
+        allowed,
     })
 }
 
@@ -92,6 +101,10 @@ fn list<T: FromStr<Err: Display>>(value: &Value<'_>) -> Result<Vec<T>, Error> {
 
 fn text<'a>(value: &'a Value<'_>) -> Result<&'a str, Error> {
     value.get_ref().as_str().ok_or_else(|| at(value, "expected a string"))
+}
+
+fn flag(value: &Value<'_>) -> Result<bool, Error> {
+    value.get_ref().as_bool().ok_or_else(|| at(value, "expected true or false"))
 }
 
 fn at<T>(place: &Spanned<T>, what: impl Into<String>) -> Error {

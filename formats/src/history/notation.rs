@@ -51,6 +51,12 @@ pub fn expectations(history: &History) -> &[Expectation] {
     history.doubts::<Vec<Expectation>>().map_or(&[], Vec::as_slice)
 }
 
+/// Whether a history was read from this notation.
+#[doc(hidden)]
+pub fn is_figure(history: &History) -> bool {
+    history.doubts::<Vec<Expectation>>().is_some()
+}
+
 /// A name of a process, key or lock: an integer where it is written as one, `()` is anonymous, anything else a text.
 fn name(text: &str) -> Datum {
     let digits = text.strip_prefix('-').unwrap_or(text);

@@ -53,26 +53,54 @@ pub(crate) fn of_machines(history: &History, model: Model) -> impl Iterator<Item
     .flatten()
 }
 
-/// The warning about clients that seem to have taken a new number after a timeout. A history does not say who became whom, so this
-/// pairs each numbered process that ends in an unknown outcome with one that begins later.
+/// When a process began, and when its last operation began if the outcome of that is unknown.
+#[derive(Clone, Copy)]
+pub(super) struct Lifetime {
+    pub(super) beginning: i64,
+    pub(super) timeout: Option<i64>,
+}
+
+/// The warning about clients that seem to have taken a new number after a timeout.
 pub(crate) fn split_clients(history: &History, model: Model) -> Option<Note> {
-    let has_sessions = match model {
-        Model::Isolation(level) => level.strength() == Strength::Session,
-        Model::Protocol(_) => false,
-        _ => !model.needs_times(),
-    };
-    if !has_sessions || !history.is_timed() {
+    if !has_sessions(model) || !history.is_timed() {
         return None;
     }
     history.ops().find(|&op| history.outcome(op) == Outcome::Info)?;
 
+    splits(history, model, &|process| {
+        let own = history.program_order(process);
+        let timeout = own.last().filter(|&&last| history.outcome(last) == Outcome::Info);
+        Some(Lifetime {
+            beginning: history.start(*own.first()?),
+            timeout: timeout.map(|&op| history.start(op)),
+        })
+    })
+}
+
+fn has_sessions(model: Model) -> bool {
+    match model {
+        Model::Isolation(level) => level.strength() == Strength::Session,
+        Model::Protocol(_) => false,
+        _ => !model.needs_times(),
+    }
+}
+
+/// A history does not say who became whom, so this pairs each numbered process that ends in a timeout with one that begins later.
+pub(super) fn splits(
+    history: &History,
+    model: Model,
+    lifetime: &dyn Fn(ProcessId) -> Option<Lifetime>,
+) -> Option<Note> {
+    if !has_sessions(model) {
+        return None;
+    }
+
     let (mut beginnings, mut timeouts) = (Vec::new(), Vec::new());
     for process in (0..history.process_count()).map(ProcessId::from_index) {
-        let own = history.program_order(process);
         let name = history.values().get(history.process_name(process));
-        if let (Some(&first), Some(&last), Some(Datum::Int(_))) = (own.first(), own.last(), name) {
-            beginnings.push(history.start(first));
-            timeouts.extend((history.outcome(last) == Outcome::Info).then(|| history.start(last)));
+        if let (Some(lifetime), Some(Datum::Int(_))) = (lifetime(process), name) {
+            beginnings.push(lifetime.beginning);
+            timeouts.extend(lifetime.timeout);
         }
     }
     beginnings.sort_by_rank();
@@ -90,7 +118,7 @@ fn ended(history: &History) -> impl Iterator<Item = OpId> + Clone + '_ {
 }
 
 /// Whether all operations share an instant, although time must have passed: one client ran two of them, or none took any time.
-fn clock_stands_still(history: &History) -> bool {
+pub(crate) fn clock_stands_still(history: &History) -> bool {
     let mut last_start = i64::MIN;
     let mut first_end = i64::MAX;
     for op in ended(history) {
@@ -146,10 +174,13 @@ fn unread(history: &History) -> Option<Note> {
 
     let is_write = |&op: &OpId| history.outcome(op) == Outcome::Ok && changes(history, op);
     let writes = history.ops().filter(|&op| history.start(op) > last_read).filter(is_write).count();
-    let are_many = writes >= UNREAD || history.len() >= FEWEST && writes * UNREAD_ONE_IN >= history.len();
     let are_all = || writes > 0 && writes == history.ops().filter(is_write).count();
 
-    (are_many || are_all()).then_some(Note::UnreadWrites(writes))
+    (are_many_unread(writes, history.len()) || are_all()).then_some(Note::UnreadWrites(writes))
+}
+
+pub(super) fn are_many_unread(writes: usize, operations: usize) -> bool {
+    writes >= UNREAD || operations >= FEWEST && writes * UNREAD_ONE_IN >= operations
 }
 
 /// Whether an operation returned something that depends on the state.
@@ -165,9 +196,13 @@ fn has_result(history: &History, op: OpId) -> bool {
 }
 
 pub(super) fn changes(history: &History, op: OpId) -> bool {
-    history.micros(op).any(|micro| match micro.function {
-        Function::Call => !history.shared(op),
+    history.micros(op).any(|micro| is_change(micro.function, history.shared(op)))
+}
+
+pub(super) fn is_change(step: Function, is_read_only: bool) -> bool {
+    match step {
+        Function::Call => !is_read_only,
         Function::Contains | Function::Echo | Function::Ack => false,
         function => !function.returns_value() && !function.is_sync(),
-    })
+    }
 }

@@ -6,23 +6,26 @@
 use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_report::Reads;
 
-/// The reads of a history.
-pub(crate) fn of(history: &History) -> Reads {
-    let mut reads = Reads::default();
+/// The reads of a history, and the number of its operations that succeeded.
+pub(crate) fn of(history: &History) -> (Reads, usize) {
+    let (mut reads, mut succeeded) = (Reads::default(), 0);
     for op in history.ops() {
         let steps = history.micros(op).map(|step| (step.function, step.value));
         let has_answer = || history.answer(op).is_some() || history.returned(op).is_known();
         let (asked, known) = results(history.function(op), history.shared(op), has_answer, steps);
 
-        let checked = if history.outcome(op) == Outcome::Ok { known } else { 0 };
+        let is_ok = history.outcome(op) == Outcome::Ok;
+        succeeded += usize::from(is_ok);
+
+        let checked = if is_ok { known } else { 0 };
         reads.checked += checked;
         reads.total += asked.max(checked);
     }
-    reads
+    (reads, succeeded)
 }
 
 /// Adds the invocation or the response that a stream has just got.
-pub fn add_event(reads: &mut Reads, stream: &HistoryBuilder, op: OpId, is_response: bool) {
+pub(crate) fn add_event(reads: &mut Reads, stream: &HistoryBuilder, op: OpId, is_response: bool) {
     let steps = stream.micros(op).map(|step| (step.function, step.value));
     let has_answer = || stream.answer(op).is_some() || stream.returned(op).is_known();
     let (asked, known) = results(stream.function(op), stream.is_shared(op), has_answer, steps);

@@ -12,7 +12,7 @@ use tribunal_report::{Answer, NOTHING, Note, Outcome};
 
 /// The kinds of recorded results that an order could contradict.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Substance {
+pub(crate) struct Substance {
     /// The result of a read, a removal or a cas, or an action of a replica.
     values: bool,
     /// A lock that was taken or released.
@@ -35,7 +35,7 @@ impl Substance {
     }
 
     /// Takes in an operation of a stream that was just answered.
-    pub fn answered(&mut self, stream: &HistoryBuilder, op: OpId) {
+    pub(crate) fn answered(&mut self, stream: &HistoryBuilder, op: OpId) {
         if !self.values {
             let micros = (0..stream.micro_count(op)).map(|index| stream.micro(op, index));
             let micros = micros.map(|micro| (micro.function, micro.value));
@@ -84,7 +84,7 @@ impl Substance {
     }
 
     /// Whether none of it matters to this data type and model. Then a history passes whatever happened.
-    pub fn is_lacking(self, spec: Option<SpecKind>, model: Model) -> bool {
+    pub(crate) fn is_lacking(self, spec: Option<SpecKind>, model: Model) -> bool {
         let locks =
             model.is_synchronised() || spec.is_none_or(|spec| spec.functions().contains(&Function::Acquire));
         !(self.values || self.locks && locks)

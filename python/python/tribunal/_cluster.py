@@ -229,8 +229,16 @@ def _is_pair(reason: Optional[str]) -> bool:
     return reason is not None and reason.startswith("the history violates ")
 
 
-def refuse_mapping(options: Mapping[str, Any]) -> None:
-    """Only the columns with standard names reach the workers, so a mapping would miss the others."""
+def refuse_unsupported(options: Mapping[str, Any]) -> None:
+    """Refuse the options that a cluster would ignore."""
+    # These are about whole histories, and a worker may see only some keys.
+    for name in ("deny_warnings", "at_most"):
+        if options.get(name):
+            raise UsageError(
+                f"{name} does not apply on a cluster: use check_all, or judge_groups on whole histories"
+            )
+
+    # Only the columns with standard names reach the workers, so a mapping would miss the others.
     if options.get("mapping") is not None:
         raise UsageError("a mapping does not apply on a cluster: give the columns their standard names there")
 

@@ -80,6 +80,8 @@ def check(
     format: Optional[str] = None,  # noqa: A002
     mapping: Optional[MappingSource] = None,
     strict: bool = False,
+    deny_warnings: bool = False,
+    allow: Union[str, Iterable[str], None] = None,
     join: bool = False,
     clock_error: Union[int, str, None] = None,
     settle: Union[int, str, None] = None,
@@ -99,6 +101,7 @@ def check(
     ``mapping`` says what fields, functions and results mean: the ``[read]`` table of ``tribunal.toml`` as a dict, or a file.
     With ``join``, a folder or a list of paths is one history. ``clock_error`` is how far the clocks of two processes may differ.
     ``at_most`` has bounds on anomalies, such as ``{"stale": "1%"}``. Above one, the result is false.
+    With ``deny_warnings``, a warning makes the result false, unless ``allow`` has its name.
     ``no_explain`` gives only the verdict, without the search for a small counterexample.
 
     Other threads keep running, and Ctrl-C ends the check.
@@ -119,6 +122,8 @@ def check(
             "format": format,
             "mapping": mapping,
             "strict": strict,
+            "deny_warnings": deny_warnings,
+            "allow": allow,
             "join": join,
             "clock_error": clock_error,
             "settle": settle,

@@ -30,6 +30,8 @@ class Options:
         given["input_format"] = given.pop("format", None)
         if given.get("keyed") is not None:
             given["keyed"] = "yes" if given["keyed"] else "no"
+        if not given.get("allow"):
+            given.pop("allow", None)
         mapping = given.pop("mapping", None)
         if mapping is not None:
             given["mapping_text"] = as_toml(mapping)

@@ -109,7 +109,7 @@ class Result(Mapping[str, Any]):
 
     @property
     def problems(self) -> list[Problem]:
-        """What fails the result whatever its verdict: ``strict``, ``require_ops``, ``at_most``, or the recording run."""
+        """What fails the result whatever its verdict: an option such as ``strict`` or ``deny_warnings``, or the recording run."""
         return [Problem(one["kind"], one["message"]) for one in self._record.get("problems", ())]
 
     @property

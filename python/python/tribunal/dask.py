@@ -20,7 +20,7 @@ from tribunal._cluster import (
     Requirements,
     Trial,
     explained,
-    refuse_mapping,
+    refuse_unsupported,
     skewed,
 )
 from tribunal._groups import NUMBERS, TEXTS
@@ -86,7 +86,7 @@ def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: di
 
     if isinstance(df, (str, os.PathLike)):
         df = frames.read_parquet(os.fspath(df))
-    refuse_mapping(options)
+    refuse_unsupported(options)
     columns = Columns.of(list(df.columns), by)
     df = df[columns.used]
     function = columns.members["f"]

@@ -25,7 +25,7 @@ from tribunal._cluster import (
     Trial,
     explained,
     judged_here,
-    refuse_mapping,
+    refuse_unsupported,
     skewed,
 )
 from tribunal._groups import NUMBERS, TEXTS
@@ -94,7 +94,7 @@ def check(
 
     if isinstance(df, (str, os.PathLike)):
         df = session().read.parquet(os.fspath(df))
-    refuse_mapping(options)
+    refuse_unsupported(options)
     columns = Columns.of(df.columns, by)
     df = df.select(*columns.used)
     table = _brought(df) if _is_small(df) else None

@@ -101,7 +101,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Mode
             p .legend {
                 " " span .key.good { "✓ holds" } " " span .key.bad { "✗ violated" } " " span .key.doubt { "? no verdict" }
                 @if outcomes.iter().any(|outcome| outcome.vacuous) { " " span .key.open { "○ no result could have been wrong" } }
-                @for mark in [Mark::Measured, Mark::Incidental] {
+                @for mark in [Mark::HardlyTested, Mark::Measured, Mark::Incidental] {
                     @if outcomes.iter().any(|outcome| outcome.mark() == mark) { " " span .key.open { (mark.key(&LOOK)) } }
                 }
                 " " span .key.follows { "pale: follows from another verdict" } " " span .key.open { "– does not apply; grey: not checked" }
@@ -279,6 +279,7 @@ fn state(model: Model, outcomes: &[Outcome], order: &Order) -> State {
 fn look(state: State) -> (&'static str, &'static str, [&'static str; 2]) {
     match state {
         State::Judged(Mark::Holds) => ("model good", "✓ ", [GOOD_SOFT, GOOD]),
+        State::Judged(Mark::HardlyTested) => ("model doubt", "△ ", [DOUBT_SOFT, DOUBT]),
         State::Judged(Mark::Violated) => ("model bad", "✗ ", [BAD_SOFT, BAD]),
         State::Judged(Mark::Unknown | Mark::Error) => ("model doubt", "? ", [DOUBT_SOFT, DOUBT]),
         State::Judged(Mark::Inapplicable) => ("model open", "– ", [PANEL, FAINT]),

@@ -63,7 +63,7 @@ fn summary(outcomes: &[Outcome], history: &History) -> Markup {
     let own = profile::matrix(outcomes);
     let counts = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
     let notes =
-        BTreeSet::from_iter(outcomes.iter().flat_map(|outcome| &outcome.notes).map(ToString::to_string));
+        BTreeSet::from_iter(outcomes.iter().flat_map(|outcome| &outcome.notes).map(crate::Note::labelled));
 
     html! {
         (matrix::summary(&own))

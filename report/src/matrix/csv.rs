@@ -35,7 +35,7 @@ fn cells(row: &Row, models: &[&str]) -> Vec<String> {
 /// The verdict as JSON has it, except that a vacuous one is told apart.
 fn verdict(mark: Mark) -> &'static str {
     match mark {
-        Mark::Holds | Mark::Measured => "consistent",
+        Mark::Holds | Mark::HardlyTested | Mark::Measured => "consistent",
         Mark::Violated | Mark::Incidental => "violated",
         Mark::Vacuous | Mark::Unknown | Mark::Error => mark.meaning(),
         Mark::Inapplicable => "",

@@ -3,7 +3,8 @@
 use crate::case::{Case, Status};
 use crate::look::Role;
 use crate::mark::{CORE, Mark};
-use crate::rates::uncounted;
+use crate::note::Note;
+use crate::rates::{lower_bounds, uncounted};
 use crate::record::{Kind, Record};
 use serde::{Deserialize, Serialize};
 use tribunal_history::anomalies::{Anomalies, Breakdown};
@@ -51,7 +52,7 @@ impl Row {
         let excused = cases.iter().filter(|case| case.status == Status::Skipped);
         let excused = excused.filter(|case| case.verdict != "vacuous" || !is_telling);
         let notes = records.iter().flat_map(|record| &record.notes).filter(|note| note.is_warning());
-        let warnings = excused.map(failure).chain(notes.map(ToString::to_string));
+        let warnings = excused.map(failure).chain(notes.map(Note::labelled));
 
         Self {
             history: records[0].history.clone(),
@@ -117,7 +118,7 @@ fn gaps(anomalies: &Anomalies) -> Vec<String> {
         let kinds = Vec::from_iter(kinds.map(|(kind, _)| kind.name()));
         format!("{} not measured: {reason}", kinds.join(", "))
     });
-    uncounted(anomalies).into_iter().chain(unmeasured).collect()
+    uncounted(anomalies).into_iter().chain(unmeasured).chain(lower_bounds(anomalies)).collect()
 }
 
 /// One line for a case. Models that lack a verdict for the same reason get the same line.

@@ -15,6 +15,7 @@ const KINDS: [&str; 6] =
 fn spelled(result: &Value) -> (&str, &str) {
     match result["verdict"].as_str().unwrap() {
         _ if result["vacuous"] == true => ("vacuous", "○"),
+        _ if result["hardly_tested"] == true => ("consistent", "△"),
         "consistent" => ("consistent", "✓"),
         "violated" => ("violated", "✗"),
         "inapplicable" => ("", "·"),

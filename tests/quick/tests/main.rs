@@ -6,6 +6,7 @@ mod fixtures;
 mod litmus;
 mod long_streams;
 mod oracle;
+mod passes;
 mod pipeline;
 mod reader;
 mod schema;

@@ -18,10 +18,11 @@ use crate::report::{Answer, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemK
 use crate::shard::Shard;
 use crate::watchdog::Watchdog;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tribunal_checker::history::History;
 use tribunal_pipeline::{
-    Case, HistoryReport, Pipeline, caught, error, fill, unfinished, unreadable, unreported,
+    Case, HistoryReport, Pipeline, Rule, caught, error, fill, unfinished, unreadable, unreported,
 };
 
 /// The pipeline, with what the program adds around it.
@@ -42,6 +43,8 @@ pub(crate) struct Judge {
     pub(super) sources: Sources,
     /// `None` unless several files are checked apart.
     pub(super) unwritten: Option<Unwritten>,
+    /// For each rule of the pipeline: whether it has matched a history of any shard.
+    pub(super) matched: Vec<AtomicBool>,
 }
 
 impl Judge {
@@ -55,6 +58,7 @@ impl Judge {
     ) -> Self {
         pipeline.witnesses_up_to = evidence::witnesses_up_to(&renderers, certificates.as_ref());
         Self {
+            matched: pipeline.rules.iter().map(|_| AtomicBool::new(false)).collect(),
             pipeline,
             pace: Pace::new(timeout, None),
             retries: false,
@@ -78,6 +82,11 @@ impl Judge {
         })
     }
 
+    pub(super) fn unmatched_rules(&self) -> impl Iterator<Item = &Rule> {
+        let rules = self.pipeline.rules.iter().zip(&self.matched);
+        rules.filter(|(_, matched)| !matched.load(Ordering::Relaxed)).map(|(rule, _)| rule)
+    }
+
     /// Checks one history. Returns `None` if it belongs to another shard. An error affects only this history.
     pub(super) fn judge(&self, read: ReadHistory) -> Option<Judged> {
         self.judge_or_wait(read, self.retries)
@@ -86,6 +95,10 @@ impl Judge {
     /// Like `judge`, but a history that hits a limit may wait for a retry.
     pub(super) fn judge_or_wait(&self, read: ReadHistory, waits: bool) -> Option<Judged> {
         let ReadHistory { name, content, file, desk } = read;
+        for (rule, matched) in self.pipeline.rules.iter().zip(&self.matched) {
+            matched.fetch_or((rule.matches)(&name), Ordering::Relaxed);
+        }
+
         if self.shard.is_some_and(|shard| !shard.has(&name)) {
             return None;
         }

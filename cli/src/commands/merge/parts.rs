@@ -1,11 +1,12 @@
 //! The parts that are merged: reading them, and what must hold of all of them together.
 
+use super::fields::with_fields;
 use crate::args::UnknownArg;
-use crate::report::Record;
-use crate::shard::{Closing, Shard};
+use crate::report::{Record, Warning};
+use crate::shard::{Closing, IN_SHARD, Shard};
 use serde::Deserialize;
 use serde_json::value::RawValue;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use tribunal_base::sort::Sort;
 
 /// A result, and the JSON object that it was read from.
@@ -17,7 +18,9 @@ pub(super) struct Part {
     /// The file.
     source: String,
     results: Vec<Found>,
-    /// Present if the part is a shard.
+    /// Its results say that they belong to a shard.
+    is_marked: bool,
+    /// Present if the part is a shard that has reached its end.
     closing: Option<(Shard, Closing)>,
 }
 
@@ -33,12 +36,17 @@ pub(super) struct Merged {
     pub(super) require_ops: Option<usize>,
     /// For profiles: the models that were required.
     pub(super) required: Option<Vec<String>>,
+    /// Some shard had `--deny-warnings`.
+    pub(super) denies_warnings: bool,
+    /// The warnings about the whole run.
+    pub(super) warnings: Vec<Warning>,
 }
 
 /// The members that tell what an object is.
 #[derive(Deserialize)]
 struct Probe {
     shard: Option<serde::de::IgnoredAny>,
+    in_shard: Option<serde::de::IgnoredAny>,
     verification: Option<serde::de::IgnoredAny>,
 }
 
@@ -46,8 +54,8 @@ impl Part {
     /// Reads the parts in a file, from lines or an array. Each shard ends at its closing object.
     pub(super) fn read(source: &str, text: &str) -> Result<Vec<Self>, String> {
         let mut parts = Vec::new();
-        let mut results = Vec::new();
-        let new = |results, closing| Self { source: source.to_owned(), results, closing };
+        let new = || Self { source: source.to_owned(), results: Vec::new(), is_marked: false, closing: None };
+        let mut part = new();
         for object in objects(source, text)? {
             let wrong = |error: &dyn std::fmt::Display| {
                 let line = 1 + text[..object.1].bytes().filter(|&byte| byte == b'\n').count();
@@ -61,16 +69,25 @@ impl Part {
             if probe.shard.is_some() {
                 let closing: Closing = serde_json::from_str(json).map_err(|error| wrong(&error))?;
                 let shard = closing.shard.parse().map_err(|error: String| wrong(&error))?;
-                parts.push(new(std::mem::take(&mut results), Some((shard, closing))));
+                part.closing = Some((shard, closing));
+                parts.push(std::mem::replace(&mut part, new()));
             } else {
                 let record: Record = serde_json::from_str(json).map_err(|error| wrong(&error))?;
-                results.push((record.without_pretence(), json.to_owned()));
+                part.is_marked |= probe.in_shard.is_some();
+                let json =
+                    if part.is_marked { with_fields(json, &[(IN_SHARD, None)]) } else { json.to_owned() };
+                part.results.push((record.without_pretence().with_stored_kinds(), json));
             }
         }
-        if !results.is_empty() || parts.is_empty() {
-            parts.push(new(results, None));
+        if !part.results.is_empty() || parts.is_empty() {
+            parts.push(part);
         }
         Ok(parts)
+    }
+
+    fn asked(&self) -> Option<&BTreeSet<String>> {
+        let (_, closing) = self.closing.as_ref()?;
+        closing.asked.as_ref()
     }
 }
 
@@ -91,7 +108,11 @@ fn objects<'a>(source: &str, text: &'a str) -> Result<Vec<(&'a RawValue, usize)>
 
 /// Puts parts together: shards by their places in the run, others as they come.
 pub(super) fn merge(parts: Vec<Part>) -> Merged {
-    if parts.iter().any(|part| part.closing.is_some()) { shards(parts) } else { runs(parts) }
+    if parts.iter().any(|part| part.is_marked || part.closing.is_some()) {
+        shards(parts)
+    } else {
+        runs(parts)
+    }
 }
 
 /// Results of runs that have nothing to do with each other.
@@ -99,6 +120,10 @@ fn runs(parts: Vec<Part>) -> Merged {
     let mut merged = Merged::default();
     let mut seen: HashMap<(String, String), String> = HashMap::new();
     for part in parts {
+        if part.results.is_empty() {
+            merged.complaints.push(format!("{}: it has no results; was the run cut short?", part.source));
+        }
+
         for (record, json) in part.results {
             let key = (record.history.clone(), record.model.clone());
             if let Some(first) = seen.get(&key) {
@@ -125,6 +150,8 @@ fn shards(parts: Vec<Part>) -> Merged {
     let mut run: Option<(String, Closing)> = None;
     let mut sources: Vec<Option<String>> = Vec::new();
     let mut placed: Vec<(usize, Vec<Found>)> = Vec::new();
+    merged.complaints.extend(other_question(&parts));
+
     for part in parts {
         let source = part.source;
         let mut complain = |what: String| merged.complaints.push(format!("{source}: {what}"));
@@ -161,6 +188,13 @@ fn shards(parts: Vec<Part>) -> Merged {
             complain(format!("shard {shard} says that it has {told} results, but it has {there}"));
         }
         placed.extend(place(part.results, &closing.positions));
+
+        merged.denies_warnings |= closing.deny_warnings;
+        for warning in closing.warnings {
+            if !merged.warnings.contains(&warning) {
+                merged.warnings.push(warning);
+            }
+        }
     }
     let whole = run.map(|run| run.1);
     missing(&sources, whole.as_ref(), &placed, &mut merged.complaints);
@@ -170,6 +204,16 @@ fn shards(parts: Vec<Part>) -> Merged {
     merged.require_ops = whole.as_ref().map(|whole| whole.require_ops);
     merged.required = whole.and_then(|whole| whole.required);
     merged
+}
+
+/// The complaint about two shards that were checked with different models or bounds.
+fn other_question(parts: &[Part]) -> Option<String> {
+    let mut questions = parts.iter().filter_map(|part| Some((&part.source, part.asked()?)));
+    let (first, expected) = questions.next()?;
+    let (other, found) = questions.find(|(_, asked)| *asked != expected)?;
+
+    let differences = Vec::from_iter(expected.symmetric_difference(found).map(String::as_str)).join(", ");
+    Some(format!("{other}: it is of another run than {first}, because they differ in {differences}"))
 }
 
 /// Each history's results with its place in the run.

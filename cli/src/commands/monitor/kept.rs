@@ -250,7 +250,8 @@ impl<'a> Kept<'a> {
 
         if let Some(outcome) = find(&mut reports, known.answer.kind()) {
             outcome.method = known.method;
-            outcome.notes.extend_from_slice(&known.notes);
+            // The pipeline has found the warnings itself.
+            outcome.notes.extend(known.notes.iter().filter(|note| !note.is_warning()).cloned());
         }
         reports
     }

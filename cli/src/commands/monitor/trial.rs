@@ -3,7 +3,7 @@
 use super::MonitorArgs;
 use crate::Failure;
 use crate::commands::check::Judge;
-use crate::report::{Answer, Note, Outcome, Reads, Size};
+use crate::report::{Answer, Note, Outcome, Size};
 use crate::watchdog::StopHandle;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,8 +14,7 @@ use tribunal_checker::engine::online::{Online, OnlineError, Standing, Violation}
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::substance::Substance;
-use tribunal_pipeline::{Case, Unpaired, reads};
+use tribunal_pipeline::{Case, StreamCoverage, Unpaired};
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -33,9 +32,7 @@ pub(super) struct Trial {
     line: u64,
     /// Whether the warning about a possible violation was printed.
     told: bool,
-    /// The recorded results that could have been wrong.
-    substance: Substance,
-    reads: Reads,
+    coverage: StreamCoverage,
 }
 
 impl Trial {
@@ -59,8 +56,7 @@ impl Trial {
             answer: None,
             line: 0,
             told: false,
-            substance: Substance::default(),
-            reads: Reads::default(),
+            coverage: StreamCoverage::default(),
         })
     }
 
@@ -72,9 +68,10 @@ impl Trial {
         }
         self.events += 1;
         self.line = line;
-        reads::add_event(&mut self.reads, stream, op, is_answer);
         if is_answer {
-            self.substance.answered(stream, op);
+            self.coverage.response(stream, op, self.online.spec());
+        } else {
+            self.coverage.invocation(stream, op, self.model);
         }
         let said = if is_answer { self.online.answer(stream, op) } else { self.online.call(stream, op) };
         self.hear(said);
@@ -136,11 +133,10 @@ impl Trial {
     pub(super) fn result(&self, stream: &mut HistoryBuilder) -> Outcome {
         match self.answer.as_ref().unwrap_or(&Ok(Standing::Fine)) {
             Ok(Standing::Fine) => {
-                let answer = Answer::Consistent(Witness::Omitted);
                 let mut outcome = self.outcome(stream);
                 outcome.notes.extend(Unpaired::of(self.model).map(|unpaired| Note::Info(unpaired.advice())));
-                let vacuous = self.substance.is_lacking(outcome.spec, self.model);
-                Outcome { answer, vacuous, ..outcome }
+                self.coverage.qualify(&mut outcome, stream);
+                outcome
             }
             &Ok(Standing::Unknown(stop)) => {
                 let stop = self.handle.stopped().filter(|_| stop == Stop::Interrupted).unwrap_or(stop);
@@ -222,7 +218,7 @@ impl Trial {
                 processes: stream.process_count(),
                 keys: stream.key_count(),
             },
-            reads: Some(self.reads),
+            reads: Some(self.coverage.reads),
             method: Some(self.online.method()),
             elapsed: self.begin.elapsed(),
             ..Outcome::new(&self.name, self.model, self.online.spec(), answer)

@@ -206,12 +206,7 @@ impl Figure {
             self.guard_by_names();
         }
         self.header.apply(&mut self.builder);
-        let history = source.finish(self.builder)?;
-        Ok(if self.expectations.is_empty() {
-            history
-        } else {
-            history.with_doubts(Arc::new(self.expectations))
-        })
+        Ok(source.finish(self.builder)?.with_doubts(Arc::new(self.expectations)))
     }
 }
 

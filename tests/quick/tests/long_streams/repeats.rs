@@ -3,6 +3,7 @@
 use super::call;
 use fastrand::Rng;
 use serde_json::json;
+use std::collections::BTreeSet;
 use tribunal::formats::{Followed, Follower, ReadOptions};
 use tribunal_checker::engine::online::{Online, Standing};
 use tribunal_checker::engine::{Options, check};
@@ -137,6 +138,7 @@ fn monitor(ops: &[Op], model: Model, rows: usize) -> Standing {
 
 #[test]
 fn only_a_repeat_that_may_explain_a_violation_makes_it_unknown() {
+    let mut excluded = BTreeSet::new();
     for (seed, name) in (0..cases::<u64>(70, 700)).zip(MODELS.iter().cycle()) {
         let rng = &mut Rng::with_seed(seed);
         let (ops, model) = (operations(rng), name.parse().unwrap());
@@ -147,5 +149,7 @@ fn only_a_repeat_that_may_explain_a_violation_makes_it_unknown() {
             Standing::Unknown(_) => (!is_violated(&unambiguous(&ops), model), "a lost violation"),
         };
         assert!(is_right, "seed {seed}, {name}: {fault}\n{}", events(&ops).concat());
+        excluded.insert(fault);
     }
+    assert_eq!(excluded.len(), 3, "the streams must get each verdict");
 }

@@ -56,10 +56,20 @@ fn a_check_counts_the_kinds_of_its_model() {
     let project = project("");
     assert_ends(&project, "check lagging", 1, "note: 1 of 2 reads (50.0 %) is stale");
     assert_ends(&project, "check deleted", 1, "is stale; another 1 read cannot be counted");
-    assert_ends(&project, "check deleted -m fifo --at-most stale=2", 0, "warning: 1 read cannot be counted");
+    assert_ends(
+        &project,
+        "check deleted -m fifo --at-most stale=2",
+        0,
+        "warning: [uncounted-reads] 1 read cannot be counted",
+    );
 
     for command in ["check lagging -m read-your-writes", "profile lagging --require client-centric"] {
-        assert_ends(&project, command, 0, "warning: 1 of 2 reads (50.0 %) misses the client's own write");
+        assert_ends(
+            &project,
+            command,
+            0,
+            "warning: [allowed-anomalies] 1 of 2 reads (50.0 %) misses the client's own write",
+        );
         assert_ends(&project, command, 0, "(line 4)");
     }
 

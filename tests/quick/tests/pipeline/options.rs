@@ -33,7 +33,11 @@ fn strict_holds_each_history_to_all_its_expectations() {
         std::fs::write(folder.path().join("h"), text).unwrap();
 
         let lenient = run_in(folder.path(), &["check", "-m", "causal", "h"]);
-        assert_eq!((lenient.code, lenient.out.contains("warning: `expect:")), (0, warns), "{expected}");
+        assert_eq!(
+            (lenient.code, lenient.out.contains("warning: [unmet-expectation]")),
+            (0, warns),
+            "{expected}"
+        );
 
         // The checkpoint has the same operations with the expectations before.
         let strict =

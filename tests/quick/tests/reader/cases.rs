@@ -21,6 +21,7 @@ macro_rules! files {
 }
 
 files! {
+    a_cas_and_a_removal_are_reads,
     a_lock_belongs_to_its_client_in_a_list_of_events,
     a_pass_that_could_not_fail_is_no_pass,
     a_retry_that_must_apply_once_is_one_operation,
@@ -99,6 +100,8 @@ impl Case {
                 ("--model", _) => check,
                 ("--spec", name) => check.spec(SpecKind::from_name(name).expect("a data type")),
                 ("--strict", _) => check.strict(),
+                ("--deny-warnings", _) => check.deny_warnings(),
+                ("--allow", name) => check.allow(name.parse().expect("a warning")),
                 _ => return None,
             };
         }

@@ -249,14 +249,16 @@ fn a_pass_says_what_it_did_not_test() {
         ]
     };
     let alternating = serial((1..=4).flat_map(pair).collect());
-    assert!(warnings("linearizable", &alternating).starts_with("no two operations overlap"));
+    assert!(warnings("linearizable", &alternating).starts_with("[no-overlap] no two operations overlap"));
 
     let mut timeless = alternating;
     timeless.iter_mut().for_each(|record| (record["start"], record["end"]) = (json!(5), json!(5)));
-    assert!(warnings("linearizable", &timeless).contains("real time was not tested"));
+    assert!(warnings("linearizable", &timeless).starts_with("[coarse-clock]"));
     assert_eq!(warnings("sequential", &timeless), "");
 
     let write = |at: i64| json!({"process": 9, "f": "write", "value": -at, "start": end + 2 * at, "end": end + 2 * at + 1});
     records.extend((1..=20).map(write));
-    assert!(warnings("linearizable", &records).starts_with("nothing was read after the last"));
+    assert!(
+        warnings("linearizable", &records).starts_with("[unread-writes] nothing was read after the last")
+    );
 }

@@ -25,6 +25,12 @@ impl HistoryBuilder {
         self.keys.len()
     }
 
+    /// The process of a pushed operation.
+    #[doc(hidden)]
+    pub fn process_of(&self, op: OpId) -> ProcessId {
+        self.columns.process[op.index()]
+    }
+
     /// The lock of that name, if there is one yet.
     #[must_use]
     pub fn find_lock(&self, name: Value) -> Option<LockId> {

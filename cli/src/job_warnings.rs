@@ -1,0 +1,42 @@
+//! Warnings about a whole job, which belong to none of its histories.
+
+use crate::report::{Answer, Carried, Note, Outcome, Piece, Renderer, ReportFormat, Tally, Warning};
+use tribunal_checker::model::Model;
+use tribunal_pipeline::{HistoryReport, WarningPolicy};
+
+/// The name of the result that has them.
+const NAME: &str = "(job)";
+
+/// The denied warnings of a job, as one more result.
+pub(crate) struct Denied(HistoryReport);
+
+impl Denied {
+    /// Fails the job of this `tally` if the policy denies one of its warnings.
+    pub(crate) fn of(warnings: &[Warning], policy: &WarningPolicy, tally: &mut Tally) -> Option<Self> {
+        let answer =
+            Answer::Inapplicable { reason: "job", message: "these warnings are about the whole job".into() };
+        let mut outcome = Outcome::new(NAME, Model::Linearizable, None, answer);
+
+        for warning in warnings.iter().filter(|warning| !warning.allowed) {
+            if let Some(problem) = policy.problem(warning.name) {
+                tally.add_problem(problem.kind);
+                outcome.notes.push(Note::Warning(warning.name, warning.message.clone()));
+                outcome.problems.push(problem);
+            }
+        }
+        outcome.problems.dedup();
+
+        if outcome.problems.is_empty() {
+            return None;
+        }
+        Some(Self(HistoryReport { history: None, outcomes: vec![outcome], tally: Tally::default() }))
+    }
+
+    /// People read the warnings on standard error.
+    pub(crate) fn render(&self, renderer: &Renderer) -> Vec<Piece> {
+        if renderer.format == ReportFormat::Human {
+            return Vec::new();
+        }
+        self.0.render(renderer, Carried::None)
+    }
+}

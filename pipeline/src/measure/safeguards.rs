@@ -1,0 +1,104 @@
+//! Warnings about bounds. A count can be low because the history could not show its anomalies.
+
+use crate::at_most::Bound;
+use crate::pairing::Unpaired;
+use crate::pipeline::{Case, Pipeline};
+use crate::qualify::coverage;
+use crate::qualify::tested::{self, Obligations};
+use tribunal_checker::limits::Allowance;
+use tribunal_checker::model::{Guarantees, Model};
+use tribunal_checker::spec::SpecKind;
+use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, WarningKind, count};
+
+/// Nobody has asked for the model of a bound, so its check gets so many looks of an [`Allowance`], and one more for each operation.
+const LOOKS: usize = 1 << 13;
+
+impl Pipeline {
+    /// The warnings about one bound. `outcomes` are the verdicts that are known already.
+    pub(super) fn safeguards(
+        &self,
+        bound: &Bound,
+        anomalies: &Anomalies,
+        outcomes: &[Outcome],
+        case: Case<'_>,
+    ) -> Vec<Note> {
+        let (history, kind) = (case.history, bound.kind());
+        let model = model_of(kind);
+        let mut warnings = Vec::new();
+
+        // Real time orders the writes for every kind. Wrong times can also cause a false alarm.
+        if bound.assumes_unit(history) || history.clock_error() > 0 && history.is_unit_assumed() {
+            warnings.push(Note::AssumedTimeUnit);
+        }
+        if anomalies.early_reads > 0 {
+            let message = format!(
+                "{} ended before the write of the value began, so the clocks disagree and the counts may be wrong",
+                count(anomalies.early_reads, "read")
+            );
+            warnings.push(Note::Warning(WarningKind::SkewedClocks, message));
+        }
+        if bound.problem(Some(anomalies), Some(history)).is_some() {
+            return warnings;
+        }
+
+        if kind == AnomalyKind::Stale {
+            warnings.extend(coverage::clock_stands_still(history).then_some(Note::CoarseClock));
+            warnings.extend(coverage::of_machines(history, model));
+        }
+        warnings.extend(coverage::split_clients(history, model));
+
+        let obligations = if kind == AnomalyKind::Stale {
+            Some(Obligations::FRESHNESS)
+        } else {
+            Obligations::of(model, history)
+        };
+        if let Some(obligations) = obligations
+            && tested::applies(history, SpecKind::Register)
+            && let Some(link) = tested::missing_link(history, SpecKind::Register, obligations)
+        {
+            warnings.push(tested::warning(bound, &link));
+        }
+
+        if bound.is_zero(history) || anomalies.lower_bounds {
+            warnings.extend(self.undercount(bound, outcomes, case));
+        }
+        warnings
+    }
+
+    /// The warning about a bound that is kept, although the model of its kind is not known to hold.
+    fn undercount(&self, bound: &Bound, outcomes: &[Outcome], case: Case<'_>) -> Option<Note> {
+        let verdict = |model: Model| match outcomes.iter().find(|outcome| outcome.model == model) {
+            Some(known) => known.answer.kind(),
+            None => Allowance::new((LOOKS + case.history.len()) as i64)
+                .during(|| self.decide(case, model))
+                .answer
+                .kind(),
+        };
+
+        let mut model = model_of(bound.kind());
+        if let Some(unpaired) = Unpaired::of(model)
+            && verdict(Model::Session(Guarantees::MONOTONIC_READS)) == Kind::Consistent
+        {
+            model = unpaired.pair();
+        }
+
+        let is = match verdict(model) {
+            Kind::Violated => "is",
+            Kind::Unknown => "may be",
+            Kind::Consistent | Kind::Inapplicable | Kind::Error => return None,
+        };
+        let message = format!(
+            "{bound} is kept, but {model} {is} violated; the count has only the reads that missed a write known to be newer"
+        );
+        Some(Note::Warning(WarningKind::LowerBound, message))
+    }
+}
+
+/// The model that forbids a kind.
+fn model_of(kind: AnomalyKind) -> Model {
+    match super::GUARANTEES.into_iter().find(|&(_, own)| own == kind) {
+        Some((guarantee, _)) => Model::Session(guarantee),
+        None if kind == AnomalyKind::Stale => Model::Linearizable,
+        None => Model::Causal,
+    }
+}

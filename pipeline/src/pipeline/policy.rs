@@ -1,0 +1,33 @@
+//! Which warnings fail a job.
+
+use super::Rule;
+use tribunal_report::{Problem, ProblemKind, WarningKind};
+
+/// The options `--deny-warnings` and `--allow`.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct WarningPolicy {
+    pub denies: bool,
+    pub allowed: Vec<WarningKind>,
+}
+
+impl WarningPolicy {
+    /// The policy for the history of this name. The first of its rules that has `deny-warnings` decides that, and each adds to `allow`.
+    #[must_use]
+    pub fn for_history(&self, name: &str, rules: &[Rule]) -> Self {
+        let rules = rules.iter().filter(|rule| (rule.matches)(name));
+        let mut own = self.clone();
+        own.allowed.extend(rules.clone().flat_map(|rule| &rule.allowed));
+
+        own.denies = rules.clone().find_map(|rule| rule.denies_warnings).unwrap_or(self.denies);
+        own
+    }
+
+    /// The problem that a warning of this kind causes.
+    pub fn problem(&self, kind: WarningKind) -> Option<Problem> {
+        if !self.denies || self.allowed.contains(&kind) {
+            return None;
+        }
+        let message = format!("the warning `{kind}` is denied; if you expect it, add --allow {kind}");
+        Some(Problem::new(ProblemKind::DeniedWarning, message))
+    }
+}

@@ -1,0 +1,154 @@
+//! Whether a pass could have failed.
+//!
+//! A read *tests* a model if the model obliges it to see some update of its object, so that the initial state would have been a
+//! violation. If no read does, then a store that stores nothing passes too, whatever is wrong with the harness.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `access` | turns the operations of any data type into reads and updates |
+//! | `obligations` | says which orders bind a read under each model |
+//! | `order`, `locks` | look for a read that these orders put after an update |
+//! | `links` | says what is missing if there is none |
+//!
+//! # Complexity
+//! An order among some operations also holds among all. So the search looks at a window that grows from a few operations, and the
+//! first such read ends it. A full window keeps only its beginning, which bounds the memory for files and streams alike. O(n).
+
+mod access;
+mod links;
+mod locks;
+mod obligations;
+mod order;
+
+pub(crate) use obligations::Obligations;
+
+use crate::overlap;
+use access::{Access, Classifier, Role};
+use links::Links;
+use tribunal_checker::history::{Function, History, OpId, ProcessId};
+use tribunal_checker::model::clocks::{self, HappenedBefore};
+use tribunal_checker::spec::SpecKind;
+use tribunal_report::{Note, WarningKind};
+
+/// The accesses in the first window, and in a full one. Each window is [`GROWTH`] times as large as the one before.
+const FIRST_WINDOW: usize = 1 << 5;
+const FULL_WINDOW: usize = 1 << 17;
+const GROWTH: usize = 4;
+
+/// Whether the rule applies to a history of this type: registers, counters and collections, but no figure, whose author sees what it tests.
+pub(crate) fn applies(history: &History, spec: SpecKind) -> bool {
+    use SpecKind::{
+        Bank, Barrier, Custom, Echo, GrowingIds, Ids, Latch, Mutex, ReentrantMutex, RwLock, Semaphore,
+    };
+
+    #[cfg(feature = "formats")]
+    if tribunal_formats::notation::is_figure(history) {
+        return false;
+    }
+
+    match spec {
+        Mutex | ReentrantMutex | RwLock | Semaphore | Barrier | Latch | Ids | GrowingIds | Echo | Bank => {
+            false
+        }
+        // Typed calls may have become the operations of a built-in type.
+        Custom => !history.has(Function::Call) && history.key_count() > 0,
+        _ => !history.is_picture() && !history.is_protocol() && !history.has(Function::Transfer),
+    }
+}
+
+/// What a history lacks, if none of its reads has one of these obligations.
+pub(crate) fn missing_link(history: &History, spec: SpecKind, obligations: Obligations) -> Option<String> {
+    let mut search = Search::new(obligations);
+    let is_found = |op| search.add(history, op, Some(spec));
+
+    let is_tested = if obligations.model.is_synchronised() {
+        // Pairing an acquire with its release needs all operations between them.
+        let processes = (0..history.process_count()).map(ProcessId::from_index);
+        processes.flat_map(|process| history.program_order(process)).copied().any(is_found)
+    } else {
+        history.ops().any(is_found)
+    };
+    if is_tested {
+        return None;
+    }
+
+    let with_lanes = overlap::across_lanes(history, obligations.model);
+    let clocks = clocks::counted(with_lanes.as_ref().unwrap_or(history), obligations.model);
+    search.missing_link(history, clocks.and_then(Result::ok).as_ref())
+}
+
+/// The warning about a model or a bound that no read has tested.
+pub(crate) fn warning(subject: &dyn std::fmt::Display, link: &str) -> Note {
+    Note::Warning(WarningKind::Untested, format!("{subject} was not tested, because {link}"))
+}
+
+/// The search for one read that tests a model.
+pub(crate) struct Search {
+    obligations: Obligations,
+    classifier: Classifier,
+    links: Links,
+    window: Vec<Access>,
+    /// The length at which the window is searched next.
+    due: usize,
+    /// Some accesses have left the window.
+    is_partial: bool,
+}
+
+impl Search {
+    pub(crate) fn new(obligations: Obligations) -> Self {
+        Self {
+            obligations,
+            classifier: Classifier::new(obligations.model),
+            links: Links::default(),
+            window: Vec::with_capacity(FIRST_WINDOW),
+            due: FIRST_WINDOW,
+            is_partial: false,
+        }
+    }
+
+    /// Takes a complete operation. Returns whether the model is now known to be tested.
+    pub(crate) fn add(&mut self, history: &History, op: OpId, spec: Option<SpecKind>) -> bool {
+        let first = self.window.len();
+        self.classifier.push(history, op, spec, &mut self.window);
+        self.links.add(history, op, &self.window[first..]);
+
+        if self.window.len() < self.due {
+            return false;
+        }
+        if order::find(history, &self.window, self.obligations, None) == order::Found::Tested {
+            return true;
+        }
+
+        if self.due < FULL_WINDOW {
+            self.due *= GROWTH;
+        } else {
+            self.make_room();
+        }
+        false
+    }
+
+    /// Keeps the earliest accesses, because a run that loads its keys first reads them much later.
+    fn make_room(&mut self) {
+        self.window.retain(|access| !matches!(access.role, Role::InitialRead | Role::Other));
+        self.is_partial = true;
+
+        if self.window.len() > FULL_WINDOW / GROWTH {
+            self.window.truncate(FULL_WINDOW / GROWTH);
+            self.window.extend(self.window.last().map(|&last| Access { role: Role::Gap, ..last }));
+        }
+    }
+
+    /// After the last operation: what is missing, unless the model is tested.
+    pub(crate) fn missing_link(&self, history: &History, clocks: Option<&HappenedBefore>) -> Option<String> {
+        let is_exhaustive = match order::find(history, &self.window, self.obligations, clocks) {
+            order::Found::Tested => return None,
+            order::Found::Untested => !self.is_partial,
+            order::Found::UntestedSample => false,
+        };
+
+        Some(self.links.missing(history, self.obligations).unwrap_or_else(|| {
+            let scope = if is_exhaustive { "" } else { ", as far as a large sample shows" };
+            format!("{}{scope}", self.obligations.missing_order())
+        }))
+    }
+}
