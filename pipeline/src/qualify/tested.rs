@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | `access` | turns the operations of any data type into reads and updates |
 //! | `obligations` | says which orders bind a read under each model |
-//! | `order`, `locks` | look for a read that these orders put after an update |
+//! | `latest`, `order`, `locks` | look for a read that these orders put after an update |
 //! | `links` | says what is missing if there is none |
 //!
 //! # Complexity
@@ -15,6 +15,7 @@
 //! first such read ends it. A full window keeps only its beginning, which bounds the memory for files and streams alike. O(n).
 
 mod access;
+mod latest;
 mod links;
 mod locks;
 mod obligations;
@@ -24,6 +25,7 @@ pub(crate) use obligations::Obligations;
 
 use crate::overlap;
 use access::{Access, Classifier, Role};
+use latest::LatestUpdates;
 use links::Links;
 use tribunal_checker::history::{Function, History, OpId, ProcessId};
 use tribunal_checker::model::clocks::{self, HappenedBefore};
@@ -31,7 +33,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_report::{Note, WarningKind};
 
 /// The accesses in the first window, and in a full one. Each window is [`GROWTH`] times as large as the one before.
-const FIRST_WINDOW: usize = 1 << 5;
+const FIRST_WINDOW: usize = 1 << 7;
 const FULL_WINDOW: usize = 1 << 17;
 const GROWTH: usize = 4;
 
@@ -86,6 +88,7 @@ pub(crate) fn warning(subject: &dyn std::fmt::Display, link: &str) -> Note {
 pub(crate) struct Search {
     obligations: Obligations,
     classifier: Classifier,
+    latest: LatestUpdates,
     links: Links,
     window: Vec<Access>,
     /// The length at which the window is searched next.
@@ -99,8 +102,9 @@ impl Search {
         Self {
             obligations,
             classifier: Classifier::new(obligations.model),
+            latest: LatestUpdates::default(),
             links: Links::default(),
-            window: Vec::with_capacity(FIRST_WINDOW),
+            window: Vec::new(),
             due: FIRST_WINDOW,
             is_partial: false,
         }
@@ -110,7 +114,12 @@ impl Search {
     pub(crate) fn add(&mut self, history: &History, op: OpId, spec: Option<SpecKind>) -> bool {
         let first = self.window.len();
         self.classifier.push(history, op, spec, &mut self.window);
-        self.links.add(history, op, &self.window[first..]);
+
+        let accesses = &self.window[first..];
+        if accesses.iter().any(|access| self.latest.add(history, access, self.obligations)) {
+            return true;
+        }
+        self.links.add(history, op, accesses);
 
         if self.window.len() < self.due {
             return false;
@@ -151,4 +160,12 @@ impl Search {
             format!("{}{scope}", self.obligations.missing_order())
         }))
     }
+}
+
+/// An entry of a table that grows on demand, because most searches end after a few keys and processes.
+fn slot<T: Clone + Default>(table: &mut Vec<T>, index: usize) -> &mut T {
+    if index >= table.len() {
+        table.resize((index + 1).next_power_of_two(), T::default());
+    }
+    &mut table[index]
 }

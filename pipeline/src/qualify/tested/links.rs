@@ -2,6 +2,7 @@
 
 use super::access::{Access, Role};
 use super::obligations::Obligations;
+use super::slot;
 use tribunal_checker::history::{History, KeyId, OpId};
 
 /// What all operations so far have, also those that have left the window.
@@ -23,18 +24,16 @@ struct Uses {
 
 impl Links {
     pub(super) fn add(&mut self, history: &History, op: OpId, accesses: &[Access]) {
-        self.keys.resize(history.key_count(), Uses::default());
-        self.is_active.resize(history.process_count(), false);
-        self.has_session |= std::mem::replace(&mut self.is_active[history.client(op).index()], true);
+        self.has_session |= std::mem::replace(slot(&mut self.is_active, history.client(op).index()), true);
 
         for access in accesses {
             let key = access.object.id as usize;
             match access.role {
-                Role::Update => self.keys[key].is_updated = true,
-                Role::InitialRead => self.keys[key].is_read = true,
+                Role::Update => slot(&mut self.keys, key).is_updated = true,
+                Role::InitialRead => slot(&mut self.keys, key).is_read = true,
                 Role::Reset => self.has_reset = true,
                 Role::Read | Role::Removal => {
-                    self.keys[key] = Uses { is_updated: true, is_read: true };
+                    *slot(&mut self.keys, key) = Uses { is_updated: true, is_read: true };
                     self.is_update_seen = true;
                 }
                 _ => {}

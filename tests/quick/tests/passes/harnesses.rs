@@ -182,14 +182,13 @@ fn typed_calls_are_tested_too() {
 }
 
 #[test]
-fn a_read_long_after_its_write_is_found() {
+fn a_test_is_found_across_a_long_history() {
     const KEYS: usize = 140_000;
-    let mut load = String::from("process,f,key,value\n");
+    let mut load = String::from("process,f,key,value\n1,write,x,1\n2,read,x,1\n");
     (0..KEYS).for_each(|key| writeln!(load, "1,write,{key},1").unwrap());
 
-    for (reader, code) in [(1, 0), (2, 4)] {
-        let report =
-            Check::new(Model::READ_YOUR_WRITES).deny_warnings().bytes(format!("{load}{reader},read,7,1\n"));
+    for (reader, code) in [(2, 0), (3, 4)] {
+        let report = Check::new(Model::Fifo).deny_warnings().bytes(format!("{load}{reader},read,x,1\n"));
         assert_eq!(report.exit_code(), code, "{report}");
     }
 }
