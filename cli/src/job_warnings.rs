@@ -11,11 +11,16 @@ const NAME: &str = "(job)";
 pub(crate) struct Denied(HistoryReport);
 
 impl Denied {
-    /// Fails the job of this `tally` if the policy denies one of its warnings.
-    pub(crate) fn of(warnings: &[Warning], policy: &WarningPolicy, tally: &mut Tally) -> Option<Self> {
+    /// Fails the job of this `tally` if the policy denies one of its warnings. A result needs a `model`, so it gets the first of the job.
+    pub(crate) fn of(
+        warnings: &[Warning],
+        policy: &WarningPolicy,
+        model: Model,
+        tally: &mut Tally,
+    ) -> Option<Self> {
         let answer =
             Answer::Inapplicable { reason: "job", message: "these warnings are about the whole job".into() };
-        let mut outcome = Outcome::new(NAME, Model::Linearizable, None, answer);
+        let mut outcome = Outcome::new(NAME, model, None, answer);
 
         for warning in warnings.iter().filter(|warning| !warning.allowed) {
             if let Some(problem) = policy.problem(warning.name) {

@@ -43,6 +43,7 @@ use super::{Outcome, Totals};
 use crate::text::clean_lines;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
@@ -136,6 +137,13 @@ impl Section {
         };
         self.cases.iter().map(rank).min().unwrap_or(3)
     }
+
+    /// The warnings about its passes, each once.
+    fn warnings(&self) -> BTreeSet<String> {
+        let passes =
+            self.cases.iter().filter(|case| case.status == Status::Passed || case.verdict == NO_PASS);
+        passes.flat_map(|case| &case.warnings).map(ToString::to_string).collect()
+    }
 }
 
 /// The page, as histories come.
@@ -164,7 +172,9 @@ impl Page {
 
     /// Drops the sections that do not fit. Keeps the worst, and among those the earliest.
     fn settle(&mut self) {
-        self.sections.sort_by_rank_of(|section| (section.rank(), section.order));
+        self.sections.sort_by_rank_of(|section| {
+            (section.rank(), section.cases.iter().all(|case| case.warnings.is_empty()), section.order)
+        });
         self.sections.truncate(LISTED);
         let mut timelines = 0;
         let mut used = 0;
@@ -292,7 +302,10 @@ fn row(section: &Section, has_article: bool) -> Markup {
                 @else { (clip(&section.name)) }
             }
             td { span class={ "word small " (colour(section)) } { (gist(section)) } }
-            td { (shortened(gravest(section).map_or("", |case| &case.message), 240)) }
+            td {
+                (shortened(gravest(section).map_or("", |case| &case.message), 240))
+                @if let Some(warning) = section.warnings().first() { div .warning { (shortened(warning, 240)) } }
+            }
         }
     }
 }
@@ -352,6 +365,7 @@ fn article(section: &Section, several: bool) -> Markup {
             @for case in section.cases.iter().filter(|case| section.profile.is_some() && case.fails_run() && case.verdict == "violated") {
                 p .sentence { "No pass: " (case.model) " is violated." }
             }
+            @for warning in section.warnings().iter().take(20) { p .warning { "Warning: " (shortened(warning, 600)) } }
             // A profile's picture says in one look what its table says in twenty rows.
             @if section.profile.is_some() {
                 (PreEscaped(&section.details))

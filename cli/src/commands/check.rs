@@ -384,7 +384,7 @@ pub(super) fn try_all(
         report.judge_again(&judge, rounds, threads, &mut output)?;
         report.tally.interrupted |= judge.watchdog.interrupted();
         warnings = job_warnings(&judge, &folders);
-        report.finish(&warnings, &judge.pipeline.warnings, &mut output)
+        report.finish(&warnings, &judge.pipeline, &mut output)
     });
     match written {
         Ok(()) => {}
@@ -512,10 +512,11 @@ impl Report {
     fn finish(
         &mut self,
         warnings: &[Warning],
-        policy: &WarningPolicy,
+        pipeline: &Pipeline,
         output: &mut Output<'_>,
     ) -> io::Result<()> {
-        let mut pieces = match Denied::of(warnings, policy, &mut self.tally) {
+        let model = pipeline.models("").first().copied().unwrap_or(Model::Linearizable);
+        let mut pieces = match Denied::of(warnings, &pipeline.warnings, model, &mut self.tally) {
             Some(denied) => reports::for_each(&self.reports.renderers(), |renderer| denied.render(renderer)),
             None => Vec::new(),
         };

@@ -83,8 +83,11 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
         }
     }
 
+    let model = histories.first().and_then(|results| results[0].0.model.parse().ok());
+    let model = model.unwrap_or(Model::Linearizable);
+
     let policy = WarningPolicy { denies: policy.denies || denies_warnings, ..policy };
-    if let Some(denied) = Denied::of(&warnings, &policy, &mut tally) {
+    if let Some(denied) = Denied::of(&warnings, &policy, model, &mut tally) {
         for piece in denied.render(&renderer) {
             output.print(&joiner.piece(piece))?;
         }
@@ -92,8 +95,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
 
     // People read the complaints on standard error. For programs they are one more result.
     if !complaints.is_empty() && args.format != ReportFormat::Human {
-        let model = histories.first().and_then(|results| results[0].0.model.parse().ok());
-        let pipeline = Pipeline::new(Question::of_models(&[model.unwrap_or(Model::Linearizable)]));
+        let pipeline = Pipeline::new(Question::of_models(&[model]));
         let report = pipeline.without_history("(merge)", &error(complaints.join("; ")));
 
         tally.add(&report.tally);

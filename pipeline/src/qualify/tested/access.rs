@@ -30,7 +30,7 @@ pub(super) enum Role {
     UnknownUpdate,
     /// It leads back to the initial state, as a delete does.
     Reset,
-    /// The initial state would not have given its result. In a pass, only such a read can have had to see an update.
+    /// The initial state would not have given its result.
     Read,
     /// The same, but later reads need not see that update, because it has taken it out.
     Removal,

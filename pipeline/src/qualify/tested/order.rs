@@ -99,7 +99,9 @@ impl<'a> Order<'a> {
     fn has_direct_test(&self) -> bool {
         let counts_reads = self.obligations.has(Guarantees::MONOTONIC_READS);
         let mut updated_by = vec![NEVER; self.objects.len()];
+        let mut is_seen = vec![false; self.objects.len()];
         for (access, object) in self.numbered() {
+            is_seen[object] |= access.role == Role::Read;
             if access.role == Role::Update
                 || matches!(access.role, Role::Read | Role::Sighting) && counts_reads
             {
@@ -112,7 +114,10 @@ impl<'a> Order<'a> {
         let mut last_reader = last_writer.clone();
         for (access, object) in self.numbered() {
             let process = Some(access.process);
-            if access.role.sees_update()
+
+            // The initial state after an update means that the read has seen a delete, but only in a store that stores something.
+            let may_test = access.role.sees_update() || access.role == Role::InitialRead && is_seen[object];
+            if may_test
                 && let Some(own) = self.obligations.at(access.level)
                 && (own.real_time && updated_by[object] < access.start
                     || own.has(Guarantees::READ_YOUR_WRITES) && last_writer[object] == process
