@@ -1,8 +1,8 @@
 //! Results for GitHub: workflow commands, which become annotations at the files of histories.
 //!
-//! A violation, an error and an unknown verdict are `::error`. A result that passes without proof, or with a warning, is a `::warning`. GitHub keeps
-//! ten of each for a step, so the worst come at the end, and the others come before them as plain lines. Text is escaped for
-//! GitHub (`%`, line ends; `:` and `,` in properties), so no text in a history can begin a command.
+//! A violation, an error and an unknown verdict are `::error`. A result that passes without proof, or with a warning, is a `::warning`.
+//! GitHub keeps ten of each for a step, so the worst come at the end, and the others come before them as plain lines. Text is escaped
+//! for GitHub (`%`, line ends; `:` and `,` in properties), so no text in a history can begin a command.
 
 use super::case::{Case, NO_PASS, Status};
 use super::notation::count;

@@ -154,7 +154,8 @@ pub(crate) struct ResultArgs {
 
     /// Leave out consistent histories
     ///
-    /// Passes that may have tested nothing are still shown. This affects only the human format, where it also omits the diagram of a profile, and shows only the matrix of several.
+    /// Passes that may have tested nothing are still shown. This affects only the human format, where it also omits the diagram of a
+    /// profile, and shows only the matrix of several.
     #[arg(short, long, help_heading = "Output")]
     pub(super) quiet: bool,
 

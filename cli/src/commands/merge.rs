@@ -136,6 +136,10 @@ fn conclude(results: &mut [(Record, String)], requirements: &Requirements, has_o
 
         if has_own_minimum {
             record.problems.retain(|problem| problem.kind != ProblemKind::TooFewOperations);
+            if record.warnings.iter().any(|warning| warning.name == WarningKind::FewSuccesses) {
+                record.hardly_tested =
+                    record.warnings.iter().any(|warning| warning.name == WarningKind::Untested);
+            }
             record.notes.retain(|note| note.warning_kind() != Some(WarningKind::FewSuccesses));
         }
     }

@@ -53,6 +53,7 @@ impl Pipeline {
             Obligations::of(model, history)
         };
         if let Some(obligations) = obligations
+            && anomalies.count(kind) == Some(0)
             && tested::applies(history, SpecKind::Register)
             && let Some(link) = tested::missing_link(history, SpecKind::Register, obligations)
         {

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::history::History;
-use tribunal_pipeline::conclusion;
+use tribunal_pipeline::{Pipeline, conclusion};
 
 /// The saved results of a history that was checked.
 #[derive(Serialize, Deserialize, Debug)]
@@ -55,10 +55,18 @@ impl Earlier {
 }
 
 /// The name of a history and its fingerprint. The lines that can only change the exit code count too, if there are any.
-pub(super) fn known(name: &str, history: &History, is_strict: bool) -> Known {
-    let expected = if is_strict { tribunal_formats::notation::expectations(history) } else { &[] };
+pub(super) fn known(name: &str, history: &History, notes: &[String], pipeline: &Pipeline) -> Known {
+    let denies_warnings = pipeline.warnings.for_history(name, &pipeline.rules).denies;
+    let expected = if pipeline.reader.is_strict || denies_warnings {
+        tribunal_formats::notation::expectations(history)
+    } else {
+        &[]
+    };
     let mut lines = conclusion::lines(&conclusion::read(history));
     lines.extend(expected.iter().map(|one| format!("{} {}\n", one.model, one.holds)));
+    if denies_warnings {
+        lines += &notes.concat();
+    }
 
     let beside = if lines.is_empty() { 0 } else { crate::shard::spread(&lines) };
     (name.to_owned(), history.fingerprint() ^ u128::from(beside))

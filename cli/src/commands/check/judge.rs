@@ -14,7 +14,9 @@ use super::procedures::ProcedureArgs;
 use super::{Certificates, reports};
 use crate::batch::{Fault, ReadHistory};
 use crate::desk::Desk;
-use crate::report::{Answer, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemKind, Record, Renderer};
+use crate::report::{
+    Answer, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemKind, Record, Renderer, WarningKind,
+};
 use crate::shard::Shard;
 use crate::watchdog::Watchdog;
 use std::sync::Arc;
@@ -104,8 +106,8 @@ impl Judge {
         }
         let unread = |fault| (None, self.unread(&name, &fault, &desk));
         let mut known = None;
-        if let (Some(earlier), Ok((history, _))) = (&self.earlier, &content) {
-            let which = checkpoint::known(&name, history, self.pipeline.reader.is_strict);
+        if let (Some(earlier), Ok((history, notes))) = (&self.earlier, &content) {
+            let which = checkpoint::known(&name, history, notes, &self.pipeline);
             if let Some(judged) = earlier.of(&which) {
                 return Some(judged);
             }
@@ -200,6 +202,10 @@ impl Judge {
             outcome.size = desk.size();
             if let Some(known) = judgements.iter().find(|judgement| judgement.model == outcome.model) {
                 fill(outcome, known.clone());
+            }
+            if let Answer::Consistent(_) = outcome.answer {
+                let message = "the check ended before it had found out what this pass has tested";
+                outcome.notes.push(Note::Warning(WarningKind::Untested, message.into()));
             }
             if let (Answer::Violated(_), Fault::LeftBehind(stop)) = (&outcome.answer, fault) {
                 outcome.notes.push(Note::cut_short(*stop));

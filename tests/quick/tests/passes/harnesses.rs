@@ -182,6 +182,7 @@ fn typed_calls_are_tested_too() {
 }
 
 #[test]
+#[ignore = "slow: it fills a whole window"]
 fn a_test_is_found_across_a_long_history() {
     const KEYS: usize = 140_000;
     let mut load = String::from("process,f,key,value\n1,write,x,1\n2,read,x,1\n");

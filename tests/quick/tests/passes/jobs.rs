@@ -5,6 +5,7 @@ use crate::schema::valid;
 use crate::support::{CONSISTENT, folder, objects, said};
 use std::fs;
 use tempfile::TempDir;
+use tribunal_tiers::cases;
 
 const UNTESTED: &str = r#"{"process":0,"f":"write","value":1,"outcome":"fail","start":0,"end":1}
 {"process":1,"f":"read","value":null,"start":2,"end":3}
@@ -57,7 +58,7 @@ fn a_policy_means_the_same_undivided_in_shards_and_from_a_checkpoint() {
         (entry("gone*", "at-most = 'stale=0'"), "--deny-warnings", sound, 4),
         (entry("gone*", "at-most = 'stale=0'"), "--deny-warnings --allow unmatched-entry", sound, 0),
     ] {
-        for command in ["check", "profile"].map(|name| format!("{name} {options}")) {
+        for command in ["check", "profile"].iter().take(cases(1, 2)).map(|name| format!("{name} {options}")) {
             let project = project(&config, &[file]);
             shards(&project, [&command; 2]);
 
@@ -85,6 +86,14 @@ fn a_checkpoint_does_not_hide_a_denied_warning() {
     let project = project("", &[("odd.jsonl", UNTESTED)]);
     assert_eq!(run(&project, "check runs --checkpoint saved").code, 0);
     assert_eq!(run(&project, "check runs --checkpoint saved --deny-warnings").code, 4);
+
+    // The operations stay the same.
+    for (text, code) in
+        [(CONSISTENT.to_owned(), 0), (CONSISTENT.replacen('}', r#","flavour":"mint"}"#, 1), 4)]
+    {
+        fs::write(project.path().join("runs/odd.jsonl"), text).unwrap();
+        assert_eq!(run(&project, "check runs --checkpoint saved --deny-warnings").code, code);
+    }
 }
 
 #[test]
@@ -160,6 +169,7 @@ fn successes_are_held_to_the_minimum_of_operations() {
         for (minimum, warns) in [(3, false), (4, true)] {
             let ran = run(&folder, &format!("{command} --require-ops {minimum} --format jsonl"));
             assert_eq!((ran.code, warnings(&ran).contains("few-successes")), (0, warns), "{command}");
+            assert_eq!(ran.out.contains("hardly_tested"), warns, "{command}");
         }
     }
 }
