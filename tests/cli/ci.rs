@@ -120,7 +120,12 @@ fn unknown_verdicts_are_counted_among_the_others() {
 
     let out = run("github", &[]);
     let (commands, plain): (Vec<&str>, Vec<&str>) = out.lines().partition(|line| line.starts_with("::"));
-    assert_eq!((commands.len(), plain), (8, vec!["tribunal: 4 of 12 verdicts are good"]), "{out}");
+    let errors = commands.iter().filter(|command| command.starts_with("::error ")).count();
+    assert_eq!(
+        (errors, commands.len(), plain),
+        (8, 10, vec!["tribunal: 4 of 12 verdicts are good"]),
+        "{out}"
+    );
 
     for more in [&[][..], &["--certificates", "none"]] {
         let array: Value = serde_json::from_str(&run("json", more)).unwrap();
