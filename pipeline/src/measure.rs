@@ -25,7 +25,8 @@ impl Pipeline {
             return;
         }
 
-        let bounds = self.bounds_for(case.name);
+        let mut bounds = self.bounds_for(case.name);
+        bounds.sort_by_key(|bound| bound.kind());
         if let Question::Models(_) = self.question {
             self.measure_models(outcomes, case, &Vec::from_iter(bounds.iter().map(|bound| bound.kind())));
         } else {
@@ -35,8 +36,9 @@ impl Pipeline {
         let Some(anomalies) = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref()) else {
             return;
         };
+        let by_kind = bounds.chunk_by(|one, next| one.kind() == next.kind());
         let warnings =
-            Vec::from_iter(bounds.iter().flat_map(|bound| self.safeguards(bound, anomalies, outcomes, case)));
+            Vec::from_iter(by_kind.flat_map(|bounds| self.safeguards(bounds, anomalies, outcomes, case)));
         for outcome in outcomes.iter_mut().filter(|outcome| outcome.anomalies.is_some()) {
             warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
         }

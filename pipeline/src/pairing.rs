@@ -7,20 +7,17 @@
 use crate::caught;
 use crate::clocked::clocked;
 use crate::pipeline::{Case, Pipeline};
-use crate::supervisor::Task;
+use crate::supervisor::{Task, allowance_for};
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Allowance, Limits, Meter, Purpose};
+use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 use tribunal_explain::notation::words;
 use tribunal_report::{Answer, Explanation, Kind, Note, Outcome, Problem, ProblemKind};
 
-/// Nobody has asked for the pair, so its check gets only so many looks of an [`Allowance`], and one more for each operation.
-const LOOKS: usize = 1 << 13;
-
-/// The bytes for its tables, and more for each operation.
+/// The bytes for the tables of the pair's check, and more for each operation.
 const MEMORY: (u64, u64) = (1 << 28, 1 << 11);
 
 /// Guarantees about writes that were asked for without monotonic reads.
@@ -57,8 +54,7 @@ impl Unpaired {
         let verdict = |model: Model, purpose: Purpose| {
             let task = Task { history, model, spec: Some(spec), settle: 0, purpose: purpose.briefly() };
             let limits = Limits { memory: Some(memory), ..meter.rest_of(limits) };
-            let allowance = Allowance::new((LOOKS + history.len()) as i64);
-            allowance.during(|| task.run(limits)).ok().map(|judgement| judgement.verdict)
+            allowance_for(history.len()).during(|| task.run(limits)).ok().map(|judgement| judgement.verdict)
         };
 
         let alone = verdict(Model::Session(Guarantees::MONOTONIC_READS), Purpose::VERDICT)?;

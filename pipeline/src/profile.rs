@@ -5,9 +5,10 @@ use crate::decide::{error, fill, inapplicable, refusal};
 use crate::pipeline::{Case, Pipeline};
 use crate::qualify::substance::without_pretence;
 use crate::remarks;
+use crate::supervisor::allowance_for;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
-use tribunal_checker::limits::{Allowance, Purpose};
+use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::verdict::Verdict;
@@ -96,13 +97,9 @@ impl Pipeline {
     /// A model that follows from a stronger one may have had nothing to check, such as `eventual` without a final read. Only its
     /// own procedure knows that, and then it needs no search.
     fn is_implied_but_vacuous(&self, outcome: &Outcome, case: Case<'_>) -> bool {
-        const LOOKS: usize = 1 << 13;
-
         outcome.verdict() == (Kind::Consistent, false)
             && outcome.standing.is_some_and(|standing| standing.because.is_some())
-            && Allowance::new((LOOKS + case.history.len() / 4) as i64)
-                .during(|| self.decide(case, outcome.model))
-                .vacuous
+            && allowance_for(case.history.len() / 4).during(|| self.decide(case, outcome.model)).vacuous
     }
 
     /// Explains the violations of a profile. A violation that follows from another one shares its explanation.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::engine::{self, CheckError, Judgement, Options};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Limits, Purpose, Stop};
+use tribunal_checker::limits::{Allowance, Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
@@ -63,4 +63,10 @@ impl Task<'_> {
     pub fn run(&self, limits: Limits) -> Result<Judgement, CheckError> {
         engine::check_for(self.purpose, self.history, self.model, &self.options(limits))
     }
+}
+
+/// The steps for a check that nobody has asked for, on this many operations.
+pub(crate) fn allowance_for(operations: usize) -> Allowance {
+    const LOOKS: usize = 1 << 13;
+    Allowance::new((LOOKS + operations) as i64)
 }

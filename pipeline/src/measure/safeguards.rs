@@ -5,29 +5,28 @@ use crate::pairing::Unpaired;
 use crate::pipeline::{Case, Pipeline};
 use crate::qualify::coverage;
 use crate::qualify::tested::{self, Obligations};
-use tribunal_checker::limits::Allowance;
+use crate::supervisor::allowance_for;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
 use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, WarningKind, count};
 
-/// Nobody has asked for the model of a bound, so its check gets so many looks of an [`Allowance`], and one more for each operation.
-const LOOKS: usize = 1 << 13;
-
 impl Pipeline {
-    /// The warnings about one bound. `outcomes` are the verdicts that are known already.
+    /// The warnings about the bounds on one kind. `outcomes` are the verdicts that are known already.
     pub(super) fn safeguards(
         &self,
-        bound: &Bound,
+        bounds: &[&Bound],
         anomalies: &Anomalies,
         outcomes: &[Outcome],
         case: Case<'_>,
     ) -> Vec<Note> {
-        let (history, kind) = (case.history, bound.kind());
+        let (history, kind) = (case.history, bounds[0].kind());
         let model = model_of(kind);
         let mut warnings = Vec::new();
 
         // Real time orders the writes for every kind. Wrong times can also cause a false alarm.
-        if bound.assumes_unit(history) || history.clock_error() > 0 && history.is_unit_assumed() {
+        if bounds.iter().any(|bound| bound.assumes_unit(history))
+            || history.clock_error() > 0 && history.is_unit_assumed()
+        {
             warnings.push(Note::AssumedTimeUnit);
         }
         if anomalies.early_reads > 0 {
@@ -37,9 +36,8 @@ impl Pipeline {
             );
             warnings.push(Note::Warning(WarningKind::SkewedClocks, message));
         }
-        if bound.problem(Some(anomalies), Some(history)).is_some() {
-            return warnings;
-        }
+        let mut kept = bounds.iter().filter(|bound| bound.problem(Some(anomalies), Some(history)).is_none());
+        let Some(bound) = kept.clone().next() else { return warnings };
 
         if kind == AnomalyKind::Stale {
             warnings.extend(coverage::clock_stands_still(history).then_some(Note::CoarseClock));
@@ -60,7 +58,7 @@ impl Pipeline {
             warnings.push(tested::warning(bound, &link));
         }
 
-        if bound.is_zero(history) || anomalies.lower_bounds {
+        if let Some(bound) = kept.find(|bound| bound.is_zero(history) || anomalies.lower_bounds) {
             warnings.extend(self.undercount(bound, outcomes, case));
         }
         warnings
@@ -70,10 +68,7 @@ impl Pipeline {
     fn undercount(&self, bound: &Bound, outcomes: &[Outcome], case: Case<'_>) -> Option<Note> {
         let verdict = |model: Model| match outcomes.iter().find(|outcome| outcome.model == model) {
             Some(known) => known.answer.kind(),
-            None => Allowance::new((LOOKS + case.history.len()) as i64)
-                .during(|| self.decide(case, model))
-                .answer
-                .kind(),
+            None => allowance_for(case.history.len()).during(|| self.decide(case, model)).answer.kind(),
         };
 
         let mut model = model_of(bound.kind());
