@@ -52,10 +52,19 @@ impl Pipeline {
 
         if length.stays_ticks(history) {
             let taken = Clock::Dates.duration_at(history.likely_ticks_per_second(), length.ticks(history));
-            outcome.notes.push(Note::Info(format!(
+            let message = format!(
                 "{option} was taken as {taken}, because in the recorded unit it is longer than the recording; \
                  write it with its unit, as in 5s"
-            )));
+            );
+
+            // Nobody means less than a microsecond, so such a bound convicts no run.
+            let microsecond = history.likely_ticks_per_second().unwrap_or(SECOND) / 1_000_000;
+            if length.ticks(history) < microsecond && matches!(outcome.answer, Answer::Violated(_)) {
+                (outcome.staleness, outcome.explanation) = (None, None);
+                outcome.answer = crate::error(message);
+            } else {
+                outcome.notes.push(Note::Info(message));
+            }
         } else if length.assumes_unit(history) {
             let is_unlikely =
                 history.likely_ticks_per_second().is_none() && length.ticks(history) > history.length();

@@ -153,10 +153,10 @@ impl Clock {
         !self.off && self.span.is_some()
     }
 
-    /// The line that contradicts the order, if one does.
-    pub(crate) fn contradicts(&self) -> Option<u64> {
+    /// The line that contradicts the order, if one does. `unit` is the one that the recording states.
+    pub(crate) fn contradicts(&self, unit: Option<i64>) -> Option<u64> {
         let ((first, last), (late, line)) = (self.span?, self.worst?);
-        (!self.off && late > By::tolerated(last.saturating_sub(first))).then_some(line)
+        (!self.off && late > By::tolerated_between([first, last], self.unit.clock(), unit)).then_some(line)
     }
 
     #[cold]
@@ -183,7 +183,7 @@ mod tests {
         let mut event = |process, is_call, time, line| {
             let client = Some((ProcessId::from_index(process), is_call));
             clock.event(Typed::parse(time), client, line);
-            clock.contradicts()
+            clock.contradicts(None)
         };
         // A recorder that steps back: the second call was stamped before the first answer, and written after it.
         for (line, (process, is_call, time)) in
@@ -195,6 +195,6 @@ mod tests {
         assert_eq!(event(2, true, "12.5", 5), None);
         assert_eq!(event(2, false, "13", 6), Some(6));
         clock.switch_off();
-        assert_eq!(clock.contradicts(), None, "not every event has a time");
+        assert_eq!(clock.contradicts(None), None, "not every event has a time");
     }
 }

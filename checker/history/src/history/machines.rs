@@ -9,7 +9,7 @@ pub(super) struct Machines {
     files: Option<Arc<Files>>,
     clock_error: i64,
     /// The nanoseconds in one unit of the written times, if the recording says so.
-    time_unit: Option<i64>,
+    pub(super) time_unit: Option<i64>,
     /// The clock error was given as a duration, and the unit of the times had to be assumed.
     is_unit_assumed: bool,
     /// Each end is later by the clock error, so the operations of one process may overlap, and are still ordered.

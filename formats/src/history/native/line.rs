@@ -182,7 +182,7 @@ impl<'s> Draft<'s> {
 
     /// The line whose time contradicts the order in which events came.
     pub(super) fn disorder(&self) -> Option<u64> {
-        self.followed.as_ref().and_then(Clock::contradicts)
+        self.followed.as_ref()?.contradicts(self.stated_unit(&self.source.options.mapping))
     }
 
     /// The history so far.

@@ -4,7 +4,7 @@ use super::HistoryBuilder;
 use crate::history::error::HistoryError;
 use crate::history::event::PendingLog;
 use crate::history::recorded::Recorded;
-use crate::history::{Function, History, OpId, Outcome, ProcessId, ProgramOrder, Value};
+use crate::history::{Function, History, NEVER, OpId, Outcome, ProcessId, ProgramOrder, Value};
 use crate::sort;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::OnceLock;
@@ -106,11 +106,14 @@ impl HistoryBuilder {
     /// pops with the same interval are one call with several values, in that order. The two halves of a call that waits are also one call.
     fn sort_process(&self, ops: &mut [OpId]) -> Result<(), HistoryError> {
         let (start, end) = (&self.columns.start, &self.columns.end);
-        let key = |op: &OpId| (start[op.index()], end[op.index()], self.lines.get(*op), op.0);
+        // A client may go on at once after a timeout, so that call must not move behind the next one in the same tick.
+        let busy_until =
+            |op: OpId| if end[op.index()] == NEVER { start[op.index()] } else { end[op.index()] };
+        let key = |op: &OpId| (start[op.index()], busy_until(*op), self.lines.get(*op), op.0);
         if !ops.is_sorted_by_key(key) {
             // They are in the order of their ids.
             ops.sort_by_rank_of(|op| self.lines.get(*op));
-            sort::by_key(ops, |op| end[op.index()]);
+            sort::by_key(ops, busy_until);
             sort::by_key(ops, |op| start[op.index()]);
         }
         if self.machines.is_widened || self.machines.has_lanes && !self.splits_clients {

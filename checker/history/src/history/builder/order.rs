@@ -17,10 +17,11 @@
 //!
 //! When `a` was called, `e` had been written, so time 540 had passed. The time of an answer is never earlier than its call. So an
 //! answer that is older than an event before its call proves that the list is not in time order. Clocks of different machines
-//! differ a little, so the gap must be more than 0.1 s (in nanoseconds), or a tenth of the recording.
+//! differ a little, so the gap must be more than 0.1 s, or a tenth of the recording.
 
 use super::HistoryBuilder;
-use crate::history::{Event, History, HistoryError, NEVER, OpId, ProcessId};
+use crate::history::units::{self, SECOND};
+use crate::history::{Clock, Event, History, HistoryError, NEVER, OpId, ProcessId};
 use tribunal_base::sort::Sort;
 
 /// What decides the order of the events of a history.
@@ -39,7 +40,15 @@ impl EventOrder {
     /// How far a clock may step back, in a recording of this length, without contradicting the order of its events.
     #[must_use]
     pub fn tolerated(span: i64) -> i64 {
-        (span / 10).min(STEP)
+        Self::tolerated_between([0, span], Clock::Integers, None)
+    }
+
+    /// The same, for a recording with this first and last time. Times that show no unit are taken for nanoseconds.
+    #[doc(hidden)]
+    pub fn tolerated_between([first, last]: [i64; 2], clock: Clock, unit: Option<i64>) -> i64 {
+        let stated = units::ticks_per_second(clock, unit, first);
+        let second = stated.unwrap_or(SECOND / units::of_epoch(first, last).unwrap_or(1));
+        last.saturating_sub(first).min(second) / 10
     }
 }
 
@@ -228,22 +237,44 @@ impl HistoryBuilder {
         Some(order)
     }
 
+    /// Says how many nanoseconds one unit of the written times has.
+    #[doc(hidden)]
+    pub fn set_time_unit(&mut self, nanoseconds: Option<i64>) {
+        self.machines.time_unit = nanoseconds;
+    }
+
     /// Whether an answer is older than an event before its call, by more than clocks can differ.
     fn clock_contradicts(&self) -> bool {
+        let first = self.marks.times.iter().copied().min().unwrap_or_default();
+        self.lateness()
+            > EventOrder::tolerated_between([first, self.marks.latest], self.written, self.machines.time_unit)
+    }
+
+    /// The most ticks by which an answer is older than an event before its call, while the positions are the order.
+    #[doc(hidden)]
+    pub fn lateness(&self) -> i64 {
         let (times, columns) = (&self.marks.times, &self.columns);
+        if self.marks.back == 0 || self.marks.untimed || self.marks.is_renumbered {
+            return 0;
+        }
+
         let mut latest = Vec::with_capacity(times.len());
         let mut so_far = i64::MIN;
         for &time in times {
             latest.push(so_far);
             so_far = so_far.max(time);
         }
-        let first = times.iter().copied().min().unwrap_or_default();
-        let tolerated = EventOrder::tolerated(so_far.saturating_sub(first));
+
         let answered = columns.start.iter().zip(&columns.end).filter(|&(_, &end)| end != NEVER);
-        answered.into_iter().any(|(&start, &end)| {
-            let before = latest[place(start)];
-            before != i64::MIN && before.saturating_sub(times[place(end)]) > tolerated
-        })
+        answered
+            .map(|(&start, &end)| latest[place(start)].saturating_sub(times[place(end)]))
+            .fold(0, i64::max)
+    }
+
+    /// Whether every event has an index.
+    #[doc(hidden)]
+    pub fn has_indices(&self) -> bool {
+        !self.marks.unindexed
     }
 
     /// Gives the event at each place another instant.
@@ -274,9 +305,6 @@ impl HistoryBuilder {
         Err(HistoryError::EndBeforeStart { op, line: self.lines.get(op), start, end })
     }
 }
-
-/// The longest step back that a recorder is assumed to make, in nanoseconds.
-const STEP: i64 = 100_000_000;
 
 fn place(instant: i64) -> usize {
     usize::try_from(instant).expect("events count from 0")

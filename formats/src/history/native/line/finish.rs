@@ -40,6 +40,7 @@ impl Draft<'_> {
     pub(super) fn into_recording(mut self) -> Recording {
         let is_retold = self.told.is_some();
         let (begins_with, mapping) = self.retell();
+        let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
         let is_named = is_retold && self.definition().is_some();
         self.release();
         self.note_idle_options();
@@ -65,7 +66,7 @@ impl Draft<'_> {
                 if !self.header.as_ref().is_some_and(|header| header.versions) {
                     self.notes.extend(unclaimed(self.builder.forget_versions()));
                 }
-                self.build(begins_late)
+                self.build(mapping, begins_late)
             }
         };
         if self.header.is_none() && history.as_ref().is_ok_and(usage::may_spell_nothing) {
@@ -76,8 +77,10 @@ impl Draft<'_> {
         self.notes.extend(order::fences(self.fences));
         let history = match history {
             Ok(history) => {
-                let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
-                let history = self.with_absent_results(self.with_unit(history, mapping), mapping);
+                if self.may_mix_units(&history, mapping) {
+                    self.source.doubt();
+                }
+                let history = self.with_absent_results(history, mapping);
                 let (history, warnings) = self.ledger.conclude(history, &self.source, mapping);
                 self.notes.extend(warnings);
                 Ok(history)
@@ -91,8 +94,11 @@ impl Draft<'_> {
     }
 
     /// Puts the events in order, and makes the history. `begins_late` means that its first values are from before its first line.
-    fn build(&mut self, begins_late: bool) -> Result<History, FormatError> {
+    fn build(&mut self, mapping: &Mapping, begins_late: bool) -> Result<History, FormatError> {
         let (mut builder, options) = (std::mem::take(&mut self.builder), self.source.options);
+        builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
+        builder.set_time_unit(self.stated_unit(mapping));
+
         let mut is_ordered = true;
         if self.has_events() && options.is_joined && options.order != Some(EventOrder::Position) {
             is_ordered = order::across_files(&mut builder, &mut self.notes);
@@ -106,7 +112,6 @@ impl Draft<'_> {
                 .map_err(|error| FormatError::history(self.source.name, 0, error))?;
         }
         self.notes.extend(order::drains(&mut builder, options));
-        builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
 
         let history = self.source.finish(builder)?;
         let history = if is_ordered { history } else { history.without_times() };

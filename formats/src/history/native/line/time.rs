@@ -81,20 +81,20 @@ impl Draft<'_> {
         Err(error.kind(ErrorKind::Unexplained))
     }
 
-    /// Gives a history the unit of its times, as far as the mapping or the names of the fields say.
-    pub(super) fn with_unit(&self, history: History, mapping: &Mapping) -> History {
+    /// Whether the times of a history may be in several units, which only whole columns can show.
+    pub(super) fn may_mix_units(&self, history: &History, mapping: &Mapping) -> bool {
         let may_name_units = self.has_own_names || !mapping.fields.is_empty();
-        if has_several_units(history.recorded_times()) || may_name_units && has_distant_ends(&history) {
-            self.source.doubt();
-        }
+        has_several_units(history.recorded_times()) || may_name_units && has_distant_ends(history)
+    }
 
+    /// The unit of its times, as far as the mapping or the names of the fields say.
+    pub(super) fn stated_unit(&self, mapping: &Mapping) -> Option<i64> {
         if let Some(converted) = self.converted {
-            return history.with_time_unit(converted.unit);
+            return converted.unit;
         }
 
         let mut names = mapping.paths(Field::Start).iter().chain(mapping.paths(Field::Time));
-        let named = names.find_map(|name| time_unit(name)).or(self.time_unit);
-        history.with_time_unit(mapping.units.start.or(named))
+        mapping.units.start.or_else(|| names.find_map(|name| time_unit(name))).or(self.time_unit)
     }
 
     /// Converts the times of a piece and of this history to the same unit. Returns false if that is impossible.

@@ -72,6 +72,11 @@ fn is_garbled(value: &Datum) -> bool {
     matches!(value, Datum::Text(text) if text.contains(char::is_numeric) && Typed::parse(text).is_none())
 }
 
+/// Whether a number is what recorders write among times since 1970 for a call that never ended.
+pub(super) fn is_placeholder(time: i64) -> bool {
+    matches!(time, -1 | 0 | i64::MAX)
+}
+
 fn add(columns: &mut Vec<Column>, row: usize, said: &Said) {
     let Some(typed) = Typed::of(&said.value) else { return };
     let is_own = |column: &&mut Column| {
@@ -117,7 +122,7 @@ impl Column {
     }
 
     pub(super) fn greatest(&self) -> i64 {
-        self.wholes().max().unwrap_or(0)
+        self.wholes().filter(|&time| time != i64::MAX).max().unwrap_or(0)
     }
 
     /// The unit in its name, unless its values are too large for that, as milliseconds in `start_epoch` are.
@@ -127,7 +132,7 @@ impl Column {
 
     /// The unit in which it counts from 1970, if it looks like that.
     pub(super) fn epoch_unit(&self) -> Option<i64> {
-        units::of_epoch(self.wholes().min()?, self.greatest())
+        units::of_epoch(self.wholes().filter(|&time| !is_placeholder(time)).min()?, self.greatest())
     }
 }
 

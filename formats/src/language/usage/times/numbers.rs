@@ -1,7 +1,7 @@
 //! The units of instants that are numbers.
 
 use super::Unclear;
-use super::columns::Column;
+use super::columns::{Column, is_placeholder};
 use crate::mapping::Units;
 use crate::names::Member;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,7 @@ pub(crate) fn has_several_units(times: impl Iterator<Item = i64>) -> bool {
 
     for time in times {
         // Every history comes here, and nearly all its times are close to the one that was looked at last.
-        if near.contains(&time) {
+        if near.contains(&time) || is_placeholder(time) {
             continue;
         }
         let Some(unit) = units::of_epoch(time, time) else { return false };
@@ -57,7 +57,7 @@ pub(super) fn give_units(
     let kind = |column: &Column| (column.unit, column.is_number());
     let are_mixed = columns.iter().any(|column| kind(column) != kind(&columns[0]));
     if are_mixed {
-        let numbers = columns.iter().filter(|column| column.is_number());
+        let numbers = columns.iter().filter(|column| column.is_number() && column.greatest() != 0);
         let told = numbers.filter_map(|column| Some(format!("{column} in {}", units::name(column.unit?))));
         notes.push(format!("times were converted to one unit: {}", Vec::from_iter(told).join(", ")));
     }
@@ -72,7 +72,7 @@ fn by_size(column: Column) -> Vec<Column> {
 
     let mut parts: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (&cell, whole) in column.cells.iter().zip(column.wholes()) {
-        parts.entry(units::of_epoch(whole, whole)).or_default().push(cell);
+        parts.entry(units::of_epoch(whole, whole).or(Some(1))).or_default().push(cell);
     }
     parts
         .into_iter()

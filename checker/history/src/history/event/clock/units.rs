@@ -39,6 +39,19 @@ pub fn of_epoch(first: i64, last: i64) -> Option<i64> {
     UNITS.into_iter().map(|unit| unit.1).find(fits)
 }
 
+/// The ticks in a second of a clock that showed this `time`. `unit` is the one that the recording states.
+pub fn ticks_per_second(clock: Clock, unit: Option<i64>, time: i64) -> Option<i64> {
+    let ticks_per_unit = match clock {
+        Clock::Dates => return Some(SECOND),
+        Clock::Fractions(ticks) => ticks,
+        _ => 1,
+    };
+
+    // A name can be wrong: `start_epoch` may hold milliseconds.
+    let unit = unit.filter(|&unit| (time / ticks_per_unit).checked_mul(unit).is_some())?;
+    ticks_per_unit.checked_mul(SECOND / unit)
+}
+
 /// A length of time as a user has given it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Length {
@@ -105,14 +118,10 @@ impl History {
         if self.counts_events() {
             return None;
         }
-        if self.clock() == Clock::Dates || self.is_of_run() {
+        if self.is_of_run() {
             return Some(SECOND);
         }
-
-        // A name can be wrong: `start_epoch` may hold milliseconds.
-        let first = self.recorded_times().next().unwrap_or(0) / self.ticks_per_unit();
-        let unit = self.time_unit().filter(|&unit| first.checked_mul(unit).is_some())?;
-        self.ticks_per_unit().checked_mul(SECOND / unit)
+        ticks_per_second(self.clock(), self.time_unit(), self.recorded_times().next().unwrap_or(0))
     }
 
     /// The same, or else what the times look like. Whoever uses this says what was assumed.
@@ -120,15 +129,19 @@ impl History {
         self.ticks_per_second().or_else(|| match self.clock() {
             Clock::Fractions(_) => Some(SECOND),
             _ if !self.is_timed() => None,
-            _ if self.median_length() >= LONG_OPERATION => Some(SECOND),
-            _ => {
+            _ => match (self.epoch_unit(), self.median_length() >= LONG_OPERATION) {
                 // Microseconds since 1970 look just like the nanoseconds of a machine that has been up for weeks.
-                let first = self.recorded_times().next()?;
-                let unit =
-                    of_epoch(first, first).filter(|&unit| unit > 1_000 && self.length() <= DAY / unit)?;
-                Some(SECOND / unit)
-            }
+                (Some(..=1_000) | None, false) => None,
+                (Some(unit), _) => Some(SECOND / unit),
+                (None, true) => Some(SECOND),
+            },
         })
+    }
+
+    /// The unit in which its times count from 1970 and span at most a day, if there is one.
+    pub fn epoch_unit(&self) -> Option<i64> {
+        let first = self.recorded_times().next()?;
+        of_epoch(first, first).filter(|&unit| self.length() <= DAY / unit)
     }
 
     /// The name of the unit in which its times are written, if a second has this many ticks.
