@@ -15,7 +15,7 @@ use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input, is_gap};
 use crate::language::hints;
-use crate::recording::{Heed, Recording, Sink, Source};
+use crate::recording::{Mode, Recording, Sink, Source};
 use crate::research::{chronos, polylin, violin};
 use crate::sections;
 use crate::{
@@ -131,7 +131,7 @@ pub fn read_stream(
 ) -> Result<(), FormatError> {
     // A stream may be too long to be read twice.
     if options.is_mapped {
-        return read_input(Input::new(reader, name)?, Heed::Together, name, options, sink);
+        return read_input(Input::new(reader, name)?, Mode::Together, name, options, sink);
     }
     let is_whole = Cell::new(true);
     let mut kept = input::Kept::new(reader, &is_whole);
@@ -160,7 +160,7 @@ fn first(
 ) -> Result<Option<Open>, FormatError> {
     let met = AtomicBool::new(false);
     let (mut before, mut open) = (0, None);
-    let read = read_input(input, Heed::First(&met), name, options, &mut |recording| {
+    let read = read_input(input, Mode::First(&met), name, options, &mut |recording| {
         let by_rows =
             mapped::has_records(recording.format) && !mapped::needs_records(recording.format, options);
         let is_odd = || met.load(Ordering::Relaxed) || usage::could_tell_more(&recording.history);
@@ -190,7 +190,7 @@ fn again(
     sink: Sink<'_>,
 ) -> Result<(), FormatError> {
     let mut by_line = Some(by_line);
-    read_input(input, Heed::Together, name, options, &mut |recording| {
+    read_input(input, Mode::Together, name, options, &mut |recording| {
         if before > 0 {
             before -= 1;
             return ControlFlow::Continue(());
@@ -201,7 +201,7 @@ fn again(
 
 fn read_input(
     mut input: Input<'_>,
-    words: Heed<'_>,
+    mode: Mode<'_>,
     name: &str,
     options: &ReadOptions,
     sink: Sink<'_>,
@@ -209,7 +209,7 @@ fn read_input(
     mapped::confirm(options)?;
     if options.part.is_none() && options.mapping.has_parts() {
         return parts::read(input, name, options, sink, &|input, options, sink| {
-            read_input(input, words, name, options, sink)
+            read_input(input, mode, name, options, sink)
         });
     }
     // People who quote a part of a log mark where they left something out.
@@ -243,8 +243,8 @@ fn read_input(
     } else {
         format
     };
-    let words = if mapped::needs_records(format, options) { Heed::Together } else { words };
-    let source = Source { words, ..Source::new(name, format, options) };
+    let mode = if mapped::needs_records(format, options) { Mode::Together } else { mode };
+    let source = Source { mode, ..Source::new(name, format, options) };
     if sections::are_several(format, input.peek(detect::HEAD)?, options) {
         return sections::read(&mut input, &source, sink);
     }
@@ -253,8 +253,8 @@ fn read_input(
     }
     options.confirm(&options.mapping)?;
     if format == Format::JepsenEdn && objects::edn::are_operations(input.peek(HEAD)?) {
-        let words = if options.rewrites() { Heed::Together } else { words };
-        return objects::edn::read(&mut input, &Source { words, ..source }, sink);
+        let mode = if options.rewrites() { Mode::Together } else { mode };
+        return objects::edn::read(&mut input, &Source { mode, ..source }, sink);
     }
     match format {
         Format::Native if objects::are_spread(input.peek(HEAD)?) => objects::read(&mut input, &source, sink),

@@ -93,12 +93,12 @@ pub(crate) struct Source<'a> {
     /// How to read it.
     pub(crate) options: &'a ReadOptions,
     /// How words are interpreted.
-    pub(crate) words: Heed<'a>,
+    pub(crate) mode: Mode<'a>,
 }
 
 /// How a reader interprets words that are not tribunal's own.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Heed<'a> {
+pub(crate) enum Mode<'a> {
     /// Each word by itself. Nothing is read twice.
     Alone,
     /// Each word by itself. The flag is set if the whole history could reveal more.
@@ -110,13 +110,13 @@ pub(crate) enum Heed<'a> {
 impl<'a> Source<'a> {
     /// A source whose words are interpreted one by one.
     pub(crate) fn new(name: &'a str, format: Format, options: &'a ReadOptions) -> Self {
-        Self { name, format, options, words: Heed::Alone }
+        Self { name, format, options, mode: Mode::Alone }
     }
 
     /// Notes that the whole history could reveal more about its words than one line.
     #[cold]
-    pub(crate) fn doubt(&self) {
-        if let Heed::First(met) = self.words {
+    pub(crate) fn ask_for_all_records(&self) {
+        if let Mode::First(met) = self.mode {
             met.store(true, Ordering::Relaxed);
         }
     }
@@ -127,7 +127,7 @@ impl<'a> Source<'a> {
         let options = self.options;
         let is_open = !options.is_mapped && options.mapping.ignore.is_empty() && options.types.is_empty();
         // A survey of names shows what the first reading has done.
-        let is_first = matches!(self.words, Heed::First(_)) || options.surveys_names();
+        let is_first = matches!(self.mode, Mode::First(_)) || options.surveys_names();
         is_first && is_open && !options.takes_any_call()
     }
 

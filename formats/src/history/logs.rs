@@ -25,7 +25,7 @@ use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
 use crate::input::Input;
 use crate::of_run;
-use crate::recording::{Heed, Sink, Source};
+use crate::recording::{Mode, Sink, Source};
 use crate::unused::Unused;
 use jepsen::Reader;
 use memchr::memmem;
@@ -120,7 +120,7 @@ fn sample(source: &Source<'_>, head: &[u8], look: &mut dyn FnMut(Record) -> Expe
     let Ok(mut input) = Input::new(head, source.name) else { return };
 
     // The head may end inside a record. Errors are for the reader that gets the input.
-    _ = scan::records(&mut input, &Source { words: Heed::Alone, ..*source }, &mut |found| match found {
+    _ = scan::records(&mut input, &Source { mode: Mode::Alone, ..*source }, &mut |found| match found {
         Found::Record(record) => look(record),
         Found::Cells(..) => Err(String::new()),
         Found::Event(..) => Ok(()),
@@ -159,7 +159,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
             .kind(ErrorKind::Unexplained)
             .help("leave out the data type, so that the records are read as a queue's"));
     }
-    let source = &Source { words: Heed::Alone, ..*source };
+    let source = &Source { mode: Mode::Alone, ..*source };
     let mut logs = Logs::default();
     logs.reader.unit = first_unit(source, input.peek(SHOWING)?);
     logs.streams.unit = logs.reader.unit;

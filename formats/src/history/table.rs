@@ -17,7 +17,7 @@ use crate::json::{Token, typed};
 use crate::mapping::{Mapping, TXN};
 use crate::names::{Member, Verb, nearly};
 use crate::native::{Cell, Rows};
-use crate::recording::{Heed, Sink, Source};
+use crate::recording::{Mode, Sink, Source};
 use crate::usage;
 use csv::{ByteRecord, ReaderBuilder};
 use memchr::{memchr, memchr_iter};
@@ -255,7 +255,7 @@ pub(crate) fn scan(
                 kinds.extend(names.iter().filter(may_tell).cloned());
             }
             // Records may show their clients in other ways.
-            if !matches!(source.words, Heed::Together)
+            if !matches!(source.mode, Mode::Together)
                 && !names.iter().any(|name| mapping.member_of(name) == Some(Member::Process))
             {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
@@ -315,7 +315,7 @@ impl Numbers {
                     )
                 };
                 if source.options.mapping.member_of(cell.name).is_some_and(|member| !is_exact(member)) {
-                    source.doubt();
+                    source.ask_for_all_records();
                 }
             }
         }

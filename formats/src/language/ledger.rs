@@ -46,7 +46,7 @@ const KEPT: usize = 64;
 
 /// The record that a field was left over in.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Record<'a> {
+pub(crate) struct Site<'a> {
     pub(crate) op: OpId,
     /// Its function, as it was recorded.
     pub(crate) function: &'a str,
@@ -132,13 +132,13 @@ impl Ledger {
         &mut self,
         source: &Source<'_>,
         builder: &mut HistoryBuilder,
-        record: Record<'_>,
+        record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
     ) -> Result<(), FormatError> {
         let at = self.entry(source, name);
         let Entry { class, is_word, .. } = self.entries[at];
-        let Record { op, line, function, succeeded, .. } = record;
+        let Site { op, line, function, succeeded, .. } = record;
         if class == Class::Ignored || class == Class::Error && !succeeded {
             // A read may fail because nothing was there, which is a result.
             let is_read = builder.function(op).returns_value() && builder.outcome(op) == Outcome::Fail;
@@ -147,7 +147,7 @@ impl Ledger {
                 && builder.find_key(Value::NULL).is_some()
                 && words::may_be_key(name);
             if may_be_key || class == Class::Error && is_read && words::finds_nothing(&value()) {
-                source.doubt();
+                source.ask_for_all_records();
             }
             return Ok(());
         }
@@ -174,7 +174,7 @@ impl Ledger {
             || class == Class::Result && value != Datum::Null
             || is_version && writes
         {
-            source.doubt();
+            source.ask_for_all_records();
         }
         self.has_null_results |= class == Class::Result && value == Datum::Null && succeeded;
         let ask =
@@ -190,12 +190,12 @@ impl Ledger {
             Class::Error if matches!(value, Datum::List(_)) => {
                 // Jepsen's :ok is final, unless a read has nothing but the errors to show.
                 if !source.is_jepsen() || !is_known && !changes {
-                    source.doubt();
+                    source.ask_for_all_records();
                 }
                 says_no = false;
             }
             Class::Error if is_known => {
-                source.doubt();
+                source.ask_for_all_records();
                 says_no = true;
             }
             Class::Error => return ask(name, &value, Question::Error),
@@ -371,7 +371,7 @@ impl Ledger {
     /// Makes sure that the transactions do not ask for different isolation levels, which no model could honour.
     pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), FormatError> {
         if self.has_odd_nulls(has_header) {
-            source.doubt();
+            source.ask_for_all_records();
         }
         let is_left = |name: &str| self.by_name.get(name).is_some_and(|&at| self.entries[at].lines > 0);
         match &self.levels[..] {

@@ -1,6 +1,6 @@
 //! Records of any format, and the steps that give them their standard form.
 //!
-//! A reader first takes each line by itself, which is enough for standard files. It [doubts](Source::doubt) that at a function, field or
+//! A reader first takes each line by itself, which is enough for standard files. It [gives that up](Source::ask_for_all_records) at a function, field or
 //! result that no table has, or at an error. Then, and where the user's mapping asks for it, the scanner's records come here:
 //!
 //! ```text
@@ -26,12 +26,12 @@ mod balances;
 mod calls;
 mod candidates;
 mod clients;
-mod doubt;
 mod failures;
-mod fields;
+mod field;
 mod frames;
 mod functions;
 mod keys;
+mod mapper;
 mod members;
 mod missing;
 mod named;
@@ -42,33 +42,33 @@ mod record;
 mod repeats;
 mod reshape;
 mod results;
-mod said;
 mod sample;
 mod start;
 mod statements;
 mod steps;
 mod survey;
 mod times;
+mod triggers;
 mod values;
 mod variants;
 mod vectors;
 mod workloads;
 mod zeros;
 
-pub(crate) use doubt::{could_tell_more, has_odd_results, may_spell_nothing};
-pub(crate) use fields::FieldMapper;
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::is_known as is_function;
+pub(crate) use mapper::FieldMapper;
 pub(crate) use missing::offer;
 pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
 pub(crate) use packed::Packed;
-pub(crate) use record::{Standard, Told};
+pub(crate) use record::{Record, Standard};
 pub(crate) use sample::{Origin, Sample};
 pub(crate) use start::begin;
-pub(crate) use steps::Retold;
+pub(crate) use steps::Interpretation;
 pub use survey::Inspection;
 pub(crate) use times::{Converted, convert_alone, has_distant_ends, has_several_units};
+pub(crate) use triggers::{could_tell_more, has_odd_results, may_spell_nothing};
 
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
@@ -79,9 +79,9 @@ use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::roles::Guess;
 use crate::survey::Found;
+use field::{Field, Layouts};
 use repeats::{Classes, Repeats};
 use rustc_hash::FxHashMap;
-use said::{Layouts, Said};
 use std::sync::Arc;
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
@@ -100,7 +100,7 @@ struct Op {
 #[derive(Default, Debug)]
 pub(crate) struct Usage {
     /// Those that are kept whole.
-    rows: Vec<Told>,
+    rows: Vec<Record>,
     layouts: Layouts,
     repeats: Arc<Repeats>,
     classes: Classes,
@@ -121,18 +121,18 @@ impl Usage {
         offset: u64,
         text: &str,
         cells: &[Cell<'_>],
-    ) -> Result<Told, Fault> {
+    ) -> Result<Record, Fault> {
         let cells = cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
         let mut said = self.layouts.members(cells.clone().map(|cell| cell.name));
         for (said, cell) in said.iter_mut().zip(cells) {
             said.at = cell.at;
             said.value = cell.value.datum().map_err(|fault| Fault { at: fault.at + cell.at, ..fault })?;
         }
-        Ok(Told::new(line, offset, text, said))
+        Ok(Record::new(line, offset, text, said))
     }
 
     /// Adds the members of a line: names, values and positions.
-    pub(crate) fn add_said(
+    pub(crate) fn add_fields(
         &mut self,
         line: u64,
         offset: u64,
@@ -143,12 +143,12 @@ impl Usage {
         for (said, (_, value, at)) in said.iter_mut().zip(members) {
             (said.value, said.at) = (value, at);
         }
-        self.add(Told::new(line, offset, text, said));
+        self.add(Record::new(line, offset, text, said));
     }
 
     /// Adds an event of the nemesis, which has only its text.
     pub(crate) fn add_remark(&mut self, text: &str) {
-        let mut row = Told::new(0, 0, text, Vec::new());
+        let mut row = Record::new(0, 0, text, Vec::new());
         clients::annotate(&mut row);
         self.add(row);
     }
@@ -168,12 +168,12 @@ impl Usage {
     ///
     /// # Errors
     /// If something is unknown and could change a verdict.
-    pub(crate) fn retell(
+    pub(crate) fn interpret(
         mut self,
         source: &Source<'_>,
         (header, initial): (Option<&Header>, Vec<Datum>),
         history: &str,
-    ) -> Result<Retold, FormatError> {
+    ) -> Result<Interpretation, FormatError> {
         self.rows = self.repeats.restore(self.rows, &..);
         if let Some(path) = &source.options.mapping.each {
             self.rows = reshape::nested(self.rows, path, &mut self.layouts, source.name)?;
@@ -181,43 +181,53 @@ impl Usage {
         if source.format != Format::Porcupine && !source.options.takes_any_call() {
             variants::flatten(&mut self.rows, &source.options.mapping, &mut self.layouts);
         }
-        Self::standardize(Retold::new(self.rows, Arc::default(), source, initial), source, header, history)
+        Self::standardize(
+            Interpretation::new(self.rows, Arc::default(), source, initial),
+            source,
+            header,
+            history,
+        )
     }
 
-    /// Like [`retell`](Self::retell), for the whole records alone. `None` if they are no [`sample`] of all, or have an error.
-    pub(crate) fn retell_sample(
+    /// Like [`interpret`](Self::interpret), for the whole records alone. `None` if they are no [`sample`] of all, or have an error.
+    pub(crate) fn interpret_sample(
         &self,
         source: &Source<'_>,
         (header, initial): (Option<&Header>, Vec<Datum>),
         history: &str,
-    ) -> Option<(Retold, Sample)> {
+    ) -> Option<(Interpretation, Sample)> {
         let (rows, repeats) = sample::draw(self, source)?;
-        let retold = Retold::new(rows, repeats, source, initial);
+        let interpretation = Interpretation::new(rows, repeats, source, initial);
 
-        let mut retold = Self::standardize(retold, source, header, history).ok()?;
-        let sample = retold.sample()?;
-        Some((retold, sample))
+        let mut interpretation = Self::standardize(interpretation, source, header, history).ok()?;
+        let sample = interpretation.sample()?;
+        Some((interpretation, sample))
     }
 
     /// Takes all steps, and leaves what they have found in the survey.
     fn standardize(
-        mut retold: Retold,
+        mut interpretation: Interpretation,
         source: &Source<'_>,
         header: Option<&Header>,
         history: &str,
-    ) -> Result<Retold, FormatError> {
-        let fields = source.options.survey.as_ref().map(|_| survey::fields(&retold.rows));
-        let done = retold.standardize(source, header);
+    ) -> Result<Interpretation, FormatError> {
+        let fields = source.options.survey.as_ref().map(|_| survey::fields(&interpretation.rows));
+        let done = interpretation.standardize(source, header);
         if let Some((survey, fields)) = source.options.survey.as_ref().zip(fields) {
-            let mut found = Found::new(retold.mapping.clone(), fields, &retold.rows, &retold.dropped);
+            let mut found = Found::new(
+                interpretation.mapping.clone(),
+                fields,
+                &interpretation.rows,
+                &interpretation.dropped,
+            );
             // Written down, a guess would count as the user's word, and could convict a correct run.
-            if retold.guesses.iter().any(Guess::needs_records) {
+            if interpretation.guesses.iter().any(Guess::needs_records) {
                 let Mapping { spec, expects_version, is_complete, .. } = source.options.mapping.clone();
                 found.mapping = Mapping { spec, expects_version, is_complete, ..found.mapping };
             }
-            let has_keys = retold.rows.iter().any(|row| row.get(Member::Key).is_some());
+            let has_keys = interpretation.rows.iter().any(|row| row.get(Member::Key).is_some());
             if has_keys
-                && retold
+                && interpretation
                     .mapping
                     .functions
                     .iter()
@@ -234,10 +244,10 @@ impl Usage {
                 found.mapping.spec.or_else(|| source.options.spec.clone().filter(is_built_in));
             survey.add(source.name_of(history), found);
         }
-        let Err(error) = done else { return Ok(retold) };
+        let Err(error) = done else { return Ok(interpretation) };
         let is_lacking = error.found.contains("no \"") || error.expected.starts_with("a function such as");
-        Err(match retold.rows.iter().position(|row| is_lacking && row.line == error.line) {
-            Some(at) => offer(error, &retold.rows[at], &retold.rows[at + 1..]),
+        Err(match interpretation.rows.iter().position(|row| is_lacking && row.line == error.line) {
+            Some(at) => offer(error, &interpretation.rows[at], &interpretation.rows[at + 1..]),
             None => error,
         })
     }
@@ -247,7 +257,11 @@ impl Usage {
 ///
 /// # Errors
 /// If the record needs others to be understood, or values are to be pairs and its value is none.
-pub(crate) fn map_alone(row: &mut Told, source: &Source<'_>, spec: Option<&str>) -> Result<(), FormatError> {
+pub(crate) fn map_alone(
+    row: &mut Record,
+    source: &Source<'_>,
+    spec: Option<&str>,
+) -> Result<(), FormatError> {
     let mapping = &source.options.mapping;
     if mapping.needs_all_records() {
         let expected = "no each, txn, zeros or spec in a rule, because these need all records";
@@ -302,7 +316,7 @@ pub(crate) fn map_alone(row: &mut Told, source: &Source<'_>, spec: Option<&str>)
 }
 
 /// The operations: each answer belongs to the last call of its process.
-fn pairs(rows: &[Told]) -> Vec<Op> {
+fn pairs(rows: &[Record]) -> Vec<Op> {
     let (mut ops, mut open) = (Vec::new(), FxHashMap::default());
     for (at, row) in rows.iter().enumerate().filter(|(_, row)| row.is_operation()) {
         match row.event() {

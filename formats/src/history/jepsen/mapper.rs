@@ -16,7 +16,7 @@ use crate::meaning::is_steps;
 use crate::names::{self, Verb};
 use crate::native::{Rows, Scanned};
 use crate::order::Backwards;
-use crate::recording::{Heed, Recording, Source};
+use crate::recording::{Mode, Recording, Source};
 use crate::scan::Token;
 use crate::usage::{Nameless, Usage};
 use tribunal_history::history::{Datum, Function, History, HistoryBuilder, Micro, Value};
@@ -99,7 +99,7 @@ impl<'a> Mapper<'a> {
             nameless: Nameless::default(),
             backwards: None,
             is_sorted: false,
-            told: (is_named || matches!(source.words, Heed::Together) && source.format != Format::EtcdLog)
+            told: (is_named || matches!(source.mode, Mode::Together) && source.format != Format::EtcdLog)
                 .then(|| Box::new(Usage::new(&source.options.mapping))),
             micros: Vec::new(),
             values: Vec::new(),
@@ -241,7 +241,7 @@ impl<'a> Mapper<'a> {
         let kind = if is_mismatch { Kind::Ok } else { client.kind };
         // A failed operation may still report what it found: `:fail :dequeue :error :exhausted`.
         if kind == Kind::Fail && function.returns_value() && event.extra().is_some() {
-            self.source.doubt();
+            self.source.ask_for_all_records();
         }
 
         let op = self.reader.event(&Scanned {

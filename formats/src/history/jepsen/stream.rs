@@ -5,7 +5,7 @@ use super::dialect::{Dialect, Step};
 use super::mapper::{Keys, Kind, Mapper};
 use super::plain::{Plain, Simple};
 use super::steps::Access;
-use crate::ledger::Record;
+use crate::ledger::Site;
 use tribunal_history::history::OpId;
 
 use crate::error::{ErrorKind, FormatError, found};
@@ -200,7 +200,7 @@ impl Mapper<'_> {
         }
 
         let is_call = event.kind == Kind::Invoke;
-        let record = Record {
+        let record = Site {
             op,
             function: event.function.name(),
             line,

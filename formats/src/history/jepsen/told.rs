@@ -23,7 +23,7 @@ impl Mapper<'_> {
         let said = said.unwrap_or_else(|| in_log(event));
         let text = String::from_utf8_lossy(event.bytes);
         if let Some(told) = &mut self.told {
-            told.add_said(event.place.line, event.offset, &text, said);
+            told.add_fields(event.place.line, event.offset, &text, said);
         }
     }
 }

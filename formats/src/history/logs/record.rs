@@ -291,7 +291,7 @@ impl Account {
     ) {
         let op = OpId::from_index(picture.len() - 1);
         let succeeded = !is_call && picture.outcome(op) == Known::Ok;
-        let of = ledger::Record {
+        let of = ledger::Site {
             op,
             function,
             line: record.line,

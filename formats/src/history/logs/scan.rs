@@ -11,7 +11,7 @@ use crate::json::{Fault, Token};
 use crate::names::units::time_unit;
 use crate::native::Cell;
 use crate::recording::Source;
-use crate::usage::{FieldMapper, Told};
+use crate::usage::{self, FieldMapper};
 use crate::{etcd_log, objects, table};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
@@ -43,7 +43,7 @@ struct Scan<'a> {
     /// The units that the names of times have had so far.
     units: BTreeSet<i64>,
     /// All records, if their times can only be converted together.
-    held: Option<Vec<Told>>,
+    held: Option<Vec<usage::Record>>,
 }
 
 /// Passes on all records of an input, and returns notes about its other lines.
@@ -132,7 +132,7 @@ impl Scan<'_> {
         true
     }
 
-    fn mapped(&mut self, mapped: &Told, text: &[u8]) -> bool {
+    fn mapped(&mut self, mapped: &usage::Record, text: &[u8]) -> bool {
         let mut record = Record::new(mapped.line);
         for (member, name, value, _) in mapped.fields() {
             record.add(mapped_role(member, name, &self.source.options.mapping), name, value.clone());

@@ -39,7 +39,7 @@ use crate::ledger;
 use crate::ledger::Failure;
 use crate::mapping::TXN;
 use crate::names::{Means, Verb};
-use crate::recording::{Heed, Recording, Source};
+use crate::recording::{Mode, Recording, Source};
 use plain::FIELDS;
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -203,8 +203,8 @@ impl<'s> Table<'s> {
     /// A history without operations. `name` appears in results and errors.
     #[must_use]
     pub fn new(name: &'s str, options: &'s ReadOptions) -> Self {
-        let words = if options.mapping.converts_times() { Heed::Together } else { Heed::Alone };
-        let source = Source { words, ..Source::new(name, Format::Table, options) };
+        let mode = if options.mapping.converts_times() { Mode::Together } else { Mode::Alone };
+        let source = Source { mode, ..Source::new(name, Format::Table, options) };
         Self { source, draft: Draft::new(source, "") }
     }
 

@@ -5,14 +5,14 @@ use super::line::{Draft, Scratch};
 use super::scan;
 use super::turns::Held;
 use crate::input::{Line, LineEnd};
-use crate::recording::{Heed, Recording, Source};
+use crate::recording::{Mode, Recording, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The history of these lines, as it would be read from a file.
 pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Recording {
-    let read = |words: Heed<'_>| {
-        let source = Source { words, ..source };
+    let read = |mode: Mode<'_>| {
+        let source = Source { mode, ..source };
         let (mut draft, mut scratch) = (Draft::new(source, name), Scratch::default());
         for Held { bytes, number, offset, .. } in lines {
             let line = Line { bytes, number: *number, offset: *offset, end: LineEnd::Newline };
@@ -25,13 +25,13 @@ pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Recording 
         draft.finish().noted(source.options)
     };
     if source.options.rewrites() {
-        return read(Heed::Together);
+        return read(Mode::Together);
     }
     let met = AtomicBool::new(false);
-    let by_line = read(Heed::First(&met));
+    let by_line = read(Mode::First(&met));
     let is_odd = met.load(Ordering::Relaxed) || could_tell_more(&by_line.history);
     if is_odd && !source.options.takes_any_call() {
-        read(Heed::Together).or_by_line(Some(by_line))
+        read(Mode::Together).or_by_line(Some(by_line))
     } else {
         by_line
     }

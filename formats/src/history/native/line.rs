@@ -9,12 +9,12 @@ mod event;
 mod fast;
 mod finish;
 mod impossible;
+mod records;
 mod time;
-mod told;
 
 pub(super) use event::no_event;
+pub(super) use records::scalar;
 pub(super) use time::typed;
-pub(super) use told::scalar;
 
 use super::custom;
 use super::ids::Ids;
@@ -30,7 +30,7 @@ use crate::format::{Format, NilRead};
 use crate::header::Header;
 use crate::ledger::Ledger;
 use crate::order::{Backwards, Clock};
-use crate::recording::{Heed, Source};
+use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Usage};
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
@@ -85,7 +85,7 @@ pub(super) struct Draft<'s> {
     /// The events, if the first of them is an answer, and whether they have been sorted since.
     backwards: Option<Backwards<backwards::Held>>,
     /// All lines, if their words are interpreted together.
-    told: Option<Box<Usage>>,
+    records: Option<Box<Usage>>,
     /// Makes the records, if the mapping is applied to each line by itself.
     alone: Option<Box<Usage>>,
     /// The units of the start and the duration in such a line.
@@ -123,7 +123,7 @@ impl<'s> Draft<'s> {
     /// Like `new`, but reuses the memory of an empty builder.
     pub(super) fn within(source: Source<'s>, name: &str, mut builder: HistoryBuilder) -> Self {
         builder.set_name(name);
-        let is_together = matches!(source.words, Heed::Together);
+        let is_together = matches!(source.mode, Mode::Together);
         let usage = || Box::new(Usage::new(&source.options.mapping));
         Self {
             source,
@@ -137,13 +137,13 @@ impl<'s> Draft<'s> {
             absent: AbsentCount::default(),
             has_odd_time: false,
             backwards: None,
-            told: is_together.then(usage),
+            records: is_together.then(usage),
             alone: (!is_together && source.options.rewrites()).then(usage),
             interval_units: source
                 .options
                 .mapping
                 .units_of_interval()
-                .filter(|_| matches!(source.words, Heed::First(_))),
+                .filter(|_| matches!(source.mode, Mode::First(_))),
             is_sorted: false,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,
@@ -163,7 +163,13 @@ impl<'s> Draft<'s> {
 
     /// Like `new`, for the events of Jepsen's formats, whose scanners hold back what needs a mapping or another order.
     pub(super) fn of_events(source: Source<'s>) -> Self {
-        Self { style: Some(Style::Events), told: None, alone: None, is_sorted: true, ..Self::new(source, "") }
+        Self {
+            style: Some(Style::Events),
+            records: None,
+            alone: None,
+            is_sorted: true,
+            ..Self::new(source, "")
+        }
     }
 
     /// Like `new`, for a history that is checked while it is recorded.

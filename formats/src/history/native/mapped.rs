@@ -11,7 +11,7 @@ use crate::glance::Glance;
 use crate::json::Scanner;
 use crate::mapping::{Mapping, Meaning, Test, is_within};
 use crate::scan::Known;
-use crate::usage::{Standard, Told};
+use crate::usage::{Record, Standard};
 use rustc_hash::FxHashMap;
 use tribunal_history::history::{Datum, Outcome, Value};
 
@@ -84,7 +84,7 @@ impl Mapped {
     }
 
     /// Remembers what became of a line on the general path, where it needed no warning. If nothing is learned, it soon stops trying.
-    pub(super) fn learn(&mut self, record: &Told, mapping: &Mapping) {
+    pub(super) fn learn(&mut self, record: &Record, mapping: &Mapping) {
         self.in_vain = self.in_vain.saturating_add(1);
         if (self.in_vain <= 64 || self.in_vain.is_power_of_two()) && self.remember(record, mapping).is_some()
         {
@@ -92,7 +92,7 @@ impl Mapped {
         }
     }
 
-    fn remember(&mut self, record: &Told, mapping: &Mapping) -> Option<()> {
+    fn remember(&mut self, record: &Record, mapping: &Mapping) -> Option<()> {
         let standard = record.standard()?;
         let layout = Layout::of(&record.text, mapping)?;
         // Reading looks ahead of each value.

@@ -27,7 +27,7 @@ use super::row::Field;
 use super::{Reader, scan};
 use crate::error::FormatError;
 use crate::input::{Input, Part};
-use crate::recording::{Heed, Sink, Source};
+use crate::recording::{Mode, Sink, Source};
 use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::ControlFlow;
@@ -72,7 +72,7 @@ pub(super) fn read_parts(
     let mut reader = Reader::new(source, sink);
     // An input that fits into one part is not worth a thread.
     let is_long = source.options.parsers() > 1
-        && !matches!(source.words, Heed::Together)
+        && !matches!(source.mode, Mode::Together)
         && match input.left_in_file() {
             Some(left) => left > size(Some(left)),
             None => input.peek(size(None))?.len() == size(None),

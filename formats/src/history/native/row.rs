@@ -10,7 +10,7 @@ pub(crate) use scanned::Scanned;
 use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
 use crate::names::Means;
-use crate::usage::Told;
+use crate::usage::Record;
 use std::borrow::Cow;
 use tribunal_history::history::{HistoryBuilder, Value};
 
@@ -191,7 +191,7 @@ impl<'a> Row<'a> {
     /// Makes a row from cells whose meanings are settled.
     pub(super) fn of_record(
         file: &'a str,
-        record: &'a Told,
+        record: &'a Record,
         cells: impl Iterator<Item = (Option<Field>, Cell<'a>)>,
         found: &mut Found,
     ) -> Self {

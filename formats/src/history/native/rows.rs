@@ -18,7 +18,7 @@
 use super::line::{Draft, Scratch};
 use super::row::{Cell, Field, Row, Scanned};
 use crate::error::FormatError;
-use crate::ledger::Record;
+use crate::ledger::Site;
 use crate::recording::{Recording, Source};
 use crate::usage::Usage;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
@@ -104,7 +104,7 @@ impl<'s> Rows<'s> {
     #[inline]
     pub(crate) fn left_field(
         &mut self,
-        record: Record<'_>,
+        record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
     ) -> Result<(), FormatError> {

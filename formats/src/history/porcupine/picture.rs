@@ -10,7 +10,7 @@ mod description;
 use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Input;
 use crate::native;
-use crate::recording::{Heed, Sink, Source};
+use crate::recording::{Mode, Sink, Source};
 use description::{Call, Conventions};
 use serde::Deserialize;
 use serde_json::json;
@@ -84,7 +84,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     }
 
     let text = lines.join("\n");
-    let source = Source { words: Heed::Together, ..*source };
+    let source = Source { mode: Mode::Together, ..*source };
     native::read(&mut Input::new(text.as_bytes(), source.name)?, &source, &mut |mut recording| {
         if let Some(initial) = &conventions.initial {
             recording

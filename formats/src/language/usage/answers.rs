@@ -16,7 +16,7 @@ mod results;
 pub(super) use crate::words::answers::{is_error, yes_or_no};
 pub(super) use results::of_results;
 
-use super::{Op, Said, Told};
+use super::{Field, Op, Record};
 use crate::error::{ErrorKind, FormatError};
 use crate::ledger::is_blank_error;
 use crate::mapping::{Effect, Hint, Meaning, Rule, Test};
@@ -47,9 +47,9 @@ struct Rules<'r> {
 
 impl<'r> Rules<'r> {
     /// Says what a field of a response means where it has this value, or any value.
-    fn add(&mut self, row: &'r Told, said: &'r Said, value: Option<&Datum>, then: Effect) {
+    fn add(&mut self, row: &'r Record, field: &'r Field, value: Option<&Datum>, then: Effect) {
         let outcome = row.outcome().unwrap_or(Outcome::Ok).name();
-        let key = (value.is_none(), row.function().unwrap_or_default(), outcome, &*said.name, then);
+        let key = (value.is_none(), row.function().unwrap_or_default(), outcome, &*field.name, then);
         let values = self.found.entry(key).or_default();
         values.extend(value.filter(|value| !values.contains(value)).cloned());
     }
@@ -91,9 +91,9 @@ fn may(verb: Verb, answer: Answer) -> bool {
 
 /// The responses of operations with a known function: the invocation, the response, and the function.
 fn responses<'r>(
-    rows: &'r [Told],
+    rows: &'r [Record],
     ops: &'r [Op],
-) -> impl Iterator<Item = (&'r Told, &'r Told, Verb)> + Clone {
+) -> impl Iterator<Item = (&'r Record, &'r Record, Verb)> + Clone {
     ops.iter().filter_map(|op| {
         let call = &rows[op.call];
         let verb = if super::keys::has_steps(call) { Verb::Is(Function::Txn) } else { call.verb()? };
@@ -103,7 +103,7 @@ fn responses<'r>(
 
 /// The rules for statuses and errors. With `trusts_failures`, a read that failed stays failed whatever its error says.
 pub(super) fn of_outcomes(
-    rows: &[Told],
+    rows: &[Record],
     ops: &[Op],
     trusts_failures: bool,
     notes: &mut Vec<String>,
@@ -128,31 +128,31 @@ pub(super) fn of_outcomes(
             Tells::Done => is_status.then(|| outcome(Outcome::Ok)),
         };
 
-        if let Some((said, told)) =
-            row.field(Member::Outcome).and_then(|said| Some((said, coded(&said.value)?)))
+        if let Some((field, told)) =
+            row.field(Member::Outcome).and_then(|field| Some((field, coded(&field.value)?)))
         {
-            has_codes |= matches!(said.value, Datum::Int(_));
-            effect(told, true).into_iter().for_each(|then| rules.add(row, said, Some(&said.value), then));
+            has_codes |= matches!(field.value, Datum::Int(_));
+            effect(told, true).into_iter().for_each(|then| rules.add(row, field, Some(&field.value), then));
             if told != Tells::Done {
                 continue;
             }
         }
 
         let is_one =
-            |said: &&Said| said.member.is_none() && is_error(&said.name) && !is_blank_error(&said.value);
-        let Some(said) = row.said.iter().find(is_one) else { continue };
+            |field: &&Field| field.member.is_none() && is_error(&field.name) && !is_blank_error(&field.value);
+        let Some(field) = row.fields.iter().find(is_one) else { continue };
         let has_value = row.some(Member::Value).is_some();
         let is_declared = row.get(Member::Type).or(row.get(Member::Outcome)).is_some();
         let is_open = failed || !has_value || !reads && !is_declared;
-        let told = error_tells(&said.value).filter(|_| is_open);
+        let told = error_tells(&field.value).filter(|_| is_open);
         match told.and_then(|(word, told)| Some((word, effect(told, false)?))) {
             Some((word, then)) => {
                 lost += row.weight * u64::from(then == outcome(Outcome::Info));
-                rules.add(row, said, Some(word), then);
+                rules.add(row, field, Some(word), then);
             }
             None if reads && !failed && !has_value && row.some(Member::Result).is_none() => {
                 lost += row.weight;
-                rules.add(row, said, Some(&said.value), outcome(Outcome::Info));
+                rules.add(row, field, Some(&field.value), outcome(Outcome::Info));
             }
             None => {}
         }
@@ -181,7 +181,7 @@ fn coded(value: &Datum) -> Option<Tells> {
 }
 
 /// The field with the result of a successful operation, if it has one.
-fn reply<'r>(call: &Told, row: &'r Told, verb: Verb) -> Option<&'r Said> {
+fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
     let function = verb.function();
     let (result, value) = (row.field(Member::Result), row.field(Member::Value));
     if row.outcome() != Some(Outcome::Ok) || row.meaning.is_some_and(|meaning| meaning != Meaning::Value) {
@@ -204,14 +204,14 @@ fn reply<'r>(call: &Told, row: &'r Told, verb: Verb) -> Option<&'r Said> {
         // A response repeats the argument of its invocation, or says something else.
         (None, value) => {
             let differs =
-                |value: &&Said| value.value != Datum::Null && Some(&value.value) != call.get(Member::Value);
+                |value: &&Field| value.value != Datum::Null && Some(&value.value) != call.get(Member::Value);
             value.filter(differs).filter(|_| !matches!(function, Function::Txn | Function::Echo))
         }
     }
 }
 
 /// All values that were written anywhere.
-fn written<'r>(rows: &'r [Told], ops: &[Op]) -> BTreeSet<&'r Datum> {
+fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
     let mut known = BTreeSet::new();
     for row in ops.iter().map(|op| &rows[op.call]) {
         let Some(verb) = row.verb() else { continue };
@@ -232,10 +232,10 @@ fn written<'r>(rows: &'r [Told], ops: &[Op]) -> BTreeSet<&'r Datum> {
 }
 
 /// The rules for results that are objects, as the clients of databases return them.
-pub(super) fn of_objects(rows: &[Told], ops: &[Op]) -> Vec<Rule> {
+pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Vec<Rule> {
     let replies =
         responses(rows, ops).filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?, verb)));
-    let mut objects = replies.filter(|(_, said, _)| matches!(said.value, Datum::Map(_))).peekable();
+    let mut objects = replies.filter(|(_, field, _)| matches!(field.value, Datum::Map(_))).peekable();
     if objects.peek().is_none() {
         return Vec::new();
     }
@@ -243,30 +243,30 @@ pub(super) fn of_objects(rows: &[Told], ops: &[Op]) -> Vec<Rule> {
     let known = written(rows, ops);
     let writes_objects = known.iter().any(|value| matches!(value, Datum::Map(_)));
     let mut rules = Rules::default();
-    for (row, said, verb) in
-        objects.filter(|(_, said, verb)| !known.contains(&said.value) && verb.function() != Function::Echo)
+    for (row, field, verb) in
+        objects.filter(|(_, field, verb)| !known.contains(&field.value) && verb.function() != Function::Echo)
     {
-        let Datum::Map(fields) = &said.value else { continue };
-        let field = |names: &[&str]| {
+        let Datum::Map(fields) = &field.value else { continue };
+        let member = |names: &[&str]| {
             fields.iter().find(|(name, _)| names.contains(&&*name.trim_start_matches('_').to_lowercase()))
         };
-        let is_nothing = matches!(field(&["type"]), Some((_, Datum::Text(kind))) if tells(kind) == Some(Tells::Nothing))
-            || matches!(field(&["found", "exists"]), Some((_, Datum::Bool(false))));
-        let inner = field(&["value", "val", "v", "current", "actual", "previous", "prev", "existing"]);
-        let done = field(&["ok", "success", "applied", "acquired", "swapped", "succeeded"]);
+        let is_nothing = matches!(member(&["type"]), Some((_, Datum::Text(kind))) if tells(kind) == Some(Tells::Nothing))
+            || matches!(member(&["found", "exists"]), Some((_, Datum::Bool(false))));
+        let inner = member(&["value", "val", "v", "current", "actual", "previous", "prev", "existing"]);
+        let done = member(&["ok", "success", "applied", "acquired", "swapped", "succeeded"]);
 
         match (inner, done.and_then(|done| yes_or_no(&done.1))) {
             _ if is_nothing && (may(verb, Answer::Value) || verb == Verb::Delete) => {
-                rules.add(row, said, Some(&said.value), means(Meaning::None));
+                rules.add(row, field, Some(&field.value), means(Meaning::None));
             }
             (Some((name, _)), _) if !writes_objects => {
-                rules.add(row, said, None, Effect { take: Some(name.clone()), ..Effect::default() });
+                rules.add(row, field, None, Effect { take: Some(name.clone()), ..Effect::default() });
             }
             (None, Some(false)) if may(verb, Answer::Value) => {
-                rules.add(row, said, Some(&said.value), means(Meaning::None));
+                rules.add(row, field, Some(&field.value), means(Meaning::None));
             }
             (None, Some(yes)) if !may(verb, Answer::Value) && verb.function() != Function::Txn => {
-                rules.add(row, said, Some(&said.value), ok(yes));
+                rules.add(row, field, Some(&field.value), ok(yes));
             }
             _ => {}
         }
@@ -275,16 +275,16 @@ pub(super) fn of_objects(rows: &[Told], ops: &[Op]) -> Vec<Rule> {
 }
 
 /// The rules for Redis' blocking pops, which return the name of the list with the value.
-pub(super) fn of_blocking_pops(rows: &[Told]) -> Vec<Rule> {
+pub(super) fn of_blocking_pops(rows: &[Record]) -> Vec<Rule> {
     let mut rules = Rules::default();
-    let pops = |row: &&Told| {
+    let pops = |row: &&Record| {
         row.recorded().is_some_and(|name| ["blpop", "brpop"].iter().any(|pop| name.eq_ignore_ascii_case(pop)))
     };
     for row in rows.iter().filter(pops).filter(|row| row.outcome() == Some(Outcome::Ok)) {
-        if let Some(said) = row.field(Member::Result).or(row.field(Member::Value))
-            && matches!(&said.value, Datum::List(two) if two.len() == 2 && row.get(Member::Key) == two.first())
+        if let Some(field) = row.field(Member::Result).or(row.field(Member::Value))
+            && matches!(&field.value, Datum::List(two) if two.len() == 2 && row.get(Member::Key) == two.first())
         {
-            rules.add(row, said, None, Effect { take: Some("1".into()), ..Effect::default() });
+            rules.add(row, field, None, Effect { take: Some("1".into()), ..Effect::default() });
         }
     }
     rules.finish()
@@ -296,7 +296,7 @@ pub(super) fn of_blocking_pops(rows: &[Told]) -> Vec<Rule> {
 /// # Errors
 /// If two on one key say nothing about how they went.
 pub(super) fn of_creates(
-    rows: &[Told],
+    rows: &[Record],
     ops: &[Op],
     file: &str,
     begins_empty: bool,
@@ -348,12 +348,13 @@ pub(super) fn of_creates(
 }
 
 /// Whether each of these operations precedes all other updates of its key.
-fn come_first(creates: &[&Told], rows: &[Told]) -> bool {
+fn come_first(creates: &[&Record], rows: &[Record]) -> bool {
     let by_key: BTreeMap<_, _> = creates.iter().map(|&create| (create.get(Member::Key), create)).collect();
-    let precedes = |create: &Told, other: &Told| match (create.some(Member::End), other.some(Member::Start)) {
-        (Some(end), Some(start)) => end < start,
-        _ => create.line < other.line && create.get(Member::Process) == other.get(Member::Process),
-    };
+    let precedes =
+        |create: &Record, other: &Record| match (create.some(Member::End), other.some(Member::Start)) {
+            (Some(end), Some(start)) => end < start,
+            _ => create.line < other.line && create.get(Member::Process) == other.get(Member::Process),
+        };
 
     by_key.len() == creates.len()
         && rows.iter().all(|row| {
@@ -368,37 +369,37 @@ fn come_first(creates: &[&Told], rows: &[Told]) -> bool {
 ///
 /// # Errors
 /// If all return lists, and not only the rows of one column.
-pub(super) fn refuse_batches(rows: &[Told], ops: &[Op], file: &str) -> Result<(), FormatError> {
+pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<(), FormatError> {
     let removals = responses(rows, ops)
         .filter(|(.., verb)| matches!(verb, Verb::Is(Function::Dequeue | Function::Pop | Function::Poll)));
     let mut results = removals.filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?)));
     let is_list = |value: &Datum| matches!(value, Datum::List(_));
 
     let batch =
-        results.clone().find(|(_, said)| matches!(&said.value, Datum::List(items) if items.len() != 1));
-    let Some((row, said)) = batch else { return Ok(()) };
-    if !results.all(|(_, said)| is_list(&said.value) || said.value == Datum::Null)
+        results.clone().find(|(_, field)| matches!(&field.value, Datum::List(items) if items.len() != 1));
+    let Some((row, field)) = batch else { return Ok(()) };
+    if !results.all(|(_, field)| is_list(&field.value) || field.value == Datum::Null)
         || written(rows, ops).into_iter().any(is_list)
     {
         return Ok(());
     }
 
     let when = vec![("f".into(), Test::is(Datum::text(row.recorded().unwrap_or_default())))];
-    let rule = Rule { when, then: Effect { each: Some((*said.name).into()), ..Effect::default() } };
+    let rule = Rule { when, then: Effect { each: Some((*field.name).into()), ..Effect::default() } };
     let help =
         Hint::offer("record each value of a batch as an operation", [Hint::rule("it is a batch", rule)]);
     let error = FormatError::new(
         file,
         row.line,
         0,
-        &format!("`{}`", said.value),
+        &format!("`{}`", field.value),
         "one value, because no list was put in",
     );
     Err(error.kind(ErrorKind::Unexplained).help(help))
 }
 
 /// Whether numbers were written, and all reads return them as strings.
-pub(super) fn quotes_numbers(rows: &[Told], ops: &[Op]) -> bool {
+pub(super) fn quotes_numbers(rows: &[Record], ops: &[Op]) -> bool {
     let reads = responses(rows, ops).filter(|&(_, _, verb)| may(verb, Answer::Value));
     let mut read =
         reads.filter_map(|(_, row, _)| row.some(Member::Result).or(row.some(Member::Value))).peekable();

@@ -2,7 +2,7 @@
 //!
 //! Either says what the key held just after the append. That is checked as a read of its own during the append.
 
-use super::{Op, Told};
+use super::{Op, Record};
 use crate::mapping::{Effect, Meaning, Rule, Test};
 use crate::names::Member;
 use rustc_hash::FxHashSet;
@@ -12,7 +12,7 @@ use tribunal_history::history::{Datum, Outcome};
 const APPEND: &str = "append";
 
 /// The rule for the results of appends, if most of them end in something that was written.
-pub(super) fn infer(rows: &[Told], ops: &[Op], omits_empty: bool) -> Option<Rule> {
+pub(super) fn infer(rows: &[Record], ops: &[Op], omits_empty: bool) -> Option<Rule> {
     let has_content = |result: &&Datum| match result {
         Datum::Text(text) => !text.is_empty(),
         result => matches!(result, Datum::List(items) if !items.is_empty()),
@@ -46,7 +46,7 @@ pub(super) fn infer(rows: &[Told], ops: &[Op], omits_empty: bool) -> Option<Rule
 }
 
 /// Turns the results that have a meaning into what the appends left. With `omits_empty`, an absent result is the empty string.
-pub(super) fn take_results(rows: &mut [Told], ops: &[Op], omits_empty: bool, notes: &mut Vec<String>) {
+pub(super) fn take_results(rows: &mut [Record], ops: &[Op], omits_empty: bool, notes: &mut Vec<String>) {
     let empty = omits_empty.then(|| Datum::text(""));
     let has_lists =
         appends(rows, ops).any(|(at, own)| matches!(result(&rows[at], own), Some(Datum::List(_))));
@@ -80,14 +80,14 @@ pub(super) fn take_results(rows: &mut [Told], ops: &[Op], omits_empty: bool, not
 }
 
 /// The successful appends: the place of each response, and the argument.
-fn appends<'r>(rows: &'r [Told], ops: &'r [Op]) -> impl Iterator<Item = (usize, &'r Datum)> {
+fn appends<'r>(rows: &'r [Record], ops: &'r [Op]) -> impl Iterator<Item = (usize, &'r Datum)> {
     let appends = ops.iter().filter(|op| rows[op.call].function() == Some(APPEND));
     appends
         .filter_map(|op| Some((op.answer?, rows[op.call].get(Member::Value)?)))
         .filter(|&(at, _)| rows[at].outcome() == Some(Outcome::Ok))
 }
 
-fn result<'r>(response: &'r Told, argument: &Datum) -> Option<&'r Datum> {
+fn result<'r>(response: &'r Record, argument: &Datum) -> Option<&'r Datum> {
     response.get(Member::Result).or(response.some(Member::Value).filter(|&value| value != argument))
 }
 

@@ -1,19 +1,19 @@
 //! Applies a mapping to one record: its fields, then its function, then the rules.
 
-use super::said::Name;
-use super::{Said, Told};
+use super::field::Name;
+use super::{Field, Record};
 use crate::ledger::says_done;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, Test};
 use crate::names::{self, Member, Verb};
 use tribunal_history::history::{Datum, Function};
 
 /// Gives fields their standard meaning, and drops the ignored ones that no rule looks at.
-pub(super) fn fields(row: &mut Told, mapping: &Mapping) {
+pub(super) fn fields(row: &mut Record, mapping: &Mapping) {
     place_all(row, &mapping.fields);
     ignore(row, mapping.ignore.iter().filter(|path| !mapping.tests(path)));
 }
 
-fn place_all(row: &mut Told, places: &[Place]) {
+fn place_all(row: &mut Record, places: &[Place]) {
     // A lock takes its parts first, because a key may share them.
     let is_lock = |place: &&Place| place.member == Some(Member::Lock);
     for place in places.iter().filter(is_lock).chain(places.iter().filter(|place| !is_lock(place))) {
@@ -27,9 +27,9 @@ fn place_all(row: &mut Told, places: &[Place]) {
 }
 
 /// A note for each standard field that the mapping places where no record has anything, as a misspelled name does.
-pub(super) fn unmatched(rows: &[Told], mapping: &Mapping) -> Vec<String> {
+pub(super) fn unmatched(rows: &[Record], mapping: &Mapping) -> Vec<String> {
     let is_standard =
-        |row: &Told, path| Member::from_name(path).is_some_and(|member| row.get(member).is_some());
+        |row: &Record, path| Member::from_name(path).is_some_and(|member| row.get(member).is_some());
     let is_found = |path| rows.iter().any(|row| has(row, path) || is_standard(row, path));
     let places = mapping
         .fields
@@ -43,12 +43,12 @@ pub(super) fn unmatched(rows: &[Told], mapping: &Mapping) -> Vec<String> {
     places.map(note).collect()
 }
 
-pub(super) fn has(row: &Told, path: &str) -> bool {
-    locate(row, path).is_some_and(|(at, rest)| inside(&row.said[at].value, rest).is_some())
+pub(super) fn has(row: &Record, path: &str) -> bool {
+    locate(row, path).is_some_and(|(at, rest)| inside(&row.fields[at].value, rest).is_some())
 }
 
 /// Gives the function its standard name, unless it was renamed before.
-pub(super) fn function(row: &mut Told, mapping: &Mapping) {
+pub(super) fn function(row: &mut Record, mapping: &Mapping) {
     let meant = match row.get(Member::F) {
         _ if row.called.is_some() || mapping.functions.is_empty() => None,
         Some(Datum::Text(name)) => mapping.functions.get(name),
@@ -58,7 +58,7 @@ pub(super) fn function(row: &mut Told, mapping: &Mapping) {
 }
 
 /// Applies the rules that match, and drops the ignored fields that they have looked at.
-pub(super) fn rules(row: &mut Told, mapping: &Mapping) {
+pub(super) fn rules(row: &mut Record, mapping: &Mapping) {
     for rule in &mapping.rules {
         if rule.when.iter().all(|(path, test)| holds(row, tested(row, path, mapping), test)) {
             follow(row, rule, mapping);
@@ -68,11 +68,11 @@ pub(super) fn rules(row: &mut Told, mapping: &Mapping) {
 }
 
 /// The field in which a path begins, and the rest of the path.
-pub(super) fn locate<'p>(row: &Told, path: &'p str) -> Option<(usize, Option<&'p str>)> {
-    let whole = row.said.iter().position(|said| *said.name == *path).map(|at| (at, None));
+pub(super) fn locate<'p>(row: &Record, path: &'p str) -> Option<(usize, Option<&'p str>)> {
+    let whole = row.fields.iter().position(|said| *said.name == *path).map(|at| (at, None));
     let inner =
-        |(at, said): (usize, &Said)| Some((at, Some(path.strip_prefix(&*said.name)?.strip_prefix('.')?)));
-    whole.or_else(|| row.said.iter().enumerate().find_map(inner))
+        |(at, said): (usize, &Field)| Some((at, Some(path.strip_prefix(&*said.name)?.strip_prefix('.')?)));
+    whole.or_else(|| row.fields.iter().enumerate().find_map(inner))
 }
 
 /// The first step of a path inside a value, and the rest of the path. An item of a list is named by its index.
@@ -128,57 +128,57 @@ fn is_emptied(value: &Datum) -> bool {
 }
 
 /// Takes the value at a path out of a record, with its position.
-pub(super) fn take(row: &mut Told, path: &str) -> Option<(Datum, usize)> {
+pub(super) fn take(row: &mut Record, path: &str) -> Option<(Datum, usize)> {
     let (at, rest) = locate(row, path)?;
-    let said = &mut row.said[at];
+    let said = &mut row.fields[at];
     let Some(rest) = rest else {
-        let said = row.said.remove(at);
+        let said = row.fields.remove(at);
         return Some((said.value, said.at));
     };
     let taken = take_inside(&mut said.value, rest).map(|value| (value, said.at));
     if is_emptied(&said.value) {
-        row.said.remove(at);
+        row.fields.remove(at);
     }
     taken
 }
 
 /// An object that the mapping takes apart is not itself the field that its name suggests.
-fn open(row: &mut Told, path: &str) {
+fn open(row: &mut Record, path: &str) {
     if let Some((at, Some(_))) = locate(row, path)
-        && matches!(row.said[at].value, Datum::Map(_) | Datum::List(_))
+        && matches!(row.fields[at].value, Datum::Map(_) | Datum::List(_))
     {
-        (row.said[at].member, row.said[at].is_placed) = (None, true);
+        (row.fields[at].member, row.fields[at].is_placed) = (None, true);
     }
 }
 
 /// Makes the field at a path the standard one. Returns false if the record does not have it.
-fn assign(row: &mut Told, place: &Place, path: &str) -> bool {
+fn assign(row: &mut Record, place: &Place, path: &str) -> bool {
     open(row, path);
     let at = match locate(row, path) {
         None => return false,
         Some((at, None)) => at,
         Some(_) => {
             let Some((value, at)) = take(row, path) else { return false };
-            row.said.push(Said {
+            row.fields.push(Field {
                 name: Name::Other(path.into()),
                 member: None,
-                ..Said::new(Member::Value, value, at)
+                ..Field::new(Member::Value, value, at)
             });
-            row.said.len() - 1
+            row.fields.len() - 1
         }
     };
     match place.member {
         Some(member) => row.release(member),
         // Its name may have its unit.
         None if *place.role == *DURATION => {}
-        None => row.said[at].name = Name::Other((*place.role).into()),
+        None => row.fields[at].name = Name::Other((*place.role).into()),
     }
-    (row.said[at].member, row.said[at].is_placed) = (place.member, true);
+    (row.fields[at].member, row.fields[at].is_placed) = (place.member, true);
     true
 }
 
 /// Makes a key of several fields. A record has a lock only if it has the last of them.
-fn compose(row: &mut Told, member: Member, paths: &[Box<str>]) {
+fn compose(row: &mut Record, member: Member, paths: &[Box<str>]) {
     // The standard name stands for the field that has this meaning so far, whatever it is called.
     let is_sync = || row.verb().is_some_and(|verb| verb.function().is_sync());
     let own = row
@@ -199,12 +199,12 @@ fn compose(row: &mut Told, member: Member, paths: &[Box<str>]) {
         paths.iter().filter_map(|path| take(row, path)).unzip();
     let Some(key) = (if parts.len() > 1 { Some(Datum::List(parts)) } else { parts.pop() }) else { return };
     row.release(member);
-    row.said.push(Said { is_placed: true, ..Said::new(member, key, places[0]) });
+    row.fields.push(Field { is_placed: true, ..Field::new(member, key, places[0]) });
 }
 
-fn ignore<'p>(row: &mut Told, paths: impl Iterator<Item = &'p Box<str>>) {
+fn ignore<'p>(row: &mut Record, paths: impl Iterator<Item = &'p Box<str>>) {
     for path in paths {
-        let is_used = |(at, _): (usize, _)| row.said[at].is_placed && row.said[at].member.is_some();
+        let is_used = |(at, _): (usize, _)| row.fields[at].is_placed && row.fields[at].member.is_some();
         if !locate(row, path).is_some_and(is_used) {
             take(row, path);
         }
@@ -223,11 +223,11 @@ enum Tested<'p> {
 }
 
 /// A rule names a field as it was recorded, or by its standard name.
-fn tested<'p>(row: &Told, path: &'p str, mapping: &Mapping) -> Tested<'p> {
+fn tested<'p>(row: &Record, path: &'p str, mapping: &Mapping) -> Tested<'p> {
     let by_role = || {
         let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
         let member = Member::from_name(first);
-        let at = row.said.iter().position(|said| said.member.is_some() && said.member == member);
+        let at = row.fields.iter().position(|said| said.member.is_some() && said.member == member);
         let renamed = mapping
             .fields
             .iter()
@@ -235,19 +235,19 @@ fn tested<'p>(row: &Told, path: &'p str, mapping: &Mapping) -> Tested<'p> {
         at.map(|at| (at, rest)).or_else(|| Some((locate(row, &renamed?.role)?.0, None)))
     };
     // Where a rule has read `"rejected":false` as a yes, the next one must not find `"rejected":true`.
-    let by_name = || locate(row, path).filter(|&(at, _)| row.said[at].recorded.is_none());
+    let by_name = || locate(row, path).filter(|&(at, _)| row.fields[at].recorded.is_none());
     match (path, || by_name().or_else(by_role)) {
         ("f", _) => Tested::Function,
         ("outcome", _) => Tested::Outcome,
         (_, find) => match find() {
-            Some((at, None)) if row.said[at].member == Some(Member::F) => Tested::Function,
+            Some((at, None)) if row.fields[at].member == Some(Member::F) => Tested::Function,
             Some((at, rest)) => Tested::Field(at, rest),
             None => Tested::Missing,
         },
     }
 }
 
-fn holds(row: &Told, tested: Tested<'_>, test: &Test) -> bool {
+fn holds(row: &Record, tested: Tested<'_>, test: &Test) -> bool {
     let accepts = |name: &str| test.accepts(Some(&Datum::text(name)));
     match tested {
         Tested::Function => {
@@ -263,7 +263,7 @@ fn holds(row: &Told, tested: Tested<'_>, test: &Test) -> bool {
                 || row.get(Member::Outcome).is_some_and(|said| test.accepts(Some(said)))
         }
         Tested::Field(at, rest) => {
-            let (value, member) = (inside(&row.said[at].value, rest), row.said[at].member);
+            let (value, member) = (inside(&row.fields[at].value, rest), row.fields[at].member);
             // Jepsen's errors are lists that begin with a keyword.
             let in_list = matches!((value, test), (Some(Datum::List(items)), Test::OneOf(_))
                 if member.is_none() && items.iter().any(|item| test.accepts(Some(item))));
@@ -274,7 +274,7 @@ fn holds(row: &Told, tested: Tested<'_>, test: &Test) -> bool {
 }
 
 /// Does what a rule says.
-fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
+fn follow(row: &mut Record, Rule { when, then }: &Rule, mapping: &Mapping) {
     let mut used = None;
     let is_placed =
         |path: &str| then.fields.iter().flat_map(|place| &place.paths).any(|placed| **placed == *path);
@@ -313,10 +313,10 @@ fn follow(row: &mut Told, Rule { when, then }: &Rule, mapping: &Mapping) {
     }
     if let Some(ok) = then.ok.filter(|_| !matches!(row.get(Member::Ok), Some(Datum::Bool(_)))) {
         row.leave_out(Member::Ok);
-        let said = Said::new(Member::Ok, Datum::Bool(ok), 0);
+        let said = Field::new(Member::Ok, Datum::Bool(ok), 0);
         let (name, recorded) = used.unwrap_or((Name::Ours(Member::Ok), None));
         let recorded = recorded.filter(|recorded| *recorded != said.value).map(Box::new);
-        row.said.push(Said { name, recorded, ..said });
+        row.fields.push(Field { name, recorded, ..said });
     }
     if let Some(path) = &then.take {
         unwrap(row, path);
@@ -349,20 +349,20 @@ pub(super) fn by_key(rows: &Datum, [key, value]: &[Box<str>; 2]) -> Option<Datum
 }
 
 /// Replaces the result by the value at a path inside it. What stood beside that value is left over, unless it only confirms it.
-fn unwrap(row: &mut Told, path: &str) {
+fn unwrap(row: &mut Record, path: &str) {
     let member = if row.get(Member::Result).is_some() { Member::Result } else { Member::Value };
-    let Some(result) = row.said.iter_mut().find(|said| said.member == Some(member)) else { return };
+    let Some(result) = row.fields.iter_mut().find(|said| said.member == Some(member)) else { return };
     let Some(inner) = take_inside(&mut result.value, path) else { return };
     let Datum::Map(others) = std::mem::replace(&mut result.value, inner) else { return };
 
     let outer = result.clone();
     for (name, value) in others.into_iter().filter(|(name, value)| !says_done(name, value)) {
         let name = Name::Other(format!("{}.{name}", &*outer.name).into());
-        row.said.push(Said { name, member: None, value, is_placed: true, recorded: None, ..outer });
+        row.fields.push(Field { name, member: None, value, is_placed: true, recorded: None, ..outer });
     }
 }
 
-fn mean(row: &mut Told, meaning: Meaning) {
+fn mean(row: &mut Record, meaning: Meaning) {
     let reads = row.verb().map(|verb| verb.function().returns_value());
     let is_in_value = reads.unwrap_or(row.get(Member::Result).is_none());
     match meaning {
@@ -377,10 +377,10 @@ fn mean(row: &mut Told, meaning: Meaning) {
 
 /// Takes a field that a rule has explained out of its record, unless the operation needs it. Returns its name, and its
 /// value if it was taken as a whole.
-fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<(Name, Option<Datum>)> {
+fn use_up(row: &mut Record, tested: Tested<'_>, then: &Effect) -> Option<(Name, Option<Datum>)> {
     let (at, rest) = match tested {
         Tested::Field(at, rest) => (at, rest),
-        Tested::Outcome => (row.said.iter().position(|said| said.member == Some(Member::Outcome))?, None),
+        Tested::Outcome => (row.fields.iter().position(|said| said.member == Some(Member::Outcome))?, None),
         Tested::Function | Tested::Missing => return None,
     };
     let function = row.verb().map(Verb::function);
@@ -392,13 +392,13 @@ fn use_up(row: &mut Told, tested: Tested<'_>, then: &Effect) -> Option<(Name, Op
         || matches!(then.result, Some(Meaning::Value | Meaning::Previous));
     let explains = then.outcome.is_some() || then.ok.is_some() || then.result.is_some() && !keeps_result;
 
-    let said = &row.said[at];
+    let said = &row.fields[at];
     let is_used_up = match said.member {
         None if then.result == Some(Meaning::Previous)
             && rest.is_none()
             && row.get(Member::Result).is_none() =>
         {
-            row.said[at].member = Some(Member::Result);
+            row.fields[at].member = Some(Member::Result);
             return None;
         }
         None => true,

@@ -1,7 +1,7 @@
 //! What the reads of a bank return: an integer for each account. Rows, pairs and wrapped objects need a rule with `take`.
 
 use super::apply::{by_key, inside, key_name};
-use super::{Told, keys};
+use super::{Record, keys};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::{Member, Verb};
@@ -11,7 +11,7 @@ use tribunal_history::history::{Datum, Function, Outcome};
 /// The accounts that transfers name.
 pub(super) type Accounts = BTreeSet<Box<str>>;
 
-pub(super) fn accounts(rows: &[Told]) -> Accounts {
+pub(super) fn accounts(rows: &[Record]) -> Accounts {
     let transfers =
         rows.iter().filter(|row| row.function() == Some("transfer")).filter_map(|row| row.get(Member::Value));
     transfers
@@ -22,21 +22,21 @@ pub(super) fn accounts(rows: &[Told]) -> Accounts {
 }
 
 /// The reads of all accounts whose results are not balances yet.
-fn odd_reads(rows: &[Told]) -> impl Iterator<Item = (&Told, &Datum)> {
+fn odd_reads(rows: &[Record]) -> impl Iterator<Item = (&Record, &Datum)> {
     reads(rows)
         .filter(|(_, result)| matches!(result, Datum::List(_) | Datum::Map(_)) && !are_balances(result))
 }
 
 /// The first read, if none returns anything like an account.
-fn read_of_no_account<'r>(rows: &'r [Told], accounts: &Accounts) -> Option<(&'r Told, &'r Datum)> {
+fn read_of_no_account<'r>(rows: &'r [Record], accounts: &Accounts) -> Option<(&'r Record, &'r Datum)> {
     let is_other = |name: &str| !accounts.contains(name) && !name.bytes().any(|byte| byte.is_ascii_digit());
     let has_none = |result: &Datum| matches!(result, Datum::Map(fields) if !fields.is_empty() && fields.iter().all(|field| is_other(&field.0)));
     reads(rows).next().filter(|_| reads(rows).all(|read| has_none(read.1)))
 }
 
 /// The successful reads with their results.
-fn reads(rows: &[Told]) -> impl Iterator<Item = (&Told, &Datum)> {
-    let is_read = |row: &&Told| {
+fn reads(rows: &[Record]) -> impl Iterator<Item = (&Record, &Datum)> {
+    let is_read = |row: &&Record| {
         row.verb() == Some(Verb::Is(Function::Read))
             && row.outcome() == Some(Outcome::Ok)
             && !keys::has_steps(row)
@@ -57,9 +57,9 @@ pub(super) fn are_balances(value: &Datum) -> bool {
 }
 
 /// The rules for the results that hold their balances in only one way.
-pub(super) fn infer(rows: &[Told], accounts: &Accounts) -> Vec<Rule> {
+pub(super) fn infer(rows: &[Record], accounts: &Accounts) -> Vec<Rule> {
     let only = |(row, result)| {
-        <[Effect; 1]>::try_from(ways(result, accounts)).ok().map(|[then]| (Told::function(row), then))
+        <[Effect; 1]>::try_from(ways(result, accounts)).ok().map(|[then]| (Record::function(row), then))
     };
     let found: BTreeSet<_> = odd_reads(rows).filter_map(only).collect();
     found.into_iter().map(|(function, then)| rule(function, then)).collect()
@@ -69,7 +69,7 @@ pub(super) fn infer(rows: &[Told], accounts: &Accounts) -> Vec<Rule> {
 ///
 /// # Errors
 /// If one does not. The error has a rule for each way to find them in it.
-pub(super) fn confirm(rows: &[Told], accounts: &Accounts, file: &str) -> Result<(), FormatError> {
+pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Result<(), FormatError> {
     let Some((row, result)) = odd_reads(rows).next().or_else(|| read_of_no_account(rows, accounts)) else {
         return Ok(());
     };

@@ -1,12 +1,12 @@
 //! Information about a call that only its answer has. Some harnesses record everything when the answer comes.
 
 use super::answers::tells_of;
-use super::{Op, Told};
+use super::{Op, Record};
 use crate::names::{Member, Verb};
 use tribunal_history::history::{Datum, Function};
 
 /// Gives responses the function of their invocation: where they name none, and where a rule has renamed only the invocation.
-pub(super) fn share_functions(rows: &mut [Told], ops: &[Op]) {
+pub(super) fn share_functions(rows: &mut [Record], ops: &[Op]) {
     for &Op { call, answer } in ops {
         let Some(answer) = answer.filter(|&answer| rows[answer].function() != rows[call].function()) else {
             continue;
@@ -19,7 +19,7 @@ pub(super) fn share_functions(rows: &mut [Told], ops: &[Op]) {
 }
 
 /// Completes calls with the information in their answers.
-pub(super) fn complete(rows: &mut [Told], ops: &[Op]) {
+pub(super) fn complete(rows: &mut [Record], ops: &[Op]) {
     for &Op { call, answer } in ops {
         let Some(answer) = answer.filter(|&answer| answer != call) else { continue };
         let verb = rows[call].verb();

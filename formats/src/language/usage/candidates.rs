@@ -1,7 +1,7 @@
 //! Which of the unused fields of a record are proposed for a standard field that it lacks, and in which order.
 
 use super::zeros::reads;
-use super::{Said, Told};
+use super::{Field, Record};
 use crate::names::Member;
 use rustc_hash::FxHashSet;
 use std::cmp::Reverse;
@@ -15,15 +15,15 @@ const SAMPLE: usize = 1 << 12;
 /// The fields of `row`, the likeliest first. `later` are the records after it.
 pub(super) fn ranked<'r>(
     role: &str,
-    fields: impl Iterator<Item = &'r Said>,
-    row: &Told,
-    later: &[Told],
-) -> Vec<&'r Said> {
+    fields: impl Iterator<Item = &'r Field>,
+    row: &Record,
+    later: &[Record],
+) -> Vec<&'r Field> {
     let rows = || [row].into_iter().chain(later).take(SAMPLE);
     let is_value = role == Member::Value.name();
 
     // Whether it varies, and how many of its values were both written and read.
-    let fit = |said: &Said| {
+    let fit = |said: &Field| {
         let cells = |of_reads: bool| -> FxHashSet<_> {
             let rows = rows().filter(|row| reads(row) == of_reads);
             rows.filter_map(|row| Some((row.get(Member::Key).filter(|_| is_value), row.named(&said.name)?)))

@@ -1,13 +1,13 @@
 //! Finds the clients if some or all lines do not name one.
 
 use super::Nameless;
-use super::Told;
+use super::Record;
 use crate::names::{Member, Verb};
 use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Finds the clients of porcupine's operations, which often name none.
-pub(super) fn of_operations(rows: &mut [Told], notes: &mut Vec<String>) {
+pub(super) fn of_operations(rows: &mut [Record], notes: &mut Vec<String>) {
     let operations =
         || rows.iter().filter(|row| row.get(Member::F).is_some() && row.get(Member::Type).is_none());
     let mut by_client: BTreeMap<Option<&Datum>, Vec<(&Datum, &Datum)>> = BTreeMap::new();
@@ -30,7 +30,7 @@ pub(super) fn of_operations(rows: &mut [Told], notes: &mut Vec<String>) {
 }
 
 /// Gives each of Jepsen's invocations a process of its own, if no event names one.
-pub(super) fn of_events(rows: &mut [Told]) {
+pub(super) fn of_events(rows: &mut [Record]) {
     let mut nameless = Nameless::default();
     for row in rows.iter_mut() {
         let (Some(event), Some(verb)) = (row.event(), row.verb()) else { continue };
@@ -43,7 +43,7 @@ pub(super) fn of_events(rows: &mut [Told]) {
 }
 
 /// Leaves of the events of the nemesis, and of those without a client, only their place in time. They decide nothing.
-pub(super) fn set_aside(rows: &mut [Told]) {
+pub(super) fn set_aside(rows: &mut [Record]) {
     for row in rows {
         let is_mark = row.get(Member::Process).is_none()
             && row.event() == Some(Some(Outcome::Info))
@@ -56,17 +56,18 @@ pub(super) fn set_aside(rows: &mut [Told]) {
 }
 
 /// In Jepsen's histories, a process with a name is a client only where it calls a function of a data type.
-pub(super) fn set_aside_others(rows: &mut [Told]) {
-    let is_named = |row: &Told| matches!(row.get(Member::Process), Some(Datum::Text(_)));
-    let is_other =
-        |row: &Told| row.get(Member::Type).is_some() && row.verb().is_none() && !super::keys::has_steps(row);
+pub(super) fn set_aside_others(rows: &mut [Record]) {
+    let is_named = |row: &Record| matches!(row.get(Member::Process), Some(Datum::Text(_)));
+    let is_other = |row: &Record| {
+        row.get(Member::Type).is_some() && row.verb().is_none() && !super::keys::has_steps(row)
+    };
     rows.iter_mut().filter(|row| is_named(row) && is_other(row)).for_each(annotate);
 }
 
 const NEMESIS: &str = "nemesis";
 
-pub(super) fn annotate(row: &mut Told) {
-    row.said.retain(|said| matches!(said.member, Some(Member::Time | Member::Index)));
+pub(super) fn annotate(row: &mut Record) {
+    row.fields.retain(|said| matches!(said.member, Some(Member::Time | Member::Index)));
     row.set(Member::Process, Datum::text(NEMESIS));
     row.set(Member::Type, Datum::text(Outcome::Info.name()));
     row.called = None;

@@ -1,7 +1,7 @@
 //! Notes how a record spells its [`Failure`], before the standard steps replace these words.
 
 use super::zeros::is_zero;
-use super::{Said, Told};
+use super::{Field, Record};
 use crate::format::Format;
 use crate::ledger::Failure;
 use crate::names::{Member, Verb};
@@ -9,14 +9,14 @@ use crate::recording::Source;
 use crate::words::answers::yes_or_no;
 use tribunal_history::history::{Datum, Function, Outcome};
 
-pub(super) fn mark(row: &mut Told, source: &Source<'_>) {
+pub(super) fn mark(row: &mut Record, source: &Source<'_>) {
     if let Some(failure) = failure(row, source) {
         row.fate.get_or_insert_default().failure = Some(failure);
     }
 }
 
-fn failure(row: &Told, source: &Source<'_>) -> Option<Failure> {
-    let flag = row.said.iter().find(|said| says_no(row, said))?;
+fn failure(row: &Record, source: &Source<'_>) -> Option<Failure> {
+    let flag = row.fields.iter().find(|field| says_no(row, field))?;
     let is_response = row.event().is_none_or(|outcome| outcome == Some(Outcome::Ok));
     if row.is_decided
         || row.meaning.is_some()
@@ -26,21 +26,24 @@ fn failure(row: &Told, source: &Source<'_>) -> Option<Failure> {
         return None;
     }
 
-    let unused =
-        row.said.iter().filter(|said| said.member.is_none()).map(|said| (&*said.name, said.value.clone()));
+    let unused = row
+        .fields
+        .iter()
+        .filter(|field| field.member.is_none())
+        .map(|field| (&*field.name, field.value.clone()));
     let no = flag.recorded.as_deref().unwrap_or(&flag.value).clone();
     Failure::new(row.recorded()?, (&flag.name, no), unused, !may_be_failed_read(row, flag, source))
 }
 
-fn says_no(row: &Told, said: &Said) -> bool {
-    match (said.member, &said.value) {
+fn says_no(row: &Record, field: &Field) -> bool {
+    match (field.member, &field.value) {
         (Some(Member::Outcome), Datum::Text(word)) => {
-            Failure::is_vague(word, *said.name == *Member::Outcome.name())
+            Failure::is_vague(word, *field.name == *Member::Outcome.name())
         }
         // A no that a rule has made of an error is what the user says that it means.
         (Some(Member::Ok), no) => {
             yes_or_no(no) == Some(false)
-                && said.recorded.as_deref().is_none_or(|own| yes_or_no(own).is_some())
+                && field.recorded.as_deref().is_none_or(|own| yes_or_no(own).is_some())
                 && !has_definite_outcome(row)
         }
         (Some(Member::Result), Datum::Bool(false)) => !super::zeros::reads(row) && !has_definite_outcome(row),
@@ -48,12 +51,12 @@ fn says_no(row: &Told, said: &Said) -> bool {
     }
 }
 
-fn has_definite_outcome(row: &Told) -> bool {
+fn has_definite_outcome(row: &Record) -> bool {
     row.outcome() != Some(Outcome::Ok)
 }
 
 /// Whether a no without an error may be that of a read which got no answer.
-fn may_be_failed_read(row: &Told, flag: &Said, source: &Source<'_>) -> bool {
+fn may_be_failed_read(row: &Record, flag: &Field, source: &Source<'_>) -> bool {
     let found = row.some(Member::Result).or(row.some(Member::Value));
     let is_empty = |found: &Datum| is_zero(found) || *found == Datum::List(Vec::new());
 

@@ -6,8 +6,8 @@
 //! | `null` | JSON, for each column that a record lacks | no field |
 //! | `['a', True, None]` | CSV, for a list or an object | that list or object |
 
-use super::Told;
-use super::said::{Name, Said};
+use super::Record;
+use super::field::{Field, Name};
 use crate::format::Format;
 use crate::json::{self, Token, python};
 use crate::names::Member;
@@ -29,13 +29,13 @@ fn has_frames(format: Format) -> bool {
 }
 
 /// Restores the values of all records.
-pub(super) fn restore(rows: &mut [Told], format: Format, notes: &mut Vec<String>) {
+pub(super) fn restore(rows: &mut [Record], format: Format, notes: &mut Vec<String>) {
     if !has_frames(format) {
         return;
     }
     if format == Format::Table {
-        for said in rows.iter_mut().flat_map(|row| &mut row.said) {
-            python_literal(&said.value).into_iter().for_each(|value| said.value = value);
+        for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
+            python_literal(&field.value).into_iter().for_each(|value| field.value = value);
         }
     }
     if let Some((name, int)) = integers(rows, format).filter(|_| format != Format::Table) {
@@ -46,27 +46,27 @@ pub(super) fn restore(rows: &mut [Told], format: Format, notes: &mut Vec<String>
 }
 
 /// Returns the first field that was changed, with its value.
-fn integers(rows: &mut [Told], format: Format) -> Option<(Name, i64)> {
+fn integers(rows: &mut [Record], format: Format) -> Option<(Name, i64)> {
     // In JSON, `1` and `1.0` differ. But a frame has one type for a column, so a field with both did not come from one.
-    let all = rows.iter().flat_map(|row| &row.said);
-    let is_integer = |said: &&Said| format != Format::Table && matches!(said.value, Datum::Int(_));
-    let exact: FxHashSet<Name> = all.filter(is_integer).map(|said| said.name.clone()).collect();
+    let all = rows.iter().flat_map(|row| &row.fields);
+    let is_integer = |field: &&Field| format != Format::Table && matches!(field.value, Datum::Int(_));
+    let exact: FxHashSet<Name> = all.filter(is_integer).map(|field| field.name.clone()).collect();
 
     let mut first = None;
-    for said in rows.iter_mut().flat_map(|row| &mut row.said) {
-        let Datum::Float(float) = said.value else { continue };
-        let is_time = match said.member {
+    for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
+        let Datum::Float(float) = field.value else { continue };
+        let is_time = match field.member {
             Some(member) => matches!(member, Member::Start | Member::End | Member::Time | Member::Until),
-            None => super::members::is_time(&said.name),
+            None => super::members::is_time(&field.name),
         };
         // Above 2^53, a float has lost digits.
-        if float.fract() == 0.0 && float.abs() < 9e15 && !is_time && !exact.contains(&said.name) {
-            said.value = Datum::Int(float as i64);
+        if float.fract() == 0.0 && float.abs() < 9e15 && !is_time && !exact.contains(&field.name) {
+            field.value = Datum::Int(float as i64);
             if matches!(
-                said.member,
+                field.member,
                 Some(Member::Key | Member::Value | Member::Result | Member::Old | Member::New)
             ) {
-                first.get_or_insert_with(|| (said.name.clone(), float as i64));
+                first.get_or_insert_with(|| (field.name.clone(), float as i64));
             }
         }
     }
@@ -74,10 +74,10 @@ fn integers(rows: &mut [Told], format: Format) -> Option<(Name, i64)> {
 }
 
 /// Takes out the nulls that cannot be meant: the end of a lease, and the result of a read if reads have theirs in `value`.
-fn missing_cells(rows: &mut [Told]) {
-    let is_read = |row: &Told| row.verb().is_some_and(|verb| verb.function().returns_value());
+fn missing_cells(rows: &mut [Record]) {
+    let is_read = |row: &Record| row.verb().is_some_and(|verb| verb.function().returns_value());
     let has_null =
-        |row: &Told| row.get(Member::Result) == Some(&Datum::Null) && row.some(Member::Value).is_some();
+        |row: &Record| row.get(Member::Result) == Some(&Datum::Null) && row.some(Member::Value).is_some();
     let is_unused = rows.iter().any(|row| has_null(row) && is_read(row))
         && !rows.iter().any(|row| row.some(Member::Result).is_some() && is_read(row));
 

@@ -1,6 +1,6 @@
 //! Finds the container that functions belong to: `put` and `take` belong to a queue, `put` and `get` to a store.
 
-use super::{Op, Said, Told};
+use super::{Field, Op, Record};
 pub(super) use crate::words::plain;
 
 use crate::mapping::Mapping;
@@ -94,7 +94,7 @@ pub(super) fn gives_back(name: &str) -> bool {
 
 /// The standard names of the functions that the mapping has not renamed. `in_company` lets the other functions decide, too.
 pub(super) fn infer(
-    rows: &[Told],
+    rows: &[Record],
     ops: &[Op],
     spec: Option<&str>,
     in_company: bool,
@@ -112,7 +112,7 @@ pub(super) fn infer(
     let mut mapping = Mapping::default();
     let mut taken = BTreeSet::new();
     let open: BTreeSet<&str> =
-        rows.iter().filter(|row| row.called.is_none()).filter_map(Told::function).collect();
+        rows.iter().filter(|row| row.called.is_none()).filter_map(Record::function).collect();
     for name in open {
         let by_company = meant.get(&plain(name)).copied();
         taken.extend(by_company.map(|meant| format!("{} = {meant}", plain(name))));
@@ -132,7 +132,7 @@ pub(super) fn infer(
 }
 
 /// Whether amounts are added, and a read returns a number. The builder finds that out too, but only after the results are read.
-fn is_counter(rows: &[Told], ops: &[Op], names: &BTreeSet<&str>) -> bool {
+fn is_counter(rows: &[Record], ops: &[Op], names: &BTreeSet<&str>) -> bool {
     let functions = || names.iter().map(|name| Verb::called(name).map(Verb::function));
     let reads_number = |op: &Op| {
         let result = op.answer.and_then(|at| rows[at].some(Member::Result).or(rows[at].some(Member::Value)));
@@ -146,13 +146,13 @@ fn is_counter(rows: &[Told], ops: &[Op], names: &BTreeSet<&str>) -> bool {
 }
 
 /// Whether a response says yes or no. To the removal of a given element, any result but that element does.
-fn says_yes_or_no(call: &Told, answer: &Told) -> bool {
+fn says_yes_or_no(call: &Record, answer: &Record) -> bool {
     let element = call.some(Member::Value).filter(|_| call.verb() == Some(Verb::Is(Function::Remove)));
-    let says = |said: &Said| match said.member {
+    let says = |said: &Field| match said.member {
         Some(Member::Result) => Some(&said.value) != element,
         member => member.is_none() && matches!(said.value, Datum::Bool(_)),
     };
-    answer.get(Member::Ok).is_some() || element.is_some() && answer.said.iter().any(says)
+    answer.get(Member::Ok).is_some() || element.is_some() && answer.fields.iter().any(says)
 }
 
 /// Whether these functions are left to the data types of [`SpecKind::ALL`].

@@ -1,6 +1,6 @@
 //! Values that are `[key value]` pairs, as `jepsen.independent` writes them, and values that are the steps of a transaction.
 
-use super::{Told, token};
+use super::{Record, token};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::keyed::{Evidence, evidence};
 use crate::mapping::Hint;
@@ -18,7 +18,7 @@ fn is_steps(value: &Datum) -> bool {
 }
 
 /// Whether the value of a record is the steps of a transaction, with a key beside them or without.
-pub(super) fn has_steps(row: &Told) -> bool {
+pub(super) fn has_steps(row: &Record) -> bool {
     row.get(Member::Value).is_some_and(|value| {
         is_steps(value) || matches!(value, Datum::List(two) if two.len() == 2 && is_steps(&two[1]))
     })
@@ -30,13 +30,13 @@ pub(super) fn has_steps(row: &Told) -> bool {
 /// # Errors
 /// If some of Jepsen's invocations have a key, and the first that shows it has none.
 pub(super) fn infer(
-    rows: &[Told],
+    rows: &[Record],
     source: &Source<'_>,
     notes: &mut Vec<String>,
 ) -> Result<bool, FormatError> {
     let mut calls = rows.iter().filter(|row| row.event() == Some(None)).peekable();
     if !source.is_jepsen() {
-        let reads = |row: &&Told| row.verb().is_some_and(|verb| verb.function().returns_value());
+        let reads = |row: &&Record| row.verb().is_some_and(|verb| verb.function().returns_value());
         return Ok(calls.find(reads).is_some_and(|row| shown(row) == Evidence::Keyed));
     }
     let has_calls = calls.peek().is_some();
@@ -62,7 +62,7 @@ pub(super) fn infer(
     }
 }
 
-fn shown(row: &Told) -> Evidence {
+fn shown(row: &Record) -> Evidence {
     let is_named = row.get(Member::Key).or(row.get(Member::Lock)).is_some();
     let Some(value) = row
         .get(Member::Value)
@@ -83,7 +83,7 @@ fn shown(row: &Told) -> Evidence {
 ///
 /// # Errors
 /// If the record needs a pair, and has none.
-pub(super) fn split(row: &mut Told, file: &str) -> Result<(), FormatError> {
+pub(super) fn split(row: &mut Record, file: &str) -> Result<(), FormatError> {
     if row.function().is_none() {
         return Ok(());
     }
@@ -141,7 +141,7 @@ fn within(outer: &Datum, step: &Datum) -> Datum {
 }
 
 /// A response may leave out everything except the result of a read.
-fn without_pair(row: &Told, file: &str) -> Result<(), FormatError> {
+fn without_pair(row: &Record, file: &str) -> Result<(), FormatError> {
     let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
     let value = row.get(Member::Value);
     match row.event() {

@@ -1,6 +1,6 @@
 //! Infers what fields with other names are: fields that identify objects, and the yes or no of a response.
 
-use super::Told;
+use super::Record;
 use super::answers::yes_or_no;
 use super::zeros::reads;
 use crate::mapping::{Effect, Mapping, Meaning, Rule, Test};
@@ -13,13 +13,13 @@ use tribunal_history::spec::{Answer, answers};
 
 /// Without a commit, `start_ts` is no timestamp of a transaction. Nor is a `clock` a vector clock unless it is an object, or
 /// `"returned":true` an end.
-pub(super) fn release_stamps(rows: &mut [Told]) {
+pub(super) fn release_stamps(rows: &mut [Record]) {
     let has_commits = rows.iter().any(|row| row.get(Member::CommitTs).is_some());
-    for said in rows.iter_mut().flat_map(|row| &mut row.said).filter(|said| !said.is_placed) {
-        let is_vector = matches!(said.value, Datum::Map(_));
-        said.member.take_if(|member| {
-            let is_no_time = matches!(said.value, Datum::Bool(_) | Datum::List(_) | Datum::Map(_))
-                && *said.name != *member.name();
+    for field in rows.iter_mut().flat_map(|row| &mut row.fields).filter(|field| !field.is_placed) {
+        let is_vector = matches!(field.value, Datum::Map(_));
+        field.member.take_if(|member| {
+            let is_no_time = matches!(field.value, Datum::Bool(_) | Datum::List(_) | Datum::Map(_))
+                && *field.name != *member.name();
             *member == Member::StartTs && !has_commits
                 || *member == Member::Clock && !is_vector
                 || matches!(member, Member::Start | Member::End) && is_no_time
@@ -28,11 +28,11 @@ pub(super) fn release_stamps(rows: &mut [Told]) {
 }
 
 /// The standard fields that are known under other names.
-pub(super) fn synonyms(rows: &[Told]) -> Mapping {
+pub(super) fn synonyms(rows: &[Record]) -> Mapping {
     let mut seen = FxHashSet::default();
-    let mut names: Vec<(Member, &str)> = (rows.iter().flat_map(|row| &row.said))
-        .filter(|said| !said.is_placed)
-        .filter_map(|said| Some((said.member?, &*said.name)))
+    let mut names: Vec<(Member, &str)> = (rows.iter().flat_map(|row| &row.fields))
+        .filter(|field| !field.is_placed)
+        .filter_map(|field| Some((field.member?, &*field.name)))
         .filter(|&name| seen.insert(name))
         .collect();
     names.sort_by_key(|&(member, name)| (member, name != member.name()));
@@ -51,16 +51,21 @@ pub(super) fn synonyms(rows: &[Told]) -> Mapping {
 }
 
 /// The names of the fields that have no meaning yet, and are no arguments of the user's data type.
-pub(super) fn open_names<'r>(rows: &'r [Told], arguments: &[&str]) -> impl Iterator<Item = &'r str> {
+pub(super) fn open_names<'r>(rows: &'r [Record], arguments: &[&str]) -> impl Iterator<Item = &'r str> {
     let names: FxHashSet<&str> =
-        operations(rows).flat_map(Told::open_fields).map(|said| &*said.name).collect();
+        operations(rows).flat_map(Record::open_fields).map(|field| &*field.name).collect();
     BTreeSet::from_iter(names)
         .into_iter()
         .filter(|name| !arguments.contains(&&*super::functions::plain(name)))
 }
 
 /// The meanings of the fields that `known` leaves open. Those named in `arguments` are arguments of the user's data type.
-pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &mut Vec<String>) -> Mapping {
+pub(super) fn infer(
+    rows: &[Record],
+    known: &Mapping,
+    arguments: &[&str],
+    notes: &mut Vec<String>,
+) -> Mapping {
     let mut mapping = Mapping::default();
     let mut objects = Vec::new();
     for name in open_names(rows, arguments) {
@@ -73,7 +78,7 @@ pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &
     }
 
     let is_placed = |member| {
-        rows.iter().flat_map(|row| &row.said).any(|said| said.is_placed && said.member == Some(member))
+        rows.iter().flat_map(|row| &row.fields).any(|field| field.is_placed && field.member == Some(member))
     };
     if !objects.is_empty() && !is_placed(Member::Key) && !is_placed(Member::Lock) {
         tell_objects_apart(rows, &objects, known, &mut mapping, notes);
@@ -81,33 +86,33 @@ pub(super) fn infer(rows: &[Told], known: &Mapping, arguments: &[&str], notes: &
     mapping
 }
 
-pub(super) fn operations(rows: &[Told]) -> impl Iterator<Item = &Told> + Clone {
+pub(super) fn operations(rows: &[Record]) -> impl Iterator<Item = &Record> + Clone {
     rows.iter().filter(|row| row.is_operation())
 }
 
 /// The value of the field with this original name.
-fn value<'r>(row: &'r Told, name: &str) -> Option<&'r Datum> {
-    row.said.iter().find(|said| *said.name == *name).map(|said| &said.value)
+fn value<'r>(row: &'r Record, name: &str) -> Option<&'r Datum> {
+    row.fields.iter().find(|field| *field.name == *name).map(|field| &field.value)
 }
 
-fn is_write(row: &Told) -> bool {
+fn is_write(row: &Record) -> bool {
     matches!(row.verb(), Some(Verb::Is(Function::Write | Function::Put)))
 }
 
 /// Takes a field for the yes or no of operations. Of a transaction, it may be about any of its steps.
-fn done(rows: &[Told], name: &str, yes: bool, mapping: &mut Mapping) {
+fn done(rows: &[Record], name: &str, yes: bool, mapping: &mut Mapping) {
     if rows.iter().any(super::keys::has_steps) {
         return;
     }
     let values: BTreeSet<&Datum> = rows.iter().filter_map(|row| value(row, name)).collect();
     // Beside the result of a read, a no is the zero of a field that all records have. It then counts only where a function has a yes or no.
-    let is_beside_result = |row: &Told| {
+    let is_beside_result = |row: &Record| {
         row.verb().is_some_and(|verb| verb.function().returns_value())
             && row.some(Member::Result).or(row.some(Member::Value)).is_some()
             && value(row, name).and_then(yes_or_no) == Some(!yes)
     };
     let has_answer =
-        |row: &&Told| row.verb().is_some_and(|verb| answers(verb.function()).contains(&Answer::Done));
+        |row: &&Record| row.verb().is_some_and(|verb| answers(verb.function()).contains(&Answer::Done));
     let functions = rows.iter().any(is_beside_result).then(|| {
         let functions = rows.iter().filter(has_answer).filter_map(|row| row.get(Member::F).cloned());
         functions.collect::<BTreeSet<Datum>>()
@@ -139,11 +144,11 @@ fn done(rows: &[Told], name: &str, yes: bool, mapping: &mut Mapping) {
 }
 
 /// Takes a field for the value that an operation found. As a yes or no, it says whether there was one.
-fn found(rows: &[Told], name: &str, mapping: &mut Mapping) {
+fn found(rows: &[Record], name: &str, mapping: &mut Mapping) {
     let mut bits: BTreeMap<(&str, bool), Effect> = BTreeMap::new();
     let mut has_values = false;
     // Where writes have it too and only reads ever say yes, it is the zero of a field that all records have.
-    let says = |row: &Told, there| value(row, name) == Some(&Datum::Bool(there));
+    let says = |row: &Record, there| value(row, name) == Some(&Datum::Bool(there));
     let is_of_reads = rows.iter().any(|row| is_write(row) && says(row, false))
         && rows.iter().all(|row| reads(row) || !says(row, true));
     for row in rows.iter().filter(|row| row.get(Member::Result).is_none()) {
@@ -169,7 +174,7 @@ fn found(rows: &[Told], name: &str, mapping: &mut Mapping) {
         // A field that is known to hold results keeps its place.
         mapping.add_field(Member::Result.name(), Member::Result.name());
         let results = rows.iter().filter_map(|row| row.field(Member::Result));
-        let names: BTreeSet<&str> = results.map(|said| &*said.name).collect();
+        let names: BTreeSet<&str> = results.map(|field| &*field.name).collect();
         names.into_iter().chain([name]).for_each(|name| mapping.add_field(Member::Result.name(), name));
     }
     for ((function, there), then) in bits {
@@ -181,7 +186,7 @@ fn found(rows: &[Told], name: &str, mapping: &mut Mapping) {
 
 /// Makes the fields that identify an object a part of its key.
 fn tell_objects_apart(
-    rows: &[Told],
+    rows: &[Record],
     names: &[&str],
     known: &Mapping,
     mapping: &mut Mapping,
@@ -213,7 +218,7 @@ fn tell_objects_apart(
 }
 
 /// Clocks may start anywhere. Java's `nanoTime` may be negative. Returns whether the times were moved.
-pub(super) fn from_zero(rows: &mut [Told], notes: &mut Vec<String>) -> bool {
+pub(super) fn from_zero(rows: &mut [Record], notes: &mut Vec<String>) -> bool {
     const TIMES: [Member; 3] = [Member::Start, Member::End, Member::Time];
     let times = rows.iter().flat_map(|row| TIMES.iter().filter_map(|&member| row.get(member)));
     let least = times.filter_map(|time| if let Datum::Int(time) = time { Some(*time) } else { None }).min();

@@ -1,7 +1,7 @@
 //! Standard fields that records lack, because they have them under unknown names. The values show which field is meant.
 
-use super::said::Said;
-use super::{Told, candidates, functions, variants};
+use super::field::Field;
+use super::{Record, candidates, functions, variants};
 use crate::clock::Typed;
 use crate::error::{ErrorKind, FormatError};
 use crate::ledger;
@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
 
 /// Finds the function and the type of event, if no record has them: the only field whose values are such words.
-pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
+pub(super) fn infer(rows: &[Record], notes: &mut Vec<String>) -> Mapping {
     let mut mapping = Mapping::default();
     let lacks = |member| rows.iter().all(|row| row.get(member).is_none());
     let (lacks_function, lacks_type) = (lacks(Member::F), lacks(Member::Type));
@@ -22,9 +22,9 @@ pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
 
     // A field with many values is neither, and its set stops growing.
     let mut words: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for said in rows.iter().flat_map(Told::open_fields) {
-        if let Datum::Text(word) = &said.value {
-            let words = words.entry(&said.name).or_default();
+    for field in rows.iter().flat_map(Record::open_fields) {
+        if let Datum::Text(word) = &field.value {
+            let words = words.entry(&field.name).or_default();
             words.extend((words.len() < 64).then_some(&**word));
         }
     }
@@ -54,7 +54,7 @@ pub(super) fn infer(rows: &[Told], notes: &mut Vec<String>) -> Mapping {
 }
 
 /// Adds to the error about a record the entries for its unused fields that may be what it lacks. `later` are the records after it.
-pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> FormatError {
+pub(crate) fn offer(mut error: FormatError, row: &Record, later: &[Record]) -> FormatError {
     if Hint::is_in(error.help.as_deref()) {
         return error;
     }
@@ -73,30 +73,31 @@ pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> Forma
     }) && row.verb() != Some(Verb::Delete)
         && !matches!(row.event(), Some(Some(_)));
 
-    let unused = || row.open_fields().filter(|said| !ledger::is_ignored(&said.name));
+    let unused = || row.open_fields().filter(|field| !ledger::is_ignored(&field.name));
     let mut offers = Vec::new();
-    let entry = |role: &str, said: &Said| {
-        Hint::field(format!("{} is the {role}", Datum::text(&said.name)), role, &said.name)
+    let entry = |role: &str, field: &Field| {
+        Hint::field(format!("{} is the {role}", Datum::text(&field.name)), role, &field.name)
     };
     let mut wanted = |role: &str, fits: &dyn Fn(&Datum) -> bool| {
-        let fields = candidates::ranked(role, unused().filter(|said| fits(&said.value)), row, later);
-        offers.extend(fields.into_iter().map(|said| entry(role, said)));
+        let fields = candidates::ranked(role, unused().filter(|field| fits(&field.value)), row, later);
+        offers.extend(fields.into_iter().map(|field| entry(role, field)));
     };
 
     // The errors of data types name the argument that is missing.
     let argument = error.found.rsplit_once("no \"").and_then(|(_, name)| name.strip_suffix('"'));
     let is_about_end = error.to_string().contains("no \"end\"");
-    let nested = unused().find_map(|said| nested_fields(said, row));
+    let nested = unused().find_map(|field| nested_fields(field, row));
     match () {
         () if nested.is_some() => offers.extend(nested),
         () if lacks(Member::F) => wanted("f", &|value| is_name(value) || variants::variant(value).is_some()),
         () if lacks(Member::Process) => {
-            let groups =
-                row.open_fields().filter(|said| is_name(&said.value) && groups_operations(said, row, later));
+            let groups = row
+                .open_fields()
+                .filter(|field| is_name(&field.value) && groups_operations(field, row, later));
             let groups = candidates::ranked("process", groups, row, later);
-            offers.extend(groups.iter().map(|said| entry("process", said)));
+            offers.extend(groups.iter().map(|field| entry("process", field)));
             offers.extend(
-                groups.iter().filter(|said| !ledger::is_ignored(&said.name)).map(|said| entry(TXN, said)),
+                groups.iter().filter(|field| !ledger::is_ignored(&field.name)).map(|field| entry(TXN, field)),
             );
         }
         () if lacks(Member::Start) && !lacks(Member::End) => wanted("start", &is_time),
@@ -112,13 +113,13 @@ pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> Forma
         () => {}
     }
     if matches!(function, Some(Function::Write | Function::Put)) && lacks(Member::Value) {
-        let delete = |said: &Said| {
+        let delete = |field: &Field| {
             let then = Effect { f: Some(Verb::Delete.name().into()), ..Effect::default() };
-            let rule = Rule { when: vec![((*said.name).into(), Test::is(said.value.clone()))], then };
+            let rule = Rule { when: vec![((*field.name).into(), Test::is(field.value.clone()))], then };
             Hint::rule("it deletes", rule)
         };
         offers.extend(
-            unused().filter(|said| said.value == Datum::Bool(true)).take(candidates::MOST).map(delete),
+            unused().filter(|field| field.value == Datum::Bool(true)).take(candidates::MOST).map(delete),
         );
     }
 
@@ -133,7 +134,7 @@ pub(crate) fn offer(mut error: FormatError, row: &Told, later: &[Told]) -> Forma
 }
 
 /// The entries for a function that no data type has: by a part of its name, or else as a write or a read.
-fn meanings(row: &Told) -> Option<Vec<Hint>> {
+fn meanings(row: &Record) -> Option<Vec<Hint>> {
     let name = match row.get(Member::F)? {
         Datum::Text(name) if !functions::is_known(name) => name.to_string(),
         Datum::Int(code) => code.to_string(),
@@ -154,13 +155,13 @@ fn meanings(row: &Told) -> Option<Vec<Hint>> {
 }
 
 /// The entry for an object whose members have the names of standard fields that the record lacks, the value among them.
-fn nested_fields(said: &Said, row: &Told) -> Option<Hint> {
-    let Datum::Map(members) = &said.value else { return None };
+fn nested_fields(field: &Field, row: &Record) -> Option<Hint> {
+    let Datum::Map(members) = &field.value else { return None };
     let paths: BTreeMap<&str, String> = members
         .iter()
         .filter_map(|(name, _)| {
             let member = Member::called(name).or(may_be_key(name).then_some(Member::Key))?;
-            row.get(member).is_none().then(|| (member.name(), format!("{}.{name}", &*said.name)))
+            row.get(member).is_none().then(|| (member.name(), format!("{}.{name}", &*field.name)))
         })
         .collect();
 
@@ -168,15 +169,15 @@ fn nested_fields(said: &Said, row: &Told) -> Option<Hint> {
     for (role, path) in &paths {
         mapping.add_field(role, path);
     }
-    let case = format!("{} holds the arguments", Datum::text(&said.name));
+    let case = format!("{} holds the arguments", Datum::text(&field.name));
     paths.contains_key(Member::Value.name()).then(|| Hint::new(case, mapping))
 }
 
 /// Whether some operations with different values share a value of this field. One that is new in each record, or that follows from
 /// the value, would leave no order within a process that could be violated.
-fn groups_operations(field: &Said, row: &Told, later: &[Told]) -> bool {
+fn groups_operations(field: &Field, row: &Record, later: &[Record]) -> bool {
     let mut first = BTreeMap::new();
-    let is_call = |row: &&Told| !matches!(row.event(), Some(Some(_)));
+    let is_call = |row: &&Record| !matches!(row.event(), Some(Some(_)));
     let mut calls = [row].into_iter().chain(later).filter(is_call);
 
     !later.iter().any(|row| is_call(&row))

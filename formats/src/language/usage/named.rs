@@ -29,7 +29,7 @@ pub(super) use deletes::have_results as deletes_have_results;
 pub(crate) use types::nearer;
 pub(super) use types::{claim_members, is_client, near, own_types};
 
-use super::{Op, Told, functions};
+use super::{Op, Record, functions};
 use crate::header::Header;
 use crate::mapping::Mapping;
 use crate::names::Member;
@@ -51,7 +51,7 @@ pub(crate) type Wrong = (u64, String, String);
 /// # Errors
 /// If it is of such a type and an operation fits no call, or if it fits two types.
 pub(super) fn settle(
-    rows: &mut [Told],
+    rows: &mut [Record],
     ops: &[Op],
     own: &[Type<'_>],
     spec: Option<&str>,

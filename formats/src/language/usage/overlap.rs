@@ -2,7 +2,7 @@
 //!
 //! A response belongs to the open call with its `id`, or without one to the call with its function, key and argument.
 
-use super::Told;
+use super::Record;
 use super::apply::key_name;
 use super::zeros::reads;
 use crate::error::{ErrorKind, FormatError};
@@ -21,7 +21,7 @@ struct Client {
 
 /// # Errors
 /// If a response fits several calls, or none.
-pub(super) fn assign_lanes(rows: &mut [Told], file: &str) -> Result<(), FormatError> {
+pub(super) fn assign_lanes(rows: &mut [Record], file: &str) -> Result<(), FormatError> {
     let mut clients: FxHashMap<Datum, Client> = FxHashMap::default();
     let calls = rows.iter().filter(|row| row.event() == Some(None));
     let ids: FxHashSet<&Datum> = calls.filter_map(id).collect();
@@ -55,14 +55,14 @@ pub(super) fn assign_lanes(rows: &mut [Told], file: &str) -> Result<(), FormatEr
     Ok(())
 }
 
-fn id(row: &Told) -> Option<&Datum> {
+fn id(row: &Record) -> Option<&Datum> {
     let of_request = || row.open_fields().find(|said| names::plain(&said.name) == "requestid");
     row.field(Member::Id).or_else(of_request).map(|said| &said.value)
 }
 
 /// The place of the only open call that a response fits.
-fn answered(response: &Told, open: &[(usize, usize)], rows: &[Told]) -> Option<usize> {
-    let fits = |call: &Told| {
+fn answered(response: &Record, open: &[(usize, usize)], rows: &[Record]) -> Option<usize> {
+    let fits = |call: &Record| {
         let repeats = |member| response.some(member).is_none_or(|said| call.get(member) == Some(said));
         [Member::F, Member::Key, Member::Lock].into_iter().all(repeats)
             && (reads(call) || repeats(Member::Value))
@@ -71,7 +71,7 @@ fn answered(response: &Told, open: &[(usize, usize)], rows: &[Told]) -> Option<u
     fitting.next().filter(|_| fitting.next().is_none())
 }
 
-fn unclear(response: &Told, file: &str) -> FormatError {
+fn unclear(response: &Record, file: &str) -> FormatError {
     let expected = "an \"id\" on both events, which says which of its client's calls in flight it belongs to";
     FormatError::new(file, response.line, 0, "a response", expected).kind(ErrorKind::Unexplained)
 }

@@ -2,9 +2,9 @@
 //!
 //! The input may be a pipe, and inference changes the records in place. A clone would double the memory of a reading.
 
+use super::field::{Field, Name};
 use super::repeats::Repeats;
-use super::said::{Name, Said};
-use super::{Told, Usage};
+use super::{Record, Usage};
 use crate::names::Member;
 use rustc_hash::FxHashMap;
 use std::fmt::Write;
@@ -53,7 +53,7 @@ impl Usage {
             let layout = packed.layout_of(row, &mut known);
             packed.heads.push(Head { line: row.line, offset: row.offset, layout, length: row.text.len() });
             packed.text.push_str(&row.text);
-            for said in &row.said {
+            for said in &row.fields {
                 packed.push(said);
             }
         }
@@ -81,12 +81,12 @@ impl Packed {
                     Cell::Text(at, length) => (at, Datum::text(take(length))),
                     Cell::Json(at, length) => (at, crate::json::datum(take(length)).unwrap_or(Datum::Null)),
                 };
-                Said { name: name.clone(), member: *member, ..Said::new(Member::Value, value, at as usize) }
+                Field { name: name.clone(), member: *member, ..Field::new(Member::Value, value, at as usize) }
             });
 
             let said = said.collect();
             if lines.contains(&head.line) || self.repeats.count() > 0 {
-                usage.rows.push(Told::new(head.line, head.offset, text, said));
+                usage.rows.push(Record::new(head.line, head.offset, text, said));
             }
         }
 
@@ -98,16 +98,23 @@ impl Packed {
         usage
     }
 
-    fn layout_of(&mut self, row: &Told, known: &mut FxHashMap<Vec<(Name, Option<Member>)>, usize>) -> usize {
+    fn layout_of(
+        &mut self,
+        row: &Record,
+        known: &mut FxHashMap<Vec<(Name, Option<Member>)>, usize>,
+    ) -> usize {
         // Most histories have only a few, which are found without a hash.
         const FEW: usize = 8;
 
         let fits = |layout: &Vec<(Name, Option<Member>)>| {
-            layout.len() == row.said.len()
-                && layout.iter().zip(&row.said).all(|(own, said)| own.1 == said.member && own.0 == said.name)
+            layout.len() == row.fields.len()
+                && layout
+                    .iter()
+                    .zip(&row.fields)
+                    .all(|(own, said)| own.1 == said.member && own.0 == said.name)
         };
         self.layouts.iter().take(FEW).position(fits).unwrap_or_else(|| {
-            let layout = row.said.iter().map(|said| (said.name.clone(), said.member)).collect();
+            let layout = row.fields.iter().map(|said| (said.name.clone(), said.member)).collect();
             *known.entry(layout).or_insert_with_key(|layout| {
                 self.layouts.push(layout.clone());
                 self.layouts.len() - 1
@@ -115,7 +122,7 @@ impl Packed {
         })
     }
 
-    fn push(&mut self, said: &Said) {
+    fn push(&mut self, said: &Field) {
         let (at, before) = (u32::try_from(said.at).unwrap_or(0), self.text.len());
         self.cells.push(match &said.value {
             Datum::Int(int) => Cell::Int(at, *int),

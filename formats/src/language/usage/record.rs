@@ -1,6 +1,6 @@
 //! A record of any format: its fields with their values and positions.
 
-use super::said::Said;
+use super::field::Field;
 use crate::ledger::Failure;
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb, event_type};
@@ -8,12 +8,12 @@ use tribunal_history::history::{Datum, Function, Outcome};
 
 /// A line, and what it says.
 #[derive(Clone, Debug)]
-pub(crate) struct Told {
+pub(crate) struct Record {
     pub(crate) line: u64,
     pub(crate) offset: u64,
     /// The text that contains the members.
     pub(crate) text: Box<str>,
-    pub(super) said: Vec<Said>,
+    pub(super) fields: Vec<Field>,
     /// How many records it stands for. In a [sample](super::sample), a model stands for its repeats too.
     pub(super) weight: u64,
     /// Its function as it was recorded, if that was renamed.
@@ -43,7 +43,7 @@ pub(super) struct Fate {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Standard {
     pub(crate) function: Function,
-    /// As [`Told::event`].
+    /// As [`Record::event`].
     pub(crate) event: Option<Option<Outcome>>,
     pub(crate) outcome: Outcome,
     pub(crate) meaning: Option<Meaning>,
@@ -51,13 +51,13 @@ pub(crate) struct Standard {
     pub(crate) has_value: bool,
 }
 
-impl Told {
-    pub(super) fn new(line: u64, offset: u64, text: &str, said: Vec<Said>) -> Self {
+impl Record {
+    pub(super) fn new(line: u64, offset: u64, text: &str, fields: Vec<Field>) -> Self {
         Self {
             line,
             offset,
             text: text.into(),
-            said,
+            fields,
             weight: 1,
             called: None,
             meaning: None,
@@ -93,23 +93,23 @@ impl Told {
     }
 
     /// The fields that have no meaning yet.
-    pub(super) fn open_fields(&self) -> impl Iterator<Item = &Said> + Clone {
-        self.said.iter().filter(|said| said.member.is_none() && !said.is_placed)
+    pub(super) fn open_fields(&self) -> impl Iterator<Item = &Field> + Clone {
+        self.fields.iter().filter(|field| field.member.is_none() && !field.is_placed)
     }
 
     /// The value of the field with this name.
     pub(super) fn named(&self, name: &str) -> Option<&Datum> {
-        self.said.iter().find(|said| *said.name == *name).map(|said| &said.value)
+        self.fields.iter().find(|field| *field.name == *name).map(|field| &field.value)
     }
 
     /// The field that stands for a member.
-    pub(super) fn field(&self, member: Member) -> Option<&Said> {
-        self.said.iter().find(|said| said.member == Some(member))
+    pub(super) fn field(&self, member: Member) -> Option<&Field> {
+        self.fields.iter().find(|field| field.member == Some(member))
     }
 
     /// The value of a member.
     pub(super) fn get(&self, member: Member) -> Option<&Datum> {
-        self.field(member).map(|said| &said.value)
+        self.field(member).map(|field| &field.value)
     }
 
     /// The value of a member, unless it is null.
@@ -119,28 +119,28 @@ impl Told {
 
     /// Changes the value of a member.
     pub(super) fn set(&mut self, member: Member, value: Datum) {
-        match self.said.iter_mut().find(|said| said.member == Some(member)) {
-            Some(said) => said.value = value,
+        match self.fields.iter_mut().find(|field| field.member == Some(member)) {
+            Some(field) => field.value = value,
             None => {
-                let at = self.said.first().map_or(0, |said| said.at);
-                self.said.push(Said::new(member, value, at));
+                let at = self.fields.first().map_or(0, |field| field.at);
+                self.fields.push(Field::new(member, value, at));
             }
         }
     }
 
     /// Takes a member out, because its meaning has gone into the others.
     pub(super) fn leave_out(&mut self, member: Member) {
-        self.said.retain(|said| said.member != Some(member));
+        self.fields.retain(|field| field.member != Some(member));
     }
 
     /// Lets a field no longer stand for its member. It is then left over.
     pub(super) fn release(&mut self, member: Member) {
-        self.said.iter_mut().for_each(|said| _ = said.member.take_if(|own| *own == member));
+        self.fields.iter_mut().for_each(|field| _ = field.member.take_if(|own| *own == member));
     }
 
     /// Like [`release`](Self::release), with the value that was recorded.
     pub(super) fn release_as_recorded(&mut self, member: Member) {
-        if let Some(recorded) = self.field(member).and_then(|said| said.recorded.clone()) {
+        if let Some(recorded) = self.field(member).and_then(|field| field.recorded.clone()) {
             self.set(member, *recorded);
         }
         self.release(member);
@@ -213,16 +213,16 @@ impl Told {
         use Member::{End, F, Index, Key, Process, Start, Time, Type, Value};
         let function = Function::from_name(self.function()?)?;
         let (reads, event) = (function.returns_value(), self.event());
-        let is_plain = |said: &Said| match said.member {
+        let is_plain = |field: &Field| match field.member {
             None | Some(Process | F | Key | Value) => true,
             Some(Start | End | Member::Outcome) => event.is_none(),
             Some(Type | Time | Index) => event.is_some(),
-            Some(Member::Result) => reads || said.value == Datum::Null,
+            Some(Member::Result) => reads || field.value == Datum::Null,
             Some(_) => false,
         };
         let has_value = self.get(Value).is_some() || reads && self.get(Member::Result).is_some();
         let outcome = self.outcome().unwrap_or(Outcome::Info);
-        self.said.iter().all(is_plain).then_some(Standard {
+        self.fields.iter().all(is_plain).then_some(Standard {
             function,
             event,
             outcome,
@@ -233,6 +233,6 @@ impl Told {
 
     /// Its fields: the member that each stands for, its recorded name, its value and its position.
     pub(crate) fn fields(&self) -> impl Iterator<Item = (Option<Member>, &str, &Datum, usize)> + Clone {
-        self.said.iter().map(|said| (said.member, &*said.name, &said.value, said.at))
+        self.fields.iter().map(|field| (field.member, &*field.name, &field.value, field.at))
     }
 }

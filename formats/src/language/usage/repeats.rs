@@ -15,8 +15,8 @@ mod signature;
 pub(super) use signature::{Classes, Role, is_word};
 
 use super::EXAMPLES;
-use super::said::Name;
-use super::{Said, Told, Usage};
+use super::field::Name;
+use super::{Field, Record, Usage};
 use crate::clock::Typed;
 use crate::json::{Cell, Token};
 use crate::mapping::Mapping;
@@ -69,7 +69,7 @@ pub(super) struct Model {
 pub(super) struct Hole {
     pub(super) slot: Slot,
     /// The field of the model, as it was scanned.
-    pub(super) said: Said,
+    pub(super) said: Field,
 }
 
 impl Entry {
@@ -87,7 +87,7 @@ impl Entry {
 
 impl Usage {
     /// Adds a whole record.
-    pub(super) fn add(&mut self, record: Told) {
+    pub(super) fn add(&mut self, record: Record) {
         let repeats = Arc::make_mut(&mut self.repeats);
         let (line, offset, row) = (record.line, record.offset, self.rows.len() as u32);
 
@@ -97,14 +97,14 @@ impl Usage {
     }
 
     /// Adds the record of these cells as an example of its class.
-    pub(crate) fn add_example(&mut self, record: Told, cells: &[Cell<'_>], mapping: &Mapping) {
+    pub(crate) fn add_example(&mut self, record: Record, cells: &[Cell<'_>], mapping: &Mapping) {
         let row = self.rows.len();
         let is_model =
             row >= SHORT && self.classes.count(&record.text, cells, mapping, row) == Some(EXAMPLES);
         self.add(record);
 
         if is_model {
-            let said = &self.rows[row].said;
+            let said = &self.rows[row].fields;
             let hole = |&slot: &Slot| Hole { slot, said: said[slot.cell].clone() };
             Arc::make_mut(&mut self.repeats).models[row].holes =
                 self.classes.slots.iter().map(hole).collect();
@@ -167,7 +167,12 @@ impl Repeats {
 
     /// The value of a standard field in any record. `rows` are the whole ones.
     #[inline]
-    pub(super) fn get<'r>(&self, rows: &'r [Told], entry: &Entry, member: Member) -> Option<Cow<'r, Datum>> {
+    pub(super) fn get<'r>(
+        &self,
+        rows: &'r [Record],
+        entry: &Entry,
+        member: Member,
+    ) -> Option<Cow<'r, Datum>> {
         let said = rows[entry.row()].field(member)?;
         match self.hole(entry.row(), &said.name).filter(|_| entry.is_repeat()) {
             Some(hole) => self.token(entry, hole).datum().ok().map(Cow::Owned),
@@ -181,7 +186,7 @@ impl Repeats {
     }
 
     /// All records on these lines, as they were scanned. `rows` are the whole ones.
-    pub(super) fn restore(&self, mut rows: Vec<Told>, lines: &impl RangeBounds<u64>) -> Vec<Told> {
+    pub(super) fn restore(&self, mut rows: Vec<Record>, lines: &impl RangeBounds<u64>) -> Vec<Record> {
         if self.count() == 0 {
             rows.retain(|row| lines.contains(&row.line));
             return rows;
@@ -190,18 +195,18 @@ impl Repeats {
         let restored = |entry: &Entry| match &mut rows[entry.row()] {
             model if entry.is_repeat() => self.fill(model, entry),
             model if self.models[entry.row()].repeats > 0 => model.clone(),
-            row => std::mem::replace(row, Told::new(0, 0, "", Vec::new())),
+            row => std::mem::replace(row, Record::new(0, 0, "", Vec::new())),
         };
         self.entries.iter().filter(|entry| lines.contains(&entry.line)).map(restored).collect()
     }
 
-    fn fill(&self, model: &Told, repeat: &Entry) -> Told {
+    fn fill(&self, model: &Record, repeat: &Entry) -> Record {
         let (mut text, mut copied) = (String::with_capacity(2 * model.text.len()), 0);
         let mut holes = self.models[repeat.row()].holes.iter().enumerate().peekable();
 
         // A result is often added later.
-        let mut fields = Vec::with_capacity(model.said.len() + 1);
-        fields.extend_from_slice(&model.said);
+        let mut fields = Vec::with_capacity(model.fields.len() + 1);
+        fields.extend_from_slice(&model.fields);
 
         for (cell, said) in fields.iter_mut().enumerate() {
             said.at = said.at + text.len() - copied;
@@ -220,6 +225,6 @@ impl Repeats {
         }
 
         text.push_str(&model.text[copied..]);
-        Told::new(repeat.line, repeat.offset, &text, fields)
+        Record::new(repeat.line, repeat.offset, &text, fields)
     }
 }

@@ -1,7 +1,7 @@
 //! The entries of a mapping that change which records there are: `each`, `drop`, `spec` in a rule, and one time for each record.
 
-use super::said::{Layouts, Said};
-use super::{Op, Told, apply, pairs};
+use super::field::{Field, Layouts};
+use super::{Op, Record, apply, pairs};
 use crate::error::{ErrorKind, FormatError};
 use crate::names::{Member, Verb};
 use tribunal_history::history::{Datum, Function};
@@ -21,11 +21,11 @@ fn each_entry(path: &str) -> String {
 /// # Errors
 /// If no record has the path, or something else than a list is there.
 pub(super) fn nested(
-    rows: Vec<Told>,
+    rows: Vec<Record>,
     path: &str,
     layouts: &mut Layouts,
     file: &str,
-) -> Result<Vec<Told>, FormatError> {
+) -> Result<Vec<Record>, FormatError> {
     if !rows.is_empty() && !rows.iter().any(|row| apply::has(row, path)) {
         return Err(misfit(file, 0, "no record with that field", &each_entry(path), "a list of operations"));
     }
@@ -49,14 +49,14 @@ pub(super) fn nested(
 
         for item in items {
             let own = if let Datum::Map(fields) = item { fields } else { vec![(path.into(), item)] };
-            let inherited = row.said.iter().filter(|said| own.iter().all(|field| *field.0 != *said.name));
+            let inherited = row.fields.iter().filter(|said| own.iter().all(|field| *field.0 != *said.name));
             let names = own.iter().map(|field| &*field.0).chain(inherited.clone().map(|said| &*said.name));
             let mut said = layouts.members(names);
             let inherited: Vec<Datum> = inherited.map(|said| said.value.clone()).collect();
             for (said, value) in said.iter_mut().zip(own.into_iter().map(|field| field.1).chain(inherited)) {
                 (said.value, said.at) = (value, at.min(row.text.len()));
             }
-            all.push(Told::new(row.line, row.offset, &row.text, said));
+            all.push(Record::new(row.line, row.offset, &row.text, said));
         }
     }
     Ok(all)
@@ -66,7 +66,7 @@ pub(super) fn nested(
 const SHOWN: usize = 200;
 
 /// Takes out the records that rules drop, and returns them. A response goes with its invocation.
-pub(super) fn dropped(rows: &mut Vec<Told>) -> Vec<Told> {
+pub(super) fn dropped(rows: &mut Vec<Record>) -> Vec<Record> {
     if rows.iter().all(|row| row.fate.is_none()) {
         return Vec::new();
     }
@@ -81,7 +81,7 @@ pub(super) fn dropped(rows: &mut Vec<Told>) -> Vec<Told> {
 }
 
 /// Keeps the operations that rules give this data type; with `None`, those that have none.
-pub(super) fn keep_part(rows: &mut Vec<Told>, spec: Option<&str>) {
+pub(super) fn keep_part(rows: &mut Vec<Record>, spec: Option<&str>) {
     rows.retain(|row| !row.is_operation() || row.fate.as_ref().and_then(|fate| fate.spec.as_deref()) == spec);
 }
 
@@ -89,7 +89,11 @@ pub(super) fn keep_part(rows: &mut Vec<Told>, spec: Option<&str>) {
 ///
 /// # Errors
 /// If a batch is an invocation or a response.
-pub(super) fn batches(rows: &mut Vec<Told>, file: &str, notes: &mut Vec<String>) -> Result<(), FormatError> {
+pub(super) fn batches(
+    rows: &mut Vec<Record>,
+    file: &str,
+    notes: &mut Vec<String>,
+) -> Result<(), FormatError> {
     if rows.iter().all(|row| row.fate.as_ref().is_none_or(|fate| fate.each.is_none())) {
         return Ok(());
     }
@@ -106,7 +110,7 @@ pub(super) fn batches(rows: &mut Vec<Told>, file: &str, notes: &mut Vec<String>)
         }
 
         let function = row.verb().map(Verb::function);
-        let Datum::List(mut items) = std::mem::replace(&mut row.said[at].value, Datum::Null) else {
+        let Datum::List(mut items) = std::mem::replace(&mut row.fields[at].value, Datum::Null) else {
             continue;
         };
         if items.is_empty() && function.is_some_and(Function::returns_value) {
@@ -119,10 +123,10 @@ pub(super) fn batches(rows: &mut Vec<Told>, file: &str, notes: &mut Vec<String>)
         is_unordered |= needs_processes;
 
         row.text = row.text.chars().take(SHOWN).collect::<String>().into();
-        row.said.iter_mut().for_each(|said| said.at = said.at.min(row.text.len()));
+        row.fields.iter_mut().for_each(|said| said.at = said.at.min(row.text.len()));
         for (place, item) in items.into_iter().enumerate() {
             let mut one = row.clone();
-            one.said[at].value = item;
+            one.fields[at].value = item;
             if place > 0 {
                 one.leave_out(Member::Id);
                 if needs_processes {
@@ -140,19 +144,19 @@ pub(super) fn batches(rows: &mut Vec<Told>, file: &str, notes: &mut Vec<String>)
 }
 
 /// The field with this recorded or standard name, if it is a list.
-fn list_at(row: &Told, path: &str) -> Option<usize> {
-    let is_it = |said: &Said| *said.name == *path || said.member.is_some_and(|member| member.name() == path);
-    row.said.iter().position(|said| is_it(said) && matches!(said.value, Datum::List(_)))
+fn list_at(row: &Record, path: &str) -> Option<usize> {
+    let is_it = |said: &Field| *said.name == *path || said.member.is_some_and(|member| member.name() == path);
+    row.fields.iter().position(|said| is_it(said) && matches!(said.value, Datum::List(_)))
 }
 
 /// Gives an operation a process of its own, because it overlaps others of its client.
-pub(super) fn beside_its_process(row: &mut Told, place: usize) {
+pub(super) fn beside_its_process(row: &mut Record, place: usize) {
     let Some(process) = row.get(Member::Process).map(apply::key_name) else { return };
     row.set(Member::Process, Datum::text(&format!("{process}/{place}")));
 }
 
 /// Makes the one time of an operation its start and its end. Returns whether the record was such an operation.
-pub(super) fn instant(row: &mut Told) -> bool {
+pub(super) fn instant(row: &mut Record) -> bool {
     let has_others =
         [Member::Type, Member::Start, Member::End].iter().any(|&member| row.get(member).is_some());
     let time = row
@@ -161,7 +165,8 @@ pub(super) fn instant(row: &mut Told) -> bool {
     let Some(time) = time.cloned() else { return false };
 
     row.leave_out(Member::Time);
-    row.said.extend([Member::Start, Member::End].map(|member| Said { member: Some(member), ..time.clone() }));
+    row.fields
+        .extend([Member::Start, Member::End].map(|member| Field { member: Some(member), ..time.clone() }));
     true
 }
 

@@ -9,21 +9,21 @@
 //! | the previous value | a cas, a put-if-absent | it matched, if that is the expected value; else a read of that value |
 
 use super::zeros::is_zero;
-use super::{Op, Told};
+use super::{Op, Record};
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::{Answer, SpecKind, answers};
 
 /// Gives all results their standard form.
-pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {
+pub(super) fn settle(rows: &mut [Record], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {
     let is_bounded = spec == Some(SpecKind::BoundedQueue.name());
     // Where a read says no beside its result, that is only the zero of a field that all records have.
-    let has_result = |row: &Told| {
+    let has_result = |row: &Record| {
         row.verb().is_some_and(|verb| verb.function().returns_value())
             && row.some(Member::Result).or(row.some(Member::Value)).is_some_and(|found| !is_zero(found))
     };
-    let is_beside_result = |row: &Told| row.get(Member::Ok) == Some(&Datum::Bool(false)) && has_result(row);
+    let is_beside_result = |row: &Record| row.get(Member::Ok) == Some(&Datum::Bool(false)) && has_result(row);
     let no_is_idle = rows.iter().any(is_beside_result);
 
     // A no that only some reads with a result have says something, so it is left over.
@@ -85,7 +85,8 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
             }
             if has_no_place && row.get(Member::Ok) == Some(&Datum::Bool(true)) {
                 // That a delete found a value is not checked.
-                let is_named = || row.field(Member::Ok).is_some_and(|said| crate::words::is_word(&said.name));
+                let is_named =
+                    || row.field(Member::Ok).is_some_and(|field| crate::words::is_word(&field.name));
                 if verb == Verb::Delete && is_named() {
                     row.release_as_recorded(Member::Ok);
                 } else {
@@ -109,7 +110,7 @@ pub(super) fn settle(rows: &mut [Told], ops: &[Op], spec: Option<&str>, notes: &
 }
 
 /// Like [`settle`], for a record that is read by itself. Returns false for a response that would change the function of its invocation.
-pub(super) fn settle_alone(row: &mut Told, spec: Option<&str>) -> bool {
+pub(super) fn settle_alone(row: &mut Record, spec: Option<&str>) -> bool {
     let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
     let found_none = row.verb() == Some(Verb::Delete) && row.get(Member::Ok) == Some(&Datum::Bool(false));
     let has_previous = !reads && matches!(row.meaning, Some(Meaning::Previous | Meaning::None));
@@ -126,7 +127,7 @@ pub(super) fn settle_alone(row: &mut Told, spec: Option<&str>) -> bool {
 }
 
 /// Leaves the outcome of each record in one field. An outcome in words that no rule explains is left over.
-pub(super) fn outcomes(rows: &mut [Told]) {
+pub(super) fn outcomes(rows: &mut [Record]) {
     for row in rows.iter_mut().filter(|row| row.is_operation() && !row.is_impossible()) {
         let named = match row.get(Member::Outcome) {
             None => continue,
@@ -143,19 +144,19 @@ pub(super) fn outcomes(rows: &mut [Told]) {
 }
 
 /// Whether a record names an outcome, and another one in a second field.
-pub(super) fn has_two_outcomes(row: &Told) -> bool {
+pub(super) fn has_two_outcomes(row: &Record) -> bool {
     let named = |value: &Datum| if let Datum::Text(word) = value { names::outcome(word) } else { None };
     let Some(outcome) = row.get(Member::Outcome).and_then(named).filter(|_| !row.is_decided) else {
         return false;
     };
     let mut rivals = row
-        .said
+        .fields
         .iter()
-        .filter(|said| said.member.is_none() && named(&said.value).is_some_and(|other| other != outcome));
-    rivals.any(|said| Member::called(&said.name) == Some(Member::Outcome))
+        .filter(|field| field.member.is_none() && named(&field.value).is_some_and(|other| other != outcome));
+    rivals.any(|field| Member::called(&field.name) == Some(Member::Outcome))
 }
 
-fn read(row: &mut Told, is_no: bool) {
+fn read(row: &mut Record, is_no: bool) {
     if matches!(row.get(Member::Ok), Some(Datum::Bool(_))) {
         row.leave_out(Member::Ok);
     }
@@ -171,14 +172,14 @@ fn read(row: &mut Told, is_no: bool) {
 }
 
 /// The previous value that a response reports.
-fn found(row: &Told, argument: Option<&Datum>) -> Option<Datum> {
+fn found(row: &Record, argument: Option<&Datum>) -> Option<Datum> {
     let in_value =
         || row.some(Member::Value).filter(|value| row.event().is_some() && Some(*value) != argument);
     let is_reported = matches!(row.meaning, Some(Meaning::Previous | Meaning::None));
     row.get(Member::Result).or_else(in_value).filter(|_| is_reported).cloned()
 }
 
-fn with_previous(rows: &mut [Told], op: Op, verb: Verb, found: Datum) {
+fn with_previous(rows: &mut [Record], op: Op, verb: Verb, found: Datum) {
     let (call, at) = (&rows[op.call], op.answer.unwrap_or(op.call));
     let argument = call.get(Member::Value).cloned().unwrap_or(Datum::Null);
     let (expected, new) = match (verb, &argument, call.get(Member::Old)) {
@@ -212,7 +213,7 @@ fn with_previous(rows: &mut [Told], op: Op, verb: Verb, found: Datum) {
 }
 
 /// Turns an operation into a read with this result, or into a cas with this argument that matched.
-fn become_one(rows: &mut [Told], op: Op, function: &str, argument: Option<Datum>, result: Option<Datum>) {
+fn become_one(rows: &mut [Record], op: Op, function: &str, argument: Option<Datum>, result: Option<Datum>) {
     let answer = op.answer.unwrap_or(op.call);
     for at in [op.call, answer] {
         for member in [Member::Value, Member::Result, Member::Ok] {
@@ -233,12 +234,12 @@ fn become_one(rows: &mut [Told], op: Op, function: &str, argument: Option<Datum>
 }
 
 /// Replaces the strings that reads returned with the numbers that they spell, also in lists and in the steps of transactions.
-pub(super) fn unquote(rows: &mut [Told]) {
+pub(super) fn unquote(rows: &mut [Record]) {
     let unquoted = super::spelled_number;
     for row in rows.iter_mut().filter(|row| row.outcome() == Some(Outcome::Ok)) {
         let (has_steps, function) = (super::keys::has_steps(row), row.verb().map(Verb::function));
-        for said in &mut row.said {
-            match (said.member, &mut said.value) {
+        for field in &mut row.fields {
+            match (field.member, &mut field.value) {
                 (Some(Member::Value | Member::Result), Datum::List(steps)) if has_steps => {
                     let is_read = |step: &&mut Vec<Datum>| matches!(&step[..], [Datum::Text(name), _, _] if matches!(&**name, "r" | "read"));
                     let steps = steps

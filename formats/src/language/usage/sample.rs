@@ -5,7 +5,7 @@
 //! | the step | on a sample |
 //! | --- | --- |
 //! | asks whether some, all or the first records have a field, a word or a sort of data | gets the same answer, because each class has its first records there |
-//! | counts records | adds their [weights](Told::weight) |
+//! | counts records | adds their [weights](Record::weight) |
 //! | decides about [times](super::times) | gets the columns of all records |
 //! | compares the data of records, or adds, drops or moves records | is ruled out by [`fits_options`], [`fits_fields`], [`fits_type`] and [`fits_operations`] |
 //! | changes data | is found out by [`Sample::new`] |
@@ -14,7 +14,7 @@
 
 use super::repeats::{Entry, Hole, Repeats, Role, is_word};
 use super::times::Interval;
-use super::{Op, Said, Told, Usage, named, statements};
+use super::{Field, Op, Record, Usage, named, statements};
 use crate::format::Format;
 use crate::json::Token;
 use crate::mapping::{Mapping, Meaning, TXN};
@@ -47,7 +47,7 @@ impl Sample {
     pub(super) fn new(
         repeats: Arc<Repeats>,
         intervals: Vec<Interval>,
-        rows: &[Told],
+        rows: &[Record],
         mapping: &Mapping,
     ) -> Option<Self> {
         // The times of events are not converted here.
@@ -84,11 +84,11 @@ impl Sample {
     }
 
     /// Gives a copy of a model the data of a repeat. Its text stays that of the model, so its errors must not be shown.
-    pub(crate) fn fill(&self, at: usize, copy: &mut Told) {
+    pub(crate) fn fill(&self, at: usize, copy: &mut Record) {
         let entry = &self.entries()[at];
         (copy.line, copy.offset) = (entry.line, entry.offset);
 
-        for (said, &origin) in copy.said.iter_mut().zip(self.origins(entry.row())) {
+        for (said, &origin) in copy.fields.iter_mut().zip(self.origins(entry.row())) {
             if let Some(origin) = origin {
                 said.value = self.token(at, origin).datum().unwrap_or(Datum::Null);
             }
@@ -97,7 +97,7 @@ impl Sample {
 }
 
 /// The whole records with their weights, and the others. `None` if it is already clear that all are needed, or little would be saved.
-pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Told>, Arc<Repeats>)> {
+pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, Arc<Repeats>)> {
     let (Usage { rows, repeats, .. }, mapping) = (usage, &source.options.mapping);
     (repeats.count() > rows.len() && fits_options(source) && fits_fields(rows, mapping)).then_some(())?;
 
@@ -128,11 +128,11 @@ fn fits_options(source: &Source<'_>) -> bool {
 
 /// Whether the scanned records lack the fields by which steps relate them: vector clocks, versions, ids of transactions, marks of final
 /// reads, remarks that may be keys, and objects that may be variants or arguments.
-fn fits_fields(rows: &[Told], mapping: &Mapping) -> bool {
-    let fields = rows.iter().flat_map(|row| &row.said);
+fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
+    let fields = rows.iter().flat_map(|row| &row.fields);
     let names: FxHashSet<(&str, bool)> =
         fields.map(|said| (&*said.name, matches!(said.value, Datum::Map(_)))).collect();
-    let has_key = |row: &Told| row.function().is_some() && row.get(Member::Key).is_some();
+    let has_key = |row: &Record| row.function().is_some() && row.get(Member::Key).is_some();
     let has_keys = !mapping.rewrites() && rows.iter().any(has_key);
 
     names.into_iter().all(|(name, is_object)| match mapping.member_of(name) {
@@ -147,14 +147,14 @@ fn fits_fields(rows: &[Told], mapping: &Mapping) -> bool {
 }
 
 /// Whether the data of records with standard fields cannot make them those of transactions, a map or an ordered set.
-pub(super) fn fits_type(rows: &[Told], ops: &[Op], spec: Option<&str>) -> bool {
+pub(super) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool {
     rows.iter().all(|row| row.function().and_then(statements::marker).is_none())
         && spec != Some(SpecKind::Set.name())
         && !named::deletes_have_results(rows, ops)
 }
 
 /// Whether the results of records with standard functions are understood without a look at the data of others.
-pub(super) fn fits_operations(rows: &[Told], ops: &[Op], infers: bool) -> bool {
+pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool {
     use Function::{Append, Call, Cas, Echo, Transfer, Txn};
 
     // Another value than the argument is a result.
@@ -183,16 +183,21 @@ pub(super) fn fits_operations(rows: &[Told], ops: &[Op], infers: bool) -> bool {
 }
 
 /// Finds the holes of a model in its standard form. `None` unless each is unchanged, or was dropped whatever it held.
-fn origins(row: &Told, holes: &[Hole], is_converted: bool, mapping: &Mapping) -> Option<Vec<Option<Origin>>> {
-    let origin = |said: &Said| match (said.member, &said.value) {
+fn origins(
+    row: &Record,
+    holes: &[Hole],
+    is_converted: bool,
+    mapping: &Mapping,
+) -> Option<Vec<Option<Origin>>> {
+    let origin = |said: &Field| match (said.member, &said.value) {
         (Some(Member::Start), Datum::Int(_)) if is_converted => Some(Origin::Start),
         (Some(Member::End), Datum::Int(_)) if is_converted => Some(Origin::End),
         _ => holes.iter().position(|hole| has_become(hole, said)).map(Origin::Hole),
     };
-    let origins: Vec<_> = row.said.iter().map(origin).collect();
+    let origins: Vec<_> = row.fields.iter().map(origin).collect();
 
     let is_dropped = |hole: &Hole| {
-        let rest = row.said.iter().find(|said| said.name == hole.said.name);
+        let rest = row.fields.iter().find(|said| said.name == hole.said.name);
         let is_ignored = rest.is_none() && mapping.ignores(&hole.said.name);
         match hole.slot.role {
             Role::Time if is_converted => rest.is_none_or(|said| origin(said).is_some()),
@@ -210,7 +215,7 @@ fn origins(row: &Told, holes: &[Hole], is_converted: bool, mapping: &Mapping) ->
 }
 
 /// Whether a field of the standard form has the data of a hole, in the role for which it was taken.
-fn has_become(hole: &Hole, said: &Said) -> bool {
+fn has_become(hole: &Hole, said: &Field) -> bool {
     use Member::{End, Start, StartTs, Time};
     let is_named = said.name == hole.said.name;
 

@@ -1,13 +1,13 @@
 //! Histories that are cut out of longer ones, as people quote them: answers without their calls, and values from before.
 
-use super::{Op, Told};
+use super::{Op, Record};
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Outcome};
 
 /// Makes operations of a list of responses alone. When each began is not known, so they have no times.
-pub(super) fn without_invocations(rows: &mut Vec<Told>, notes: &mut Vec<String>) {
+pub(super) fn without_invocations(rows: &mut Vec<Record>, notes: &mut Vec<String>) {
     let mut processes = BTreeSet::new();
     let mut responses = rows.iter().filter(|row| row.event().is_some() && row.function().is_some());
     // With one response for each process, the invocations may stand before the first line.
@@ -31,7 +31,7 @@ pub(super) fn without_invocations(rows: &mut Vec<Told>, notes: &mut Vec<String>)
 }
 
 /// Puts the missing calls in front; true if there are any.
-pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
+pub(super) fn complete(rows: &mut Vec<Record>, notes: &mut Vec<String>) -> bool {
     // A history of transactions may record only their ends.
     if rows.iter().all(|row| row.event() != Some(None)) && rows.iter().any(super::keys::has_steps) {
         return false;
@@ -71,8 +71,8 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
         if call.verb().is_some_and(|verb| verb.function().returns_value()) {
             call.leave_out(Member::Value);
         }
-        call.said.retain(|said| {
-            !matches!(said.member, None | Some(Member::Result | Member::Ok | Member::Outcome))
+        call.fields.retain(|field| {
+            !matches!(field.member, None | Some(Member::Result | Member::Ok | Member::Outcome))
         });
         if let Some(index) = index {
             call.set(Member::Index, Datum::Int(index - (count - place) as i64));
@@ -90,9 +90,9 @@ pub(super) fn complete(rows: &mut Vec<Told>, notes: &mut Vec<String>) -> bool {
 
 /// A list may have the newest event first. The first event is then an answer, and is newer than the last. A list in no
 /// order at all is sorted, too.
-pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
+pub(super) fn newest_last(rows: &mut [Record], notes: &mut Vec<String>) {
     let events = || rows.iter().filter(|row| row.get(Member::Type).is_some());
-    let place = |row: &Told| match row.get(Member::Index).or(row.get(Member::Time)) {
+    let place = |row: &Record| match row.get(Member::Index).or(row.get(Member::Time)) {
         Some(place @ (Datum::Int(_) | Datum::Float(_))) => Some(place.clone()),
         _ => None,
     };
@@ -115,7 +115,7 @@ pub(super) fn newest_last(rows: &mut [Told], notes: &mut Vec<String>) {
 
 /// The values of keys before the first line. This is the result of a key's first read, if no operation can have written it by
 /// then. Any other value that no operation wrote comes from a call that is not shown, so reads of it are not checked.
-pub(super) fn held(rows: &mut [Told], ops: &[Op]) -> Vec<(Datum, Datum)> {
+pub(super) fn held(rows: &mut [Record], ops: &[Op]) -> Vec<(Datum, Datum)> {
     let mut ends: Vec<(usize, Op)> = ops.iter().filter_map(|op| Some((op.answer?, *op))).collect();
     ends.sort_by_rank_of(|end| end.0);
     // The initial balances of accounts are found with their transfers.
@@ -123,7 +123,7 @@ pub(super) fn held(rows: &mut [Told], ops: &[Op]) -> Vec<(Datum, Datum)> {
         return Vec::new();
     }
 
-    let key_of = |row: &Told| row.get(Member::Key).cloned();
+    let key_of = |row: &Record| row.get(Member::Key).cloned();
     let mut first_write: BTreeMap<(Datum, &Datum), usize> = BTreeMap::new();
     for (at, row) in rows.iter().enumerate() {
         let writes = row.verb().is_some_and(|verb| !verb.function().returns_value());

@@ -13,7 +13,7 @@ mod merge;
 
 pub(super) use merge::{merge, step_name};
 
-use super::{Op, Told, reshape};
+use super::{Op, Record, reshape};
 use crate::error::{ErrorKind, FormatError};
 use crate::mapping::{MARKERS, TXN};
 use crate::names::Member;
@@ -38,17 +38,17 @@ pub(super) fn marker(name: &str) -> Option<&'static str> {
 }
 
 /// The marker that a record is, by its standard name.
-pub(super) fn marker_of(row: &Told) -> Option<&'static str> {
+pub(super) fn marker_of(row: &Record) -> Option<&'static str> {
     MARKERS.into_iter().find(|&marker| row.function() == Some(marker))
 }
 
 /// The id of the transaction that a record belongs to.
-pub(super) fn id(row: &Told) -> Option<&Datum> {
+pub(super) fn id(row: &Record) -> Option<&Datum> {
     row.named(TXN).filter(|id| matches!(id, Datum::Int(_) | Datum::Big(_) | Datum::Float(_) | Datum::Text(_)))
 }
 
 /// The field whose values are the ids of the transactions that the markers show, if there is one.
-pub(super) fn id_field(rows: &[Told], ops: &[Op]) -> Option<Box<str>> {
+pub(super) fn id_field(rows: &[Record], ops: &[Op]) -> Option<Box<str>> {
     let calls = || ops.iter().map(|op| &rows[op.call]);
     let names: BTreeSet<&str> =
         calls().find(|row| marker_of(row).is_some())?.open_fields().map(|said| &*said.name).collect();
@@ -99,7 +99,7 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub(super) fn of(rows: &[Told], ops: &[Op]) -> Self {
+    pub(super) fn of(rows: &[Record], ops: &[Op]) -> Self {
         let mut ops = ops.to_vec();
         let start = |op: &Op| rows[op.call].get(Member::Start);
         if ops.iter().all(|op| matches!(start(op), Some(Datum::Int(_) | Datum::Float(_)))) {
@@ -168,7 +168,7 @@ impl Transactions {
         self.has_markers || self.all.iter().any(|transaction| transaction.statements.len() > 1)
     }
 
-    fn outcome(&self, transaction: &Transaction, rows: &[Told]) -> Outcome {
+    fn outcome(&self, transaction: &Transaction, rows: &[Record]) -> Outcome {
         let mut outcomes = transaction.statements.iter().map(|&op| outcome(rows, op));
         let reads = |op: &Op| rows[op.call].verb().is_some_and(|verb| verb.function().returns_value());
         let is_query =
@@ -185,7 +185,7 @@ impl Transactions {
     }
 
     /// The sentence about what was made of the statements.
-    pub(super) fn note(&self, rows: &[Told]) -> String {
+    pub(super) fn note(&self, rows: &[Record]) -> String {
         let is_open = |one: &&Transaction| {
             self.has_markers && one.end.is_none() && self.outcome(one, rows) == Outcome::Info
         };
@@ -209,7 +209,7 @@ impl Transactions {
     ///
     /// # Errors
     /// If the records are invocations and responses.
-    pub(super) fn share_outcomes(&self, rows: &mut Vec<Told>, file: &str) -> Result<(), FormatError> {
+    pub(super) fn share_outcomes(&self, rows: &mut Vec<Record>, file: &str) -> Result<(), FormatError> {
         if let Some(event) = rows.iter().find(|row| row.event() == Some(None)) {
             let error = FormatError::new(
                 file,
@@ -244,18 +244,18 @@ impl Transactions {
 }
 
 /// Takes the ids out of the records, and makes them the clients of records that name none.
-pub(super) fn forget_ids(rows: &mut [Told]) {
+pub(super) fn forget_ids(rows: &mut [Record]) {
     for row in rows {
         let Some(id) = id(row).cloned() else { continue };
         if row.get(Member::Process).is_none() {
             row.set(Member::Process, id);
         }
-        row.said.retain(|said| *said.name != *TXN);
+        row.fields.retain(|said| *said.name != *TXN);
     }
 }
 
 /// The outcome of one statement.
-fn outcome(rows: &[Told], op: Op) -> Outcome {
+fn outcome(rows: &[Record], op: Op) -> Outcome {
     let Some(answer) = op.answer.map(|at| &rows[at]) else { return Outcome::Info };
     match answer.outcome().unwrap_or(Outcome::Info) {
         Outcome::Ok if answer.get(Member::Ok) == Some(&Datum::Bool(false)) => Outcome::Fail,

@@ -3,9 +3,9 @@
 use super::repeats::Repeats;
 use super::sample::{self, Sample};
 use super::{
-    Op, Told, answers, appends, apply, balances, calls, clients, failures, frames, functions, keys, members,
-    missing, named, overlap, pairs, reshape, results, start, statements, times, values, vectors, workloads,
-    zeros,
+    Op, Record, answers, appends, apply, balances, calls, clients, failures, frames, functions, keys,
+    members, missing, named, overlap, pairs, reshape, results, start, statements, times, values, vectors,
+    workloads, zeros,
 };
 use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
@@ -20,8 +20,8 @@ use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 
 /// The records of a history, and what was found out about them.
-pub(crate) struct Retold {
-    pub(crate) rows: Vec<Told>,
+pub(crate) struct Interpretation {
+    pub(crate) rows: Vec<Record>,
     pub(crate) notes: Vec<String>,
     /// The initial values of keys, if the history is part of a longer one.
     pub(crate) initial_of: Vec<(Datum, Datum)>,
@@ -40,7 +40,7 @@ pub(crate) struct Retold {
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
     /// The records that the mapping drops.
-    pub(super) dropped: Vec<Told>,
+    pub(super) dropped: Vec<Record>,
     /// The values that keys begin with, as far as the header and the options say.
     initial: Vec<Datum>,
     /// Words that are not standard get a meaning from the whole history.
@@ -52,9 +52,9 @@ pub(crate) struct Retold {
     is_sample: bool,
 }
 
-impl Retold {
+impl Interpretation {
     pub(super) fn new(
-        rows: Vec<Told>,
+        rows: Vec<Record>,
         repeats: Arc<Repeats>,
         source: &Source<'_>,
         initial: Vec<Datum>,
@@ -291,7 +291,7 @@ impl Retold {
         spec: Option<&str>,
     ) -> Result<bool, FormatError> {
         if self.infers {
-            let names = self.rows.iter().filter(|row| row.called.is_none()).filter_map(Told::function);
+            let names = self.rows.iter().filter(|row| row.called.is_none()).filter_map(Record::function);
             let names: FxHashSet<&str> = names.collect();
             let markers = names
                 .into_iter()
@@ -326,7 +326,7 @@ impl Retold {
             .values_mut()
             .filter(|to| ***to == *Verb::PutIfAbsent.name())
             .for_each(|to| *to = "write".into());
-        let is_step = |row: &Told| {
+        let is_step = |row: &Record| {
             let name = row.function().map(|name| inferred.functions.get(name).map_or(name, |to| to));
             name.and_then(Verb::called).and_then(statements::step_name).is_some()
         };
@@ -440,7 +440,7 @@ impl Retold {
         spec: Option<&str>,
     ) -> Result<(), FormatError> {
         // A history with a header and only tribunal's names means exactly what these names say.
-        let is_ours = |row: &Told| row.function().is_none_or(|name| Function::from_name(name).is_some());
+        let is_ours = |row: &Record| row.function().is_none_or(|name| Function::from_name(name).is_some());
         let in_company = self.infers && !(header.is_some() && self.rows.iter().all(is_ours));
         let mut inferred = functions::infer(&self.rows, ops, spec, in_company, &mut self.notes);
         if self.infers
@@ -520,12 +520,12 @@ impl Retold {
         }
         for row in self.rows.iter_mut().filter(|row| row.get(Member::Type).is_some()) {
             // Tests add any fields to their events, also with the names that whole operations use.
-            for said in row.said.iter_mut().filter(|said| !said.is_placed) {
-                let is_name = matches!(said.value, Datum::Int(_) | Datum::Text(_));
-                said.member.take_if(|member| *member == Member::Process && !is_name);
-                let is_clock = matches!(said.member, Some(Member::Time | Member::Index));
-                said.member.take_if(|member| {
-                    !member.is_of_event() || is_clock && !matches!(said.value, Datum::Int(_))
+            for field in row.fields.iter_mut().filter(|field| !field.is_placed) {
+                let is_name = matches!(field.value, Datum::Int(_) | Datum::Text(_));
+                field.member.take_if(|member| *member == Member::Process && !is_name);
+                let is_clock = matches!(field.member, Some(Member::Time | Member::Index));
+                field.member.take_if(|member| {
+                    !member.is_of_event() || is_clock && !matches!(field.value, Datum::Int(_))
                 });
             }
             if self.kind.is_some() {

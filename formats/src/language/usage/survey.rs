@@ -1,6 +1,6 @@
 //! How the fields and functions of a history were understood, for people who want to see it.
 
-use super::Told;
+use super::Record;
 use crate::ledger;
 use crate::mapping::{Mapping, TXN};
 use crate::names::{Member, Verb};
@@ -51,7 +51,7 @@ struct Terms {
 }
 
 impl Terms {
-    fn count(&mut self, name: &str, row: &Told, example: impl FnOnce() -> String) -> usize {
+    fn count(&mut self, name: &str, row: &Record, example: impl FnOnce() -> String) -> usize {
         let at = self.by_name.get(name).copied().unwrap_or_else(|| {
             self.by_name.insert(name.into(), self.terms.len());
             self.terms.push(Term {
@@ -69,17 +69,22 @@ impl Terms {
 }
 
 /// The fields of records as they were scanned.
-pub(super) fn fields(rows: &[Told]) -> Vec<Term> {
+pub(super) fn fields(rows: &[Record]) -> Vec<Term> {
     let mut fields = Terms::default();
     for row in rows {
-        row.said.iter().for_each(|said| _ = fields.count(&said.name, row, || said.value.to_string()));
+        row.fields.iter().for_each(|field| _ = fields.count(&field.name, row, || field.value.to_string()));
     }
     fields.terms
 }
 
 impl Found {
     /// `rows` are the records after the mapping was applied.
-    pub(super) fn new(mut mapping: Mapping, mut fields: Vec<Term>, rows: &[Told], dropped: &[Told]) -> Self {
+    pub(super) fn new(
+        mut mapping: Mapping,
+        mut fields: Vec<Term>,
+        rows: &[Record],
+        dropped: &[Record],
+    ) -> Self {
         let mut functions = Terms::default();
         let mut meant: BTreeMap<usize, BTreeSet<&str>> = BTreeMap::new();
         for row in rows.iter().chain(dropped).filter(|row| !matches!(row.event(), Some(Some(_)))) {
@@ -101,10 +106,10 @@ impl Found {
                 if is_known { Vec::from_iter(names).join(" or ") } else { Term::UNKNOWN.into() };
         }
 
-        let left = rows.iter().flat_map(|row| &row.said).filter(|said| said.member.is_none());
-        let left: BTreeSet<&str> = left.map(|said| &*said.name).collect();
+        let left = rows.iter().flat_map(|row| &row.fields).filter(|field| field.member.is_none());
+        let left: BTreeSet<&str> = left.map(|field| &*field.name).collect();
         let in_dropped: BTreeSet<&str> =
-            dropped.iter().flat_map(Told::open_fields).map(|said| &*said.name).collect();
+            dropped.iter().flat_map(Record::open_fields).map(|field| &*field.name).collect();
         for field in &mut fields {
             let is_left = left.contains(&*field.name);
             field.meaning = match !is_left && in_dropped.contains(&*field.name) {

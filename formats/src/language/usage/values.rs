@@ -9,7 +9,7 @@
 //! | a remark such as `addr` | the key | nothing else is, and reads return what was written under theirs |
 
 use super::zeros::reads;
-use super::{Said, Told};
+use super::{Field, Record};
 use crate::ledger::says_done;
 use crate::mapping::Mapping;
 use crate::names::{self, Member};
@@ -19,11 +19,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
 
 /// Takes the meaning of their names from the fields that cannot have it.
-pub(super) fn release_labels(rows: &mut [Told]) {
+pub(super) fn release_labels(rows: &mut [Record]) {
     let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
-    let is_label = |row: &Told| {
-        row.field(Member::Type)
-            .is_none_or(|said| !said.is_placed && !is_type(&said.value) && row.get(Member::Start).is_some())
+    let is_label = |row: &Record| {
+        row.field(Member::Type).is_none_or(|field| {
+            !field.is_placed && !is_type(&field.value) && row.get(Member::Start).is_some()
+        })
     };
     let are_labels = rows.iter().all(is_label);
 
@@ -38,9 +39,10 @@ pub(super) fn release_labels(rows: &mut [Told]) {
 }
 
 /// Takes the field for the value as an object of arguments, if it is one.
-pub(super) fn arguments_in_value(rows: &[Told], notes: &mut Vec<String>) -> Option<Mapping> {
+pub(super) fn arguments_in_value(rows: &[Record], notes: &mut Vec<String>) -> Option<Mapping> {
     let update = rows.iter().find(|row| row.verb().is_some() && !reads(row))?;
-    let Said { name, value: Datum::Map(members), is_placed: false, .. } = update.field(Member::Value)? else {
+    let Field { name, value: Datum::Map(members), is_placed: false, .. } = update.field(Member::Value)?
+    else {
         return None;
     };
     let inner = || members.iter().map(|member| &*member.0);
@@ -61,7 +63,7 @@ pub(super) fn arguments_in_value(rows: &[Told], notes: &mut Vec<String>) -> Opti
     mapping.add_field(Member::Key.name(), &format!("{}.{key}", &**name));
     mapping.add_field(Member::Value.name(), &format!("{}.{value}", &**name));
 
-    let mut names = rows.iter().flat_map(Told::fields).map(|field| field.1);
+    let mut names = rows.iter().flat_map(Record::fields).map(|field| field.1);
     if let Some(other) = names.find(|&other| other != &**name && Member::called(other) == Some(Member::Value))
     {
         mapping.add_field(Member::Value.name(), other);
@@ -70,19 +72,23 @@ pub(super) fn arguments_in_value(rows: &[Told], notes: &mut Vec<String>) -> Opti
 }
 
 /// Takes the field for results as the status, if it is one.
-pub(super) fn status_in_result(rows: &[Told], initial: &[Datum], notes: &mut Vec<String>) -> Option<Mapping> {
+pub(super) fn status_in_result(
+    rows: &[Record],
+    initial: &[Datum],
+    notes: &mut Vec<String>,
+) -> Option<Mapping> {
     let results = || rows.iter().filter_map(|row| Some((row, row.field(Member::Result)?)));
     let is_success =
         |value: &Datum| ![Datum::Null, Datum::text("")].contains(value) && says_done("status", value);
-    results().all(|(_, said)| !said.is_placed && is_status(&said.value)).then_some(())?;
+    results().all(|(_, field)| !field.is_placed && is_status(&field.value)).then_some(())?;
 
-    let is_update = |row: &Told| row.verb().is_some() && !reads(row);
-    let (_, Said { name, value: success, .. }) =
-        results().find(|(row, said)| is_update(row) && is_success(&said.value))?;
+    let is_update = |row: &Record| row.verb().is_some() && !reads(row);
+    let (_, Field { name, value: success, .. }) =
+        results().find(|(row, field)| is_update(row) && is_success(&field.value))?;
     // A number or a boolean may well be what was read, unless that is in another field.
-    let is_on_reads = results().any(|(row, said)| {
+    let is_on_reads = results().any(|(row, field)| {
         let has_value = row.get(Member::Value).is_some();
-        said.value == *success
+        field.value == *success
             && if matches!(success, Datum::Text(_)) {
                 reads(row) || !is_update(row) && has_value
             } else {
@@ -91,7 +97,7 @@ pub(super) fn status_in_result(rows: &[Told], initial: &[Datum], notes: &mut Vec
     });
 
     let member = if *success == Datum::Bool(true) { Member::Ok } else { Member::Outcome };
-    let is_free = |row: &Told| row.get(member).is_none() && row.get(Member::Value) != Some(success);
+    let is_free = |row: &Record| row.get(member).is_none() && row.get(Member::Value) != Some(success);
     (is_on_reads && rows.iter().all(is_free) && !initial.contains(success)).then_some(())?;
 
     notes.push(format!(
@@ -104,10 +110,10 @@ pub(super) fn status_in_result(rows: &[Told], initial: &[Datum], notes: &mut Vec
     // Another name for results had to give way to this one.
     let other = rows
         .iter()
-        .flat_map(Told::open_fields)
-        .find(|said| Member::called(&said.name) == Some(Member::Result));
-    if let Some(said) = other {
-        mapping.add_field(Member::Result.name(), &said.name);
+        .flat_map(Record::open_fields)
+        .find(|field| Member::called(&field.name) == Some(Member::Result));
+    if let Some(field) = other {
+        mapping.add_field(Member::Result.name(), &field.name);
     }
     Some(mapping)
 }
@@ -122,12 +128,12 @@ fn is_status(value: &Datum) -> bool {
 }
 
 /// Takes a remark as the key, if operations have none.
-pub(super) fn remark_as_key(rows: &[Told], notes: &mut Vec<String>) -> Option<Mapping> {
+pub(super) fn remark_as_key(rows: &[Record], notes: &mut Vec<String>) -> Option<Mapping> {
     let operations = || rows.iter().filter(|row| row.function().is_some());
-    let name = &*operations().next()?.open_fields().find(|said| may_be_key(&said.name))?.name;
+    let name = &*operations().next()?.open_fields().find(|field| may_be_key(&field.name))?.name;
 
     // The address of a server has a dot or a port, and Jepsen's keys are in pairs.
-    let is_object = |row: &Told| {
+    let is_object = |row: &Record| {
         row.get(Member::Key).or(row.get(Member::Lock)).is_none()
             && !(row.event().is_some()
                 && reads(row)

@@ -9,9 +9,9 @@
 //! | the result `{"Err":"Timeout"}` | an error |
 //! | any other variant as the result | a status, which the ledger asks about |
 
-use super::said::Layouts;
+use super::field::Layouts;
 use super::zeros::reads;
-use super::{Said, Told};
+use super::{Field, Record};
 use crate::mapping::{Mapping, Test, is_within};
 use crate::names::{Member, Verb};
 use crate::words::{finds_nothing, is_done, is_error};
@@ -29,20 +29,20 @@ pub(super) fn variant(value: &Datum) -> Option<(&str, &Datum)> {
 }
 
 /// Turns the variants among functions and results into plain fields, unless the mapping takes them apart itself.
-pub(super) fn flatten(rows: &mut [Told], mapping: &Mapping, layouts: &mut Layouts) {
-    let find = |row: &Told, member| {
-        let is_one = |said: &Said| {
+pub(super) fn flatten(rows: &mut [Record], mapping: &Mapping, layouts: &mut Layouts) {
+    let find = |row: &Record, member| {
+        let is_one = |said: &Field| {
             variant(&said.value).is_some()
                 && mapping.member_of(&said.name) == Some(member)
                 && !is_explained(&said.name, member, mapping)
         };
-        row.said.iter().position(is_one)
+        row.fields.iter().position(is_one)
     };
     let all = |member| {
-        rows.iter().filter_map(move |row| Some((row, variant(&row.said[find(row, member)?].value)?)))
+        rows.iter().filter_map(move |row| Some((row, variant(&row.fields[find(row, member)?].value)?)))
     };
 
-    if !rows.iter().any(|row| row.said.iter().any(|said| matches!(said.value, Datum::Map(_)))) {
+    if !rows.iter().any(|row| row.fields.iter().any(|said| matches!(said.value, Datum::Map(_)))) {
         return;
     }
     // Go has `{"Ok":true}` for a struct with a flag.
@@ -55,34 +55,34 @@ pub(super) fn flatten(rows: &mut [Told], mapping: &Mapping, layouts: &mut Layout
 
     for row in rows.iter_mut() {
         if let Some(at) = find(row, Member::F) {
-            let fields = of_call(&row.said[at], is_keyed);
+            let fields = of_call(&row.fields[at], is_keyed);
             replace(row, at, fields, layouts);
         }
     }
 
     // A stored value may be an enum too.
-    let stored = rows.iter().flat_map(|row| &row.said).filter_map(|said| {
+    let stored = rows.iter().flat_map(|row| &row.fields).filter_map(|said| {
         variant(&said.value).filter(|_| mapping.member_of(&said.name) != Some(Member::Result))
     });
     let stored: BTreeSet<String> = stored.map(|(name, _)| name.into()).collect();
-    let wraps = |row: &Told| {
-        let found = find(row, Member::Result).and_then(|at| variant(&row.said[at].value));
+    let wraps = |row: &Record| {
+        let found = find(row, Member::Result).and_then(|at| variant(&row.fields[at].value));
         reads(row) && found.is_some_and(|(name, _)| !is_error(name))
     };
     let reads_wrap = stored.is_empty() && rows.iter().any(wraps);
 
     for row in rows {
-        let is_bare = |said: &Said| {
+        let is_bare = |said: &Field| {
             said.member == Some(Member::Result)
                 && matches!(said.value, Datum::Text(_))
                 && !finds_nothing(&said.value)
         };
-        if let Some(at) = row.said.iter().position(is_bare).filter(|_| reads_wrap && reads(row)) {
+        if let Some(at) = row.fields.iter().position(is_bare).filter(|_| reads_wrap && reads(row)) {
             // Where reads wrap their values, a bare word is a variant without one.
-            let word = row.said[at].value.clone();
+            let word = row.fields[at].value.clone();
             replace(row, at, vec![("status".into(), word)], layouts);
         } else if let Some(at) = find(row, Member::Result) {
-            let fields = of_result(&row.said[at], &|name| stored.contains(name));
+            let fields = of_result(&row.fields[at], &|name| stored.contains(name));
             replace(row, at, fields, layouts);
         }
     }
@@ -108,7 +108,7 @@ fn is_explained(name: &str, member: Member, mapping: &Mapping) -> bool {
 /// Whether the first item of a variant without names is a key. `None` if the reads do not show what their items are, and the
 /// mapping does not say whether values are pairs.
 fn tuples_have_keys<'r>(
-    calls: impl Iterator<Item = (&'r Told, (&'r str, &'r Datum))>,
+    calls: impl Iterator<Item = (&'r Record, (&'r str, &'r Datum))>,
     mapping: &Mapping,
 ) -> Option<bool> {
     let (mut writes_pairs, mut reads_have_items, mut reads_have_results) = (false, false, false);
@@ -125,7 +125,7 @@ fn tuples_have_keys<'r>(
             (Some(function), _) if function.returns_value() => {
                 reads_have_items = true;
                 reads_have_results |=
-                    row.said.iter().any(|said| mapping.member_of(&said.name) == Some(Member::Result));
+                    row.fields.iter().any(|said| mapping.member_of(&said.name) == Some(Member::Result));
             }
             _ => {}
         }
@@ -133,7 +133,7 @@ fn tuples_have_keys<'r>(
     Some(reads_have_items && (writes_pairs || reads_have_results))
 }
 
-fn of_call(said: &Said, is_keyed: bool) -> Fields {
+fn of_call(said: &Field, is_keyed: bool) -> Fields {
     let Some((name, content)) = variant(&said.value) else { return Vec::new() };
     let field = |member: Member, value: &Datum| (member.name().into(), value.clone());
 
@@ -149,7 +149,7 @@ fn of_call(said: &Said, is_keyed: bool) -> Fields {
     fields
 }
 
-fn of_result(said: &Said, is_stored: &dyn Fn(&str) -> bool) -> Fields {
+fn of_result(said: &Field, is_stored: &dyn Fn(&str) -> bool) -> Fields {
     let (mut fields, mut result) = (Fields::new(), &said.value);
     while let Some((name, content)) = variant(result).filter(|variant| !is_stored(variant.0)) {
         if is_error(name) {
@@ -171,14 +171,14 @@ fn of_result(said: &Said, is_stored: &dyn Fn(&str) -> bool) -> Fields {
 }
 
 /// Puts fields in the place of one. Those that the record has already keep their meaning.
-fn replace(row: &mut Told, at: usize, fields: Fields, layouts: &mut Layouts) {
-    let place = row.said.remove(at).at;
-    let names = row.said.iter().map(|said| &*said.name).chain(fields.iter().map(|field| &*field.0));
+fn replace(row: &mut Record, at: usize, fields: Fields, layouts: &mut Layouts) {
+    let place = row.fields.remove(at).at;
+    let names = row.fields.iter().map(|said| &*said.name).chain(fields.iter().map(|field| &*field.0));
     let mut all = layouts.members(names);
 
-    let own = row.said.drain(..).map(|said| (said.value, said.at));
+    let own = row.fields.drain(..).map(|said| (said.value, said.at));
     for (said, value) in all.iter_mut().zip(own.chain(fields.into_iter().map(|field| (field.1, place)))) {
         (said.value, said.at) = value;
     }
-    row.said = all;
+    row.fields = all;
 }

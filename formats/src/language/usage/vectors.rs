@@ -1,6 +1,6 @@
 //! Vector clocks that are written as lists. They become objects once it is known which entry is whose.
 
-use super::Told;
+use super::Record;
 use super::apply::key_name;
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -10,7 +10,7 @@ use tribunal_history::history::Datum;
 type Places = FxHashMap<Datum, usize>;
 
 /// Names the entries of all such clocks, or warns that it cannot.
-pub(super) fn name_entries(rows: &mut [Told], notes: &mut Vec<String>) {
+pub(super) fn name_entries(rows: &mut [Record], notes: &mut Vec<String>) {
     if clocks(rows).next().is_none() {
         return;
     }
@@ -31,7 +31,7 @@ pub(super) fn name_entries(rows: &mut [Told], notes: &mut Vec<String>) {
 }
 
 /// The clocks of operations and responses, or else those of invocations, each with its process.
-fn clocks(rows: &[Told]) -> impl Iterator<Item = (&Datum, &[Datum])> {
+fn clocks(rows: &[Record]) -> impl Iterator<Item = (&Datum, &[Datum])> {
     let of_calls = rows.iter().all(|row| row.event() == Some(None) || row.get(Member::Clock).is_none());
     rows.iter().filter(move |row| (row.event() == Some(None)) == of_calls).filter_map(|row| {
         let Datum::List(counts) = row.get(Member::Clock)? else { return None };
@@ -40,7 +40,7 @@ fn clocks(rows: &[Told]) -> impl Iterator<Item = (&Datum, &[Datum])> {
 }
 
 /// The ways in which recorders number processes: from 0, from 1, by their names, or as they appear.
-fn numberings(rows: &[Told]) -> Vec<Places> {
+fn numberings(rows: &[Record]) -> Vec<Places> {
     let mut seen = FxHashSet::default();
     let appearing: Vec<&Datum> =
         clocks(rows).map(|clock| clock.0).filter(|&process| seen.insert(process)).collect();
@@ -66,7 +66,7 @@ fn numberings(rows: &[Told]) -> Vec<Places> {
         .collect()
 }
 
-fn counts_own_operations(rows: &[Told], places: &Places) -> bool {
+fn counts_own_operations(rows: &[Record], places: &Places) -> bool {
     let mut seen = FxHashSet::default();
     clocks(rows).all(|(process, counts)| matches!(counts.get(places[process]), Some(&Datum::Int(own @ 1..)) if seen.insert((process, own))))
 }

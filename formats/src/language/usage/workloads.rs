@@ -9,14 +9,14 @@
 //! | Elle's closed predicates | `:init {k v}` | the initial values |
 //! | Maelstrom's sets and counters | `:final? true` on the last reads | others are not final: their clients read once more, and nobody knows what |
 
-use super::Told;
+use super::Record;
 use crate::names::Member;
 use crate::words::{FINAL, finds_nothing};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Outcome};
 
 /// Gives the functions of such workloads their usual names. Returns the initial values of keys, if the workload has them.
-pub(super) fn settle(rows: &mut Vec<Told>) -> Vec<(Datum, Datum)> {
+pub(super) fn settle(rows: &mut Vec<Record>) -> Vec<(Datum, Datum)> {
     drains(rows);
     let mut begun_with = Vec::new();
     for row in rows.iter_mut().filter(|row| row.function() == Some("read-init")) {
@@ -35,8 +35,8 @@ pub(super) fn settle(rows: &mut Vec<Told>) -> Vec<(Datum, Datum)> {
 
 /// Takes out the operation with which a test of transactions installs its first rows, and returns these. It must succeed before any
 /// other operation begins.
-pub(super) fn initial_rows(rows: &mut Vec<Told>) -> Vec<(Box<str>, Datum)> {
-    let is_init = |row: &Told| row.function() == Some("init");
+pub(super) fn initial_rows(rows: &mut Vec<Record>) -> Vec<(Box<str>, Datum)> {
+    let is_init = |row: &Record| row.function() == Some("init");
     if !rows.iter().any(is_init) || !rows.iter().any(super::keys::has_steps) {
         return Vec::new();
     }
@@ -53,9 +53,9 @@ pub(super) fn initial_rows(rows: &mut Vec<Told>) -> Vec<(Box<str>, Datum)> {
 }
 
 /// If some reads are marked as final, no other read is final. A client that timed out before them has no final read.
-fn finals(rows: &mut Vec<Told>) {
+fn finals(rows: &mut Vec<Record>) {
     let is_marked =
-        |row: &Told| row.said.iter().any(|said| *said.name == *FINAL && said.value == Datum::Bool(true));
+        |row: &Record| row.fields.iter().any(|said| *said.name == *FINAL && said.value == Datum::Bool(true));
     if !rows.iter().any(is_marked) {
         return;
     }
@@ -74,7 +74,7 @@ fn finals(rows: &mut Vec<Told>) {
             let mut row = rows[at].clone();
             row.set(Member::Type, Datum::text(kind));
             row.leave_out(Member::Value);
-            row.said.retain(|said| said.member.is_some());
+            row.fields.retain(|said| said.member.is_some());
             if let Some(index) = &mut index {
                 *index += 1;
                 row.set(Member::Index, Datum::Int(*index));
@@ -86,16 +86,16 @@ fn finals(rows: &mut Vec<Told>) {
         }
     }
     for row in rows.iter_mut() {
-        row.said.retain(|said| *said.name != *FINAL);
+        row.fields.retain(|said| *said.name != *FINAL);
     }
 }
 
-fn is_of(row: &Told, function: &str, outcome: Option<Outcome>) -> bool {
+fn is_of(row: &Record, function: &str, outcome: Option<Outcome>) -> bool {
     row.function() == Some(function) && row.event() == Some(outcome)
 }
 
 /// Balances by the numbers of their accounts.
-fn balances(rows: &mut [Told]) {
+fn balances(rows: &mut [Record]) {
     for row in
         rows.iter_mut().filter(|row| row.function() == Some("read") && row.outcome() == Some(Outcome::Ok))
     {
@@ -113,8 +113,8 @@ fn balances(rows: &mut [Told]) {
 }
 
 /// Whether reads return lists of the values that were written one by one. These are then the elements of a set.
-pub(super) fn has_elements(rows: &[Told]) -> bool {
-    if rows.iter().filter_map(Told::function).any(|name| !matches!(name, "write" | "read")) {
+pub(super) fn has_elements(rows: &[Record]) -> bool {
+    if rows.iter().filter_map(Record::function).any(|name| !matches!(name, "write" | "read")) {
         return false;
     }
     let values = |function, outcome| {
@@ -132,8 +132,8 @@ pub(super) fn has_elements(rows: &[Told]) -> bool {
 }
 
 /// A drain that is answered by one dequeue after the other, and at last by a word for nothing.
-fn drains(rows: &mut Vec<Told>) {
-    let is_answered_by_one = |row: &Told| is_of(row, "dequeue", Some(Outcome::Ok));
+fn drains(rows: &mut Vec<Record>) {
+    let is_answered_by_one = |row: &Record| is_of(row, "dequeue", Some(Outcome::Ok));
     let mut drains: BTreeMap<Option<Datum>, bool> = BTreeMap::new();
     let mut found = false;
     for row in rows.iter() {
@@ -146,7 +146,7 @@ fn drains(rows: &mut Vec<Told>) {
     }
     if !found {
         // A drain that ends in a word for nothing took nothing more.
-        let is_empty = |row: &&mut Told| {
+        let is_empty = |row: &&mut Record| {
             row.function() == Some("drain")
                 && matches!(row.get(Member::Value), Some(word @ Datum::Text(_)) if finds_nothing(word))
         };

@@ -1,6 +1,6 @@
 //! Records that have every field, as Go writes its structs: a zero in a field that the function does not use is absent.
 
-use super::{Op, Told};
+use super::{Op, Record};
 use crate::format::Format;
 use crate::names::{Member, Verb};
 use rustc_hash::FxHashSet;
@@ -14,25 +14,25 @@ pub(super) fn is_zero(value: &Datum) -> bool {
         || matches!(value, Datum::Text(text) if text.is_empty())
 }
 
-pub(super) fn reads(row: &Told) -> bool {
+pub(super) fn reads(row: &Record) -> bool {
     row.verb().is_some_and(|verb| verb.function().returns_value())
 }
 
-fn says_no(row: &Told) -> bool {
+fn says_no(row: &Record) -> bool {
     row.get(Member::Ok) == Some(&Datum::Bool(false))
 }
 
-fn result(row: &Told) -> Option<&Datum> {
+fn result(row: &Record) -> Option<&Datum> {
     row.some(Member::Result).or(row.some(Member::Value))
 }
 
 /// Whether the records are such structs: porcupine's; ones in which reads have an argument and updates a result, and these are zero; or
 /// ones that all have a yes or no, where a read says no beside a zero that is neither written nor among the `initial` values.
-pub(super) fn are_structs(rows: &[Told], format: Format, initial: &[Datum]) -> bool {
+pub(super) fn are_structs(rows: &[Record], format: Format, initial: &[Datum]) -> bool {
     if format == Format::Porcupine {
         return rows.iter().any(says_no);
     }
-    let has_zero = |row: &Told| {
+    let has_zero = |row: &Record| {
         let (unused, used) =
             if reads(row) { (Member::Value, Member::Result) } else { (Member::Result, Member::Value) };
         row.get(unused).is_some_and(is_zero) && row.get(used).is_some()
@@ -44,7 +44,7 @@ pub(super) fn are_structs(rows: &[Told], format: Format, initial: &[Datum]) -> b
 
     let missing = operations().filter(|row| reads(row) && says_no(row)).find_map(result);
     let may_be_held = |zero: &Datum| {
-        let holds = |row: &Told| match row.verb().map(Verb::function) {
+        let holds = |row: &Record| match row.verb().map(Verb::function) {
             Some(Function::Inc) => true,
             _ => row.verb() != Some(Verb::Delete) && !reads(row) && row.get(Member::Value) == Some(zero),
         };
@@ -55,7 +55,7 @@ pub(super) fn are_structs(rows: &[Told], format: Format, initial: &[Datum]) -> b
 }
 
 /// Takes the zeros out that mean nothing.
-pub(super) fn drop(rows: &mut [Told], ops: &[Op]) {
+pub(super) fn drop(rows: &mut [Record], ops: &[Op]) {
     let mut by_function: BTreeMap<String, Vec<Op>> = BTreeMap::new();
     for &op in ops {
         by_function.entry(rows[op.call].function().unwrap_or_default().into()).or_default().push(op);
@@ -79,7 +79,7 @@ pub(super) fn drop(rows: &mut [Told], ops: &[Op]) {
 }
 
 /// Takes out the fields that this function has no use for, if they are always zero.
-fn drop_unused(rows: &mut [Told], ops: &[Op], verb: Verb) {
+fn drop_unused(rows: &mut [Record], ops: &[Op], verb: Verb) {
     let function = verb.function();
     let lines = || ops.iter().flat_map(|op| [Some(op.call), op.answer]).flatten();
     let has = |member| lines().any(|at| rows[at].get(member).is_some());
@@ -104,7 +104,7 @@ fn drop_unused(rows: &mut [Told], ops: &[Op], verb: Verb) {
 }
 
 /// Go's `value, ok`: a no beside a zero found nothing. But where a no also stands beside a value, reads do not set that field.
-fn of_reads(rows: &mut [Told], answered: &[usize]) {
+fn of_reads(rows: &mut [Record], answered: &[usize]) {
     let is_unused = answered
         .iter()
         .any(|&at| says_no(&rows[at]) && result(&rows[at]).is_some_and(|found| !is_zero(found)));
@@ -123,7 +123,7 @@ fn of_reads(rows: &mut [Told], answered: &[usize]) {
 
 /// Updates that all say no were all refused, or do not set that field. A value of theirs that others saw shows the second. Otherwise
 /// the field is left over.
-fn of_updates(rows: &mut [Told], ops: &[Op]) {
+fn of_updates(rows: &mut [Record], ops: &[Op]) {
     let stores = |op: &&Op| rows[op.call].verb().is_some_and(|verb| verb.function() != Function::Inc);
     let written: FxHashSet<&Datum> =
         ops.iter().filter(stores).filter_map(|op| rows[op.call].some(Member::Value)).collect();
@@ -131,7 +131,7 @@ fn of_updates(rows: &mut [Told], ops: &[Op]) {
         Datum::List(items) if items.iter().any(|item| written.contains(item)) => true,
         found => written.contains(found),
     };
-    let saw = |row: &Told| {
+    let saw = |row: &Record| {
         if reads(row) { result(row).is_some_and(shows) } else { row.get(Member::Old).is_some_and(shows) }
     };
     let is_unused = written.is_empty() || rows.iter().any(saw);

@@ -6,7 +6,7 @@ use crate::input::Input;
 use crate::json::object::members;
 use crate::json::{Cell, Fault, Token, python};
 use crate::names::Member;
-use crate::recording::{Heed, Source};
+use crate::recording::{Mode, Source};
 use crate::{detect, objects, table};
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -115,7 +115,7 @@ impl File<'_, '_> {
             }
             Format::Table => table::scan(
                 input,
-                &Source { words: Heed::Together, ..Source::new(name, format, self.records.options) },
+                &Source { mode: Mode::Together, ..Source::new(name, format, self.records.options) },
                 self,
             ),
             _ => Err(refusal(

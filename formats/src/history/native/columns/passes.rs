@@ -7,7 +7,7 @@ use super::{Cell, Heading, Table};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::json::Token;
 use crate::names::Verb;
-use crate::recording::{Heed, Recording, Source};
+use crate::recording::{Mode, Recording, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::Function;
@@ -16,21 +16,21 @@ use tribunal_history::history::Function;
 #[derive(Clone, Copy, Debug)]
 pub struct Pass<'s> {
     options: &'s ReadOptions,
-    words: Heed<'s>,
+    mode: Mode<'s>,
 }
 
 impl<'s> Pass<'s> {
     /// A history without operations, like [`Table::new`].
     #[must_use]
     pub fn table(self, name: &'s str) -> Table<'s> {
-        let source = Source { words: self.words, ..Source::new(name, Format::Table, self.options) };
+        let source = Source { mode: self.mode, ..Source::new(name, Format::Table, self.options) };
         Table { source, draft: Draft::new(source, "") }
     }
 
     /// Whether tables can be read in pieces and [absorbed](Table::absorb).
     #[must_use]
     pub fn takes_pieces(self) -> bool {
-        !matches!(self.words, Heed::Together)
+        !matches!(self.mode, Mode::Together)
     }
 
     /// Whether the cells of a column are needed. The others may be [`Cell::Missing`]. The values of any column but a known remark
@@ -51,12 +51,12 @@ pub fn read<T, E>(
     options: &ReadOptions,
     mut rows: impl FnMut(Pass<'_>) -> Result<(Vec<Recording>, T), E>,
 ) -> Result<(Vec<Recording>, T), E> {
-    let whole = Pass { options, words: Heed::Together };
+    let whole = Pass { options, mode: Mode::Together };
     if options.rewrites() {
         return rows(whole);
     }
     let met = AtomicBool::new(false);
-    let (by_row, rest) = rows(Pass { options, words: Heed::First(&met) })?;
+    let (by_row, rest) = rows(Pass { options, mode: Mode::First(&met) })?;
     let is_odd =
         met.load(Ordering::Relaxed) || by_row.iter().any(|recording| could_tell_more(&recording.history));
     if !is_odd || options.takes_any_call() {

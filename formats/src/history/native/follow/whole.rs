@@ -2,7 +2,7 @@
 
 use super::{Draft, Follower, Transcript};
 use crate::absent::AbsentCount;
-use crate::recording::Heed;
+use crate::recording::Mode;
 use crate::usage::{could_tell_more, has_odd_results, may_spell_nothing};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -33,7 +33,7 @@ impl<'s> Follower<'s> {
     #[must_use]
     pub fn transcribing(mut self, flag: &'s AtomicBool) -> Self {
         flag.store(false, Ordering::Relaxed);
-        self.source.words = Heed::First(flag);
+        self.source.mode = Mode::First(flag);
         self.draft = Draft::followed(self.source, "");
         self.whole = Whole::of(Some(Transcript::default()));
         self.settle();
@@ -117,20 +117,20 @@ impl<'s> Follower<'s> {
     /// Moves the last line, which names a history, to the transcript of that history.
     pub(super) fn transcribe_for_next(&mut self, bytes: &[u8], whole: bool, number: u64) {
         self.whole.transcript.iter_mut().for_each(Transcript::pop);
-        if matches!(self.source.words, Heed::First(_)) {
+        if matches!(self.source.mode, Mode::First(_)) {
             self.next_transcript.insert(Transcript::default()).push(bytes, whole, number);
         }
     }
 
     pub(super) fn begin_transcript(&mut self) {
         self.whole = Whole::of(self.next_transcript.take());
-        if let Heed::First(flag) = self.source.words {
+        if let Mode::First(flag) = self.source.mode {
             flag.store(false, Ordering::Relaxed);
         }
     }
 
     fn has_odd_words(&self) -> bool {
-        matches!(self.source.words, Heed::First(flag) if flag.load(Ordering::Relaxed))
+        matches!(self.source.mode, Mode::First(flag) if flag.load(Ordering::Relaxed))
     }
 
     fn has_odd_nulls(&mut self) -> bool {

@@ -5,7 +5,7 @@ use super::super::row::{Field, Found, Row, Scanned};
 use super::Draft;
 use crate::error::FormatError;
 use crate::json::Token;
-use crate::ledger::{Failure, Record, Seen, is_taken};
+use crate::ledger::{Failure, Seen, Site, is_taken};
 use crate::names::Verb;
 use crate::usage;
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
@@ -47,7 +47,7 @@ impl Draft<'_> {
                 && field != Field::Time
                 && usage::may_be_altered(row.get(field), self.source.format)
             {
-                self.source.doubt();
+                self.source.ask_for_all_records();
             }
             self.ledger.has_results |= field == Field::Result && function.returns_value();
         }
@@ -80,7 +80,7 @@ impl Draft<'_> {
             self.time_unit = unit;
         }
         if unit != self.time_unit || row.has(Field::End) && unit != found.unit(Field::End) {
-            self.source.doubt();
+            self.source.ask_for_all_records();
         }
     }
 
@@ -133,7 +133,7 @@ impl Draft<'_> {
         let op = OpId::from_index(self.builder.len() - 1);
         let (function, succeeded) =
             (self.builder.function(op).name(), self.builder.outcome(op) == Outcome::Ok);
-        let record = Record {
+        let record = Site {
             op,
             function,
             line,
@@ -150,7 +150,7 @@ impl Draft<'_> {
     #[inline]
     pub(in crate::history::native) fn left_field(
         &mut self,
-        record: Record<'_>,
+        record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
     ) {
@@ -188,7 +188,7 @@ impl Draft<'_> {
             true => !is_call && self.builder.outcome(op) == Outcome::Ok,
             false => outcome(row) == Ok(Outcome::Ok),
         };
-        let record = Record {
+        let record = Site {
             op,
             function,
             line: row.line,

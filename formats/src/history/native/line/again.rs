@@ -6,7 +6,7 @@ use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::language::hints;
 use crate::mapping::{Hint, Mapping};
-use crate::recording::{Heed, Recording, Source};
+use crate::recording::{Mode, Recording, Source};
 use crate::roles::Replay;
 use crate::usage::Packed;
 use std::ops::RangeInclusive;
@@ -35,7 +35,7 @@ impl Original {
     /// `None` if the lines were read one by one.
     pub(super) fn of(draft: &Draft<'_>) -> Option<Self> {
         Some(Self {
-            records: draft.told.as_ref()?.packed(),
+            records: draft.records.as_ref()?.packed(),
             builder: draft.builder.clone(),
             header: draft.header.clone(),
             format: draft.source.format,
@@ -55,7 +55,7 @@ impl Original {
     }
 
     fn read(&self, lines: &RangeInclusive<u64>, options: &ReadOptions) -> Recording {
-        let source = Source { words: Heed::Together, ..Source::new("", self.format, options) };
+        let source = Source { mode: Mode::Together, ..Source::new("", self.format, options) };
         let mut draft = Draft::within(source, "", self.builder.clone());
         draft.header.clone_from(&self.header);
         draft.adopt(Box::new(self.records.records(lines)));

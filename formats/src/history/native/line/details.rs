@@ -31,7 +31,7 @@ impl Draft<'_> {
                     && !row.has(Field::CommitTs)
                     && op.0 == 0
             {
-                self.source.doubt();
+                self.source.ask_for_all_records();
             }
         }
         if row.has(Field::Replica) {
@@ -56,7 +56,7 @@ impl Draft<'_> {
         if row.has(Field::Version) && self.may_be_conditional(op)
             || self.builder.function(op) == Function::Call && self.may_say_more(row, &scratch.found)
         {
-            self.source.doubt();
+            self.source.ask_for_all_records();
         }
         if !scratch.found.beside.is_empty() {
             self.keep_extras(op, (row.text.as_bytes(), row.offset), scratch.found.beside.iter().cloned());
@@ -64,7 +64,7 @@ impl Draft<'_> {
         self.account(row, op, &scratch.found)?;
         let says_more = row.has(Field::Result) || matches!(row.get(Field::Value), Token::Bool(_));
         if says_more && self.is_unusual(row, op) {
-            self.source.doubt();
+            self.source.ask_for_all_records();
         }
         Ok(())
     }

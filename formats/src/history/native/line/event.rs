@@ -202,7 +202,7 @@ impl Draft<'_> {
         beside.record(op, &mut self.builder);
         self.last = Some((op, true));
         if beside == Beside::Unexplained {
-            self.source.doubt();
+            self.source.ask_for_all_records();
             self.unused(row, op, Field::Value, &scratch.found)?;
         }
         Ok(op)
@@ -255,7 +255,7 @@ impl Draft<'_> {
             Some(of) if outcome == Outcome::Ok => {
                 let call = custom::named_call(of, row)?;
                 if row.has(Field::Value) && !custom::value_is_result(call, row) || row.has(Field::Key) {
-                    self.source.doubt();
+                    self.source.ask_for_all_records();
                 }
                 custom::named_answer(call, row, &mut self.builder)?
             }

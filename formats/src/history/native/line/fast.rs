@@ -8,7 +8,7 @@ impl Draft<'_> {
     /// Whether the next operation may take the fast path.
     #[inline]
     pub(in crate::history::native) fn takes_plain(&self) -> bool {
-        if self.told.is_some() {
+        if self.records.is_some() {
             return false;
         }
         let fits = match self.style {
@@ -24,7 +24,7 @@ impl Draft<'_> {
     /// The built-in type of named calls, if the next of them may take the fast path.
     #[inline]
     pub(in crate::history::native) fn takes_plain_calls(&self) -> Option<&'static Definition> {
-        let fits = self.told.is_none()
+        let fits = self.records.is_none()
             && self.alone.is_none()
             && self.error.is_none()
             && self.style == Some(Style::Operations);

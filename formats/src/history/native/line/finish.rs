@@ -38,10 +38,10 @@ impl Draft<'_> {
     }
 
     pub(super) fn into_recording(mut self) -> Recording {
-        let is_retold = self.told.is_some();
-        let (begins_with, mapping) = self.retell();
+        let is_interpreted = self.records.is_some();
+        let (begins_with, mapping) = self.interpret();
         let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
-        let is_named = is_retold && self.definition().is_some();
+        let is_named = is_interpreted && self.definition().is_some();
         self.release();
         self.note_idle_options();
         if let Some(met_events) = &self.source.options.met_events {
@@ -70,7 +70,7 @@ impl Draft<'_> {
             }
         };
         if self.header.is_none() && history.as_ref().is_ok_and(usage::may_spell_nothing) {
-            self.source.doubt();
+            self.source.ask_for_all_records();
         }
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
         let history = history.map_err(|error| if is_named { error.of_call() } else { error });
@@ -78,7 +78,7 @@ impl Draft<'_> {
         let history = match history {
             Ok(history) => {
                 if self.may_mix_units(&history, mapping) {
-                    self.source.doubt();
+                    self.source.ask_for_all_records();
                 }
                 let history = self.with_absent_results(history, mapping);
                 let (history, warnings) = self.ledger.conclude(history, &self.source, mapping);
@@ -202,7 +202,7 @@ impl Draft<'_> {
         }
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
         // The type decides what a line means, so a piece counts only if it was read as the same type.
-        let fits = fits && self.declared() == piece.declared() && piece.told.is_none();
+        let fits = fits && self.declared() == piece.declared() && piece.records.is_none();
         if !fits || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
             return None;
         }
@@ -226,7 +226,7 @@ impl Draft<'_> {
     pub(in crate::history::native) fn set_aside(&mut self, line: &Line<'_>, has_events: bool) -> bool {
         let has_events = has_events
             || self.style == Some(Style::Events)
-            || self.told.as_ref().is_some_and(|told| told.has_events());
+            || self.records.as_ref().is_some_and(|records| records.has_events());
         if !has_events || self.error.is_some() {
             return false;
         }

@@ -7,7 +7,7 @@ use crate::error::{ErrorKind, FormatError};
 use crate::json::Token;
 use crate::mapping::Mapping;
 use crate::names::units::time_unit;
-use crate::usage::{Told, convert_alone, has_distant_ends, has_several_units};
+use crate::usage::{Record, convert_alone, has_distant_ends, has_several_units};
 use tribunal_history::history::History;
 
 impl Draft<'_> {
@@ -68,14 +68,14 @@ impl Draft<'_> {
     ///
     /// # Errors
     /// If that needs all records. The error ends the first reading, and the second replaces it.
-    pub(super) fn convert_times(&mut self, record: &mut Told) -> Result<(), FormatError> {
+    pub(super) fn convert_times(&mut self, record: &mut Record) -> Result<(), FormatError> {
         let Some(units) = self.interval_units else { return Ok(()) };
         self.converted = convert_alone(record, &self.source.options.mapping, units);
         if self.converted.is_some() {
             return Ok(());
         }
 
-        self.source.doubt();
+        self.source.ask_for_all_records();
         let error =
             FormatError::new(self.source.name, record.line, 0, "other times", "a start and a duration");
         Err(error.kind(ErrorKind::Unexplained))
@@ -100,7 +100,7 @@ impl Draft<'_> {
     /// Converts the times of a piece and of this history to the same unit. Returns false if that is impossible.
     pub(super) fn same_unit(&mut self, piece: &mut Self) -> bool {
         if self.time_unit != piece.time_unit && !self.builder.is_empty() && !piece.builder.is_empty() {
-            self.source.doubt();
+            self.source.ask_for_all_records();
         }
         self.time_unit = self.time_unit.or(piece.time_unit);
         self.converted = self.converted.or(piece.converted);

@@ -3,7 +3,7 @@
 use crate::history::native::layouts::{Layouts, Plain, Purpose, Simple, Step};
 use crate::history::native::line::Draft;
 use crate::json::{Scanner, Token};
-use crate::ledger::Record;
+use crate::ledger::Site;
 use std::ops::Range;
 use tribunal_history::history::{Datum, OpId, Outcome, Value};
 
@@ -54,10 +54,10 @@ impl Draft<'_> {
 
 impl<'a> Plain<'a> {
     /// What the ledger needs to know about it.
-    pub(super) fn record(&self, op: OpId, line: u64) -> Record<'a> {
+    pub(super) fn record(&self, op: OpId, line: u64) -> Site<'a> {
         let has_value =
             self.new.is_some() || !matches!(self.value, Simple::Small(Value::ABSENT | Value::NULL));
-        Record {
+        Site {
             op,
             function: self.name,
             line,

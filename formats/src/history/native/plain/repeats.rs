@@ -4,7 +4,7 @@ use crate::history::native::layouts::{Members, Plain};
 use crate::history::native::line::{Draft, Scratch, scalar};
 use crate::history::native::row::{Cell, Field};
 use crate::json::object;
-use crate::usage::{Origin, Sample, Told};
+use crate::usage::{Origin, Record, Sample};
 use memchr::memchr2;
 use tribunal_history::history::Datum;
 
@@ -49,7 +49,7 @@ impl Draft<'_> {
     }
 
     /// Appends whole records in their standard form and their repeats, up to the first error.
-    pub(in crate::history::native) fn take_sample(&mut self, rows: &[Told], sample: &Sample) {
+    pub(in crate::history::native) fn take_sample(&mut self, rows: &[Record], sample: &Sample) {
         let template = |(at, row)| Template::of(row, sample.origins(at));
         let templates: Vec<_> = rows.iter().enumerate().map(template).collect();
         let mut copies = vec![None; rows.len()];
@@ -91,7 +91,7 @@ impl Draft<'_> {
 
 impl<'a> Template<'a> {
     /// `None` if the record has no repeats, or needs the general path.
-    fn of(model: &'a Told, origins: &[Option<Origin>]) -> Option<Self> {
+    fn of(model: &'a Record, origins: &[Option<Origin>]) -> Option<Self> {
         if origins.is_empty() || model.failure().is_some() || model.is_implied_null() {
             return None;
         }

@@ -1,7 +1,7 @@
 //! Infers what the results of each function mean, from all of them together. Where they fit two meanings, it asks.
 
 use super::super::functions::{gives_back, plain};
-use super::super::{Op, Said, Told};
+use super::super::{Field, Op, Record};
 use super::{Rules, is_built_of, may, means, ok, outcome, reply, responses, written};
 use crate::error::FormatError;
 use crate::ledger::{Question, question};
@@ -19,9 +19,9 @@ const CONSTANT: usize = super::super::EXAMPLES;
 /// The result of an operation.
 #[derive(Clone, Copy)]
 struct Reply<'r> {
-    call: &'r Told,
-    row: &'r Told,
-    said: &'r Said,
+    call: &'r Record,
+    row: &'r Record,
+    said: &'r Field,
     /// What it says, if it is a word and not a value.
     tells: Option<Tells>,
 }
@@ -47,7 +47,7 @@ struct Context<'r> {
 /// # Errors
 /// If the results of a function fit two meanings that give different verdicts.
 pub(in crate::language::usage) fn of_results(
-    rows: &[Told],
+    rows: &[Record],
     ops: &[Op],
     source: &Source<'_>,
     (has_header, initial): (bool, &[Datum]),

@@ -8,7 +8,7 @@
 //! leaves the most choice to the others. That takes O(n log n).
 
 use super::super::answers::yes_or_no;
-use super::super::{Op, Told};
+use super::super::{Op, Record};
 use crate::clock::Typed;
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,12 +31,12 @@ struct Changes {
 }
 
 /// Whether some delete says that it found a value.
-pub(in crate::language::usage) fn have_results(rows: &[Told], ops: &[Op]) -> bool {
+pub(in crate::language::usage) fn have_results(rows: &[Record], ops: &[Op]) -> bool {
     ops.iter().any(|&op| rows[op.call].verb() == Some(Verb::Delete) && found_a_value(rows, op))
 }
 
 /// Whether some delete found a value although no write can have left one.
-pub(super) fn contradict(rows: &[Told], ops: &[Op]) -> bool {
+pub(super) fn contradict(rows: &[Record], ops: &[Op]) -> bool {
     let is_delete = |op: &Op| rows[op.call].verb() == Some(Verb::Delete);
     if !have_results(rows, ops) {
         return false;
@@ -45,7 +45,7 @@ pub(super) fn contradict(rows: &[Told], ops: &[Op]) -> bool {
     let mut keys: BTreeMap<Option<&Datum>, Changes> = BTreeMap::new();
     for op in ops {
         let (call, answer) = (&rows[op.call], op.answer.map(|at| &rows[at]));
-        let outcome = answer.and_then(Told::outcome).unwrap_or(Outcome::Info);
+        let outcome = answer.and_then(Record::outcome).unwrap_or(Outcome::Info);
         if outcome == Outcome::Fail || call.verb().is_some_and(|verb| verb.function().returns_value()) {
             continue;
         }
@@ -53,7 +53,7 @@ pub(super) fn contradict(rows: &[Told], ops: &[Op]) -> bool {
         let times = [start, if outcome == Outcome::Ok { end } else { NEVER }];
         let changes = keys.entry(call.get(Member::Key)).or_default();
         let is_plain =
-            answer.is_some_and(|answer| answer.said.iter().all(|said| said.value != Datum::Bool(false)));
+            answer.is_some_and(|answer| answer.fields.iter().all(|said| said.value != Datum::Bool(false)));
         if is_delete(op) || is_plain && matches!(call.verb().map(Verb::name), Some("write" | "put")) {
             changes.certain.push(times);
         }
@@ -67,7 +67,7 @@ pub(super) fn contradict(rows: &[Told], ops: &[Op]) -> bool {
 }
 
 /// `ok` by itself says only that the request succeeded.
-fn found_a_value(rows: &[Told], op: Op) -> bool {
+fn found_a_value(rows: &[Record], op: Op) -> bool {
     let Some(answer) = op.answer.map(|at| &rows[at]) else { return false };
     let in_value = answer.get(Member::Value).filter(|_| op.answer != Some(op.call));
     let said = answer.field(Member::Ok).filter(|said| Member::called(&said.name) != Some(Member::Ok));
@@ -76,7 +76,7 @@ fn found_a_value(rows: &[Told], op: Op) -> bool {
 }
 
 /// The times of an operation. Without times, it overlaps all others.
-fn interval(rows: &[Told], op: Op) -> [Time; 2] {
+fn interval(rows: &[Record], op: Op) -> [Time; 2] {
     if op.answer != Some(op.call) {
         return [(op.call as i64, 0), op.answer.map_or(NEVER, |at| (at as i64, 0))];
     }

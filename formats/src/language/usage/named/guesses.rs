@@ -1,6 +1,6 @@
 //! The other readings of a history whose writes were taken for conditional ones.
 
-use super::super::Told;
+use super::super::Record;
 use super::heard::Heard;
 use super::versions::{is_refused, reads};
 use crate::mapping::{Hint, Mapping};
@@ -13,7 +13,7 @@ use tribunal_history::spec::SpecKind;
 
 /// The version of a write, which was taken for the expected one, may be the new one or that of the whole store. `None` if the records
 /// rule that out: a write has both or is refused for its version, or a key has two values at one version.
-pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Told]) -> Option<Guess> {
+pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Record]) -> Option<Guess> {
     let writes = || all.iter().filter_map(|op| Some((op, expected(op)?)));
     let mut states = all.iter().filter(|op| is_done(op)).filter_map(|op| {
         let value = op.result.as_ref().filter(|_| reads(op)).or(op.value.as_ref())?;
@@ -34,7 +34,7 @@ pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Told]) -> Option<Guess> {
 }
 
 /// The data type, which the versions have suggested.
-pub(super) fn of_type(all: &[Heard<'_>], rows: &[Told], kind: &str) -> Option<Guess> {
+pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<Guess> {
     let conditional = || all.iter().filter(|op| expected(op).is_some());
     let line = conditional().next().or(all.first())?.line;
 
@@ -111,8 +111,8 @@ fn is_done(op: &Heard<'_>) -> bool {
     op.outcome == Outcome::Ok && op.tells.is_none() && !is_refused(op)
 }
 
-fn ignoring(case: &str, rows: &[Told], is_one: fn(&str) -> bool) -> Hint {
-    let open = rows.iter().flat_map(|row| &row.said).filter(|said| super::heard::may_be_argument(said));
+fn ignoring(case: &str, rows: &[Record], is_one: fn(&str) -> bool) -> Hint {
+    let open = rows.iter().flat_map(|row| &row.fields).filter(|said| super::heard::may_be_argument(said));
     let names: FxHashSet<&str> = open.map(|said| &*said.name).collect();
     Hint::ignore(case, names.into_iter().filter(|name| is_one(name)).collect::<BTreeSet<_>>())
 }

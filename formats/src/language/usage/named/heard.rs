@@ -2,7 +2,7 @@
 
 use super::super::answers::{is_built_of, is_error, yes_or_no};
 use super::super::functions::plain;
-use super::super::{Op, Said, Told};
+use super::super::{Field, Op, Record};
 use super::errors::{Status, blames_version};
 use super::members::{known, place};
 use crate::names::Member;
@@ -60,7 +60,7 @@ pub(super) fn unclear(all: &[Heard<'_>]) -> Option<String> {
 }
 
 /// Whether the value of a line has the steps of a transaction, which may have any name.
-pub(super) fn has_steps(row: &Told) -> bool {
+pub(super) fn has_steps(row: &Record) -> bool {
     let is_step =
         |step: &Datum| matches!(step, Datum::List(parts) if matches!(&parts[..], [Datum::Text(_), _, _]));
     matches!(row.get(Member::Value), Some(Datum::List(steps)) if steps.iter().any(is_step))
@@ -68,7 +68,7 @@ pub(super) fn has_steps(row: &Told) -> bool {
 
 /// All operations. `own` are the candidates among the user's types. If there are none, the type is built in.
 pub(super) fn all<'a>(
-    rows: &[Told],
+    rows: &[Record],
     ops: &[Op],
     words: &'a BTreeSet<String>,
     own: &[&Definition],
@@ -117,7 +117,7 @@ pub(super) fn all<'a>(
         };
         let mut codes = Vec::new();
         for (side, row) in lines.into_iter().flatten().enumerate() {
-            for (at, said) in row.said.iter().enumerate().filter(|(_, said)| may_be_argument(said)) {
+            for (at, said) in row.fields.iter().enumerate().filter(|(_, said)| may_be_argument(said)) {
                 let role = said.member.filter(|_| said.is_placed).map_or(&*said.name, |member| member.name());
                 let (name, is_key, is_code) = *names.entry(role).or_insert_with(|| {
                     let is = |names: &[&str]| names.contains(&&*plain(role));
@@ -174,7 +174,7 @@ pub(super) fn all<'a>(
     all
 }
 
-pub(super) fn may_be_argument(said: &Said) -> bool {
+pub(super) fn may_be_argument(said: &Field) -> bool {
     matches!(said.member, None | Some(Member::Old | Member::New | Member::Mode | Member::Version))
         && !said.is_spare
 }
@@ -215,7 +215,7 @@ impl Heard<'_> {
     /// `statuses` are those that were understood so far. A long history repeats a few of them.
     fn hear_answer<'r>(
         &mut self,
-        row: &'r Told,
+        row: &'r Record,
         codes: &[&'r Datum],
         statuses: &mut FxHashMap<&'r Datum, Option<Status>>,
     ) {
@@ -223,7 +223,7 @@ impl Heard<'_> {
         self.result = row.get(Member::Result).cloned();
         self.ok = row.get(Member::Ok).and_then(yes_or_no);
         let errors = row
-            .said
+            .fields
             .iter()
             .filter(|said| said.member.is_none() && is_error(&said.name))
             .map(|said| &said.value);
@@ -281,7 +281,7 @@ impl Heard<'_> {
     /// Rewrites the lines of the operation in tribunal's words.
     pub(super) fn write(
         &self,
-        rows: &mut [Told],
+        rows: &mut [Record],
         op: Op,
         call: &Call,
         argument: Datum,
@@ -292,7 +292,7 @@ impl Heard<'_> {
         for (at, taken) in lines.into_iter().flatten().zip(&self.taken) {
             use Member::{Key, Lock, Ok, Outcome, Result, Value};
             let row = &mut rows[at];
-            taken.iter().rev().for_each(|&place| _ = row.said.remove(place));
+            taken.iter().rev().for_each(|&place| _ = row.fields.remove(place));
             if row.event() == Some(None) {
                 [Result, Ok, Outcome].into_iter().for_each(|member| row.release(member));
             } else if row.get(Outcome) == Some(&Datum::Bool(false)) {
@@ -306,9 +306,10 @@ impl Heard<'_> {
             if row.some(Key).is_some() && row.some(Lock).is_some() {
                 row.release(Lock);
             }
-            row.said.retain(|said| !matches!(said.member, Some(Key | Lock | Value | Result | Ok | Outcome)));
-            row.said.retain(|said| !is_error(&said.name));
-            row.said.iter_mut().filter(|said| said.is_spare).for_each(|said| said.member = None);
+            row.fields
+                .retain(|said| !matches!(said.member, Some(Key | Lock | Value | Result | Ok | Outcome)));
+            row.fields.retain(|said| !is_error(&said.name));
+            row.fields.iter_mut().filter(|said| said.is_spare).for_each(|said| said.member = None);
             row.rename(call.name);
         }
         for (member, value) in [(Member::Key, self.key.clone()), (Member::Value, Some(argument))] {

@@ -1,6 +1,6 @@
 //! The data types that a history may be of: the built-in ones, and those that the user has defined.
 
-use super::super::{Told, functions};
+use super::super::{Record, functions};
 use super::{Wrong, members, versions};
 use crate::error::FormatError;
 use crate::format::ReadOptions;
@@ -47,7 +47,7 @@ impl Type<'_> {
     }
 
     /// Replaces the general aliases that it does not list, such as `fetch`, by the standard names that it does.
-    pub(super) fn replace_aliases(&self, rows: &mut [Told], words: &BTreeSet<String>) {
+    pub(super) fn replace_aliases(&self, rows: &mut [Record], words: &BTreeSet<String>) {
         let has = |name: &str| !self.calls(&functions::plain(name), words).is_empty();
         for row in rows {
             let standard = row.function().filter(|name| !has(name)).and_then(Verb::called).map(Verb::name);
@@ -77,12 +77,12 @@ impl fmt::Display for Type<'_> {
     }
 }
 
-pub(in crate::language::usage) fn is_client(row: &Told) -> bool {
+pub(in crate::language::usage) fn is_client(row: &Record) -> bool {
     !matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis")
 }
 
 /// The functions of these calls, in lower case and without separators.
-pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Told>) -> BTreeSet<String> {
+pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Record>) -> BTreeSet<String> {
     let spelled: FxHashSet<&str> = calls.map(|row| row.function().unwrap_or_default()).collect();
     spelled.into_iter().map(functions::plain).collect()
 }
@@ -90,7 +90,7 @@ pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Told>) -> BTreeSet<Strin
 /// The candidates among the user's types: the named type, or the types that have all functions of the history if no plain type
 /// has them all.
 pub(in crate::language::usage) fn own_types<'a>(
-    rows: &[Told],
+    rows: &[Record],
     options: &'a ReadOptions,
     spec: Option<&str>,
 ) -> Vec<Type<'a>> {
@@ -105,7 +105,7 @@ pub(in crate::language::usage) fn own_types<'a>(
 }
 
 /// The first call that the nearest type lacks. That type has more of the history's functions than it lacks, and one that no plain type has.
-pub(in crate::language::usage) fn near(rows: &[Told], options: &ReadOptions) -> Option<Wrong> {
+pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -> Option<Wrong> {
     let calls = || rows.iter().filter(|row| is_call(row));
     let words = words(calls());
     let own = options.types.iter().map(|(name, definition)| Type { name, definition });
@@ -133,7 +133,7 @@ pub(crate) fn nearer(error: FormatError, near: Option<&Wrong>) -> FormatError {
     }
 }
 
-fn is_call(row: &Told) -> bool {
+fn is_call(row: &Record) -> bool {
     row.is_operation() && row.event().is_none_or(|answer| answer.is_none()) && is_client(row)
 }
 
@@ -143,7 +143,7 @@ fn is_call(row: &Told) -> bool {
 /// # Errors
 /// If an argument has the name of a member that every history needs.
 pub(in crate::language::usage) fn claim_members(
-    rows: &mut [Told],
+    rows: &mut [Record],
     own: &[Type<'_>],
 ) -> Result<Vec<&'static str>, Wrong> {
     use Member::{End, F, Index, Key, Outcome, Process, Start, Time, Until, Value};
@@ -176,7 +176,7 @@ pub(in crate::language::usage) fn claim_members(
     }
     let mut claimed = FxHashMap::default();
     for row in rows.iter_mut().filter(|row| !names.is_empty() && row.is_operation()) {
-        for said in row.said.iter_mut().filter(|said| said.member.is_some() && !said.is_placed) {
+        for said in row.fields.iter_mut().filter(|said| said.member.is_some() && !said.is_placed) {
             if *claimed
                 .entry(said.name.clone())
                 .or_insert_with(|| names.contains(&&*functions::plain(&said.name)))

@@ -4,8 +4,8 @@
 //! reads decide which, because they show a value with the version that its write names, or with a later one.
 
 use super::super::answers::{is_error, yes_or_no};
-use super::super::said::Name;
-use super::super::{Said, Told};
+use super::super::field::Name;
+use super::super::{Field, Record};
 use super::Wrong;
 use super::errors::{blames_version, error, error_blames_version, word};
 use super::heard::Heard;
@@ -18,20 +18,20 @@ use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::SpecKind;
 
 /// Whether a line has a version.
-pub(super) fn occur(rows: &[Told]) -> bool {
+pub(super) fn occur(rows: &[Record]) -> bool {
     let said = rows
         .iter()
-        .flat_map(|row| &row.said)
+        .flat_map(|row| &row.fields)
         .filter(|said| matches!(said.member, None | Some(Member::Version)));
     said.map(|said| &*said.name).collect::<FxHashSet<_>>().into_iter().any(is_version)
 }
 
 /// Where records have two fields that could be the version, chooses the one whose values writes expect, or else the one that most
 /// records have, or else the later one. The other is left over.
-pub(super) fn choose_field(rows: &mut [Told]) {
+pub(super) fn choose_field(rows: &mut [Record]) {
     let mut is_either: FxHashMap<Name, bool> = FxHashMap::default();
     let mut counts: FxHashMap<Name, usize> = FxHashMap::default();
-    let all = || rows.iter().flat_map(|row| &row.said).filter(|said| said.value != Datum::Null);
+    let all = || rows.iter().flat_map(|row| &row.fields).filter(|said| said.value != Datum::Null);
     let mut is_condition: FxHashMap<&Name, bool> = FxHashMap::default();
     let conditions = all()
         .filter(|said| *is_condition.entry(&said.name).or_insert_with(|| is_expected_version(&said.name)));
@@ -47,9 +47,10 @@ pub(super) fn choose_field(rows: &mut [Told]) {
     }
 
     for row in rows.iter_mut().filter(|_| counts.len() > 1) {
-        let versions = row.said.iter().enumerate().filter(|(_, said)| said.value != Datum::Null);
+        let versions = row.fields.iter().enumerate().filter(|(_, said)| said.value != Datum::Null);
         let best = versions.filter_map(|(at, said)| Some((counts.get(&said.name)?, at))).max();
-        for (at, said) in row.said.iter_mut().enumerate().filter(|(_, said)| counts.contains_key(&said.name))
+        for (at, said) in
+            row.fields.iter_mut().enumerate().filter(|(_, said)| counts.contains_key(&said.name))
         {
             said.is_spare = best.is_some_and(|best| best.1 != at);
         }
@@ -57,10 +58,11 @@ pub(super) fn choose_field(rows: &mut [Told]) {
 }
 
 /// Whether a line names the version that it expects, or is refused for its version.
-pub(super) fn are_conditions(rows: &[Told]) -> bool {
-    let is_one =
-        |said: &Said| said.member.is_none() && named(&said.name).is_some_and(|name| EXPECTED.contains(&name));
-    rows.iter().flat_map(|row| &row.said).any(|said| {
+pub(super) fn are_conditions(rows: &[Record]) -> bool {
+    let is_one = |said: &Field| {
+        said.member.is_none() && named(&said.name).is_some_and(|name| EXPECTED.contains(&name))
+    };
+    rows.iter().flat_map(|row| &row.fields).any(|said| {
         is_one(said)
             || blames_version(&said.value)
             || is_error(&said.name) && error_blames_version(&said.value)

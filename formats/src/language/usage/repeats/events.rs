@@ -3,12 +3,12 @@
 
 use super::{EXAMPLES, Entry, Hole, Model, Repeats};
 use crate::names::Member;
-use crate::usage::{Told, named};
+use crate::usage::{Record, named};
 use rustc_hash::FxHashMap;
 
 impl Repeats {
     /// The same records with such models. They serve a sample, and cannot be restored. `None` if events do not come in pairs.
-    pub(in crate::language::usage) fn by_operations(&self, rows: &[Told]) -> Option<(Vec<Told>, Self)> {
+    pub(in crate::language::usage) fn by_operations(&self, rows: &[Record]) -> Option<(Vec<Record>, Self)> {
         let models = self.models_of_events(rows)?;
         let mut paired = Self { models: Vec::new(), is_paired: true, ..self.clone() };
         let mut whole = Vec::new();
@@ -16,7 +16,7 @@ impl Repeats {
         for (at, entry) in self.entries.iter().enumerate().filter(|&(at, _)| models[at] as usize == at) {
             let row = &rows[entry.row()];
             let row = if entry.is_repeat() { self.fill(row, entry) } else { row.clone() };
-            let own = |hole: &Hole| Hole { slot: hole.slot, said: row.said[hole.slot.cell].clone() };
+            let own = |hole: &Hole| Hole { slot: hole.slot, said: row.fields[hole.slot.cell].clone() };
 
             paired
                 .models
@@ -34,7 +34,7 @@ impl Repeats {
     }
 
     /// For each record the place of its model, or its own.
-    fn models_of_events(&self, rows: &[Told]) -> Option<Vec<u32>> {
+    fn models_of_events(&self, rows: &[Record]) -> Option<Vec<u32>> {
         let mut models = Vec::from_iter(0..u32::try_from(self.entries.len()).ok()?);
         let mut classes = FxHashMap::default();
 
@@ -56,7 +56,7 @@ impl Repeats {
     }
 
     /// The places of the invocations and their responses. `None` unless those of each client alternate, and an invocation comes first.
-    fn operations(&self, rows: &[Told]) -> Option<Vec<(u32, Option<u32>)>> {
+    fn operations(&self, rows: &[Record]) -> Option<Vec<(u32, Option<u32>)>> {
         (rows.iter().find(|row| row.get(Member::Type).is_some())?.event() == Some(None)).then_some(())?;
         let events: Vec<_> = rows.iter().map(|row| row.event().filter(|_| named::is_client(row))).collect();
         let (mut operations, mut open) = (Vec::new(), FxHashMap::default());

@@ -1,8 +1,8 @@
 //! Makes one record of the statements of each transaction.
 
-use super::super::said::Said;
+use super::super::field::Field;
 use super::super::zeros::is_zero;
-use super::super::{Op, Told};
+use super::super::{Op, Record};
 use super::{Transaction, Transactions, forget_ids, marker, outcome};
 use crate::error::{ErrorKind, FormatError};
 use crate::ledger::{Question, is_blank_error, may_matter, question, says_done};
@@ -30,7 +30,7 @@ pub(in crate::language::usage) fn step_name(verb: Verb) -> Option<&'static str> 
 /// If a statement lacks its key or its value, or leaves open whether it is part of what was committed.
 pub(in crate::language::usage) fn merge(
     transactions: &Transactions,
-    rows: &mut Vec<Told>,
+    rows: &mut Vec<Record>,
     file: &str,
 ) -> Result<(), FormatError> {
     let mut events = rows.iter().filter(|row| row.is_operation());
@@ -48,14 +48,14 @@ pub(in crate::language::usage) fn merge(
 }
 
 struct Merger<'a> {
-    rows: &'a [Told],
+    rows: &'a [Record],
     file: &'a str,
     /// All events have a time. Otherwise their positions are their times.
     has_times: bool,
 }
 
 impl Merger<'_> {
-    fn record(&self, transaction: &Transaction, became: Outcome) -> Result<Told, FormatError> {
+    fn record(&self, transaction: &Transaction, became: Outcome) -> Result<Record, FormatError> {
         let (mut steps, mut sources) = (Vec::new(), Vec::new());
         for &op in &transaction.statements {
             self.steps(op, became, &mut steps)?;
@@ -67,10 +67,10 @@ impl Merger<'_> {
 
         let (first, last) = (transaction.ops().next(), transaction.ops().next_back());
         let (first, last) = first.zip(last).expect("a transaction has a statement");
-        let Told { line, offset, text, .. } = &self.rows[first.call];
-        let mut record = Told::new(*line, *offset, text, Vec::new());
+        let Record { line, offset, text, .. } = &self.rows[first.call];
+        let mut record = Record::new(*line, *offset, text, Vec::new());
         self.other_fields(transaction, &sources, &mut record);
-        record.said.iter_mut().for_each(|said| said.at = 0);
+        record.fields.iter_mut().for_each(|said| said.at = 0);
         if let Some(failure) = transaction.end.and_then(|end| self.rows[end.answer?].failure()) {
             record.fate.get_or_insert_default().failure = Some(failure.clone());
         }
@@ -85,8 +85,8 @@ impl Merger<'_> {
             (Member::End, end),
         ];
         record
-            .said
-            .extend(fields.into_iter().filter_map(|(member, value)| Some(Said::new(member, value?, 0))));
+            .fields
+            .extend(fields.into_iter().filter_map(|(member, value)| Some(Field::new(member, value?, 0))));
         Ok(record)
     }
 
@@ -161,7 +161,7 @@ impl Merger<'_> {
         else {
             return Ok(());
         };
-        let is_idle = |said: &&Said| match &said.value {
+        let is_idle = |said: &&Field| match &said.value {
             Datum::Int(1) => true,
             Datum::Text(tag) if marker(tag).is_some() => marker(tag) == row.function(),
             value => says_done(&said.name, value),
@@ -181,13 +181,13 @@ impl Merger<'_> {
 
     /// Gives the record the fields that the steps have not taken. An unused field in which they differ has a list, with a value for
     /// each step. `sources` are the statements of the steps.
-    fn other_fields(&self, transaction: &Transaction, sources: &[Op], record: &mut Told) {
+    fn other_fields(&self, transaction: &Transaction, sources: &[Op], record: &mut Record) {
         use Member::{End, F, Index, Key, New, Ok, Old, Result, Start, Time, Type, Value};
         let mut values: Vec<Vec<&Datum>> = Vec::new();
         let lines =
             transaction.ops().flat_map(|op| [Some(op.call), op.answer.filter(|&at| at != op.call)]).flatten();
         for row in lines.map(|at| &self.rows[at]) {
-            for said in &row.said {
+            for said in &row.fields {
                 let is_taken = match said.member {
                     Some(F | Key | Value | Result | Ok | Member::Outcome | Start | End | Type) => true,
                     Some(Old | New) => row.verb() == Some(Verb::Is(Function::Cas)),
@@ -197,10 +197,10 @@ impl Merger<'_> {
                 if is_taken {
                     continue;
                 }
-                match record.said.iter().position(|known| known.name == said.name) {
+                match record.fields.iter().position(|known| known.name == said.name) {
                     Some(at) => values[at].push(&said.value),
                     None => {
-                        record.said.push(said.clone());
+                        record.fields.push(said.clone());
                         values.push(vec![&said.value]);
                     }
                 }
@@ -215,7 +215,7 @@ impl Merger<'_> {
             }
         }
 
-        for (said, values) in record.said.iter_mut().zip(values) {
+        for (said, values) in record.fields.iter_mut().zip(values) {
             let is_left = said.member.is_none_or(|member| matches!(member, Old | New | Time | Index))
                 && *said.name != *TXN;
             if !is_left {
@@ -240,6 +240,6 @@ impl Merger<'_> {
     }
 }
 
-fn is_telling(said: &Said, value: &Datum) -> bool {
+fn is_telling(said: &Field, value: &Datum) -> bool {
     *said.name != *TXN && !is_blank_error(value) && !says_done(&said.name, value)
 }

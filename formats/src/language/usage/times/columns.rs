@@ -6,8 +6,8 @@ use crate::error::shorten;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::names::units::time_unit;
-use crate::usage::Told;
-use crate::usage::said::{Name, Said};
+use crate::usage::Record;
+use crate::usage::field::{Field, Name};
 use std::fmt;
 use tribunal_history::history::{Datum, Outcome, units};
 
@@ -23,10 +23,10 @@ pub(super) struct Column {
 }
 
 /// The columns of instants, and those of durations, which are taken out of their records. What is no time is left to the reader.
-pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> Result<(Vec<Column>, Vec<Column>), Unclear> {
+pub(super) fn of(rows: &mut [Record], mapping: &Mapping) -> Result<(Vec<Column>, Vec<Column>), Unclear> {
     let durations: Vec<&str> = mapping.durations().collect();
     let is_duration =
-        |said: &Said| said.is_placed && said.member.is_none() && durations.contains(&&*said.name);
+        |said: &Field| said.is_placed && said.member.is_none() && durations.contains(&&*said.name);
     let mut columns = Vec::new();
 
     for (at, row) in rows.iter_mut().enumerate() {
@@ -36,7 +36,7 @@ pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> Result<(Vec<Column>, V
             [Member::Start, Member::End].map(|member| row.field(member).map(|said| &said.name));
         let has_interval = start != end;
 
-        if let Some(said) = row.said.iter().find(|said| is_duration(said) && is_garbled(&said.value))
+        if let Some(said) = row.fields.iter().find(|said| is_duration(said) && is_garbled(&said.value))
             && row.outcome() == Some(Outcome::Ok)
         {
             let found = format!("`{}` as a duration", shorten(&said.value.to_string()));
@@ -48,7 +48,7 @@ pub(super) fn of(rows: &mut [Told], mapping: &Mapping) -> Result<(Vec<Column>, V
             });
         }
 
-        row.said.retain(|said| {
+        row.fields.retain(|said| {
             match said.member {
                 Some(Member::Start | Member::End) if is_whole => add(&mut columns, at, said),
                 Some(Member::Time) if !is_whole => add(&mut columns, at, said),
@@ -77,7 +77,7 @@ pub(super) fn is_placeholder(time: i64) -> bool {
     matches!(time, -1 | 0 | i64::MAX)
 }
 
-fn add(columns: &mut Vec<Column>, row: usize, said: &Said) {
+fn add(columns: &mut Vec<Column>, row: usize, said: &Field) {
     let Some(typed) = Typed::of(&said.value) else { return };
     let is_own = |column: &&mut Column| {
         column.member == said.member && column.name == said.name && column.is_number() == typed.is_number()

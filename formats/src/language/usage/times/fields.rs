@@ -3,7 +3,7 @@
 use crate::clock::Typed;
 use crate::mapping::{DURATION, Mapping};
 use crate::names::Member;
-use crate::usage::Told;
+use crate::usage::Record;
 use crate::usage::members::{open_names, operations};
 use crate::words::clock;
 use crate::words::fields::{Word, word};
@@ -11,7 +11,7 @@ use tribunal_history::history::Datum;
 
 /// The starts and ends of operations, or the times of events. Without `takes_all`, only those that a first reading takes.
 pub(in crate::language::usage) fn instants(
-    rows: &[Told],
+    rows: &[Record],
     known: &Mapping,
     arguments: &[&str],
     takes_all: bool,
@@ -23,10 +23,10 @@ pub(in crate::language::usage) fn instants(
 
     for name in open_names(rows, arguments).filter(|name| takes_all || clock(name).is_some()) {
         let Some(Word::Clock(member, _)) = word(name) else { continue };
-        let has_other = |row: &Told| {
+        let has_other = |row: &Record| {
             row.get(member).is_some() || mapping.paths(member).iter().any(|path| row.named(path).is_some())
         };
-        let fits = |row: &Told| row.named(name).is_none_or(|value| is_time(value) && !has_other(row));
+        let fits = |row: &Record| row.named(name).is_none_or(|value| is_time(value) && !has_other(row));
 
         if has_events == (member == Member::Time) && operations(rows).all(fits) {
             known.paths(member).iter().for_each(|path| mapping.add_field(member.name(), path));
@@ -38,7 +38,7 @@ pub(in crate::language::usage) fn instants(
 
 /// The durations of operations that have a start and no end. Of joined files, some may have ends.
 pub(in crate::language::usage) fn durations(
-    rows: &[Told],
+    rows: &[Record],
     known: &Mapping,
     arguments: &[&str],
     is_joined: bool,
@@ -50,7 +50,7 @@ pub(in crate::language::usage) fn durations(
 
     for name in open_names(rows, arguments).filter(|name| matches!(word(name), Some(Word::Lasts))) {
         let concerned = || operations(rows).filter(|row| !is_joined || row.named(name).is_some());
-        let has_end = |row: &Told| {
+        let has_end = |row: &Record| {
             row.get(Member::End).or(row.get(Member::Type)).is_some()
                 || row.named(name).is_some() && mapping.durations().any(|other| row.named(other).is_some())
         };

@@ -2,14 +2,14 @@
 
 use crate::clock::Typed;
 use crate::names::Member;
-use crate::usage::Told;
+use crate::usage::Record;
+use crate::usage::field::Name;
 use crate::usage::repeats::{Entry, Repeats};
-use crate::usage::said::Name;
 use std::borrow::Cow;
 use tribunal_history::history::Datum;
 
 pub(in crate::language::usage) struct Records<'r> {
-    pub rows: &'r mut [Told],
+    pub rows: &'r mut [Record],
     /// Empty if the rows are all records.
     pub repeats: &'r Repeats,
     /// Takes the converted times of repeats.
@@ -28,7 +28,7 @@ const UNSET: i64 = i64::MIN;
 
 impl Records<'_> {
     /// A record, or its model.
-    pub(super) fn row(&self, at: usize) -> &Told {
+    pub(super) fn row(&self, at: usize) -> &Record {
         &self.rows[self.index(at)]
     }
 

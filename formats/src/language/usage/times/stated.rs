@@ -4,12 +4,12 @@ use super::Converted;
 use crate::clock::Typed;
 use crate::mapping::Mapping;
 use crate::names::Member;
-use crate::usage::Told;
+use crate::usage::Record;
 use tribunal_history::history::Datum;
 
 /// Converts the times of one record by the [units of its mapping](Mapping::units_of_interval). `None` if it needs the others.
 pub(crate) fn convert_alone(
-    row: &mut Told,
+    row: &mut Record,
     mapping: &Mapping,
     (start_unit, duration_unit): (Option<i64>, i64),
 ) -> Option<Converted> {
@@ -25,7 +25,8 @@ pub(crate) fn convert_alone(
     row.set(Member::Start, Datum::Int(start));
 
     let name = mapping.durations().next()?;
-    let duration = row.said.iter().position(|said| *said.name == *name).map(|at| row.said.remove(at).value);
+    let duration =
+        row.fields.iter().position(|said| *said.name == *name).map(|at| row.fields.remove(at).value);
     if let Some(duration) = duration.filter(|duration| *duration != Datum::Null) {
         let duration = Typed::of(&duration).filter(|typed| typed.is_number())?.scaled(duration_unit)?;
         row.set(Member::End, Datum::Int(start.checked_add(duration)?));

@@ -2,7 +2,7 @@
 
 use super::LONG_WAY;
 use crate::json::object::members;
-use crate::recording::{Heed, Source};
+use crate::recording::{Mode, Source};
 use crate::usage::Usage;
 use crate::{AbsentResults, Format, Guess, Mapping, ReadOptions, doubts, inspect, suspects};
 use proptest::prelude::*;
@@ -97,7 +97,7 @@ fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
 #[test]
 fn usual_logs_are_inferred_from_few_records() {
     let options = ReadOptions::new();
-    let source = Source { words: Heed::Together, ..Source::new("a", Format::Native, &options) };
+    let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, &options) };
 
     for times in TIMES.iter().map(Some).chain([None]) {
         let mut usage = Usage::default();
@@ -109,8 +109,9 @@ fn usual_logs_are_inferred_from_few_records() {
             }
         }
 
-        let (retold, _) = usage.retell_sample(&source, (None, Vec::new()), "").expect("a sample is enough");
-        assert!(retold.rows.len() < OPERATIONS / 3, "{times:?}: {}", retold.rows.len());
+        let (interpretation, _) =
+            usage.interpret_sample(&source, (None, Vec::new()), "").expect("a sample is enough");
+        assert!(interpretation.rows.len() < OPERATIONS / 3, "{times:?}: {}", interpretation.rows.len());
     }
 }
 

@@ -1,8 +1,8 @@
 //! Applies the user's mapping to the records of a reader that has functions and fields of its own. Nothing is inferred.
 
+use super::field::Layouts;
 use super::repeats::Repeats;
-use super::said::Layouts;
-use super::{Told, apply, times};
+use super::{Record, apply, times};
 use crate::error::FormatError;
 use crate::mapping::Mapping;
 use tribunal_history::history::Datum;
@@ -21,11 +21,11 @@ impl<'m> FieldMapper<'m> {
     }
 
     /// The record with these fields, as the mapping leaves it.
-    pub(crate) fn map(&mut self, fields: Vec<(&str, Datum)>) -> Told {
+    pub(crate) fn map(&mut self, fields: Vec<(&str, Datum)>) -> Record {
         let mut said = self.layouts.members(fields.iter().map(|field| field.0));
         said.iter_mut().zip(fields).for_each(|(said, field)| said.value = field.1);
 
-        let mut row = Told::new(0, 0, "", said);
+        let mut row = Record::new(0, 0, "", said);
         apply::fields(&mut row, self.mapping);
         apply::function(&mut row, self.mapping);
         apply::rules(&mut row, self.mapping);
@@ -35,7 +35,7 @@ impl<'m> FieldMapper<'m> {
     /// Gives the times of all records one unit.
     pub(crate) fn convert_times(
         &self,
-        rows: &mut [Told],
+        rows: &mut [Record],
         file: &str,
         notes: &mut Vec<String>,
     ) -> Result<(), FormatError> {

@@ -6,7 +6,7 @@ use super::{Draft, Scratch};
 use crate::json::Token;
 use crate::json::object::members;
 use crate::mapping::Mapping;
-use crate::usage::{self, Retold, Told, Usage};
+use crate::usage::{self, Interpretation, Record, Usage};
 use std::fmt::Write;
 use tribunal_history::history::{Datum, OpId};
 
@@ -14,13 +14,13 @@ impl Draft<'_> {
     /// Whether the next line becomes a record. A header before all others does not.
     #[inline]
     pub(in crate::history::native) fn makes_record(&self, is_header: bool) -> bool {
-        self.told.as_ref().or(self.alone.as_ref()).is_some_and(|usage| !is_header || !usage.is_empty())
+        self.records.as_ref().or(self.alone.as_ref()).is_some_and(|usage| !is_header || !usage.is_empty())
     }
 
     /// The records that are held back, unless a line was rejected.
     #[inline]
     pub(in crate::history::native) fn held(&mut self) -> Option<&mut Usage> {
-        self.told.as_deref_mut().filter(|_| self.error.is_none())
+        self.records.as_deref_mut().filter(|_| self.error.is_none())
     }
 
     /// Makes a record of a line of JSON.
@@ -44,10 +44,10 @@ impl Draft<'_> {
             return;
         }
 
-        let Some(usage) = self.told.as_mut().or(self.alone.as_mut()) else { return };
-        match (usage.record(line, offset, text, cells), &mut self.told) {
+        let Some(usage) = self.records.as_mut().or(self.alone.as_mut()) else { return };
+        match (usage.record(line, offset, text, cells), &mut self.records) {
             (Err(fault), _) => self.reject(fault.error(self.source.name, line, 0, text)),
-            (Ok(record), Some(told)) => told.add_example(record, cells, &self.source.options.mapping),
+            (Ok(record), Some(records)) => records.add_example(record, cells, &self.source.options.mapping),
             (Ok(mut record), None) => match usage::map_alone(
                 &mut record,
                 &self.source,
@@ -61,7 +61,7 @@ impl Draft<'_> {
     }
 
     /// Processes a record that the mapping explains by itself, and lets the fast path learn from it.
-    fn take_mapped(&mut self, record: &mut Told, scratch: &mut Scratch) {
+    fn take_mapped(&mut self, record: &mut Record, scratch: &mut Scratch) {
         if let Err(error) = self.convert_times(record) {
             return self.reject(error);
         }
@@ -84,12 +84,14 @@ impl Draft<'_> {
 
     /// Takes over the records that the scanner of another format has made.
     pub(in crate::history::native) fn adopt(&mut self, records: Box<Usage>) {
-        (self.told, self.alone) = (Some(records), None);
+        (self.records, self.alone) = (Some(records), None);
     }
 
     /// Processes the held records in their standard form. Returns the initial values of keys, if they can be inferred, and the whole mapping.
-    pub(super) fn retell(&mut self) -> (Vec<(Datum, Datum)>, Option<Mapping>) {
-        let Some(told) = self.told.take().filter(|_| self.error.is_none()) else { return (Vec::new(), None) };
+    pub(super) fn interpret(&mut self) -> (Vec<(Datum, Datum)>, Option<Mapping>) {
+        let Some(records) = self.records.take().filter(|_| self.error.is_none()) else {
+            return (Vec::new(), None);
+        };
         let in_header = self
             .header
             .iter()
@@ -99,17 +101,21 @@ impl Draft<'_> {
             .chain(self.source.options.initial.iter().cloned());
         let initial: Vec<Datum> = initial.collect();
 
-        let retold = self.retell_sample(&told, initial.clone()).or_else(|| self.retell_all(*told, initial));
-        retold.map_or((Vec::new(), None), |retold| (retold.initial_of, Some(retold.mapping)))
+        let interpretation = self
+            .interpret_sample(&records, initial.clone())
+            .or_else(|| self.interpret_all(*records, initial));
+        interpretation.map_or((Vec::new(), None), |interpretation| {
+            (interpretation.initial_of, Some(interpretation.mapping))
+        })
     }
 
     /// Processes the records by what a sample of them shows. Changes nothing and returns `None` if all are needed, as they are for
     /// the text and the hints of an error.
-    fn retell_sample(&mut self, told: &Usage, initial: Vec<Datum>) -> Option<Retold> {
-        let (mut retold, sample) =
-            told.retell_sample(&self.source, (self.header.as_ref(), initial), &self.name)?;
+    fn interpret_sample(&mut self, records: &Usage, initial: Vec<Datum>) -> Option<Interpretation> {
+        let (mut interpretation, sample) =
+            records.interpret_sample(&self.source, (self.header.as_ref(), initial), &self.name)?;
         if self.source.options.surveys_names() {
-            return Some(retold);
+            return Some(interpretation);
         }
 
         // Only a header has been processed so far.
@@ -118,27 +124,27 @@ impl Draft<'_> {
             header: self.header.clone(),
             notes: self.notes.clone(),
             ledger: self.ledger.clone(),
-            told: None,
+            records: None,
             begun: true,
             ..Self::new(self.source, &self.name)
         };
-        trial.take_findings(&mut retold);
-        trial.take_sample(&retold.rows, &sample);
+        trial.take_findings(&mut interpretation);
+        trial.take_sample(&interpretation.rows, &sample);
 
         *self = Some(trial).filter(|trial| !trial.is_wrong())?;
-        Some(retold)
+        Some(interpretation)
     }
 
-    fn retell_all(&mut self, told: Usage, initial: Vec<Datum>) -> Option<Retold> {
-        let retold = told.retell(&self.source, (self.header.as_ref(), initial), &self.name);
-        let mut retold = retold.map_err(|error| self.reject(error)).ok()?;
+    fn interpret_all(&mut self, records: Usage, initial: Vec<Datum>) -> Option<Interpretation> {
+        let interpretation = records.interpret(&self.source, (self.header.as_ref(), initial), &self.name);
+        let mut interpretation = interpretation.map_err(|error| self.reject(error)).ok()?;
         if self.source.options.surveys_names() {
-            return Some(retold);
+            return Some(interpretation);
         }
-        self.take_findings(&mut retold);
+        self.take_findings(&mut interpretation);
 
         let (mut scratch, mut json) = (Scratch::default(), String::new());
-        let mut rows = std::mem::take(&mut retold.rows).into_iter();
+        let mut rows = std::mem::take(&mut interpretation.rows).into_iter();
         while let Some(row) = rows.next() {
             self.take_record(&row, &mut scratch, &mut json);
             if let Some(error) = self.error.take() {
@@ -146,21 +152,21 @@ impl Draft<'_> {
                 break;
             }
         }
-        self.error = self.error.take().map(|error| usage::nearer(error, retold.near.as_ref()));
-        Some(retold)
+        self.error = self.error.take().map(|error| usage::nearer(error, interpretation.near.as_ref()));
+        Some(interpretation)
     }
 
     /// Takes over what inference has found out about the history as a whole.
-    fn take_findings(&mut self, retold: &mut Retold) {
-        self.notes.append(&mut retold.notes);
-        self.converted = retold.converted;
-        self.ledger.guesses = std::mem::take(&mut retold.guesses);
-        self.ledger.has_statements = retold.has_statements;
+    fn take_findings(&mut self, interpretation: &mut Interpretation) {
+        self.notes.append(&mut interpretation.notes);
+        self.converted = interpretation.converted;
+        self.ledger.guesses = std::mem::take(&mut interpretation.guesses);
+        self.ledger.has_statements = interpretation.has_statements;
 
-        if let Some(kind) = retold.kind.take() {
+        if let Some(kind) = interpretation.kind.take() {
             self.header.get_or_insert_default().spec = Some(kind);
         }
-        for (key, value) in retold.installed.drain(..) {
+        for (key, value) in interpretation.installed.drain(..) {
             let value = self.builder.datum(&value);
             self.header.get_or_insert_default().initial_of.push((key.into(), value));
         }
@@ -169,7 +175,7 @@ impl Draft<'_> {
     /// `json` is a buffer for the values that are no scalars, one on each line.
     pub(in crate::history::native) fn take_record(
         &mut self,
-        record: &Told,
+        record: &Record,
         scratch: &mut Scratch,
         json: &mut String,
     ) {

@@ -11,7 +11,7 @@ const RECENT: usize = 16;
 
 /// A member of a line.
 #[derive(Clone, Debug)]
-pub(super) struct Said {
+pub(super) struct Field {
     pub(super) name: Name,
     /// The member that the name stands for. If two names stand for one member, the first is used.
     pub(super) member: Option<Member>,
@@ -25,7 +25,7 @@ pub(super) struct Said {
     pub(super) recorded: Option<Box<Datum>>,
 }
 
-impl Said {
+impl Field {
     /// A member under tribunal's name.
     pub(super) fn new(member: Member, value: Datum, at: usize) -> Self {
         Self {
@@ -61,7 +61,7 @@ impl Deref for Name {
 /// The lists of names that recent lines had. Most histories have only a few.
 #[derive(Default, Debug)]
 pub(super) struct Layouts {
-    recent: Vec<Vec<Said>>,
+    recent: Vec<Vec<Field>>,
     others: FxHashMap<Arc<str>, Option<Member>>,
     /// Only tribunal's own names stand for members.
     pub(super) is_exact: bool,
@@ -69,8 +69,8 @@ pub(super) struct Layouts {
 
 impl Layouts {
     /// The members of these names, without values.
-    pub(super) fn members<'a>(&mut self, names: impl Iterator<Item = &'a str> + Clone) -> Vec<Said> {
-        let fits = |layout: &Vec<Said>| layout.iter().map(|said| &*said.name).eq(names.clone());
+    pub(super) fn members<'a>(&mut self, names: impl Iterator<Item = &'a str> + Clone) -> Vec<Field> {
+        let fits = |layout: &Vec<Field>| layout.iter().map(|said| &*said.name).eq(names.clone());
         let at = self.recent.iter().rposition(fits).unwrap_or_else(|| {
             let layout = self.layout(names);
             self.recent.drain(..usize::from(self.recent.len() == RECENT));
@@ -83,15 +83,15 @@ impl Layouts {
         members
     }
 
-    fn layout<'a>(&mut self, names: impl Iterator<Item = &'a str>) -> Vec<Said> {
+    fn layout<'a>(&mut self, names: impl Iterator<Item = &'a str>) -> Vec<Field> {
         let said = |name: &str| match Member::from_name(name) {
-            Some(member) => Said::new(member, Datum::Null, 0),
+            Some(member) => Field::new(member, Datum::Null, 0),
             None => {
                 let known = self.others.get_key_value(name).map(|(name, member)| (name.clone(), *member));
                 let called = || Member::called(name).filter(|_| !self.is_exact);
                 let (name, member) = known.unwrap_or_else(|| (name.into(), called()));
                 self.others.insert(name.clone(), member);
-                Said {
+                Field {
                     name: Name::Other(name),
                     member,
                     value: Datum::Null,
@@ -102,12 +102,12 @@ impl Layouts {
                 }
             }
         };
-        let mut said: Vec<Said> = names.map(said).collect();
+        let mut said: Vec<Field> = names.map(said).collect();
         // A member with tribunal's own name has priority over one with another name for it.
         for own in [true, false] {
             for at in 0..said.len() {
                 let (member, name) = (said[at].member, &said[at].name);
-                let rival = |other: &Said| other.member == member && (own || other.name != *name);
+                let rival = |other: &Field| other.member == member && (own || other.name != *name);
                 if member.is_some() && matches!(name, Name::Ours(_)) == own && said[..at].iter().any(rival) {
                     let first = said.iter().position(|other| other.member == member).unwrap_or(at);
                     said[if own { first } else { at }].member = None;
