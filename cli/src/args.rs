@@ -94,7 +94,7 @@ pub(crate) struct ReadArgs {
     #[arg(long, hide = true, value_name = "TOML", value_parser = mapping::of_text, conflicts_with = "mapping")]
     mapping_text: Option<Arc<Mapping>>,
 
-    /// Fail on doubtful input instead of warning
+    /// Fail on unused input instead of warning
     ///
     /// This covers unused fields, skipped files, unmet `expect:` lines, and histories in which no result could be wrong.
     #[arg(long)]

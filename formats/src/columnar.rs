@@ -3,7 +3,7 @@
 //! Their libraries take longer to build than all the rest, so they are in a separate crate, `tribunal-arrow`. A program that uses
 //! this crate installs its reader, and then every command can read these files. The Python package does this.
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::recording::{Recording, Sink, Source};
@@ -39,15 +39,15 @@ pub fn file_of(format: Format) -> &'static str {
 ///
 /// # Errors
 /// If it cannot be read, or the program has no reader.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let Some(reader) = READER.get() else {
         let found = file_of(source.format);
-        return Err(FormatError::new(source.name, 0, 0, found, "a format that this program was built with")
+        return Err(ReadError::new(source.name, 0, 0, found, "a format that this program was built with")
             .kind(ErrorKind::UnknownFormat)
             .help("the program of the Python package reads it (in a clone: pip install './python[parquet]'), or save it as CSV"));
     };
     // One input holds one history: there is nothing to stop.
-    _ = sink(reader(&mut Rest(input), source.name, source.format, source.options)?);
+    _ = sink(reader(&mut Rest(input), source.name, source.format, source.options)?.into());
     Ok(())
 }
 
@@ -57,7 +57,7 @@ struct Rest<'i, 'r>(&'i mut Input<'r>);
 impl Read for Rest<'_, '_> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         if self.0.bytes().is_empty() {
-            self.0.more().map_err(io::Error::other)?;
+            self.0.more().map_err(|error| io::Error::other(FormatError::from(error)))?;
         }
         let length = self.0.bytes().len().min(out.len());
         out[..length].copy_from_slice(&self.0.bytes()[..length]);

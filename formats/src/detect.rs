@@ -6,12 +6,12 @@
 mod unknown;
 
 use crate::edn::Lexer;
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::format::Format;
 use crate::input::{Input, LIMIT, SAMPLE, binary};
 use crate::json::Token;
 use crate::json::object;
-use crate::mapping::Hint;
+
 use crate::names::Member;
 use crate::native::Cell;
 use crate::research::{chronos, polylin, violin};
@@ -59,7 +59,7 @@ const TABLE: &[(Format, Test)] = &[
 ///
 /// # Errors
 /// If the input cannot be read, or no format fits it.
-pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, FormatError> {
+pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, ReadError> {
     if let Some(format) = binary::format(input.peek(HEAD)?) {
         return Ok(format);
     }
@@ -79,14 +79,14 @@ pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, Format
 
     // A hint for the first list of an object is wrong if another one follows it.
     let error = unknown::error(name, extension, head);
-    match Hint::is_in(error.help.as_deref()) {
+    match error.has_hints() {
         true => Err(unknown::error(name, extension, skip_blank(input.peek(LIMIT)?))),
         false => Err(error),
     }
 }
 
 /// Whether the input begins with an EDN map that is longer than the head and is no event, such as the results of a checker.
-fn is_long_map_without_event(input: &mut Input<'_>) -> Result<bool, FormatError> {
+fn is_long_map_without_event(input: &mut Input<'_>) -> Result<bool, ReadError> {
     let mut length = HEAD;
     loop {
         let head = input.peek(length)?;
@@ -387,6 +387,7 @@ mod tests {
             ("05:00:01 INFO {\"process\":0,\"f\":\"read\"}\n", "sed "),
         ] {
             let error = detect(&mut Input::new(text.as_bytes(), "a.txt").unwrap(), "a.txt").unwrap_err();
+            let error = crate::FormatError::from(error);
             assert!(error.to_string().contains(says), "{text}: {error}");
         }
     }

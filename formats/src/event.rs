@@ -1,7 +1,7 @@
 //! A scanned event: which fields it has, and where they are.
 
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, ReadError, found};
 use crate::format::Format;
 use crate::input::Position;
 use crate::json::Scanner;
@@ -226,7 +226,7 @@ impl<'a> Event<'a> {
 
     /// An error at a byte of the form.
     #[cold]
-    pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<String>) -> FormatError {
+    pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<String>) -> ReadError {
         let before = &self.bytes[..at];
         let (line, column) = match memchr::memrchr(b'\n', before) {
             Some(last) => {
@@ -234,7 +234,7 @@ impl<'a> Event<'a> {
             }
             None => (self.place.line, self.place.column + at as u64),
         };
-        FormatError::new(file, line, column, &found(&self.bytes[at..]), expected).kind(ErrorKind::Content)
+        ReadError::new(file, line, column, &found(&self.bytes[at..]), expected).kind(ErrorKind::Content)
     }
 }
 

@@ -247,6 +247,9 @@ pub struct ReadOptions {
     pub(crate) survey: Option<Arc<Survey>>,
     /// Set by a reading whose records are invocations and responses.
     pub(crate) met_events: Option<Arc<AtomicBool>>,
+    /// How many bytes of a stream stay in memory. Tests lower it.
+    #[doc(hidden)]
+    pub spool_threshold: Option<usize>,
 }
 
 /// The operations that the rules of a mapping give one data type, or none.

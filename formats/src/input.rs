@@ -8,20 +8,20 @@ pub(crate) mod binary;
 mod decompress;
 mod encoding;
 mod file;
-mod kept;
 mod line;
 mod part;
 mod rest;
 mod section;
+mod spool;
 
 pub use decompress::open as decompressed;
 pub use encoding::TextStream;
 pub(crate) use encoding::not_utf8;
-pub(crate) use kept::Kept;
 pub(crate) use line::{Line, LineEnd, is_gap};
 pub(crate) use part::Part;
+pub(crate) use spool::Spool;
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
 use encoding::{BOM, Utf16, utf16_of};
 pub(crate) use file::{Counted, GoOn, sequential};
 use file::{Sequential, Whole};
@@ -84,12 +84,12 @@ pub(crate) struct Input<'r> {
 
 impl<'r> Input<'r> {
     /// Opens a source. gzip, zstd and UTF-16 are recognised by their first bytes and decoded.
-    pub(crate) fn new(reader: impl Read + 'r, name: &'r str) -> Result<Self, FormatError> {
+    pub(crate) fn new(reader: impl Read + 'r, name: &'r str) -> Result<Self, ReadError> {
         Self::begin(reader, name, None)
     }
 
     /// Opens a file at its current position. `go_on` is asked before bytes are read.
-    pub(crate) fn of_file(file: &'r File, name: &'r str, go_on: GoOn<'r>) -> Result<Self, FormatError> {
+    pub(crate) fn of_file(file: &'r File, name: &'r str, go_on: GoOn<'r>) -> Result<Self, ReadError> {
         match Whole::of(file, go_on) {
             Some(whole) => Self::begin(whole.reader(0, None), name, Some(whole)),
             None => Self::new(Sequential(file, go_on), name),
@@ -119,9 +119,9 @@ impl<'r> Input<'r> {
         }
     }
 
-    fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, FormatError> {
+    fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, ReadError> {
         let (reader, packed) =
-            decompress::open_either(Box::new(reader)).map_err(|error| FormatError::io(file, 0, &error))?;
+            decompress::open_either(Box::new(reader)).map_err(|error| ReadError::io(file, 0, &error))?;
         let mut input = Self::empty(reader, file);
         input.whole = whole.filter(|_| !packed);
         input.peek(HEAD)?;
@@ -148,7 +148,7 @@ impl<'r> Input<'r> {
 
     /// Continues by decoding the source as UTF-16.
     #[cold]
-    fn decode(&mut self, encoding: &'static encoding_rs::Encoding) -> Result<(), FormatError> {
+    fn decode(&mut self, encoding: &'static encoding_rs::Encoding) -> Result<(), ReadError> {
         let raw = Cursor::new(self.bytes().to_vec());
         let reader = raw.chain(std::mem::replace(&mut self.reader, Box::new(std::io::empty())));
         (self.start, self.end, self.exhausted, self.whole) = (0, 0, false, None);
@@ -167,7 +167,7 @@ impl<'r> Input<'r> {
     }
 
     /// The first `length` bytes that are not consumed, or all that are left.
-    pub(crate) fn peek(&mut self, length: usize) -> Result<&[u8], FormatError> {
+    pub(crate) fn peek(&mut self, length: usize) -> Result<&[u8], ReadError> {
         while self.end - self.start < length && self.more()? {}
         let bytes = self.bytes();
         Ok(&bytes[..bytes.len().min(length)])
@@ -177,7 +177,7 @@ impl<'r> Input<'r> {
     ///
     /// # Errors
     /// If the source fails, or [`LIMIT`] bytes are there already.
-    pub(crate) fn more(&mut self) -> Result<bool, FormatError> {
+    pub(crate) fn more(&mut self) -> Result<bool, ReadError> {
         if self.exhausted {
             return Ok(false);
         }
@@ -216,7 +216,7 @@ impl<'r> Input<'r> {
                     }
                 }
                 Err(error) if error.kind() == IoKind::Interrupted => {}
-                Err(error) => return Err(FormatError::io(self.file, self.line, &error)),
+                Err(error) => return Err(ReadError::io(self.file, self.line, &error)),
             }
         }
     }
@@ -302,7 +302,7 @@ impl<'r> Input<'r> {
     }
 
     /// The next line; `None` at the end of the input.
-    pub(crate) fn next_line(&mut self) -> Result<Option<Line<'_>>, FormatError> {
+    pub(crate) fn next_line(&mut self) -> Result<Option<Line<'_>>, ReadError> {
         let mut searched = 0;
         let (length, end) = loop {
             let bytes = self.bytes();
@@ -334,7 +334,7 @@ impl<'r> Input<'r> {
     }
 
     /// Reads to the end of a line that does not fit, and returns its beginning.
-    fn pass_over_long_line(&mut self) -> Result<Line<'_>, FormatError> {
+    fn pass_over_long_line(&mut self) -> Result<Line<'_>, ReadError> {
         let (number, offset) = (self.line, self.offset);
         let beginning = self.bytes()[..CHUNK.min(self.bytes().len())].to_vec();
         loop {
@@ -356,9 +356,9 @@ impl<'r> Input<'r> {
     }
 
     /// The error of a line, or form, that exceeds [`LIMIT`].
-    pub(crate) fn too_long(&self, line: u64) -> FormatError {
+    pub(crate) fn too_long(&self, line: u64) -> ReadError {
         let expected = format!("at most {} MiB", LIMIT >> 20);
-        FormatError::new(self.file, line, 0, "a line (or form) that does not end", expected)
+        ReadError::new(self.file, line, 0, "a line (or form) that does not end", expected)
             .kind(ErrorKind::Limit)
             .help("is this a history?")
     }

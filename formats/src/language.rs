@@ -2,13 +2,25 @@
 //! for the order of events.
 
 pub(crate) mod absent;
+pub(crate) mod assumption;
 pub(crate) mod clock;
 pub(crate) mod hints;
 pub(crate) mod keyed;
 pub(crate) mod ledger;
 pub(crate) mod meaning;
 pub(crate) mod order;
+pub(crate) mod risk;
 pub(crate) mod roles;
 pub(crate) mod stamps;
 pub(crate) mod usage;
 pub(crate) mod words;
+
+/// A number with its noun.
+fn count(number: u64, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// A recorded name as messages show it.
+fn quoted(name: &str) -> String {
+    tribunal_history::history::Datum::text(&crate::error::shorten(name)).to_string()
+}

@@ -26,6 +26,7 @@ mod edn;
 mod error;
 mod event;
 mod format;
+mod format_error;
 mod glance;
 mod header;
 mod history;
@@ -50,20 +51,21 @@ use history::{
     table,
 };
 use history::{of_run, research, sections, unused};
-use language::{absent, clock, keyed, ledger, meaning, order, roles, stamps, usage, words};
+use language::{absent, assumption, clock, keyed, ledger, meaning, order, roles, stamps, usage, words};
 
 #[doc(hidden)]
 pub use absent::AbsentCount;
-pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};
+pub use format_error::{ErrorKind, FormatError, WriteError};
 #[doc(hidden)]
 pub use history::notation;
 #[doc(hidden)]
 pub use history::protocol::govector_files;
 #[doc(hidden)]
 pub use input::{TextStream, decompressed};
+
 #[doc(hidden)]
-pub use ledger::{Suspect, suspects};
+pub use assumption::{Alternative, Assumption, AssumptionKind};
 #[doc(hidden)]
 pub use lines::{Ids, Lines};
 pub use mapping::Mapping;
@@ -72,14 +74,11 @@ pub use names::returns_value;
 #[doc(hidden)]
 pub use native::{Followed, Follower, Transcript, columns, native_order};
 #[doc(hidden)]
-pub use read::{Join, Reread, is_report, read_counted};
+pub use read::{Join, Reread, is_report, read_counted, read_slice};
 pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 pub use recording::Recording;
-#[doc(hidden)]
-pub use roles::{AbsentResults, Alternative, Doubt, Guess, Reading, Tried, doubts};
 pub use survey::Term;
-#[doc(hidden)]
-pub use trial::{Sibling, siblings, with_tried_hints};
+
 pub use usage::Inspection;
 #[doc(hidden)]
 pub use value::parse_value;

@@ -37,7 +37,7 @@ pub type Ids = Vec<(String, String)>;
 /// lines.keep(text);
 /// let ops: Vec<_> = history.ops().collect();
 /// assert_eq!(lines.ids(&history, &ops)[&ops[0]], [("request_id".into(), "r-7".into())]);
-/// # Ok::<(), tribunal_formats::FormatError>(())
+/// # Ok::<(), tribunal_formats::ReadError>(())
 /// ```
 #[derive(Default, Debug)]
 pub struct Lines {
@@ -162,6 +162,11 @@ fn cells(line: &str, separator: u8) -> Vec<String> {
 
 /// The separator and the names of a table's header that has a column of ids.
 fn header(line: &str) -> Option<(u8, Vec<String>)> {
+    // Most lines are no header, and making a reader for each would take longer than a check.
+    if !line.as_bytes().windows(2).any(|two| two.eq_ignore_ascii_case(b"id")) {
+        return None;
+    }
+
     let separators = b",;\t|".iter().filter(|by| !line.contains('{') && line.as_bytes().contains(by));
     separators.map(|&by| (by, cells(line, by))).find(|(_, names)| names.iter().any(|name| is_id(name)))
 }

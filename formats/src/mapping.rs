@@ -8,10 +8,10 @@ mod parse;
 mod print;
 mod units;
 
-pub(crate) use hint::Hint;
+pub(crate) use hint::{Hint, Warning};
 pub(crate) use units::{DayOrder, Units};
 
-use crate::error::FormatError;
+use crate::format_error::FormatError;
 use crate::names::{self, Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::Datum;
@@ -65,6 +65,8 @@ pub struct Mapping {
     pub(crate) zeros: Option<bool>,
     /// A read without a result found nothing. With `false`, its result was not recorded.
     pub(crate) absent_is_none: Option<bool>,
+    /// A response without an invocation began before the log. With `false`, only its invocation is missing.
+    pub(crate) truncated: Option<bool>,
     /// A client may have several calls in flight.
     pub(crate) overlap: bool,
     /// The lock that guards each key, by their names.
@@ -203,6 +205,16 @@ impl Mapping {
         parse::mapping(text, file)
     }
 
+    pub(crate) fn of_rules(rules: impl IntoIterator<Item = Rule>) -> Self {
+        Self { rules: Vec::from_iter(rules), ..Self::default() }
+    }
+
+    /// Whether a user could write it down. A recorded name may be empty, for example.
+    pub(crate) fn is_writable(&self) -> bool {
+        let places = self.fields.iter().flat_map(|place| &place.paths);
+        places.chain(&self.ignore).chain(&self.each).all(|path| !path.is_empty() && !path.contains(".."))
+    }
+
     /// This mapping after a user has added the entries of a hint to it.
     pub(crate) fn with(mut self, hint: Self) -> Self {
         self.fields.retain(|place| !hint.has_role(&place.role));
@@ -215,6 +227,9 @@ impl Mapping {
             each: hint.each.or(self.each),
             keyed: hint.keyed.or(self.keyed),
             expects_version: hint.expects_version.or(self.expects_version),
+            quoted_numbers: hint.quoted_numbers.or(self.quoted_numbers),
+            zeros: hint.zeros.or(self.zeros),
+            truncated: hint.truncated.or(self.truncated),
             overlap: self.overlap || hint.overlap,
             units: hint.units.or(self.units),
             ..self

@@ -10,19 +10,19 @@ pub use join::Join;
 pub use mapped::inspect;
 pub use reread::Reread;
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input, is_gap};
 use crate::language::hints;
-use crate::recording::{Mode, Recording, Sink, Source};
+use crate::recording::{Mode, Parsed, Recording, Sink, Source};
 use crate::research::{chronos, polylin, violin};
 use crate::sections;
 use crate::{
     columnar, detect, etcd_log, fptlin, jepsen, kv, logs, native, notation, objects, porcupine, protocol,
     schedule, sheet, table, usage,
 };
-use std::cell::Cell;
+
 use std::fs::File;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
@@ -49,18 +49,18 @@ pub fn read_path(
     options: &ReadOptions,
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
-    let noted: Sink<'_> = &mut |recording| sink(mapped::noted(recording, options));
+    let noted: Sink<'_> = &mut |recording| sink(mapped::noted(recording, options).into());
     if etcd_report::is_report(path) {
-        return etcd_report::read_folder(path, noted);
+        return Ok(etcd_report::read_folder(path, noted)?);
     }
     if sheet::is_cobra_folder(path) {
-        return sheet::read_cobra_folder(path, options, noted);
+        return Ok(sheet::read_cobra_folder(path, options, noted)?);
     }
     if let hosts @ [_, ..] = &protocol::govector_files(path)[..] {
-        return protocol::read_govector(path, hosts, options, noted);
+        return Ok(protocol::read_govector(path, hosts, options, noted)?);
     }
     let name = path.to_string_lossy();
-    let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
+    let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
     read_file(&file, &name, options, &|| Ok(()), sink)
 }
 
@@ -111,15 +111,11 @@ pub fn read_counted(
     if !Input::is_regular(file, go_on) {
         return read_stream(input::sequential(file, go_on), name, options, sink);
     }
-    let open = || Input::of_file(file, name, go_on);
-    match first(open()?, name, options, &|| true, sink)? {
-        Some(at) => again(open()?, at, name, options, sink),
-        None => Ok(()),
-    }
+    Ok(read_all(&|| Input::of_file(file, name, go_on), name, options, &mut |parsed| sink(parsed.into()))?)
 }
 
 /// Reads all histories of a stream, which needs no buffer of its own. `name` appears in recordings and errors, and its extension
-/// helps if the content fits several formats.
+/// helps if the content fits several formats. Some histories are read twice, so a stream of more than 4 MiB is copied to a temporary file.
 ///
 /// # Errors
 /// As [`read_path`].
@@ -129,74 +125,67 @@ pub fn read_stream(
     options: &ReadOptions,
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
-    // A stream may be too long to be read twice.
-    if options.is_mapped {
-        return read_input(Input::new(reader, name)?, Mode::Together, name, options, sink);
-    }
-    let is_whole = Cell::new(true);
-    let mut kept = input::Kept::new(reader, &is_whole);
-    let open = first(Input::new(&mut kept, name)?, name, options, &|| is_whole.get(), sink)?;
-    match open {
-        Some(open) => again(Input::new(kept.again(), name)?, open, name, options, sink),
-        None => Ok(()),
-    }
+    let spool = input::Spool::new(reader, options.spool_threshold);
+    let open = || Input::new(spool.open().map_err(|error| ReadError::io(name, 0, &error))?, name);
+    Ok(read_all(&open, name, options, &mut |parsed| sink(parsed.into()))?)
 }
 
-/// Where a reader stopped, because the words of a history can only be interpreted together.
-struct Open {
-    /// How many histories were delivered.
-    before: usize,
-    /// The next history, as read line by line.
-    by_line: Recording,
-}
-
-/// Reads an input, each line by itself. If `can_repeat`, it stops at the first history whose words must be interpreted together.
-fn first(
-    input: Input<'_>,
+/// As [`read_file`], for bytes in memory.
+///
+/// # Errors
+/// As [`read_path`].
+pub fn read_slice(
+    bytes: &[u8],
     name: &str,
     options: &ReadOptions,
-    can_repeat: &dyn Fn() -> bool,
+    go_on: &dyn Fn() -> io::Result<()>,
+    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
+) -> Result<(), FormatError> {
+    Ok(read_all(&|| Input::new(join::Watched(bytes, go_on), name), name, options, &mut |parsed| {
+        sink(parsed.into())
+    })?)
+}
+
+/// Reads an input of any kind. Each line is taken by itself, up to the first history whose records must be interpreted together.
+/// From there on, the input is read again.
+fn read_all<'i>(
+    open: &dyn Fn() -> Result<Input<'i>, ReadError>,
+    name: &str,
+    options: &ReadOptions,
     sink: Sink<'_>,
-) -> Result<Option<Open>, FormatError> {
-    let met = AtomicBool::new(false);
-    let (mut before, mut open) = (0, None);
-    let read = read_input(input, Mode::First(&met), name, options, &mut |recording| {
-        let by_rows =
-            mapped::has_records(recording.format) && !mapped::needs_records(recording.format, options);
-        let is_odd = || met.load(Ordering::Relaxed) || usage::could_tell_more(&recording.history);
-        // The runner writes only standard words, and inference must not overrule an outcome because of its reason.
-        let is_exact = recording.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);
-        if by_rows
-            && !is_exact
-            && (options.is_mapped || !options.takes_any_call())
-            && is_odd()
-            && can_repeat()
-        {
-            open = Some(Open { before, by_line: recording });
+) -> Result<(), ReadError> {
+    let is_asked = AtomicBool::new(false);
+    let (mut delivered, mut by_line) = (0, None);
+    let first = read_input(open()?, Mode::First(&is_asked), name, options, &mut |parsed| {
+        if needs_second_reading(&parsed, is_asked.load(Ordering::Relaxed), options) {
+            by_line = Some(parsed);
             return ControlFlow::Break(());
         }
-        before += 1;
-        sink(recording)
+        delivered += 1;
+        sink(parsed)
     });
-    if open.is_some() { Ok(open) } else { read.map(|()| None) }
-}
+    if by_line.is_none() {
+        return first;
+    }
 
-/// Reads an input again from such a history on, and interprets each history as a whole.
-fn again(
-    input: Input<'_>,
-    Open { mut before, by_line }: Open,
-    name: &str,
-    options: &ReadOptions,
-    sink: Sink<'_>,
-) -> Result<(), FormatError> {
-    let mut by_line = Some(by_line);
-    read_input(input, Mode::Together, name, options, &mut |recording| {
-        if before > 0 {
-            before -= 1;
+    read_input(open()?, Mode::Together, name, options, &mut |parsed| {
+        if delivered > 0 {
+            delivered -= 1;
             return ControlFlow::Continue(());
         }
-        sink(recording.or_by_line(by_line.take()))
+        sink(parsed.or_by_line(by_line.take()))
     })
+}
+
+fn needs_second_reading(parsed: &Parsed, is_asked: bool, options: &ReadOptions) -> bool {
+    let is_by_line = mapped::has_records(parsed.format) && !mapped::needs_records(parsed.format, options);
+    // The runner writes only standard words, and inference must not overrule an outcome because of its reason.
+    let is_exact = parsed.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);
+
+    is_by_line
+        && !is_exact
+        && (options.is_mapped || !options.takes_any_call())
+        && (is_asked || usage::could_tell_more(parsed.history.as_ref().map_err(|error| &error.kind)))
 }
 
 fn read_input(
@@ -205,7 +194,7 @@ fn read_input(
     name: &str,
     options: &ReadOptions,
     sink: Sink<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     mapped::confirm(options)?;
     if options.part.is_none() && options.mapping.has_parts() {
         return parts::read(input, name, options, sink, &|input, options, sink| {
@@ -234,7 +223,7 @@ fn read_input(
     let titled = if may_have_title { title::skip(&mut input, options.format)? } else { None };
     let format = titled.as_ref().map_or(detected, |titled| Ok(titled.0));
     let format = format.map_err(|error| with_tried_hints(error, input.bytes(), options))?;
-    let sink: Sink<'_> = &mut |mut recording: Recording| {
+    let sink: Sink<'_> = &mut |mut recording: Parsed| {
         recording.notes.extend(titled.iter().map(|titled| titled.1.clone()));
         sink(mapped::noted(recording.noted(options), options))
     };
@@ -290,14 +279,14 @@ fn read_input(
 }
 
 /// The error of an input that fits no format, after its hints were tried on these bytes.
-fn with_tried_hints(mut error: FormatError, bytes: &[u8], options: &ReadOptions) -> FormatError {
+fn with_tried_hints(mut error: ReadError, bytes: &[u8], options: &ReadOptions) -> ReadError {
     // The trial of `each` must not try it again.
     if options.mapping.each.is_none() {
         let same = error.clone();
-        hints::keep_helpful(&mut error, options, &|options| {
-            read_bytes(bytes, &same.file, options)?
-                .pop()
-                .map_or_else(|| Err(same.clone()), |read| read.history)
+        hints::keep_helpful(&mut error, &|entries| {
+            let read = read_behind(0, bytes, &same.file, &options.following(entries));
+            let last = read.and_then(|mut all| all.pop().ok_or_else(|| same.clone()));
+            last.unwrap_or_else(|error| Parsed::new(String::new(), Format::Native, Err(error)))
         });
     }
     error
@@ -308,16 +297,16 @@ fn with_tried_hints(mut error: FormatError, bytes: &[u8], options: &ReadOptions)
 /// # Errors
 /// As [`read_path`].
 pub fn read_bytes(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Recording>, FormatError> {
-    read_behind(0, bytes, name, options)
+    Ok(read_behind(0, bytes, name, options)?.into_iter().map(Into::into).collect())
 }
 
 /// As [`read_bytes`], for the part of an input that follows this many `lines`.
-fn read_behind(
+pub(crate) fn read_behind(
     lines: u64,
     bytes: &[u8],
     name: &str,
     options: &ReadOptions,
-) -> Result<Vec<Recording>, FormatError> {
+) -> Result<Vec<Parsed>, ReadError> {
     let input = || {
         Input::new(bytes, name).map(|mut input| {
             input.pass_lines(0, lines);
@@ -330,8 +319,6 @@ fn read_behind(
         recordings.push(recording);
         ControlFlow::Continue(())
     };
-    if let Some(open) = first(input()?, name, options, &|| true, &mut sink)? {
-        again(input()?, open, name, options, &mut sink)?;
-    }
+    read_all(&input, name, options, &mut sink)?;
     Ok(recordings)
 }

@@ -1,8 +1,8 @@
 //! The results of reading, and the context that every format's reader gets.
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
-use crate::mapping::Hint;
+use crate::mapping::Warning;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::{History, HistoryBuilder};
@@ -21,7 +21,31 @@ pub struct Recording {
     pub notes: Vec<String>,
 }
 
-impl Recording {
+/// A [`Recording`] while it is inside the reader, where its error and its warnings are values.
+#[derive(Clone, Debug)]
+pub(crate) struct Parsed {
+    pub(crate) name: String,
+    pub(crate) format: Format,
+    pub(crate) history: Result<History, ReadError>,
+    pub(crate) notes: Vec<String>,
+    pub(crate) warnings: Vec<Warning>,
+}
+
+impl From<Recording> for Parsed {
+    fn from(Recording { name, format, history, notes }: Recording) -> Self {
+        Self { notes, ..Self::new(name, format, history.map_err(Into::into)) }
+    }
+}
+
+impl Parsed {
+    pub(crate) fn new(name: String, format: Format, history: Result<History, ReadError>) -> Self {
+        Self { name, format, history, notes: Vec::new(), warnings: Vec::new() }
+    }
+
+    pub(crate) fn warn(&mut self, text: String) {
+        self.warnings.push(Warning::new(text));
+    }
+
     /// Adds a note about what its data type leaves unchecked.
     pub(crate) fn noted(mut self, options: &ReadOptions) -> Self {
         if let Ok(history) = &self.history {
@@ -34,7 +58,7 @@ impl Recording {
     /// Chooses between this recording of a whole history and the one that was read line by line. An error on a line is reported
     /// in the words of that line.
     pub(crate) fn or_by_line(self, by_line: Option<Self>) -> Self {
-        let is_broken = |error: &FormatError| {
+        let is_broken = |error: &ReadError| {
             matches!(
                 error.kind,
                 ErrorKind::Syntax | ErrorKind::Encoding | ErrorKind::Limit | ErrorKind::Io(_)
@@ -45,11 +69,7 @@ impl Recording {
                 false
             }
             // The error has entries for a mapping.
-            (Err(error), Err(_))
-                if Hint::is_in(error.help.as_deref()) && matches!(error.kind, ErrorKind::History(_)) =>
-            {
-                false
-            }
+            (Err(error), Err(_)) if error.has_hints() && matches!(error.kind, ErrorKind::History(_)) => false,
             // The first reading stopped at a word, before it came to the broken syntax.
             (Err(error), Err(first))
                 if is_broken(error)
@@ -59,7 +79,7 @@ impl Recording {
                 false
             }
             // The lines were understood, which the first reading did not manage.
-            (Err(FormatError { kind: ErrorKind::History(_), .. }), Err(first)) => {
+            (Err(ReadError { kind: ErrorKind::History(_), .. }), Err(first)) => {
                 matches!(first.kind, ErrorKind::History(_))
             }
             (Err(error), Err(_)) => error.kind != ErrorKind::Call,
@@ -69,11 +89,10 @@ impl Recording {
 
         // Only the reading of the whole history has tried its hints.
         if let (Err(first), Err(error)) = (&mut by_line.history, self.history) {
-            if first.line != error.line || first.expected != error.expected {
-                let advice = first.help.as_deref().map(|help| Hint::sift(help, |_| false));
-                first.help = advice.filter(|advice| !advice.is_empty());
-            } else if Hint::is_in(first.help.as_deref()) || Hint::is_in(error.help.as_deref()) {
-                first.help = error.help;
+            first.advice.hints.clear();
+            let has_advice = error.has_hints() || !error.advice.text.is_empty();
+            if first.line == error.line && first.expected == error.expected && has_advice {
+                first.advice = error.advice;
             }
         }
         by_line
@@ -81,7 +100,7 @@ impl Recording {
 }
 
 /// Where recordings go, one by one; a break ends the reading.
-pub(crate) type Sink<'s> = &'s mut dyn FnMut(Recording) -> ControlFlow<()>;
+pub(crate) type Sink<'s> = &'s mut dyn FnMut(Parsed) -> ControlFlow<()>;
 
 /// What a format's reader knows besides the bytes.
 #[derive(Clone, Copy, Debug)]
@@ -145,12 +164,12 @@ impl<'a> Source<'a> {
     }
 
     /// A recording of this source; `name` is the history's name inside it, or empty.
-    pub(crate) fn recording(&self, name: &str, history: Result<History, FormatError>) -> Recording {
-        Recording { name: self.name_of(name), format: self.format, history, notes: Vec::new() }
+    pub(crate) fn recording(&self, name: &str, history: Result<History, ReadError>) -> Parsed {
+        Parsed::new(self.name_of(name), self.format, history)
     }
 
     /// Finishes a history. The options override its header.
-    pub(crate) fn finish(&self, mut builder: HistoryBuilder) -> Result<History, FormatError> {
+    pub(crate) fn finish(&self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
         if let Some(spec) = &self.options.spec {
             builder.set_spec(spec);
         }
@@ -162,13 +181,13 @@ impl<'a> Source<'a> {
         let split = definition.map_or(Ok(()), |definition| split_waits(definition, &mut builder));
         let history = split.and_then(|()| builder.finish()).map_err(|error| {
             let line = error.line();
-            FormatError::history(self.name, line, error)
+            ReadError::history(self.name, line, error)
         })?;
         if definition.is_some_and(|of| of.is_own && of.waits()) && !history.is_timed() && !history.is_empty()
         {
             let expected = "\"start\" and \"end\", because an operation of this data type waits for others";
             return Err(
-                FormatError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
+                ReadError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
             );
         }
         Ok(history.with_guards(&self.options.mapping.guards))

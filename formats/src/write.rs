@@ -11,6 +11,16 @@ use tribunal_history::history::{Function, History};
 /// # Errors
 /// If the format can only be read or cannot express something in the history, or if `out` fails.
 pub fn write(history: &History, format: Format, out: &mut dyn Write) -> Result<(), WriteError> {
+    match write_as(history, format, out) {
+        // That error recommends the native format, so it gives way if that fails too.
+        Err(error @ WriteError::Inexpressible { .. }) => {
+            write_as(history, Format::Native, &mut std::io::sink()).and(Err(error))
+        }
+        written => written,
+    }
+}
+
+fn write_as(history: &History, format: Format, out: &mut dyn Write) -> Result<(), WriteError> {
     let has_stamps = history.has_vector_clocks() || history.has_timestamps();
     if history.is_protocol() || has_stamps && matches!(format, Format::Notation | Format::JepsenEdn) {
         let why = if has_stamps {

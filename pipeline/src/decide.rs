@@ -43,13 +43,14 @@ impl Pipeline {
         model: Model,
         purpose: Purpose,
     ) -> Result<Judgement, CheckError> {
-        let history = &*clocked(case.history, model, self.settle(case.history));
+        let settle = self.settle(case.history);
+        let history = &*clocked(case.history, model, settle);
         let wants_witness = self.wants_evidence(history);
         case.supervisor.decide(&Task {
             history,
             model,
             spec: self.reader.spec(),
-            settle: self.settle(case.history),
+            settle,
             purpose: Purpose { wants_witness, ..purpose },
         })
     }
@@ -134,13 +135,7 @@ pub fn unreported(outcome: &Outcome, fault: &str) -> Outcome {
 /// The answer for an input that cannot be parsed. Its message lacks the place, which has fields of its own.
 #[cfg(feature = "formats")]
 pub fn unreadable(error: &tribunal_formats::FormatError) -> Answer {
-    let text = error.to_string();
-    let mut place = error.file.to_string();
-    for number in [error.line, error.column].into_iter().take_while(|&number| number > 0) {
-        place.push_str(&format!(":{number}"));
-    }
-    let message = text.strip_prefix(&format!("{place}: ")).unwrap_or(&text).to_owned();
-    Answer::Error { message, line: error.line, column: error.column }
+    Answer::Error { message: error.message(), line: error.line, column: error.column }
 }
 
 pub(crate) fn inapplicable(error: &CheckError) -> Answer {

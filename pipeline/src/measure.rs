@@ -33,6 +33,9 @@ impl Pipeline {
             self.measure_profile(outcomes, case);
         }
 
+        #[cfg(feature = "formats")]
+        self.question_bounds(&bounds, outcomes, case);
+
         let Some(anomalies) = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref()) else {
             return;
         };
@@ -41,6 +44,32 @@ impl Pipeline {
             Vec::from_iter(by_kind.flat_map(|bounds| self.safeguards(bounds, anomalies, outcomes, case)));
         for outcome in outcomes.iter_mut().filter(|outcome| outcome.anomalies.is_some()) {
             warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
+        }
+    }
+
+    /// Warns of bounds that rest on an assumption. If one is exceeded only for that reason, its kind has no count.
+    #[cfg(feature = "formats")]
+    fn question_bounds(&self, bounds: &[&crate::Bound], outcomes: &mut [Outcome], case: Case<'_>) {
+        for bound in bounds {
+            let Some(anomalies) = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref()) else {
+                return;
+            };
+            let questioned = self.question_bound(bound, anomalies, case);
+
+            for outcome in &mut *outcomes {
+                match (&questioned, &mut outcome.anomalies) {
+                    (Ok(warnings), Some(_)) => {
+                        warnings.iter().for_each(|warning| add_note(outcome, warning.clone()))
+                    }
+                    (Err(question), Some(anomalies)) => {
+                        let others =
+                            Vec::from_iter(AnomalyKind::ALL.into_iter().filter(|&kind| kind != bound.kind()));
+                        **anomalies = only(std::mem::take(anomalies), &others);
+                        anomalies.unmeasured.insert(bound.kind(), question.clone());
+                    }
+                    (_, None) => {}
+                }
+            }
         }
     }
 
@@ -104,7 +133,7 @@ impl Pipeline {
         if is_shown { kinds_of(outcome.model) } else { Vec::new() }
     }
 
-    fn count(&self, case: Case<'_>, request: Request<'_>) -> Option<Anomalies> {
+    pub(crate) fn count(&self, case: Case<'_>, request: Request<'_>) -> Option<Anomalies> {
         let (limits, _guard) = case.supervisor.begin();
         let options = Options { spec: self.reader.spec(), settle: 0, limits };
 

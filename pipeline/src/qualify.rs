@@ -1,8 +1,8 @@
-//! The third stage: a verdict that rests on a guess becomes an error, and a pass that proves nothing says so.
+//! The third stage: a verdict that rests on an assumption says so, and so does a pass that proves nothing.
 
-pub mod coverage;
 #[cfg(feature = "formats")]
-pub(crate) mod doubts;
+pub(crate) mod assumptions;
+pub mod coverage;
 mod guards;
 pub(crate) mod reads;
 pub(crate) mod stream;
@@ -30,13 +30,13 @@ impl Pipeline {
         }
     }
 
-    /// Makes sure that a verdict depends on no guess.
+    /// Checks whether a verdict depends on an assumption.
     ///
     /// # Errors
     /// The error that replaces the verdict.
     pub(crate) fn confirm(&self, outcome: &mut Outcome, case: Case<'_>) -> Result<(), Answer> {
         #[cfg(feature = "formats")]
-        doubts::weigh(self, case, outcome)?;
+        self.question_verdict(outcome, case)?;
 
         match overdraft(outcome) {
             Some(question) if self.reader.infers_type(case.history) => Err(question.into()),

@@ -57,8 +57,8 @@ impl Pipeline {
             && self.reader.spec().is_none()
             && let Some(registers) = as_registers(case.history)
         {
-            let outcome = self.check(Case { history: &registers, ..case }, model);
-            if outcome.answer.kind() == Kind::Violated {
+            let mut outcome = self.check(Case { history: &registers, ..case }, model);
+            if outcome.answer.kind() == Kind::Violated && self.confirm(&mut outcome, case).is_ok() {
                 return outcome;
             }
         }
@@ -89,7 +89,9 @@ fn name_files(outcome: &mut Outcome, files: &Files) {
         *message = place.unwrap_or_default() + &files.relocate(message);
     }
     for note in &mut outcome.notes {
-        if let Note::Unused(text) | Note::Info(text) | Note::AbsentResults(text) = note {
+        if let Note::Unused(text) | Note::Info(text) | Note::AbsentResults(text) | Note::Warning(_, text) =
+            note
+        {
             *text = files.relocate(text);
         }
     }

@@ -81,6 +81,9 @@ kinds! {
     UnusedInput = "unused-input",
         "A part of the input or an option was not used, or its meaning is unclear.",
         "Explain or ignore the field in a mapping.";
+    Assumption = "assumption",
+        "The reader assumed a meaning, and another one gives a violation or could not be checked.",
+        "Add the entry that is right to your mapping.";
     AbsentResults = "absent-results",
         "Reads have no result, and would violate the model if that meant null.",
         "Record null, or say in a mapping what an absent result means.";

@@ -2,6 +2,8 @@
 
 mod coarse_clocks;
 mod files;
+#[cfg(unix)]
+mod pipes;
 mod process;
 mod protocols;
 mod text;

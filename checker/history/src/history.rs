@@ -160,7 +160,26 @@ impl History {
         self.processes.find(name).map(ProcessId)
     }
 
-    /// The operations of a process in program order (failed ones included): by start, then end, then line; by line
+    /// A key that sorts the operations of one process into program order.
+    #[doc(hidden)]
+    #[inline]
+    pub fn program_rank(&self, op: OpId) -> (i64, i64, OpId, bool) {
+        let (start, end) = (self.start(op), self.end(op));
+        if end != NEVER || self.apart || !self.is_timed() {
+            return (start, end, op, false);
+        }
+
+        // A timeout has no end to go by, so it ranks just behind the last call before it in its tick.
+        let order = self.program_order(self.process(op));
+        let tied = &order[order.partition_point(|&other| self.start(other) < start)..];
+        let place = tied.binary_search(&op).ok().or_else(|| tied.iter().position(|&other| other == op));
+        match tied[..place.unwrap_or(0)].iter().rfind(|&&other| self.end(other) != NEVER) {
+            Some(&before) => (start, self.end(before), before, true),
+            None => (start, i64::MIN, op, true),
+        }
+    }
+
+    /// The operations of a process in program order (failed ones included): by start, then end (for a timeout, its start), then line; by line
     /// where there are no times.
     #[must_use]
     pub fn program_order(&self, process: ProcessId) -> &[OpId] {

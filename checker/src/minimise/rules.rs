@@ -268,7 +268,7 @@ pub(crate) fn is_late(case: Case<'_>, part: &Part, op: OpId) -> bool {
     if part.ops.iter().any(tells) {
         return false;
     }
-    let place = |op: OpId| (history.start(op), history.end(op), op);
+
     part.ops.iter().all(|&other| {
         other == op
             || !part.is_certain(history, other)
@@ -277,7 +277,7 @@ pub(crate) fn is_late(case: Case<'_>, part: &Part, op: OpId) -> bool {
             || case.deadline(other) < history.start(op)
             || (history.process(other) == history.process(op)
                 && history.outcome(other) == Outcome::Ok
-                && place(other) < place(op))
+                && history.program_rank(other) < history.program_rank(op))
     })
 }
 

@@ -68,7 +68,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         };
         let name = recording.name.clone();
         // The fields that these are about are not written.
-        let unused = recording.tried_notes().filter_map(|note| match Note::of_text(&note) {
+        let unused = recording.notes.iter().filter_map(|note| match Note::of_text(note) {
             Note::Unused(warning) => Some(warning),
             _ => None,
         });

@@ -15,7 +15,9 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::history::{Clock, Datum, History, Outcome};
 use tribunal_checker::spec::infer;
-use tribunal_formats::{FormatError, Guess, Inspection, ReadOptions, Term, inspect, read_path};
+use tribunal_formats::{
+    Alternative, Assumption, AssumptionKind, FormatError, Inspection, ReadOptions, Term, inspect, read_path,
+};
 use tribunal_pipeline::{coverage, signs};
 
 /// An example is cut after this many characters.
@@ -136,13 +138,21 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
     }
 
     let mut text = format!("# How tribunal reads {}.\n", clean(&first.recording.name).replace('\n', " "));
-    for note in first.recording.tried_notes() {
-        _ = writeln!(text, "# {}", clean(&note).replace('\n', " "));
+    for note in &first.recording.notes {
+        _ = writeln!(text, "# {}", clean(note).replace('\n', " "));
     }
-    for guess in first.recording.history.iter().flat_map(Guess::all) {
+    let assumptions = first.recording.history.iter().flat_map(Assumption::all);
+    for guess in assumptions.filter(|assumption| !assumption.others.is_empty()) {
+        let state = match guess.kind {
+            AssumptionKind::Failure | AssumptionKind::Version => "Left to inference",
+            _ if guess.others.iter().any(Alternative::infers_again) => {
+                "Check this, because the mapping settles it"
+            }
+            _ => continue,
+        };
         _ = writeln!(
             text,
-            "# Left to inference: {} (line {}). It assumes that {}.",
+            "# {state}: {} (line {}). It assumes that {}.",
             guess.subject,
             guess.line,
             clean(guess.meaning()).replace('\n', " ")
@@ -178,8 +188,9 @@ fn describe(
     terms("function", functions, text);
 
     let remarks: Vec<Note> = recording
-        .tried_notes()
-        .map(|note| Note::of_text(&note))
+        .notes
+        .iter()
+        .map(|note| Note::of_text(note))
         .chain(history.iter().flat_map(self::remarks))
         .collect();
     if !remarks.is_empty() {

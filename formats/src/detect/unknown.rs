@@ -1,6 +1,6 @@
 //! The error for an input that is not a history. It says what the input is, if that is known, and what to give instead.
 
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, ReadError, found};
 use crate::mapping::{Hint, Mapping};
 use crate::table;
 use tribunal_history::history::Datum;
@@ -103,11 +103,9 @@ const KNOWN: &[(Test, &str, &str)] = &[
 ];
 
 /// The error for an input that begins with these bytes and fits no format. `extension` is the extension of its name.
-pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
-    if let Some((what, help)) = wrapped(head).filter(|_| !is_packed(head)) {
-        return FormatError::new(name, 1, 0, what, "operations alone")
-            .kind(ErrorKind::UnknownFormat)
-            .help(help);
+pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> ReadError {
+    if let Some(error) = wrapped(name, head).filter(|_| !is_packed(head)) {
+        return error;
     }
     let known = KNOWN.iter().find(|(is, ..)| is(head));
     let found = known.map_or_else(|| found(head), |(_, what, _)| (*what).to_owned());
@@ -122,17 +120,18 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
         },
         |(.., help)| (*help).to_owned(),
     );
-    FormatError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).help(help)
+    ReadError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).help(help)
 }
 
 /// For operations that are wrapped in something else: what the wrapper is, and how to extract them.
-fn wrapped(head: &[u8]) -> Option<(&'static str, String)> {
+fn wrapped(file: &str, head: &[u8]) -> Option<ReadError> {
+    let error = |what| ReadError::new(file, 1, 0, what, "operations alone").kind(ErrorKind::UnknownFormat);
     let line = first_line(head);
     if let Some(at) = line.find("{\"").filter(|&at| at > 0 && !head.starts_with(b"["))
         && super::is_line(&super::first_members(&head[at..]))
     {
         let help = "take out what stands in front of them: sed 's/^[^{]*//' FILE";
-        return Some(("lines of JSON with something in front", help.into()));
+        return Some(error("lines of JSON with something in front").help(help));
     }
 
     let text = head.utf8_chunks().next()?.valid();
@@ -146,14 +145,14 @@ fn wrapped(head: &[u8]) -> Option<(&'static str, String)> {
         [] => None,
         [name] => {
             let hint = Hint::new("these are all", Mapping { each: Some(name.into()), ..Mapping::default() });
-            Some(("an object with the operations in it", Hint::offer("", [hint])))
+            Some(error("an object with the operations in it").hints([hint]))
         }
         // The entry `each` takes one list, and would leave the others unchecked.
         ref names => {
             let items: Vec<String> = names.iter().map(|name| format!(".{}[]", Datum::text(name))).collect();
             let filter = items.join(", ").replace('\'', r"'\''");
             let help = format!("write the operations of one run as one list: jq -c '{filter}' FILE");
-            Some(("an object with several lists of operations", help))
+            Some(error("an object with several lists of operations").help(help))
         }
     }
 }

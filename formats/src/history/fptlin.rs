@@ -8,7 +8,7 @@
 //!
 //! All operations have ended. -1 means no value, and a register holds 0 at first.
 
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::input::Input;
 use crate::native;
 use crate::recording::{Sink, Source};
@@ -69,7 +69,7 @@ fn operation(spec: &str, line: &str) -> Option<Value> {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let (mut text, mut spec) = (String::new(), "queue");
     while let Some(line) = input.next_line()? {
         let told = line.text(source.name)?;
@@ -80,7 +80,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         } else if !told.trim().is_empty() && !told.starts_with('#') {
             let Some(told) = operation(spec, told) else {
                 let expected = "process, start, end, method and values: 0 1 5 ENQ 10";
-                let error = FormatError::new(source.name, line.number, 0, told, expected);
+                let error = ReadError::new(source.name, line.number, 0, told, expected);
                 _ = sink(source.recording("", Err(error)));
                 return Ok(());
             };

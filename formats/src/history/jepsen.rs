@@ -27,7 +27,7 @@ pub(crate) use mapper::{Mapper, Rules};
 pub(crate) use stream::fault;
 pub(crate) use write::write;
 
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 
@@ -35,11 +35,7 @@ use crate::recording::{Sink, Source};
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read_edn(
-    input: &mut Input<'_>,
-    source: &Source<'_>,
-    sink: Sink<'_>,
-) -> Result<(), FormatError> {
+pub(crate) fn read_edn(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     read_edn_events(input, source, sink, Mapper::new(source, Rules::default()))
 }
 
@@ -52,7 +48,7 @@ pub(crate) fn read_edn_events(
     source: &Source<'_>,
     sink: Sink<'_>,
     mapper: Mapper<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     stream::read(input, source, sink, edn::Edn::default(), mapper)
 }
 
@@ -60,11 +56,7 @@ pub(crate) fn read_edn_events(
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read_json(
-    input: &mut Input<'_>,
-    source: &Source<'_>,
-    sink: Sink<'_>,
-) -> Result<(), FormatError> {
+pub(crate) fn read_json(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     stream::read(input, source, sink, json::Events::default(), Mapper::new(source, Rules::default()))
 }
 
@@ -72,16 +64,14 @@ pub(crate) fn read_json(
 pub(crate) fn deliver(
     source: &Source<'_>,
     sink: Sink<'_>,
-    events: Result<(), FormatError>,
+    events: Result<(), ReadError>,
     mapper: Mapper<'_>,
-) -> Result<(), FormatError> {
-    let (history, notes) = match events {
+) -> Result<(), ReadError> {
+    let recording = match events {
         Ok(()) => mapper.finish(),
         Err(error) if matches!(error.kind, crate::error::ErrorKind::Io(_)) => return Err(error),
-        Err(error) => (Err(error), Vec::new()),
+        Err(error) => source.recording("", Err(error)),
     };
-    let mut recording = source.recording("", history);
-    recording.notes = notes;
     // One input holds one history: there is nothing to stop.
     let _ = sink(recording);
     Ok(())

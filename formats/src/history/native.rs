@@ -28,7 +28,7 @@ pub(crate) use rows::Rows;
 pub use writer::native_order;
 pub(crate) use writer::write;
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
 use crate::input::{Input, Line, LineEnd, is_gap};
 use crate::json::object;
 use crate::recording::{Sink, Source};
@@ -63,7 +63,7 @@ impl<'s, 'k> Reader<'s, 'k> {
     }
 
     /// Processes all remaining lines of an input.
-    fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
+    fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, ReadError> {
         loop {
             let (length, lines) =
                 self.draft.plain(input.bytes(), (input.place().line, input.offset()), &mut self.scratch);
@@ -144,7 +144,7 @@ impl<'s, 'k> Reader<'s, 'k> {
     }
 
     /// Delivers a history, and begins the next one or the error that replaces it.
-    fn begin_with(&mut self, next: Result<Draft<'s>, FormatError>) -> ControlFlow<()> {
+    fn begin_with(&mut self, next: Result<Draft<'s>, ReadError>) -> ControlFlow<()> {
         let next = next.unwrap_or_else(|error| {
             let mut next = Draft::new(*self.source, "");
             next.reject(error);
@@ -175,7 +175,7 @@ fn names_history(line: &[u8]) -> bool {
 
 /// A line that cannot be scanned.
 struct Fault {
-    error: Box<FormatError>,
+    error: Box<ReadError>,
     /// The input ends within the line, because its writer was interrupted.
     torn: bool,
     /// Another object, or a comma, follows a complete object.
@@ -196,7 +196,7 @@ fn scan<'a>(line: &Line<'a>, source: &Source<'a>, scratch: &mut Scratch) -> Resu
         if text.trim_ascii().is_empty() || is_gap(text.as_bytes()) {
             return Ok(None);
         }
-        let error = fault.error(source.name, line.number, 0, text);
+        let error: ReadError = fault.error(source.name, line.number, 0, text);
         let open = text.starts_with('{') && !text.trim_ascii_end().ends_with('}');
         let torn = cut && (text.len() <= fault.at || open || text.bytes().all(|byte| byte == 0));
         let error = if text.starts_with("//") || text.starts_with('#') {
@@ -222,7 +222,7 @@ fn scan<'a>(line: &Line<'a>, source: &Source<'a>, scratch: &mut Scratch) -> Resu
 }
 
 /// The name on a line that begins a history.
-fn name(row: &Row<'_>) -> Result<String, FormatError> {
+fn name(row: &Row<'_>) -> Result<String, ReadError> {
     if row.get(Field::History).text().is_ok_and(|name| name.is_some()) && row.has(Field::Tribunal) {
         return Err(row
             .wrong(Field::History, "a history, or `{\"history\":NAME}` with the header on a line of its own")
@@ -234,7 +234,7 @@ fn name(row: &Row<'_>) -> Result<String, FormatError> {
     }
 }
 
-fn duplicate(row: &Row<'_>, earlier: u64) -> FormatError {
+fn duplicate(row: &Row<'_>, earlier: u64) -> ReadError {
     let expected = format!("a name that no other history has (line {earlier} has it)");
     row.wrong(Field::History, expected).kind(ErrorKind::DuplicateName)
 }

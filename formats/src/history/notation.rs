@@ -26,7 +26,7 @@ mod writer;
 
 pub(crate) use writer::write;
 
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, ReadError, found};
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 use figure::Figure;
@@ -120,7 +120,7 @@ pub(crate) fn are_lines<'a>(lines: impl Iterator<Item = &'a str>) -> bool {
 }
 
 /// Reads all histories of the input.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let mut names: FxHashMap<String, u64> = FxHashMap::default();
     let mut figure = Figure::new("");
     while let Some(line) = input.next_line()? {
@@ -152,9 +152,9 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-fn duplicate(source: &Source<'_>, line: u64, name: &str, earlier: u64) -> FormatError {
+fn duplicate(source: &Source<'_>, line: u64, name: &str, earlier: u64) -> ReadError {
     let expected = format!("a name that no other history has (line {earlier} has it)");
-    FormatError::new(source.name, line, 1, &format!("history `{name}`"), expected)
+    ReadError::new(source.name, line, 1, &format!("history `{name}`"), expected)
         .kind(ErrorKind::DuplicateName)
 }
 
@@ -177,11 +177,11 @@ impl Wrong {
     }
 
     /// The error of a line that reads `text`.
-    fn error(self, file: &str, line: u64, text: &str) -> FormatError {
+    fn error(self, file: &str, line: u64, text: &str) -> ReadError {
         let rest = text.get(self.at..).unwrap_or("");
         let mut error =
-            FormatError::new(file, line, self.at as u64 + 1, &found(rest.as_bytes()), self.expected);
-        error.help = self.help.map(Into::into);
+            ReadError::new(file, line, self.at as u64 + 1, &found(rest.as_bytes()), self.expected);
+        error.advice.text = self.help.unwrap_or_default().into();
         error
     }
 }

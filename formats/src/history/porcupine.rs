@@ -16,7 +16,7 @@ use crate::json::object::members;
 use crate::json::{Fault, Token};
 use crate::names::{self, Member, Verb};
 use crate::native::{Cell, Rows};
-use crate::recording::Recording;
+use crate::recording::Parsed;
 use rustc_hash::FxHashMap;
 use tribunal_history::history::{Datum, Function, Outcome, Value};
 
@@ -276,7 +276,7 @@ impl Operations {
     }
 
     /// Applies to the history what was inferred from all operations.
-    pub(crate) fn settle(&self, mut recording: Recording) -> Recording {
+    pub(crate) fn settle(&self, mut recording: Parsed) -> Parsed {
         if self.coded {
             let note = "functions are numbers: 0 was read as get, 1 as put, 2 as append (as cas, where it has two values)";
             recording.notes.push(note.into());

@@ -4,9 +4,9 @@
 //! isolation levels they also form transactions: a read returns the last written value, and versions are installed in the order
 //! of the last writes. Where steps have values, an item starts with the value that a read finds and no earlier step can have written.
 
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::input::Input;
-use crate::recording::{Recording, Sink, Source};
+use crate::recording::{Parsed, Sink, Source};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
@@ -99,16 +99,15 @@ pub(crate) fn is_schedule(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let bytes = input.rest()?;
     let text = respelled(&String::from_utf8_lossy(&bytes));
     let lines: Vec<(&str, u32)> =
         text.lines().zip(1..).filter(|line| words(line.0).next().is_some()).collect();
     for lines in lines.chunk_by(|_, next| !next.0.starts_with(['S', 'H'])) {
         let read = |word, line: u32| {
-            let wrong = || {
-                FormatError::new(source.name, line.into(), 0, word, "a step such as r1(A), w2(B), c1 or a2")
-            };
+            let wrong =
+                || ReadError::new(source.name, line.into(), 0, word, "a step such as r1(A), w2(B), c1 or a2");
             step(word).map(|step| (step, line)).ok_or_else(wrong)
         };
         let steps: Result<Vec<_>, _> =
@@ -124,7 +123,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
             .filter(|name| name.starts_with(['S', 'H']))
             .unwrap_or_default();
         let recording = source.recording(name.trim(), steps.and_then(|steps| history(steps, source)));
-        if sink(Recording { notes, ..recording }).is_break() {
+        if sink(Parsed { notes, ..recording }).is_break() {
             break;
         }
     }
@@ -170,7 +169,7 @@ fn value_of(builder: &mut HistoryBuilder, text: &str) -> Value {
     if let Ok(int) = text.parse() { builder.int(int) } else { builder.text(text) }
 }
 
-fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<History, FormatError> {
+fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<History, ReadError> {
     let (mut builder, mut log) = (HistoryBuilder::new(), Log::default());
     let initial = infer_values(&mut steps);
     let mut numbers: Vec<u32> = steps.iter().map(|step| step.0.transaction).collect();
@@ -185,7 +184,7 @@ fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<Histo
         if std::mem::replace(&mut all[own].is_over, !is_access) {
             let found = format!("a step of T{} behind its commit or abort", step.transaction);
             let expected = "a new number for a transaction that starts again";
-            return Err(FormatError::new(source.name, line.into(), 0, &found, expected));
+            return Err(ReadError::new(source.name, line.into(), 0, &found, expected));
         }
         let subject = if is_access { log.name(step.item) } else { NONE };
         log.push(Event { subject, line, ..Event::new(step.action, own as u32) });
@@ -227,7 +226,7 @@ fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<Histo
             Operation::new(builder.process_text(log.process_name(number)), Function::Txn, &one.micros);
         let operation =
             Operation { outcome, start: Some(start), end: Some(one.last), line: line.into(), ..plain };
-        builder.push(&operation).map_err(|error| FormatError::history(source.name, line.into(), error))?;
+        builder.push(&operation).map_err(|error| ReadError::history(source.name, line.into(), error))?;
     }
     source.finish(builder).map(|history| if log.is_schedule() { history.with_protocol(log) } else { history })
 }

@@ -1,10 +1,10 @@
 //! JSON Lines with several named histories. Operations on objects, operations on logs and events of protocols have a reader each, and
 //! each history goes to the reader that it would get alone.
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
-use crate::recording::{Recording, Sink, Source};
+use crate::recording::{Parsed, Sink, Source};
 use crate::{logs, native, protocol};
 use memchr::{memchr, memmem};
 use rustc_hash::FxHashSet;
@@ -54,12 +54,12 @@ fn format_of(head: &[u8], before: Format) -> Option<Format> {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let (mut names, is_over) = (FxHashSet::default(), Cell::new(false));
-    let mut deliver = |mut recording: Recording, line: u64| {
+    let mut deliver = |mut recording: Parsed, line: u64| {
         if !names.insert(recording.name.clone()) && recording.history.is_ok() {
             let error =
-                FormatError::new(source.name, line, 0, &recording.name, "a name that no other history has");
+                ReadError::new(source.name, line, 0, &recording.name, "a name that no other history has");
             recording.history = Err(error.kind(ErrorKind::DuplicateName));
         }
         let flow = sink(recording);
@@ -85,7 +85,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-fn read_log(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+fn read_log(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let own = name(input.peek(HEAD)?).and_then(|(name, _)| serde_json::from_slice::<String>(name).ok());
     let mut prefix = source.name.to_owned();
     if let Some(own) = own {

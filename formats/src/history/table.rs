@@ -11,7 +11,7 @@
 //! (1 row)                          |       0 | write |     1 |
 //! ```
 
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{Cause, ErrorKind, ReadError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::{Token, typed};
 use crate::mapping::{Mapping, TXN};
@@ -155,7 +155,7 @@ impl Body for Rows<'_> {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let mut rows = Rows::new(source, "");
     match scan(input, source, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
@@ -175,12 +175,10 @@ pub(crate) fn scan(
     input: &mut Input<'_>,
     source: &Source<'_>,
     rows: &mut impl Body,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     let head = input.peek(CHUNK)?;
     let Some(Header { separator, offset, above }) = header_by(head, &source.options.mapping) else {
-        return Err(
-            FormatError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP)
-        );
+        return Err(ReadError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP));
     };
     input.consume(offset);
     if above > 0 {
@@ -210,7 +208,7 @@ pub(crate) fn scan(
                 return Ok(());
             }
             Err(error) => {
-                return Err(raw.error.take().unwrap_or_else(|| FormatError::io(file, 0, &error.into())));
+                return Err(raw.error.take().unwrap_or_else(|| ReadError::io(file, 0, &error.into())));
             }
         }
         raw.copy(begin.byte()..end, &mut bytes);
@@ -230,7 +228,8 @@ pub(crate) fn scan(
             && raw.is_over(end)?
         {
             let found = "the end of the input in a quoted cell";
-            return Err(FormatError::new(file, line, 0, found, "a closing `\"`")
+            return Err(ReadError::new(file, line, 0, found, "a closing `\"`")
+                .cause(Cause::Unfinished)
                 .help("a quote inside a quoted cell is written twice"));
         }
         let is_first = names.is_empty();
@@ -263,7 +262,7 @@ pub(crate) fn scan(
                     "name the column that identifies the client in a mapping, or pass --join if each file is one client".into()
                 });
                 let found = "no column for the process";
-                return Err(FormatError::new(file, line, 0, found, "such a column: process, client, worker")
+                return Err(ReadError::new(file, line, 0, found, "such a column: process, client, worker")
                     .kind(ErrorKind::Content)
                     .help(help));
             }
@@ -276,7 +275,7 @@ pub(crate) fn scan(
             if let Some(cell) = cells.iter().find(|cell| is_rounded(cell)) {
                 let rest = &text.as_bytes()[cell.at..];
                 let expected = "a time with all its digits: this one was rounded";
-                return Err(FormatError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
+                return Err(ReadError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
                     .kind(ErrorKind::Content)
                     .help("spreadsheets keep 15 digits of a number; export the table again without one"));
             }
@@ -372,9 +371,9 @@ fn width(text: &[u8], separator: u8) -> usize {
 }
 
 /// The error for a cell after the last column.
-fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> FormatError {
+fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> ReadError {
     let expected = format!("{columns} cells, as many as the header names");
-    FormatError::new(file, at.line, at.column, &found(rest.trim_end().as_bytes()), expected)
+    ReadError::new(file, at.line, at.column, &found(rest.trim_end().as_bytes()), expected)
         .kind(ErrorKind::Content)
         .help("a value that holds the separator stands in double quotes, which follow the last separator at once")
 }
@@ -386,7 +385,7 @@ struct Raw<'i, 'r> {
     /// The offset of the first byte that is kept.
     from: u64,
     /// Why reading failed.
-    error: Option<FormatError>,
+    error: Option<ReadError>,
 }
 
 impl Raw<'_, '_> {
@@ -403,11 +402,11 @@ impl Raw<'_, '_> {
     }
 
     /// Whether the input ends there.
-    fn is_over(&mut self, offset: u64) -> Result<bool, FormatError> {
+    fn is_over(&mut self, offset: u64) -> Result<bool, ReadError> {
         Ok(self.from + self.kept.len() as u64 == offset && self.input.peek(1)?.is_empty())
     }
 
-    fn more(&mut self) -> Result<&[u8], FormatError> {
+    fn more(&mut self) -> Result<&[u8], ReadError> {
         if self.kept.len() >= LIMIT {
             return Err(self.input.too_long(self.input.place().line));
         }

@@ -4,7 +4,7 @@
 //! history begins with ASCII, and no text has zeros. UTF-8 input only pays for a look at its first bytes.
 
 use super::Position;
-use crate::error::{FormatError, found};
+use crate::error::{ReadError, found};
 use encoding_rs::{DecoderResult, Encoding, UTF_16BE, UTF_16LE};
 use memchr::{memchr, memchr2};
 use std::fmt;
@@ -234,9 +234,9 @@ impl<R: Read> Read for LineFeeds<R> {
     }
 }
 /// The error for bytes that are not text. `rest` is the remaining input.
-pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> FormatError {
+pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> ReadError {
     let (bad, behind) = (rest.first().copied().unwrap_or_default(), rest.get(1..).unwrap_or_default());
-    FormatError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")
+    ReadError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")
         .kind(crate::error::ErrorKind::Encoding)
         .help(format!(
             "it stands before {}; a file in another encoding, such as Windows-1252, is to be saved as UTF-8",

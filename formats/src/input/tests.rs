@@ -34,7 +34,7 @@ fn lines_have_numbers_and_offsets() {
     assert_eq!(lines(&b""[..]), []);
 }
 
-fn read_to_end(reader: impl Read) -> Result<(), FormatError> {
+fn read_to_end(reader: impl Read) -> Result<(), crate::FormatError> {
     let mut input = Input::new(reader, "t")?;
     while input.next_line()?.is_some() {}
     Ok(())

@@ -1,7 +1,7 @@
 //! Scans JSON value by value, and reports the byte at which it is invalid.
 
 use super::{DEPTH, Token};
-use crate::error::{ErrorKind, FormatError, found};
+use crate::format_error::{ErrorKind, FormatError, found};
 
 /// What is expected where a value ended.
 const NOTHING: &str = "nothing behind the value";
@@ -25,11 +25,11 @@ impl Fault {
     }
 
     /// The fault as an error. `text` is the scanned text, which is in line `line` after `before` bytes.
-    pub(crate) fn error(&self, file: &str, line: u64, before: usize, text: &str) -> FormatError {
+    pub(crate) fn error<E: From<FormatError>>(&self, file: &str, line: u64, before: usize, text: &str) -> E {
         let column = (before + self.at) as u64 + 1;
         let rest = text.as_bytes().get(self.at..).unwrap_or_default();
         let error = FormatError::new(file, line, column, &found(rest), self.expected);
-        if self.limit { error.kind(ErrorKind::Limit) } else { error }
+        E::from(if self.limit { error.kind(ErrorKind::Limit) } else { error })
     }
 }
 

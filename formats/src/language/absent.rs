@@ -4,8 +4,9 @@
 //! in a file that has tribunal's header or spells out a null result. The entry `absent` of a mapping and the trial of the second
 //! reading share [`fill`], so the hint does what it says.
 
+use super::risk::Risk;
+use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::mapping::{Hint, Mapping};
-use crate::roles::{AbsentResults, Doubts};
 use tribunal_history::history::{Datum, Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Returns;
@@ -13,32 +14,23 @@ use tribunal_history::spec::named::Returns;
 /// The place of the result among the steps of a call by name.
 const RESULT: usize = 3;
 
-impl AbsentResults {
-    /// Those of a history, unless its file or its mapping says what they mean.
-    #[must_use]
-    pub fn of(history: &History) -> Option<&Self> {
-        history.doubts::<Doubts>()?.absent.as_ref()
-    }
+/// The assumption about the absent results of a history. The reader has made `implied` reads of null out of other operations,
+/// which the file does not spell out.
+pub(crate) fn assumption(history: &History, has_standard_names: bool, implied: usize) -> Option<Assumption> {
+    let (steps, nulls) = absent_and_null(history);
+    let &(first, _) = steps.first().filter(|_| nulls <= implied)?;
 
-    /// The history in which they found nothing.
-    #[must_use]
-    pub fn as_nothing(&self, history: &History) -> History {
-        fill(history.clone(), &self.steps, &[])
-    }
+    let [nothing, unrecorded] = hints();
+    let subject = format!("{} without a result", super::count(steps.len() as u64, "read"));
+    let assumption =
+        Assumption::about(AssumptionKind::AbsentResult, subject, history.line(first), unrecorded);
+    Some(assumption.or_by(Method::Nothing { steps, has_standard_names }, nothing, Risk::MayHide))
+}
 
-    /// The entries of a mapping for both readings.
-    #[must_use]
-    pub fn entries() -> String {
-        let hint =
-            |case, is_none| Hint::new(case, Mapping { absent_is_none: Some(is_none), ..Mapping::default() });
-        Hint::offer("", [hint("nothing was there", true), hint("the results were not recorded", false)])
-    }
-
-    /// Finds them. The reader has made `implied` reads of null out of other operations, which the file does not spell out.
-    pub(crate) fn find(history: &History, has_standard_names: bool, implied: usize) -> Option<Self> {
-        let (steps, nulls) = absent_and_null(history);
-        (!steps.is_empty() && nulls <= implied).then_some(Self { steps, has_standard_names })
-    }
+fn hints() -> [Hint; 2] {
+    [("nothing was there", true), ("the results were not recorded", false)].map(|(case, is_none)| {
+        Hint::new(case, Mapping { absent_is_none: Some(is_none), ..Mapping::default() })
+    })
 }
 
 /// The absent results of a stream. They are counted as they come, because its operations may be forgotten.
@@ -47,12 +39,17 @@ impl AbsentResults {
 pub struct AbsentCount {
     pub reads: usize,
     pub first_line: u64,
-    /// As in [`AbsentResults`].
+    /// The file's fields have the standard names, so its author may know the default.
     pub has_standard_names: bool,
     pub(crate) nulls: usize,
 }
 
 impl AbsentCount {
+    /// The entries of a mapping for both readings.
+    pub fn entries() -> String {
+        Hint::offer("", &hints())
+    }
+
     /// Adds an operation whose response is on this line.
     pub(crate) fn add(&mut self, stream: &mut HistoryBuilder, op: OpId, line: u64) {
         let may_be_nothing = stream.function(op) == Function::Contains
@@ -124,7 +121,7 @@ fn empty(history: &History, initial: &[Datum]) -> Datum {
     }
 }
 
-fn fill(mut history: History, absent: &[(OpId, usize)], initial: &[Datum]) -> History {
+pub(crate) fn fill(mut history: History, absent: &[(OpId, usize)], initial: &[Datum]) -> History {
     let empty = empty(&history, initial);
     for &(op, step) in absent {
         history = match history.function(op) {

@@ -1,64 +1,94 @@
-//! The [hints](Hint) of an error are tried before anybody sees them.
-//!
-//! Those of a warning or a verdict are tried on the history: see [`trial`](crate::trial).
+//! A [`Hint`] is tried before anybody sees it: some records are read with its entries, and the [`Complaint`] must be gone.
 
-use crate::error::{ErrorKind, FormatError};
+use crate::assumption::{Assumption, AssumptionKind, is_unused};
+use crate::error::{Advice, Cause, ErrorKind, ReadError};
 use crate::format::ReadOptions;
-use crate::mapping::{Hint, Mapping};
+use crate::mapping::{Hint, Mapping, is_within};
 use crate::names::Member;
+use crate::recording::Parsed;
 use tribunal_history::history::{History, HistoryError, Outcome};
 
 /// At most this many fields are offered for one meaning.
 const OFFERED: usize = 4;
 
-/// Leaves in an error only the hints that help. `read` reads the same input with other options.
-pub(crate) fn keep_helpful(
-    error: &mut FormatError,
-    options: &ReadOptions,
-    read: &dyn Fn(&ReadOptions) -> Result<History, FormatError>,
-) {
-    let mut roles = Vec::new();
-    let help = Hint::sift(error.help.as_deref().unwrap_or_default(), |Hint { mapping, .. }| {
-        let role = mapping.fields.first().map(|place| &place.role);
-        let rivals = roles.iter().filter(|&offered| Some(offered) == role).count();
-        let options = options.following(mapping);
+/// What a hint is offered for.
+#[derive(Clone, Copy)]
+pub(crate) enum Complaint<'a> {
+    Error(&'a ReadError),
+    /// This history does not use the field.
+    Unused {
+        name: &'a str,
+        history: &'a History,
+    },
+    /// Any other warning.
+    Warning,
+}
 
-        let passes =
-            rivals < OFFERED && options.confirm(mapping).is_ok() && helps(mapping, error, &read(&options));
-        roles.extend(role.filter(|_| passes).cloned());
-        passes
-    });
-    error.help = Some(help).filter(|help| !help.is_empty());
+impl Complaint<'_> {
+    /// Whether the reading with a hint is rid of it.
+    pub(crate) fn is_settled(self, hint: &Hint, after: &Parsed) -> bool {
+        let entries = &hint.mapping;
+        let places = |member| !entries.paths(member).is_empty();
+
+        match (self, &after.history) {
+            // The hint must not lose the result that the error is about.
+            (Self::Error(error), Ok(history)) => {
+                !history.is_empty()
+                    && (entries.ignore.is_empty() || !has_read_without_result(history, error.line))
+            }
+            // An input may have several faults, so another error is progress, unless the hint is its cause.
+            (Self::Error(error), Err(next)) => {
+                !(is_same(next, error)
+                    || next.is(Cause::Entry)
+                    || places(Member::Process) && is_overlap(next)
+                    || places(Member::Result) && next.line <= error.line)
+            }
+            (Self::Unused { name, history: before }, Ok(history)) => {
+                // A hint about a part of an object leaves its other parts unused.
+                let is_partial = entries.all_paths().any(|path| path != name && is_within(path, name));
+                is_partial
+                    || !is_unused(history, name)
+                    || has_suspect_field(before) && !has_suspect_field(history)
+            }
+            (Self::Warning, Ok(_)) => !after.warnings.iter().any(|warning| warning.hints.contains(hint)),
+            (_, Err(_)) => false,
+        }
+    }
+}
+
+/// Leaves in an error only the hints that help. `read` reads the same input with more entries.
+pub(crate) fn keep_helpful(error: &mut ReadError, read: &dyn Fn(&Mapping) -> Parsed) {
+    let role = |hint: &Hint| hint.mapping.fields.first().map(|place| place.role.clone());
+    for hint in std::mem::take(&mut error.advice.hints) {
+        let rivals = error
+            .advice
+            .hints
+            .iter()
+            .filter(|offered| role(offered).is_some() && role(offered) == role(&hint));
+        if rivals.count() < OFFERED && Complaint::Error(error).is_settled(&hint, &read(&hint.mapping)) {
+            error.advice.hints.push(hint);
+        }
+    }
+}
+
+fn has_suspect_field(history: &History) -> bool {
+    Assumption::all(history).iter().any(|assumption| assumption.kind == AssumptionKind::UnusedRefusal)
 }
 
 /// Adds the entry `overlap` to an error about two calls of one client.
-pub(crate) fn offer_overlap(error: &mut FormatError, options: &ReadOptions) {
+pub(crate) fn offer_overlap(error: &mut ReadError, options: &ReadOptions) {
     if is_overlap(error) && !options.mapping.overlap {
         let mapping = Mapping { overlap: true, ..Mapping::default() };
-        error.help = Some(Hint::offer("", [Hint::new("a client may have several calls in flight", mapping)]));
+        *error.advice = Advice {
+            hints: vec![Hint::new("a client may have several calls in flight", mapping)],
+            ..Advice::default()
+        };
     }
 }
 
 /// Whether two readings stop for the same reason.
-pub(crate) fn is_same(one: &FormatError, other: &FormatError) -> bool {
+pub(crate) fn is_same(one: &ReadError, other: &ReadError) -> bool {
     one.line == other.line && one.found == other.found && one.expected == other.expected
-}
-
-/// Whether a hint has got the reading past an error, without losing the result that it is about.
-fn helps(hint: &Mapping, error: &FormatError, read: &Result<History, FormatError>) -> bool {
-    let places = |member| !hint.paths(member).is_empty();
-    let drops_fields = !hint.ignore.is_empty();
-
-    match read {
-        Ok(history) => !(history.is_empty() || drops_fields && has_read_without_result(history, error.line)),
-        // An input may have several faults, so another error is progress, unless the hint is its cause.
-        Err(next) => {
-            !(is_same(next, error)
-                || next.expected.contains("because the mapping has")
-                || places(Member::Process) && is_overlap(next)
-                || places(Member::Result) && next.line <= error.line)
-        }
-    }
 }
 
 fn has_read_without_result(history: &History, line: u64) -> bool {
@@ -69,7 +99,7 @@ fn has_read_without_result(history: &History, line: u64) -> bool {
     })
 }
 
-fn is_overlap(error: &FormatError) -> bool {
+fn is_overlap(error: &ReadError) -> bool {
     let ErrorKind::History(error) = &error.kind else { return false };
     matches!(**error, HistoryError::Overlap { .. } | HistoryError::StillInFlight { .. })
 }

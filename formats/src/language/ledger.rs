@@ -6,7 +6,7 @@
 //! | a result that says only that the operation succeeded | nothing |
 //! | any other result or error of a successful operation | an error; a warning if it can only be an identifier |
 //! | a condition on an operation that changes state; levels that differ between transactions | an error |
-//! | a no on an operation that changes state; an error beside a result; an expiry | a warning; the operation is a [`Suspect`] |
+//! | a no on an operation that changes state; an error beside a result; an expiry | a warning; the operation is suspect |
 //! | anything else | its values are kept, and [`closing`] decides by all of them |
 //!
 //! Under [`strict`](ReadOptions::strict) the last two are errors. Each message ends with the entries of a mapping that settle it.
@@ -15,7 +15,7 @@ mod advice;
 mod closing;
 mod failures;
 mod fields;
-mod suspects;
+
 mod variety;
 
 pub(crate) use advice::{Question, question, response_rule};
@@ -23,14 +23,15 @@ pub(crate) use failures::Failure;
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
 };
-pub use suspects::{Suspect, suspects};
 
-use crate::error::{FormatError, shorten};
-use crate::mapping::TXN;
+use crate::assumption::{Assumption, Example};
+use crate::error::{ReadError, shorten};
+use crate::mapping::{TXN, Warning};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::roles::{AbsentResults, Column, Example, Guess, Suspicion};
+use crate::roles::Column;
 use crate::words;
+use advice::Suspicion;
 use failures::Failures;
 use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
@@ -74,6 +75,8 @@ struct Entry {
     lines: u64,
     /// Set if it may explain a violation.
     suspicion: Option<Suspicion>,
+    /// The operations on which it is suspect.
+    suspects: Vec<OpId>,
     /// The occurrence that its warning is about.
     example: Option<Example>,
     integers: Integers,
@@ -90,6 +93,11 @@ struct Integers {
 }
 
 impl Entry {
+    /// Its example is the first suspect occurrence, or else the first of all.
+    fn wants_example(&self, is_suspect: bool) -> bool {
+        self.example.is_none() || is_suspect && self.suspicion.is_none()
+    }
+
     fn suspicion(&self) -> Option<&Suspicion> {
         let Integers { has_zero, has_one, has_other } = self.integers;
         self.suspicion.as_ref().filter(|_| !has_zero || has_one && !has_other)
@@ -112,10 +120,8 @@ pub(crate) struct Ledger {
     pub(crate) has_results: bool,
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
-    /// Reads that may have found nothing.
-    pub(crate) absent: Option<AbsentResults>,
-    /// What inference has chosen among several readings.
-    pub(crate) guesses: Vec<Guess>,
+    /// What the reader has assumed so far.
+    pub(crate) assumptions: Vec<Assumption>,
     failures: Failures,
     /// The versions that no header claims. Another field may be a condition on them.
     versions: Column,
@@ -131,17 +137,18 @@ impl Ledger {
     pub(crate) fn left_over(
         &mut self,
         source: &Source<'_>,
-        builder: &mut HistoryBuilder,
+        builder: &HistoryBuilder,
         record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         let at = self.entry(source, name);
         let Entry { class, is_word, .. } = self.entries[at];
         let Site { op, line, function, succeeded, .. } = record;
         if class == Class::Ignored || class == Class::Error && !succeeded {
-            // A read may fail because nothing was there, which is a result.
-            let is_read = builder.function(op).returns_value() && builder.outcome(op) == Outcome::Fail;
+            // A read or a delete may fail because nothing was there, which is a result.
+            let is_read = builder.outcome(op) == Outcome::Fail
+                && (builder.function(op).returns_value() || Verb::called(function) == Some(Verb::Delete));
             let may_be_key = is_word
                 && class == Class::Ignored
                 && builder.find_key(Value::NULL).is_some()
@@ -252,13 +259,15 @@ impl Ledger {
             Datum::Int(_) if may_refuse => entry.integers.has_other = true,
             _ => {}
         }
-        if entry.example.is_none() || suspicion.is_some() && entry.suspicion.is_none() {
+        if entry.wants_example(suspicion.is_some()) {
             entry.example = Some(Example { op, name: name.into(), value: value.clone() });
         }
         if let Some(about) = suspicion {
             let (path, value) = no.as_ref().map_or((name, &value), |(path, no)| (path, no));
             entry.suspicion.get_or_insert_with(|| Suspicion::new(function, name, (path, value), about));
-            suspects::mark(builder, op, name);
+            if !record.is_followed {
+                entry.suspects.push(op);
+            }
         }
 
         if at < KEPT && !record.is_followed {
@@ -295,7 +304,7 @@ impl Ledger {
     }
 
     /// Decides about a field of records that are no operations, such as a header.
-    pub(crate) fn column(&mut self, source: &Source<'_>, name: &str, rows: u64) -> Result<(), FormatError> {
+    pub(crate) fn column(&mut self, source: &Source<'_>, name: &str, rows: u64) -> Result<(), ReadError> {
         let at = self.entry(source, name);
         match self.entries[at].class {
             Class::Ignored => {}
@@ -327,6 +336,7 @@ impl Ledger {
             is_word,
             lines: 0,
             suspicion: None,
+            suspects: Vec::new(),
             example: None,
             integers: Integers::default(),
             variety: Variety::default(),
@@ -349,13 +359,14 @@ impl Ledger {
     pub(crate) fn absorb(&mut self, source: &Source<'_>, other: Self, lines: u64, operations: usize) {
         self.versions.absorb(other.versions, OpId::from_index(operations).0);
         self.failures.absorb(other.failures, operations);
+        let moved = |op: OpId| OpId::from_index(operations + op.index());
         for entry in other.entries {
             let at = self.entry(source, &entry.column.name);
             let own = &mut self.entries[at];
             own.column.absorb(entry.column, OpId::from_index(operations).0);
             own.lines += entry.lines;
-            if own.example.is_none() || entry.suspicion.is_some() && own.suspicion.is_none() {
-                let moved = |op: OpId| OpId::from_index(operations + op.index());
+            own.suspects.extend(entry.suspects.into_iter().map(moved));
+            if own.wants_example(entry.suspicion.is_some()) {
                 own.example = entry.example.map(|example| Example { op: moved(example.op), ..example });
             }
             own.suspicion = own.suspicion.take().or(entry.suspicion);
@@ -369,7 +380,7 @@ impl Ledger {
     }
 
     /// Makes sure that the transactions do not ask for different isolation levels, which no model could honour.
-    pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), FormatError> {
+    pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), ReadError> {
         if self.has_odd_nulls(has_header) {
             source.ask_for_all_records();
         }
@@ -407,10 +418,10 @@ impl Ledger {
     }
 
     /// The warnings about all fields that were left over, whatever their values.
-    pub(crate) fn warnings(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<Warning> {
         let left = || self.entries.iter().filter(|entry| entry.lines > 0);
-        let mut warnings: Vec<String> =
-            left().filter_map(|entry| entry.suspicion().map(Suspicion::warning)).take(SHOWN).collect();
+        let mut warnings: Vec<Warning> =
+            left().filter_map(|entry| Some(entry.suspicion()?.warning.clone())).take(SHOWN).collect();
 
         let others: Vec<&Entry> = left().filter(|entry| entry.suspicion().is_none()).collect();
         let shown = &others[..others.len().min(SHOWN)];
@@ -422,8 +433,9 @@ impl Ledger {
             let names: Vec<String> = shown.iter().map(counted).collect();
             let more = others.len() - shown.len();
             let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-            let advice = advice::ignoring(shown.iter().map(|entry| &*entry.column.name));
-            warnings.push(format!("warning: the check does not use {}{more}; {advice}", names.join(", ")));
+            let hint = advice::ignoring(shown.iter().map(|entry| &*entry.column.name));
+            let text = format!("the check does not use {}{more}; {}", names.join(", "), advice::SEE_INSPECT);
+            warnings.push(Warning::new(text).offering("", [hint]));
         }
         warnings
     }

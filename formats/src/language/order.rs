@@ -1,9 +1,13 @@
 //! The order of the events in a list, and notes about it for the user. One rule applies to all formats.
 
+use super::risk::Risk;
+use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::clock::{Timed, Typed, Unit};
 use crate::format::{EventOrder, ReadOptions};
+use crate::mapping::Hint;
 use tribunal_base::sort::Sort;
-use tribunal_history::history::{EventOrder as By, HistoryBuilder, ProcessId};
+use tribunal_history::history::units::SECOND;
+use tribunal_history::history::{EventOrder as By, History, HistoryBuilder, ProcessId};
 
 /// A note about answers that say more than any data type checks.
 pub(crate) fn fences(answers: u64) -> Option<String> {
@@ -42,6 +46,30 @@ pub(crate) fn settle(builder: &mut HistoryBuilder, wanted: Option<EventOrder>) -
         }
     };
     Some(note.into())
+}
+
+/// For events that have kept their positions, although one is this many ticks late: the assumption that ticks are nanoseconds.
+pub(crate) fn assumed_unit(history: &History, lateness: i64) -> Option<Assumption> {
+    const DAY: i64 = 86_400 * SECOND;
+    if lateness == 0
+        || history.ticks_per_second().or(history.epoch_unit()).is_some()
+        || history.ticks_per_unit() > 1
+    {
+        return None;
+    }
+
+    let length = history.length();
+    let contradicts = |&unit: &i64| {
+        length <= DAY / unit && lateness > By::tolerated_between([0, length], history.clock(), Some(unit))
+    };
+    let unit = [1_000, 1_000_000].into_iter().find(contradicts)?;
+    let assumption = Assumption::about(
+        AssumptionKind::TimeUnit,
+        "the time of an event that is out of order",
+        0,
+        Hint::unit(1),
+    );
+    Some(assumption.or_by(Method::ByClock, Hint::unit(unit), Risk::Both))
 }
 
 /// Orders the events of several files by their times, or else by their indices. Returns false if they have neither.

@@ -17,7 +17,7 @@
 //! Each role that fits is a [`Reading`]: a mapping, which a caller [tries](crate::trial) once it has a verdict to compare with.
 //!
 //! A loose fit is enough to question a violation, because the reading must then explain the whole history. To question a pass takes
-//! a fit that an innocent field is unlikely to have, because almost any wrong reading violates the model. [`Tried`] says which it is.
+//! a fit that an innocent field is unlikely to have, because almost any wrong reading violates the model. Its risk says which it is.
 //!
 //! # Complexity
 //! A few passes over each column, and one sort of the operations.
@@ -25,7 +25,7 @@
 mod column;
 mod derived;
 mod groups;
-mod guess;
+
 mod reading;
 mod results;
 mod settled;
@@ -34,10 +34,7 @@ mod updates;
 
 pub(crate) use column::{Column, Context, Idleness};
 pub(crate) use groups::{join_keys, may_name_objects};
-pub use guess::{Alternative, Guess};
-pub(crate) use guess::{Change, Replay};
-pub use reading::{AbsentResults, Doubt, Reading, Tried, doubts};
-pub(crate) use reading::{Doubts, Example, Part, Suspicion, is_unused};
+pub(crate) use reading::{Part, Reading};
 pub(crate) use settled::means_success;
 
 use std::sync::Arc;

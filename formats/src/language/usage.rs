@@ -4,16 +4,16 @@
 //! result that no table has, or at an error. Then, and where the user's mapping asks for it, the scanner's records come here:
 //!
 //! ```text
-//! records ─► the user's mapping ─► inference ⇄ its mapping ─► standard steps ─► the reader ─► the ledger
+//! records ─► the user's mapping ─► inference ⇄ assumptions ─► standard steps ─► the reader ─► the ledger
 //! ```
 //!
 //! | step | files |
 //! | --- | --- |
 //! | keep only the data of similar records, and infer from a few of each class | [`repeats`], [`sample`] |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`] |
-//! | infer one: these only look at records, and their word lists are frozen | [`members`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
+//! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
 //! | decide the clock, and convert the times | [`times`] |
-//! | standard steps, which guess nothing | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
+//! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
@@ -28,10 +28,12 @@ mod candidates;
 mod clients;
 mod failures;
 mod field;
+mod flags;
 mod frames;
 mod functions;
 mod keys;
 mod mapper;
+mod meanings;
 mod members;
 mod missing;
 mod named;
@@ -68,16 +70,16 @@ pub(crate) use start::begin;
 pub(crate) use steps::Interpretation;
 pub use survey::Inspection;
 pub(crate) use times::{Converted, convert_alone, has_distant_ends, has_several_units};
-pub(crate) use triggers::{could_tell_more, has_odd_results, may_spell_nothing};
+pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 
-use crate::error::{ErrorKind, FormatError};
+use crate::assumption::AssumptionKind;
+use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::Format;
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
 use crate::mapping::Mapping;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::roles::Guess;
 use crate::survey::Found;
 use field::{Field, Layouts};
 use repeats::{Classes, Repeats};
@@ -173,7 +175,7 @@ impl Usage {
         source: &Source<'_>,
         (header, initial): (Option<&Header>, Vec<Datum>),
         history: &str,
-    ) -> Result<Interpretation, FormatError> {
+    ) -> Result<Interpretation, ReadError> {
         self.rows = self.repeats.restore(self.rows, &..);
         if let Some(path) = &source.options.mapping.each {
             self.rows = reshape::nested(self.rows, path, &mut self.layouts, source.name)?;
@@ -182,7 +184,7 @@ impl Usage {
             variants::flatten(&mut self.rows, &source.options.mapping, &mut self.layouts);
         }
         Self::standardize(
-            Interpretation::new(self.rows, Arc::default(), source, initial),
+            Interpretation::new(self.rows, Arc::default(), source, header, initial),
             source,
             header,
             history,
@@ -197,7 +199,7 @@ impl Usage {
         history: &str,
     ) -> Option<(Interpretation, Sample)> {
         let (rows, repeats) = sample::draw(self, source)?;
-        let interpretation = Interpretation::new(rows, repeats, source, initial);
+        let interpretation = Interpretation::new(rows, repeats, source, header, initial);
 
         let mut interpretation = Self::standardize(interpretation, source, header, history).ok()?;
         let sample = interpretation.sample()?;
@@ -210,25 +212,31 @@ impl Usage {
         source: &Source<'_>,
         header: Option<&Header>,
         history: &str,
-    ) -> Result<Interpretation, FormatError> {
+    ) -> Result<Interpretation, ReadError> {
         let fields = source.options.survey.as_ref().map(|_| survey::fields(&interpretation.rows));
         let done = interpretation.standardize(source, header);
         if let Some((survey, fields)) = source.options.survey.as_ref().zip(fields) {
             let mut found = Found::new(
-                interpretation.mapping.clone(),
+                interpretation.meanings.mapping().clone(),
                 fields,
                 &interpretation.rows,
                 &interpretation.dropped,
             );
             // Written down, a guess would count as the user's word, and could convict a correct run.
-            if interpretation.guesses.iter().any(Guess::needs_records) {
+            if interpretation
+                .meanings
+                .assumptions()
+                .iter()
+                .any(|assumption| assumption.kind == AssumptionKind::Version && !assumption.others.is_empty())
+            {
                 let Mapping { spec, expects_version, is_complete, .. } = source.options.mapping.clone();
                 found.mapping = Mapping { spec, expects_version, is_complete, ..found.mapping };
             }
             let has_keys = interpretation.rows.iter().any(|row| row.get(Member::Key).is_some());
             if has_keys
                 && interpretation
-                    .mapping
+                    .meanings
+                    .mapping()
                     .functions
                     .iter()
                     .any(|(name, to)| **to == *"enqueue" && Verb::overwrites(name))
@@ -245,7 +253,7 @@ impl Usage {
             survey.add(source.name_of(history), found);
         }
         let Err(error) = done else { return Ok(interpretation) };
-        let is_lacking = error.found.contains("no \"") || error.expected.starts_with("a function such as");
+        let is_lacking = matches!(error.advice.cause, Some(Cause::Lacks(_) | Cause::UnknownFunction));
         Err(match interpretation.rows.iter().position(|row| is_lacking && row.line == error.line) {
             Some(at) => offer(error, &interpretation.rows[at], &interpretation.rows[at + 1..]),
             None => error,
@@ -257,16 +265,12 @@ impl Usage {
 ///
 /// # Errors
 /// If the record needs others to be understood, or values are to be pairs and its value is none.
-pub(crate) fn map_alone(
-    row: &mut Record,
-    source: &Source<'_>,
-    spec: Option<&str>,
-) -> Result<(), FormatError> {
+pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str>) -> Result<(), ReadError> {
     let mapping = &source.options.mapping;
     if mapping.needs_all_records() {
         let expected = "no each, txn, zeros or spec in a rule, because these need all records";
         let error =
-            FormatError::new(source.name, row.line, 0, "a mapping that joins or splits records", expected);
+            ReadError::new(source.name, row.line, 0, "a mapping that joins or splits records", expected);
         return Err(error
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));
@@ -281,7 +285,7 @@ pub(crate) fn map_alone(
         return Ok(());
     }
     if reshape::instant(row) {
-        let error = FormatError::new(
+        let error = ReadError::new(
             source.name,
             row.line,
             0,
@@ -292,7 +296,7 @@ pub(crate) fn map_alone(
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));
     }
-    failures::mark(row, source);
+    failures::mark(row, source, false);
     let rows = std::slice::from_mut(row);
     results::outcomes(rows);
     if mapping.quoted_numbers == Some(true) {
@@ -307,7 +311,7 @@ pub(crate) fn map_alone(
     if is_plain && !(results::settle_alone(row, spec) && (is_standard || !mapping.is_complete)) {
         let expected = "a record that the mapping explains by itself";
         let error =
-            FormatError::new(source.name, row.line, 0, &crate::error::found(row.text.as_bytes()), expected);
+            ReadError::new(source.name, row.line, 0, &crate::error::found(row.text.as_bytes()), expected);
         return Err(error
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));

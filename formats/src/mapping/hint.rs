@@ -1,6 +1,8 @@
 //! Entries that a message offers, as values. Only this file knows their wording.
 
-use super::{Mapping, Place, Rule};
+use super::{Mapping, Place, Rule, Units};
+use std::sync::{Arc, OnceLock};
+use tribunal_history::history::units;
 
 /// Where the entries go.
 const PASTE: &str = "add to [read] in tribunal.toml or --mapping FILE";
@@ -19,7 +21,7 @@ impl Hint {
     }
 
     pub(crate) fn rule(case: &str, rule: Rule) -> Self {
-        Self::new(case, Mapping { rules: vec![rule], ..Mapping::default() })
+        Self::new(case, Mapping::of_rules([rule]))
     }
 
     pub(crate) fn field(case: impl Into<String>, role: &str, path: &str) -> Self {
@@ -31,6 +33,12 @@ impl Hint {
         Self::new(format!("it means {meant}"), Mapping { functions, ..Mapping::default() })
     }
 
+    /// The unit of the starts, or of the times of events.
+    pub(crate) fn unit(nanoseconds: i64) -> Self {
+        let units = Units { start: Some(nanoseconds), ..Units::default() };
+        Self::new(format!("it is in {}", units::name(nanoseconds)), Mapping { units, ..Mapping::default() })
+    }
+
     pub(crate) fn spec(case: &str, spec: &str) -> Self {
         Self::new(case, Mapping { spec: Some(spec.into()), ..Mapping::default() })
     }
@@ -40,9 +48,14 @@ impl Hint {
     }
 
     /// The end of a message: some advice, which may be empty, and then the hints.
-    pub(crate) fn offer(advice: &str, hints: impl IntoIterator<Item = Self>) -> String {
-        let case = |hint: Self| format!("if {}: {}", hint.case, hint.mapping.inline());
-        let cases = hints.into_iter().map(case).collect::<Vec<_>>().join("; ");
+    pub(crate) fn offer<'h>(advice: &str, hints: impl IntoIterator<Item = &'h Self>) -> String {
+        let case = |hint: &Self| format!("if {}: {}", hint.case, hint.mapping.inline());
+        let cases = hints
+            .into_iter()
+            .filter(|hint| hint.mapping.is_writable())
+            .map(case)
+            .collect::<Vec<_>>()
+            .join("; ");
 
         match (advice, &*cases) {
             (_, "") => advice.into(),
@@ -50,48 +63,38 @@ impl Hint {
             _ => format!("{advice}; or {PASTE}, {cases}"),
         }
     }
-
-    /// The inverse of [`offer`](Self::offer), without the entries that are no valid mapping. The fields of an error are public and
-    /// fixed, so its hints travel in its text.
-    pub(crate) fn offered(text: &str) -> Option<(&str, Vec<Self>)> {
-        let (advice, cases) = text.split_once(&format!("{PASTE}, if "))?;
-
-        // A quoted value may have the separator in it.
-        let (mut hints, mut from) = (Vec::new(), 0);
-        let ends = cases.match_indices("; if ").map(|(at, separator)| (at, at + separator.len()));
-        for (end, next) in ends.chain([(cases.len(), cases.len())]) {
-            if !ends_in_string(&cases[from..end]) {
-                hints.extend(Self::parse(&cases[from..end]));
-                from = next;
-            }
-        }
-        Some((advice.trim_end_matches("; or "), hints))
-    }
-
-    /// A message with only those of its hints that are valid, and that pass a trial.
-    pub(crate) fn sift(message: &str, passes: impl FnMut(&Self) -> bool) -> String {
-        let (Some((before, _)), Some((advice, hints))) = (message.split_once(PASTE), Self::offered(message))
-        else {
-            return message.into();
-        };
-
-        match &*Self::offer("", hints.into_iter().filter(passes)) {
-            "" => advice.trim_end_matches("; ").into(),
-            offer => format!("{before}{offer}"),
-        }
-    }
-
-    /// Whether a text has hints.
-    pub(crate) fn is_in(text: Option<&str>) -> bool {
-        text.is_some_and(|text| text.contains(PASTE))
-    }
-
-    fn parse(text: &str) -> Option<Self> {
-        let (at, colon) = text.match_indices(": ").find(|&(at, _)| !ends_in_string(&text[..at]))?;
-        Some(Self::new(&text[..at], Mapping::from_toml(&text[at + colon.len()..], "").ok()?))
-    }
 }
 
-fn ends_in_string(text: &str) -> bool {
-    text.replace("\\\\", "").replace("\\\"", "").matches('"').count() % 2 == 1
+/// A warning of the reader.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Warning {
+    pub(crate) text: String,
+    /// A remedy that is no entry of a mapping.
+    pub(crate) advice: &'static str,
+    pub(crate) hints: Vec<Hint>,
+    /// Its copies share the message, so that the hints are tried once.
+    message: Arc<OnceLock<String>>,
+}
+
+impl Warning {
+    pub(crate) fn new(text: impl Into<String>) -> Self {
+        Self { text: text.into(), ..Self::default() }
+    }
+
+    pub(crate) fn offering(self, advice: &'static str, hints: impl IntoIterator<Item = Hint>) -> Self {
+        Self { advice, hints: Vec::from_iter(hints), ..self }
+    }
+
+    /// Its text with the hints that help.
+    pub(crate) fn message(&self, helps: impl FnMut(&&Hint) -> bool) -> &str {
+        self.message.get_or_init(|| match &*Hint::offer(self.advice, self.hints.iter().filter(helps)) {
+            "" => self.text.clone(),
+            offer => format!("{}; {offer}", self.text),
+        })
+    }
+
+    /// The same in the released form of a note.
+    pub(crate) fn note(&self, helps: impl FnMut(&&Hint) -> bool) -> String {
+        format!("warning: {}", self.message(helps))
+    }
 }

@@ -1,7 +1,7 @@
 //! Reads a mapping from TOML. Every error has the position of the entry that is wrong.
 
 use super::{DURATION, DayOrder, Effect, Mapping, Meaning, Place, Rule, TXN, Test, is_built_in, is_function};
-use crate::error::{ErrorKind, FormatError, shorten};
+use crate::format_error::{ErrorKind, FormatError, shorten};
 use crate::json;
 use crate::names::Member;
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ type Item<'a> = Spanned<DeValue<'a>>;
 /// The roles of fields that are not stored with an operation under their own name.
 const ROLES: [&str; 5] = [DURATION, TXN, "error", "expected_version", "new_version"];
 
-const KEYS: &str = "fields, functions, ignore, rules, each, spec, guards, keyed, zeros, absent, overlap, units, quoted_numbers, write_version or infer";
+const KEYS: &str = "fields, functions, ignore, rules, each, spec, guards, keyed, zeros, absent, truncated, overlap, units, quoted_numbers, write_version or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
 pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
@@ -84,6 +84,7 @@ impl Parser<'_> {
             "absent" => {
                 self.mapping.absent_is_none = Some(self.word(item, &["none", "unrecorded"])? == "none");
             }
+            "truncated" => self.mapping.truncated = Some(self.bool(item)?),
             "overlap" => self.mapping.overlap = self.bool(item)?,
             "units" => self.units(item)?,
             "keyed" => self.mapping.keyed = Some(self.bool(item)?),

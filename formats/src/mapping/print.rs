@@ -44,6 +44,7 @@ impl Mapping {
                 "absent",
                 self.absent_is_none.map(|is_none| string(if is_none { "none" } else { "unrecorded" })),
             ),
+            ("truncated", self.truncated.map(|is_truncated| is_truncated.to_string())),
             ("overlap", self.overlap.then(|| "true".into())),
             ("keyed", self.keyed.map(|keyed| keyed.to_string())),
             ("quoted_numbers", self.quoted_numbers.map(|quoted| quoted.to_string())),

@@ -5,15 +5,16 @@
 
 mod records;
 
-use super::{again, first, inspect};
+use super::{inspect, read_all};
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
-use crate::recording::{Recording, Sink};
+use crate::recording::Recording;
 use crate::usage::Inspection;
 use records::Records;
 use std::collections::BTreeSet;
 use std::io::{self, Read};
+use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Files, History};
@@ -93,15 +94,15 @@ impl Join {
     ///
     /// # Errors
     /// If `go_on` stops the reading.
-    pub fn read(&self, name: &str, go_on: GoOn<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+    pub fn read(
+        &self,
+        name: &str,
+        go_on: GoOn<'_>,
+        sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
+    ) -> Result<(), FormatError> {
         let input = || Input::new(Watched(self.text.as_bytes(), go_on), "");
-        let sink: Sink<'_> = &mut |recording| sink(self.located(recording, name));
-
-        let read = input().and_then(|text| match first(text, "", &self.options, &|| true, sink)? {
-            Some(open) => again(input()?, open, "", &self.options, sink),
-            None => Ok(()),
-        });
-        read.map_err(|error| self.located_error(error, name))
+        read_all(&input, "", &self.options, &mut |parsed| sink(self.located(parsed.into(), name)))
+            .map_err(|error| self.located_error(error.into(), name))
     }
 
     /// Like [`inspect`].
@@ -136,10 +137,8 @@ impl Join {
         let (file, line) = self.files.locate(error.line).unwrap_or((name, 0));
         let error = match &error.kind {
             // Its message has more lines in it.
-            ErrorKind::History(cause) => {
-                let message = cause.to_string();
-                let message =
-                    self.files.relocate(message.trim_start_matches(&format!("line {}: ", error.line)));
+            ErrorKind::History(_) => {
+                let message = self.files.relocate(&FormatError { help: None, ..error.clone() }.message());
                 let invalid = io::Error::new(io::ErrorKind::InvalidData, message);
                 FormatError { help: error.help, ..FormatError::io(file, line, &invalid) }
             }
@@ -171,7 +170,7 @@ fn shared_process(history: &History) -> Option<String> {
 }
 
 /// A stream that ends when the reading must stop.
-struct Watched<'a, R>(R, GoOn<'a>);
+pub(super) struct Watched<'a, R>(pub(super) R, pub(super) GoOn<'a>);
 
 impl<R: Read> Read for Watched<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {

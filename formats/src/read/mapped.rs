@@ -1,15 +1,15 @@
 //! Reading with a mapping: which formats it applies to, how it shows the format, and how to see what was inferred.
 
 use super::read_bytes;
+use crate::assumption::is_unused;
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, SAMPLE};
 use crate::json::object;
 use crate::mapping::Mapping;
 use crate::names::Member;
-use crate::recording::Recording;
-use crate::roles::is_unused;
+use crate::recording::Parsed;
 use crate::survey::Survey;
 use crate::usage::{Inspection, has_several_units};
 use crate::{detect, logs, table};
@@ -42,18 +42,18 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
 }
 
 /// Makes sure that the names of a mapping belong to some data type. Those of logs pass until the format is known.
-pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
+pub(super) fn confirm(options: &ReadOptions) -> Result<(), ReadError> {
     if options.mapping.unconfirmed.is_empty() {
         return Ok(());
     }
     let mut mapping = options.mapping.clone();
     mapping.unconfirmed.retain(|(name, _)| !logs::is_word(name));
-    options.confirm(&mapping)
+    Ok(options.confirm(&mapping)?)
 }
 
 /// Says so if the mapping or `keyed` had no effect on a recording. An option that must be obeyed is an error then, and so is a log
 /// that was taken for a queue.
-pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recording {
+pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     let (format, mapping) = (recording.format, &options.mapping);
     let has_fields = has_records(format) || matches!(format, Format::Parquet | Format::Arrow);
     let only_ignores = mapping.fields.is_empty() && mapping.functions.is_empty() && mapping.rules.is_empty();
@@ -62,37 +62,35 @@ pub(super) fn noted(mut recording: Recording, options: &ReadOptions) -> Recordin
         Format::Log => {}
         Format::Protocol | Format::Chronos if only_ignores => {}
         Format::Protocol | Format::Chronos => {
-            recording
-                .notes
-                .push(format!("warning: of the mapping, only `ignore` applies to the format {format}"));
+            recording.warn(format!("of the mapping, only `ignore` applies to the format {format}"));
         }
-        _ => recording.notes.push(format!("warning: the mapping does not apply to the format {format}")),
+        _ => recording.warn(format!("the mapping does not apply to the format {format}")),
     }
 
     let Ok(history) = &recording.history else { return recording };
     let has_offsets = options.spec.is_none() && is_unused(history, "offset");
     if let Some(line) = has_offsets.then(|| logs::late_poll(history)).flatten() {
-        let error = FormatError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
+        let error = ReadError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
         let help = "add --spec log, or else name the data type with --spec";
-        return Recording { history: Err(error.kind(ErrorKind::Call).help(help)), ..recording };
+        return Parsed { history: Err(error.kind(ErrorKind::Call).help(help)), ..recording };
     }
 
     let is_log = history.log().is_some() || history.stream().is_some();
     if is_log && has_several_units(history.recorded_times()) {
         let error =
-            FormatError::new(&recording.name, 0, 0, "times since 1970 in several units", "one unit in a log");
-        return Recording { history: Err(error.kind(ErrorKind::Content)), ..recording };
+            ReadError::new(&recording.name, 0, 0, "times since 1970 in several units", "one unit in a log");
+        return Parsed { history: Err(error.kind(ErrorKind::Content)), ..recording };
     }
     if options.keyed == Some(true) && (is_log || !has_fields) {
         let what = if is_log { "logs and streams".into() } else { format!("the format {format}") };
         if options.insists_on_keys || options.is_strict {
             let error =
-                FormatError::new(&recording.name, 0, 0, &what, "[key value] pairs, because of --keyed yes");
+                ReadError::new(&recording.name, 0, 0, &what, "[key value] pairs, because of --keyed yes");
             recording.history = Err(error
                 .kind(ErrorKind::Content)
                 .help("leave the option out: this input names its keys itself"));
         } else {
-            recording.notes.push(format!("warning: `keyed` does not apply to {what}"));
+            recording.warn(format!("`keyed` does not apply to {what}"));
         }
     }
     recording
@@ -103,7 +101,7 @@ pub(super) fn detect(
     input: &mut Input<'_>,
     name: &str,
     options: &ReadOptions,
-) -> Result<Option<Format>, FormatError> {
+) -> Result<Option<Format>, ReadError> {
     if options.mapping.each.is_some() && options.format.is_none() {
         let head = input.peek(SAMPLE)?.trim_ascii_start();
         let head = head.strip_prefix(b"[").map_or(head, <[u8]>::trim_ascii_start);

@@ -1,9 +1,9 @@
 //! An input whose objects are of several data types, as the rules of a mapping say. Each type is a history of its own.
 
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::format::{Part, ReadOptions};
 use crate::input::Input;
-use crate::recording::{Recording, Sink};
+use crate::recording::{Parsed, Sink};
 use std::ops::ControlFlow;
 use tribunal_history::history::History;
 
@@ -15,8 +15,8 @@ pub(super) fn read(
     name: &str,
     options: &ReadOptions,
     sink: Sink<'_>,
-    read: &dyn Fn(Input<'_>, &ReadOptions, Sink<'_>) -> Result<(), FormatError>,
-) -> Result<(), FormatError> {
+    read: &dyn Fn(Input<'_>, &ReadOptions, Sink<'_>) -> Result<(), ReadError>,
+) -> Result<(), ReadError> {
     let mut bytes = Vec::new();
     while !input.peek(1)?.is_empty() {
         bytes.extend_from_slice(input.bytes());
@@ -31,7 +31,7 @@ pub(super) fn read(
             part,
             ..options.clone()
         };
-        let mut pass_on = |mut recording: Recording| {
+        let mut pass_on = |mut recording: Parsed| {
             if recording.history.as_ref().is_ok_and(History::is_empty) && !(spec.is_none() && is_empty) {
                 return ControlFlow::Continue(());
             }

@@ -1,7 +1,7 @@
 //! Reads the lines of a followed history again, as a file.
 
 use super::read_behind;
-use crate::error::FormatError;
+use crate::error::{Cause, FormatError};
 use crate::format::ReadOptions;
 use crate::lines::Lines;
 use crate::native::Transcript;
@@ -17,6 +17,8 @@ pub struct Reread {
     pub recordings: Result<Vec<Recording>, FormatError>,
     /// The lines are invocations and responses.
     pub has_events: bool,
+    /// They end inside a list or a record.
+    pub is_unfinished: bool,
     /// Their text, for explanations.
     pub lines: Arc<Lines>,
 }
@@ -29,8 +31,14 @@ impl Transcript {
 
         let met_events = Arc::new(AtomicBool::new(false));
         let options = ReadOptions { met_events: Some(Arc::clone(&met_events)), ..options.clone() };
-        let recordings = read_behind(before, &text, name, &options);
+        let read = read_behind(before, &text, name, &options);
+        let error = read
+            .as_ref()
+            .map_or_else(Some, |all| all.iter().find_map(|parsed| parsed.history.as_ref().err()));
+        let is_unfinished = error.is_some_and(|error| error.is(Cause::Unfinished));
+
+        let recordings = read.map(|all| all.into_iter().map(Into::into).collect()).map_err(Into::into);
         let lines = Arc::new(Lines::behind(before, text));
-        Reread { recordings, has_events: met_events.load(Ordering::Relaxed), lines }
+        Reread { recordings, has_events: met_events.load(Ordering::Relaxed), is_unfinished, lines }
     }
 }

@@ -1,76 +1,64 @@
-//! The hints about unused fields are tried on a few operations, so that a warning costs no second reading.
+//! Warnings become text where a recording leaves the reader. Their hints are tried then, on a few operations.
 
-use super::{name_the_call, reread};
-use crate::mapping::{Hint, Mapping, is_within};
-use crate::names::Member;
-use crate::recording::Recording;
-use crate::roles::{Doubts, Example, Reading, is_unused};
+use super::rebuilt;
+use crate::assumption::{ALL_LINES, Assumption, Assumptions, Example, Method, is_unused};
+use crate::language::hints::Complaint;
+use crate::mapping::{Hint, Mapping, Warning};
+use crate::recording::{Parsed, Recording};
 use tribunal_history::history::{History, OpId};
 
-/// A role is tried on this many operations first.
+/// A hint is tried on this many operations first. They may lack what it needs, so it then gets all of them.
 const SAMPLE: usize = 256;
 
-impl Recording {
-    /// Its notes [with tried hints](with_tried_hints), for a command that checks nothing.
-    #[doc(hidden)]
-    pub fn tried_notes(&self) -> impl Iterator<Item = String> {
-        self.notes.iter().map(|note| match &self.history {
-            Ok(history) => with_tried_hints(history, note),
-            Err(_) => Hint::sift(note, |_| false),
-        })
+impl From<Parsed> for Recording {
+    fn from(Parsed { name, format, history, mut notes, warnings }: Parsed) -> Self {
+        for warning in &warnings {
+            notes.push(
+                warning.note(|hint| history.as_ref().is_ok_and(|history| helps(hint, warning, history))),
+            );
+        }
+        Self { name, format, history: history.map_err(Into::into), notes }
     }
 }
 
-/// A message of the reader about a history, without the hints that would repeat it or cause an error.
-#[must_use]
-pub fn with_tried_hints(history: &History, message: &str) -> String {
-    let Some(((_, hints), doubts)) = Hint::offered(message).zip(history.doubts::<Doubts>()) else {
-        return message.into();
-    };
-    let examples = doubts.examples_of(&hints);
-    let first = history.ops().next().map_or(0, |op| history.line(op));
-
-    Hint::sift(message, |hint| {
-        let mut roles = doubts.fields.iter().flat_map(|doubt| &doubt.readings);
-        match (roles.find(|role| role.mapping.inline() == hint.mapping.inline()), doubts.records.get()) {
-            (Some(role), _) => is_readable(history, role),
-            (None, Some(records)) if examples.is_empty() => records.settles(hint, first),
-            _ => !examples.iter().any(|example| is_futile(history, example, &hint.mapping)),
-        }
-    })
+impl Assumption {
+    /// What the reader has warned about it.
+    pub fn warning(&self, history: &History) -> Option<&str> {
+        self.warning.as_ref().map(|warning| warning.message(|hint| helps(hint, warning, history)))
+    }
 }
 
-fn is_readable(history: &History, role: &Reading) -> bool {
+fn helps(hint: &Hint, warning: &Warning, history: &History) -> bool {
+    let Some(assumptions) = Assumptions::of(history) else { return true };
     let first: Vec<OpId> = history.ops().take(SAMPLE).collect();
-    role.of(&history.subset(&first, &[])).or_else(|| role.of(history)).is_some()
+
+    if let Some(other) = assumptions.alternatives().find(|other| other.hint.mapping == hint.mapping)
+        && let Method::Role(role) = &other.method
+    {
+        let sample = rebuilt::with_role(&history.subset(&first, &[]), role);
+        return sample.is_some_and(|sample| sample.history.is_ok()) || other.read(history, None).is_some();
+    }
+
+    let examples = assumptions.examples_of(&warning.hints);
+    match assumptions.records.get() {
+        Some(records) if examples.is_empty() => {
+            let sample = 0..=first.first().map_or(0, |&op| history.line(op)) + SAMPLE as u64;
+            [sample, ALL_LINES]
+                .iter()
+                .any(|lines| Complaint::Warning.is_settled(hint, &records.read(lines, &hint.mapping)))
+        }
+        _ => examples.iter().all(|example| explains(hint, example, history)),
+    }
 }
 
-/// Whether a hint causes an error, or leaves a field as unexplained as it was.
-fn is_futile(history: &History, example: &Example, hint: &Mapping) -> bool {
+fn explains(hint: &Hint, example: &Example, history: &History) -> bool {
     let operation = history.subset(&[example.op], &[]);
-    let read = |mapping: &Mapping| {
-        reread(&operation, mapping, &|_, fields| {
-            if mapping.spec.is_some() {
-                name_the_call(fields);
-            }
-            fields.push((example.name.clone(), example.value.clone()));
-        })
-    };
-    let has_field = |history: &History| is_unused(history, &example.name);
-    let suspicions =
-        |history: &History| history.doubts::<Doubts>().map_or(0, |doubts| doubts.suspicions.len());
+    let before = rebuilt::with_example(&operation, example, &Mapping::default())
+        .and_then(|before| before.history.ok());
 
     // If the operation alone does not show the fault, it says nothing against a hint.
-    let Some(before) = read(&Mapping::default()).filter(has_field) else { return false };
-
-    // The rules name the recorded function of this operation, which has its standard name by now.
-    let mut hint = hint.clone();
-    for rule in &mut hint.rules {
-        rule.when.retain(|(path, _)| **path != *Member::F.name());
-    }
-
-    // A hint about a part of an object leaves its other parts unused.
-    let is_partial = hint.all_paths().any(|path| *path != *example.name && is_within(path, &example.name));
-    read(&hint)
-        .is_none_or(|after| !is_partial && has_field(&after) && suspicions(&after) >= suspicions(&before))
+    let Some(before) = before.filter(|before| is_unused(before, &example.name)) else { return true };
+    let complaint = Complaint::Unused { name: &example.name, history: &before };
+    rebuilt::with_example(&operation, example, &hint.mapping)
+        .is_some_and(|after| complaint.is_settled(hint, &after))
 }

@@ -7,13 +7,13 @@ use crate::pipeline::{Case, Pipeline};
 use crate::report::HistoryReport;
 use crate::supervisor::Supervisor;
 use std::fs::File;
-use std::io::{self, Read};
+use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use tribunal_checker::limits::{Limits, Meter, Stop};
 use tribunal_formats::{
-    FormatError, Join, Lines, ReadOptions, Recording, read_counted, read_path, read_stream,
+    FormatError, Join, Lines, ReadOptions, Recording, read_counted, read_path, read_slice,
 };
 
 type Sink<'a> = &'a mut dyn FnMut(Recording) -> ControlFlow<()>;
@@ -30,11 +30,7 @@ impl Pipeline {
                 return read_path(path, options, sink);
             }
             let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
-            if path.is_file() {
-                read_counted(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
-            } else {
-                read_stream(Timed(file, timer), &name, options, sink)
-            }
+            read_counted(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
         })
     }
 
@@ -59,7 +55,7 @@ impl Pipeline {
         lines.keep(bytes);
 
         self.input(name, &Arc::new(lines), supervisor, &|options, timer, sink| {
-            read_stream(Timed(bytes, timer), name, options, sink)
+            read_slice(bytes, name, options, &|| timer.go_on(), sink)
         })
     }
 
@@ -144,15 +140,5 @@ impl Timer {
             _ = self.stopped.set(stop);
         }
         self.stopped.get().map_or(Ok(()), |stop| Err(io::Error::other(stop.reason())))
-    }
-}
-
-/// A stream that ends at the limits.
-struct Timed<'a, R>(R, &'a Timer);
-
-impl<R: Read> Read for Timed<'_, R> {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.1.go_on()?;
-        self.0.read(buffer)
     }
 }

@@ -1,5 +1,6 @@
 //! How records get their meaning, and what happens to input that has none.
 
+mod assumptions;
 mod bad_input;
 mod cases;
 mod folders;

@@ -1,6 +1,6 @@
 //! A history with other results than the recorded ones. Explanations ask such histories what an operation should have returned.
 
-use super::{Datum, Function, History, OpId, Value};
+use super::{Datum, Function, History, OpId, Outcome, Value};
 
 impl History {
     /// The same history, in which each transaction is the operation of its first step, and the header names this data type.
@@ -61,6 +61,18 @@ impl History {
     #[must_use]
     pub fn with_answer(mut self, op: OpId, answer: bool) -> Self {
         self.columns.set_answer(op, answer);
+        self
+    }
+
+    /// The same history, in which some successful operations had no effect.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_failed(mut self, ops: &[OpId]) -> Self {
+        for &op in ops {
+            if self.outcome(op) == Outcome::Ok {
+                self.set_outcome(op, Outcome::Fail);
+            }
+        }
         self
     }
 

@@ -100,6 +100,14 @@ impl History {
         self
     }
 
+    /// Attaches the same as to another history, which has the same operations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_doubts_of(mut self, other: &Self) -> Self {
+        self.doubts.clone_from(&other.doubts);
+        self
+    }
+
     /// What [`with_doubts`](Self::with_doubts) attached.
     #[doc(hidden)]
     #[must_use]

@@ -66,6 +66,14 @@ impl History {
             let order = all.of_mut(ProcessId::from_index(process));
             sort::by_key(order, |op| self.end(ids[op.index()]));
             sort::by_key(order, |op| self.start(ids[op.index()]));
+
+            let is_tied_timeout = |pair: &[OpId]| {
+                let [first, second] = [ids[pair[0].index()], ids[pair[1].index()]];
+                self.end(second) == NEVER && self.start(first) == self.start(second)
+            };
+            if self.is_timed() && order.windows(2).any(is_tied_timeout) {
+                order.sort_by_cached_key(|op| self.program_rank(ids[op.index()]));
+            }
         }
         history.order = all.into();
         match self.custom_type() {

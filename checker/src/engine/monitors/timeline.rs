@@ -176,11 +176,11 @@ impl Timeline {
         let mut events = Vec::with_capacity(2 * ops.len());
         for &op in ops {
             let (start, end) = interval(history, model, op);
-            let plain = |kind: u32| (kind, 0, 0, (0, 0, OpId(0), 0));
+            let plain = |kind: u32| (kind, 0, 0, ((0, 0, OpId(0), false), 0));
             let tied = |instant: i64, kind: u32| {
                 let process = history.process(op);
                 // In program order.
-                let place = (history.start(op), history.end(op), op, kind);
+                let place = (history.program_rank(op), kind);
                 (1, at.get(&(instant, process)).copied().unwrap_or(0), process.0, place)
             };
             events.push(match begins(op) {

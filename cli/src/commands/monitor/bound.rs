@@ -5,7 +5,7 @@ use crate::report::{Answer, Kind, Note, Outcome, count};
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::{AbsentResults, Follower, Guess, Reread, Tried, doubts, suspects};
+use tribunal_formats::{AbsentCount, Assumption, AssumptionKind, Follower, Reread};
 use tribunal_pipeline::read::Reader;
 
 /// This many bytes of each history are always kept.
@@ -44,7 +44,8 @@ impl Bound {
             return false;
         }
         // Only a check of the whole history tries both readings of absent results.
-        if AbsentResults::of(&history).is_some() {
+        if Assumption::all(&history).iter().any(|assumption| assumption.kind == AssumptionKind::AbsentResult)
+        {
             return false;
         }
         // Whether transfers are those of a bank is a question that any later balance may raise.
@@ -60,18 +61,16 @@ impl Bound {
     }
 
     fn of(history: &History, model: Model, open_field: Option<String>) -> Self {
-        let mut tried = vec![Tried::Always];
-        if matches!(model.on(history), Model::Isolation(_)) {
-            tried.extend([Tried::ForIsolation, Tried::ForIsolationOnly]);
-        }
-        let against_pass = doubtful_field(history, &tried).or(open_field);
+        let is_isolation = matches!(model.on(history), Model::Isolation(_));
+        let against = |is_violation| {
+            let matters = |assumption: &&Assumption| {
+                assumption.others.iter().any(|other| other.concerns(is_violation, is_isolation))
+            };
+            Assumption::all(history).iter().find(matters).map(|assumption| assumption.subject.clone())
+        };
 
-        tried.extend([Tried::ForIsolation, Tried::ForViolation]);
-        let suspect = suspects(history)
-            .first()
-            .map(|suspect| format!("a field on line {}", history.line(suspect.operations[0])));
-        let suspect = suspect.or_else(|| Guess::all(history).first().map(|guess| guess.subject.into()));
-        let against_violation = against_pass.clone().or_else(|| doubtful_field(history, &tried)).or(suspect);
+        let against_pass = against(false).or(open_field);
+        let against_violation = against_pass.clone().or_else(|| against(true));
         Self { against_pass, against_violation }
     }
 
@@ -112,17 +111,10 @@ pub(super) fn absent_results(
         count(absent.reads, "read"),
         absent.first_line,
         outcome.model,
-        AbsentResults::entries(),
+        AbsentCount::entries(),
     );
     if reader.is_strict || !absent.has_standard_names {
         return Err(Answer::Unknown { reason: Stop::Forgotten.reason(), progress: message });
     }
     Ok(Some(Note::AbsentResults(message)))
-}
-
-fn doubtful_field(history: &History, tried: &[Tried]) -> Option<String> {
-    let doubt = doubts(history)
-        .iter()
-        .find(|doubt| doubt.readings.iter().any(|reading| tried.contains(&reading.tried)))?;
-    Some(format!("the field {:?}", doubt.name))
 }

@@ -150,7 +150,7 @@ impl<'a> Kept<'a> {
         let mut reports = self.reports(transcript, &read, known.as_ref());
         if let Some(error) = find(&mut reports, Kind::Error) {
             self.error = Some(error.answer.clone());
-            if format_error(&read).is_some_and(is_unfinished) {
+            if read.is_unfinished {
                 return None;
             }
 
@@ -325,11 +325,6 @@ pub(super) fn find(reports: &mut [HistoryReport], kind: Kind) -> Option<&mut Out
 /// Whether an error is in the text itself, whatever its words mean.
 pub(super) fn is_malformed(error: &FormatError) -> bool {
     matches!(error.kind, ErrorKind::Syntax | ErrorKind::Encoding | ErrorKind::Limit)
-}
-
-/// Whether the lines end inside a list or a record. That is an error only if the stream ends there too.
-fn is_unfinished(error: &FormatError) -> bool {
-    error.found.starts_with("the end of the input")
 }
 
 fn format_error(read: &Reread) -> Option<&FormatError> {

@@ -1,14 +1,14 @@
 //! Lists that do not begin with a call.
 
 use super::mapper::{Keys, Kind, Mapper, clock};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::event::{Event, Held, Name};
 use crate::order::Backwards;
 
 impl Mapper<'_> {
     /// Holds an event back if the first client event was an answer, because its call then comes later in the input.
     #[cold]
-    pub(super) fn hold(&mut self, event: &Event<'_>) -> Result<bool, FormatError> {
+    pub(super) fn hold(&mut self, event: &Event<'_>) -> Result<bool, ReadError> {
         let place = (clock(event, Name::Index), clock(event, Name::Time).map(|time| (time, 0)));
         if let Some(backwards) = &mut self.backwards {
             backwards.push(place, Held::new(event));
@@ -26,7 +26,7 @@ impl Mapper<'_> {
     }
 
     /// Appends the events that were held back.
-    pub(super) fn release(&mut self) -> Result<(), FormatError> {
+    pub(super) fn release(&mut self) -> Result<(), ReadError> {
         let Some(backwards) = self.backwards.take() else { return Ok(()) };
         self.is_sorted = true;
         let (events, note) = backwards.sorted();

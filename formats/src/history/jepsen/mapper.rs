@@ -8,7 +8,7 @@
 
 use super::kind::function;
 pub(super) use super::kind::{Kind, outcome};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::event::{Event, Field, Held, Name};
 use crate::format::{Format, NilRead};
 use crate::keyed::{Evidence, evidence};
@@ -16,7 +16,7 @@ use crate::meaning::is_steps;
 use crate::names::{self, Verb};
 use crate::native::{Rows, Scanned};
 use crate::order::Backwards;
-use crate::recording::{Mode, Recording, Source};
+use crate::recording::{Mode, Parsed, Source};
 use crate::scan::Token;
 use crate::usage::{Nameless, Usage};
 use tribunal_history::history::{Datum, Function, History, HistoryBuilder, Micro, Value};
@@ -122,7 +122,7 @@ impl<'a> Mapper<'a> {
     /// # Errors
     /// If it is not an event, or does not fit the events before it.
     #[inline]
-    pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
+    pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), ReadError> {
         if self.told.is_some() {
             self.tell(event);
             return Ok(());
@@ -152,14 +152,14 @@ impl<'a> Mapper<'a> {
     }
 
     /// Ends the history.
-    pub(crate) fn finish(mut self) -> (Result<History, FormatError>, Vec<String>) {
+    pub(crate) fn finish(mut self) -> Parsed {
         if let Some(records) = self.told.take() {
             self.reader = Rows::of_records(self.source, records);
         } else {
             let released = self.release();
             self.assume_keyed();
             if let Err(error) = released.and_then(|()| self.decide(Keys::Keyed)) {
-                return (Err(error), self.notes);
+                return Parsed { notes: self.notes, ..self.source.recording("", Err(error)) };
             }
         }
 
@@ -167,16 +167,16 @@ impl<'a> Mapper<'a> {
             let empty = self.builder().text("");
             self.builder().set_initial(empty);
         }
-        let Recording { mut history, notes, .. } = self.reader.finish();
+        let mut parsed = self.reader.finish();
         if self.rules.begins_empty {
-            history = history.map(unless_reads_say_nil);
+            parsed.history = parsed.history.map(unless_reads_say_nil);
         }
-        self.notes.extend(notes);
-        (history, self.notes)
+        parsed.notes.splice(..0, self.notes);
+        parsed
     }
 
     /// Appends an event while it is still unknown whether values are keyed.
-    fn undecided(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
+    fn undecided(&mut self, event: &Event<'_>) -> Result<(), ReadError> {
         let Keys::Undecided(held) = &self.keys else { return self.take(event) };
         let (count, mut says) = (held.len(), Evidence::Either);
         let client = self.client(event)?;
@@ -213,7 +213,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Decides whether values are keyed, and appends the events that were held back.
-    fn decide(&mut self, keys: Keys) -> Result<(), FormatError> {
+    fn decide(&mut self, keys: Keys) -> Result<(), ReadError> {
         if !matches!(self.keys, Keys::Undecided(_)) {
             return Ok(());
         }
@@ -224,7 +224,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Appends an event.
-    fn take(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
+    fn take(&mut self, event: &Event<'_>) -> Result<(), ReadError> {
         let Some(client) = self.client(event)? else {
             self.annotate(event);
             return Ok(());
@@ -259,7 +259,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Who did what; `None` for events that are not a client's.
-    pub(super) fn client(&self, event: &Event<'_>) -> Result<Option<Client>, FormatError> {
+    pub(super) fn client(&self, event: &Event<'_>) -> Result<Option<Client>, ReadError> {
         let process = event.field(Name::Process);
         let name = event.field(Name::F);
         let text = name.and_then(|name| event.text(name));
@@ -314,7 +314,7 @@ impl<'a> Mapper<'a> {
 
     /// An error at a byte of the event.
     #[cold]
-    pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<String>) -> FormatError {
+    pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<String>) -> ReadError {
         event.error(self.source.name, at, expected)
     }
 
@@ -325,7 +325,7 @@ impl<'a> Mapper<'a> {
         event: &Event<'_>,
         field: Option<Field>,
         expected: impl Into<String>,
-    ) -> FormatError {
+    ) -> ReadError {
         self.error(event, field.map_or(0, |field| field.at), expected)
     }
 

@@ -12,9 +12,9 @@ mod plain;
 use super::record::{Account, Expected, Frame, Record as Fields, list, name};
 use super::{FUNCTIONS, OF_LOGS, OF_STREAMS};
 use crate::clock::Unit;
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, ReadError, found};
 use crate::of_run;
-use crate::recording::{Recording, Source};
+use crate::recording::{Parsed, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_history::history::{
@@ -364,7 +364,7 @@ impl Reader {
     }
 
     /// The history. Events with an unknown function are left out with a warning, unless nothing else is there.
-    pub(super) fn finish(mut self, source: &Source<'_>) -> Recording {
+    pub(super) fn finish(mut self, source: &Source<'_>) -> Parsed {
         for (_, (start, call)) in std::mem::take(&mut self.calls) {
             self.unanswered(start, &call, source);
         }
@@ -376,12 +376,10 @@ impl Reader {
         let f = found(f.as_bytes());
         let advice = "`functions` in the [read] table gives a function its standard name";
         if source.options.is_strict || !self.has_known {
-            let error = FormatError::new(source.name, line, 0, &f, FUNCTIONS).kind(ErrorKind::Content);
+            let error = ReadError::new(source.name, line, 0, &f, FUNCTIONS).kind(ErrorKind::Content);
             recording.history = Err(error.help(advice));
         } else {
-            recording.notes.push(format!(
-                "warning: the check does not use functions such as {f} (line {line}); {advice}"
-            ));
+            recording.warn(format!("the check does not use functions such as {f} (line {line}); {advice}"));
         }
         recording
     }

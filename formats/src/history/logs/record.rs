@@ -1,11 +1,11 @@
 //! The fields of one record, whatever its syntax, and what each function takes of them.
 
 use crate::clock::{Timed, Typed, Unit};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::ledger::{self, Ledger};
 use crate::mapping::Mapping;
 use crate::names::{self, Member, plain};
-use crate::recording::{Recording, Source};
+use crate::recording::{Parsed, Source};
 use tribunal_history::history::{Datum, History, HistoryBuilder, HistoryError, OpId, Outcome as Known};
 use tribunal_versions::log::Outcome;
 
@@ -277,7 +277,7 @@ impl Record {
 pub(super) struct Account {
     ledger: Ledger,
     /// The first field that cannot be left over.
-    error: Option<FormatError>,
+    error: Option<ReadError>,
 }
 
 impl Account {
@@ -314,15 +314,9 @@ impl Account {
         source: &Source<'_>,
         name: &str,
         history: Result<History, HistoryError>,
-    ) -> Recording {
-        let history = history.map_err(|error| FormatError::history(source.name, error.line(), error));
-        let (history, notes) = match self.error.map_or(history, Err) {
-            Ok(history) => {
-                let (history, notes) = self.ledger.conclude(history, source, &source.options.mapping);
-                (Ok(history), notes)
-            }
-            Err(error) => (Err(error), self.ledger.warnings()),
-        };
-        Recording { notes, ..source.recording(name, history) }
+    ) -> Parsed {
+        let history = history.map_err(|error| ReadError::history(source.name, error.line(), error));
+        let parsed = source.recording(name, self.error.map_or(history, Err));
+        self.ledger.conclude(parsed, source, &source.options.mapping)
     }
 }

@@ -3,7 +3,7 @@
 use super::record::{Account, Expected, Frame, Record, list, name};
 use super::s2::{Event, Finish, Moment, Start};
 use crate::clock::Unit;
-use crate::recording::{Recording, Source};
+use crate::recording::{Parsed, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_history::history::{
@@ -208,7 +208,7 @@ impl Streams {
     }
 
     /// The histories. Each has the name of its stream, unless it is alone in its input.
-    pub(super) fn finish(mut self, source: &Source<'_>, is_alone: bool) -> impl Iterator<Item = Recording> {
+    pub(super) fn finish(mut self, source: &Source<'_>, is_alone: bool) -> impl Iterator<Item = Parsed> {
         for ((client, _), (call, start, line)) in std::mem::take(&mut self.begun) {
             // An operation that never ended may have happened. Nothing else can be wrong with it.
             _ = self.answer(client, &call, (start, start), None, line);

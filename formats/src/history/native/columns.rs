@@ -18,7 +18,7 @@
 //! table.push(&mut heading, 1, &[Cell::Int(0), Cell::Text("write"), Cell::Int(7), Cell::Int(1), Cell::Int(4)]);
 //! table.push(&mut heading, 2, &[Cell::Int(1), Cell::Text("read"), Cell::Missing, Cell::Int(2), Cell::Int(3)]);
 //! assert_eq!(table.finish(&heading).history?.len(), 2);
-//! # Ok::<(), tribunal_formats::FormatError>(())
+//! # Ok::<(), tribunal_formats::ReadError>(())
 //! ```
 
 mod passes;
@@ -31,7 +31,7 @@ use super::line::{Draft, Scratch};
 use super::operation::{outcome, verb};
 use super::row::{Field, Row};
 use super::scan;
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, FormatError, ReadError, found};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::input::{Line, LineEnd};
 use crate::json::{Token, typed};
@@ -210,7 +210,7 @@ impl<'s> Table<'s> {
 
     /// Rejects the history. Only the first error is kept.
     pub fn reject(&mut self, error: FormatError) {
-        self.draft.reject(error);
+        self.draft.reject(error.into());
     }
 
     /// Reserves memory for this many more rows.
@@ -351,7 +351,7 @@ impl<'s> Table<'s> {
     pub fn finish(mut self, heading: &Heading) -> Recording {
         let options = self.source.options;
         if options.mapping.has_parts() {
-            let error = FormatError::new(
+            let error = ReadError::new(
                 self.source.name,
                 0,
                 0,
@@ -363,7 +363,7 @@ impl<'s> Table<'s> {
             );
         }
         if let Err(error) = options.confirm(&options.mapping) {
-            self.draft.reject(error);
+            self.draft.reject(error.into());
         }
         // Records show their function by its values, too.
         let known =
@@ -374,7 +374,7 @@ impl<'s> Table<'s> {
         {
             let names = heading.names.join(", ");
             let names = if names.is_empty() { "no column".into() } else { format!("the columns {names}") };
-            let error = FormatError::new(self.source.name, 0, 0, &names, "one that tells the function, `f`");
+            let error = ReadError::new(self.source.name, 0, 0, &names, "one that tells the function, `f`");
             let error = error.kind(ErrorKind::Content).help(HELP);
 
             // If no column has a meaning, that is what is wrong with each row.
@@ -386,7 +386,14 @@ impl<'s> Table<'s> {
         if !self.draft.makes_record(false) {
             self.draft.unused_columns(heading.unknown().filter(|_| heading.header.is_none()));
         }
-        self.draft.finish()
+        let mut parsed = self.draft.finish();
+        // The second pass has the records on which hints are tried.
+        if let (Err(error), Mode::First(_), false) =
+            (&mut parsed.history, self.source.mode, options.takes_any_call())
+        {
+            error.advice.hints.clear();
+        }
+        parsed.into()
     }
 }
 
@@ -394,7 +401,7 @@ const HELP: &str = "name the columns such as process, f, key, value, start, end,
 
 /// Converts the column of an error to a column of the table, and adds what was found there.
 #[cold]
-fn relocate(error: &mut FormatError, cells: &[Cell<'_>]) {
+fn relocate(error: &mut ReadError, cells: &[Cell<'_>]) {
     let at = usize::try_from(error.column).unwrap_or(usize::MAX).saturating_sub(1);
     // Members that are missing have no column.
     let column = at / APART;

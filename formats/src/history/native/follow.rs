@@ -127,7 +127,7 @@ impl<'s> Follower<'s> {
     pub fn read_kept(&self, count: usize) -> (Recording, u64) {
         let lines = self.kept.as_deref().unwrap_or_default();
         let lines = &lines[..count.min(lines.len())];
-        (kept::read(self.source, &self.name, lines), lines.last().map_or(0, |line| line.number))
+        (kept::read(self.source, &self.name, lines).into(), lines.last().map_or(0, |line| line.number))
     }
 
     /// Whether lines wait for their turn.
@@ -200,14 +200,14 @@ impl<'s> Follower<'s> {
             Ok(Some(row)) => row,
             Ok(None) => return Ok(Followed::Nothing),
             Err(fault) if fault.torn && self.draft.set_aside(&line, keeps) => return Ok(Followed::Nothing),
-            Err(fault) => return Err(*fault.error),
+            Err(fault) => return Err((*fault.error).into()),
         };
         if row.has(Field::History) && !row.has(Field::F) {
             let next = name(&row).and_then(|name| match self.names.insert(name.clone(), row.line) {
                 Some(earlier) => Err(duplicate(&row, earlier)),
                 None => Ok(name),
             });
-            self.next = Some(next);
+            self.next = Some(next.map_err(Into::into));
             self.transcribe_for_next(bytes, whole, number);
             return Ok(Followed::History);
         }
@@ -218,7 +218,7 @@ impl<'s> Follower<'s> {
         let is_operation = row.has(Field::F) && !row.has(Field::Type) && !self.source.options.is_mapped;
         if is_operation || row.has(Field::Log) {
             self.whole.met_operation = true;
-            return Err(no_event(&row));
+            return Err(no_event(&row).into());
         }
         let header = row.has(Field::Tribunal);
         if !header && self.transcript().is_some() && self.needs_all_lines() {

@@ -5,12 +5,12 @@ use super::line::{Draft, Scratch};
 use super::scan;
 use super::turns::Held;
 use crate::input::{Line, LineEnd};
-use crate::recording::{Mode, Recording, Source};
+use crate::recording::{Mode, Parsed, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The history of these lines, as it would be read from a file.
-pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Recording {
+pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Parsed {
     let read = |mode: Mode<'_>| {
         let source = Source { mode, ..source };
         let (mut draft, mut scratch) = (Draft::new(source, name), Scratch::default());
@@ -29,7 +29,8 @@ pub(super) fn read(source: Source<'_>, name: &str, lines: &[Held]) -> Recording 
     }
     let met = AtomicBool::new(false);
     let by_line = read(Mode::First(&met));
-    let is_odd = met.load(Ordering::Relaxed) || could_tell_more(&by_line.history);
+    let is_odd =
+        met.load(Ordering::Relaxed) || could_tell_more(by_line.history.as_ref().map_err(|error| &error.kind));
     if is_odd && !source.options.takes_any_call() {
         read(Mode::Together).or_by_line(Some(by_line))
     } else {

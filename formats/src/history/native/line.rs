@@ -24,14 +24,16 @@ use super::operation::{Phase, outcome, parts};
 use super::row::{Field, Found, Row};
 use crate::absent::AbsentCount;
 use crate::clock::Unit;
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::event::Form;
 use crate::format::{Format, NilRead};
 use crate::header::Header;
 use crate::ledger::Ledger;
+use crate::mapping::Warning;
 use crate::order::{Backwards, Clock};
 use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Usage};
+use rustc_hash::FxHashMap;
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
@@ -101,14 +103,17 @@ pub(super) struct Draft<'s> {
     ignores_results: bool,
     /// How many reads of null were made of other operations.
     implied_nulls: usize,
+    /// How many updates of each function say yes, where the history does not store that.
+    confirmed: FxHashMap<Function, usize>,
     /// What appends left in their keys, by their results.
     appended: Vec<(OpId, Value)>,
     /// Answers to an acquire that say more than that it was taken.
     fences: u64,
     ids: Ids,
     begun: bool,
-    error: Option<FormatError>,
+    error: Option<ReadError>,
     notes: Vec<String>,
+    warnings: Vec<Warning>,
     ledger: Ledger,
     /// The operation of the last line, if it was a call or an answer, and whether it was an answer.
     last: Option<(OpId, bool)>,
@@ -149,6 +154,7 @@ impl<'s> Draft<'s> {
             time_unit: None,
             converted: None,
             implied_nulls: 0,
+            confirmed: FxHashMap::default(),
             ignores_results: false,
             appended: Vec::new(),
             fences: 0,
@@ -156,6 +162,7 @@ impl<'s> Draft<'s> {
             begun: !name.is_empty(),
             error: None,
             notes: Vec::new(),
+            warnings: Vec::new(),
             ledger: Ledger::default(),
             last: None,
         }
@@ -209,7 +216,8 @@ impl<'s> Draft<'s> {
 
     /// Takes the notes for the reader of the verdict.
     pub(super) fn take_notes(&mut self) -> Vec<String> {
-        self.notes.extend(std::mem::take(&mut self.ledger).warnings());
+        self.notes
+            .extend(std::mem::take(&mut self.ledger).warnings().iter().map(|warning| warning.note(|_| true)));
         std::mem::take(&mut self.notes)
     }
 
@@ -220,7 +228,7 @@ impl<'s> Draft<'s> {
 
     /// The operation of the last line, if that was a call or an answer, and whether it was an answer. If the line was rejected,
     /// its error.
-    pub(super) fn last(&mut self) -> Result<Option<(OpId, bool)>, FormatError> {
+    pub(super) fn last(&mut self) -> Result<Option<(OpId, bool)>, ReadError> {
         match self.error.take() {
             Some(error) => Err(error),
             None => Ok(self.last.take()),
@@ -239,13 +247,13 @@ impl<'s> Draft<'s> {
     }
 
     /// The error of the line that was rejected, if one was.
-    pub(super) fn error_mut(&mut self) -> Option<&mut FormatError> {
+    pub(super) fn error_mut(&mut self) -> Option<&mut ReadError> {
         self.error.as_mut()
     }
 
     /// Rejects the history. Only the first error is kept.
     #[cold]
-    pub(super) fn reject(&mut self, error: FormatError) {
+    pub(super) fn reject(&mut self, error: ReadError) {
         self.begun = true;
         if self.error.is_none() {
             self.error = Some(error);
@@ -255,7 +263,7 @@ impl<'s> Draft<'s> {
 
     /// Changes the position of the error.
     #[cold]
-    pub(super) fn relocate(&mut self, change: impl FnOnce(&mut FormatError)) {
+    pub(super) fn relocate(&mut self, change: impl FnOnce(&mut ReadError)) {
         if let Some(error) = &mut self.error {
             change(error);
         }
@@ -290,7 +298,7 @@ impl<'s> Draft<'s> {
     }
 
     #[inline]
-    fn operation(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), FormatError> {
+    fn operation(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), ReadError> {
         if self.followed.is_some() {
             return Err(no_event(row));
         }
@@ -413,7 +421,7 @@ impl<'s> Draft<'s> {
     }
 
     /// Header, crash, annotation or log.
-    fn other(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
+    fn other(&mut self, row: &Row<'_>, found: &Found) -> Result<(), ReadError> {
         if row.has(Field::Event) {
             self.beside(row)
         } else if row.has(Field::Log) {
@@ -428,7 +436,7 @@ impl<'s> Draft<'s> {
 
     /// Makes sure that a history has operation lines or event lines, not both.
     #[inline]
-    fn style(&mut self, row: &Row<'_>, style: Style) -> Result<(), FormatError> {
+    fn style(&mut self, row: &Row<'_>, style: Style) -> Result<(), ReadError> {
         if self.style.is_none() && style == Style::Events {
             // From here on, positions are times.
             self.builder.put_events_first();
@@ -453,6 +461,6 @@ fn spec<'a>(source: &Source<'a>, header: Option<&'a Header>) -> Option<&'a str> 
 }
 
 #[cold]
-fn refused(row: &Row<'_>, error: HistoryError) -> FormatError {
-    FormatError::history(row.file, row.line, error)
+fn refused(row: &Row<'_>, error: HistoryError) -> ReadError {
+    ReadError::history(row.file, row.line, error)
 }

@@ -6,7 +6,7 @@
 use super::custom;
 use super::parts::{Parts, process};
 use super::row::{Field, Row};
-use crate::error::FormatError;
+use crate::error::{Cause, ReadError};
 use crate::event::{Event, Form};
 use crate::format::ReadOptions;
 use crate::input::Position;
@@ -37,7 +37,7 @@ pub(super) fn parts(
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
     form: &mut Form,
-) -> Result<Parts, FormatError> {
+) -> Result<Parts, ReadError> {
     if let Some(definition) = options.definition(spec) {
         let answered = phase == Phase::Whole && outcome(row)? == Outcome::Ok;
         return custom::named_parts(definition, row, answered, builder, micros);
@@ -61,7 +61,7 @@ pub(super) fn parts(
 
 /// What a line says that the operation does.
 #[inline]
-pub(super) fn verb(row: &Row<'_>) -> Result<Verb, FormatError> {
+pub(super) fn verb(row: &Row<'_>) -> Result<Verb, ReadError> {
     if let Some(scanned) = row.scanned {
         return Ok(scanned.verb);
     }
@@ -82,10 +82,14 @@ fn has_steps(row: &Row<'_>) -> bool {
 }
 
 #[cold]
-fn unknown(row: &Row<'_>) -> FormatError {
+fn unknown(row: &Row<'_>) -> ReadError {
     let name = row.get(Field::F).text().ok().flatten().unwrap_or_default();
     let (expected, help) = names::unknown_function(&name);
-    if row.has(Field::F) { row.wrong(Field::F, expected).help(help) } else { row.missing(Field::F, expected) }
+    if row.has(Field::F) {
+        row.wrong(Field::F, expected).help(help).cause(Cause::UnknownFunction)
+    } else {
+        row.missing(Field::F, expected)
+    }
 }
 
 /// The `"ok"` of an operation that answers yes or no. If a bounded queue refused an operation, this says that it was full.
@@ -94,7 +98,7 @@ pub(super) fn answer(
     row: &Row<'_>,
     function: Function,
     spec: Option<&str>,
-) -> Result<Option<bool>, FormatError> {
+) -> Result<Option<bool>, ReadError> {
     let locks = matches!(function, Function::Acquire | Function::Release);
     let answers = locks
         || matches!(function, Function::Cas | Function::Add | Function::Remove | Function::Contains)
@@ -122,7 +126,7 @@ fn plain(
     verb: Verb,
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
-) -> Result<Option<Spelled>, FormatError> {
+) -> Result<Option<Spelled>, ReadError> {
     micros.clear();
     let Verb::Is(function) = verb else { return Ok(None) };
     let rare = [Field::Result, Field::Lock, Field::Mode].into_iter().any(|field| row.has(field));
@@ -155,7 +159,7 @@ fn plain(
 }
 
 #[inline]
-fn key(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<tribunal_history::history::KeyId, FormatError> {
+fn key(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<tribunal_history::history::KeyId, ReadError> {
     let name = match row.get(Field::Key) {
         Token::Absent => Value::NULL,
         _ => row.value(Field::Key, builder)?,
@@ -164,7 +168,7 @@ fn key(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<tribunal_history::
 }
 
 /// The `[old,new]` of a cas; `None` if the value is something else.
-pub(super) fn pair(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Option<[Value; 2]>, FormatError> {
+pub(super) fn pair(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Option<[Value; 2]>, ReadError> {
     let fault = |fault| row.fault(Field::Value, fault);
     let Some(mut elements) = row.get(Field::Value).array() else { return Ok(None) };
     let (old, new) = (elements.element().map_err(fault)?, elements.element().map_err(fault)?);
@@ -181,7 +185,7 @@ pub(super) fn words<T>(
     spec: Option<&str>,
     form: &mut Form,
     ask: impl FnOnce(&Words<'_>) -> Result<T, Fault>,
-) -> Result<T, FormatError> {
+) -> Result<T, ReadError> {
     let (event, parts) = match row.scanned {
         Some(scanned) => (*scanned.event, scanned.parts),
         None => {
@@ -201,7 +205,7 @@ pub(super) fn words<T>(
 
 /// Puts the values of a line on a tape.
 #[cold]
-fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, FormatError> {
+fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, ReadError> {
     use Field::{Fence, Key, Lock, Mode, New, Old, Permits, Result, Value};
 
     form.clear();
@@ -219,7 +223,7 @@ fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, FormatEr
 
 /// The outcome that a line names, `ok` where it names none.
 #[inline]
-pub(super) fn outcome(row: &Row<'_>) -> Result<Outcome, FormatError> {
+pub(super) fn outcome(row: &Row<'_>) -> Result<Outcome, ReadError> {
     let outcome = match row.get(Field::Outcome) {
         Token::Absent | Token::Text("ok") => Outcome::Ok,
         Token::Text("fail") => Outcome::Fail,

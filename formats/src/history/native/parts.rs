@@ -1,7 +1,7 @@
 //! Who does an operation, and what it is.
 
 use super::row::{Field, Row};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::json::Token;
 use crate::meaning::Spelled;
 use tribunal_history::history::{HistoryBuilder, ProcessId};
@@ -16,7 +16,7 @@ pub(super) struct Parts {
 
 /// The process of a line.
 #[inline]
-pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<ProcessId, FormatError> {
+pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<ProcessId, ReadError> {
     let expected = "the process, an integer or a string";
     Ok(match row.get(Field::Process) {
         Token::Int(number) => builder.process_int(number),
@@ -36,7 +36,7 @@ pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Pro
         Token::Absent => {
             let error = row.missing(Field::Process, expected);
             let help = "name the field that identifies the client in a mapping, or pass --join if each file is one client";
-            return Err(if error.help.is_none() { error.help(help) } else { error });
+            return Err(if error.advice.text.is_empty() { error.help(help) } else { error });
         }
         Token::Raw(raw) if raw.starts_with(['[', '{']) => {
             return Err(row.wrong(Field::Process, expected).help(

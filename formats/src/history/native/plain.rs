@@ -136,7 +136,11 @@ impl Draft<'_> {
             end: plain.end,
             line,
         };
-        builder.push(&operation).ok()
+        let op = builder.push(&operation).ok()?;
+        if plain.answer != answer {
+            self.count_yes(op);
+        }
+        Some(op)
     }
 
     /// Like [`plain`](Self::plain), for mapped lines.

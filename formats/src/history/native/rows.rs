@@ -17,9 +17,9 @@
 
 use super::line::{Draft, Scratch};
 use super::row::{Cell, Field, Row, Scanned};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::ledger::Site;
-use crate::recording::{Recording, Source};
+use crate::recording::{Parsed, Source};
 use crate::usage::Usage;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
 
@@ -74,7 +74,7 @@ impl<'s> Rows<'s> {
     ///
     /// # Errors
     /// If it does not fit the events before it.
-    pub(crate) fn event(&mut self, scanned: &Scanned<'_>) -> Result<Option<OpId>, FormatError> {
+    pub(crate) fn event(&mut self, scanned: &Scanned<'_>) -> Result<Option<OpId>, ReadError> {
         let row = Row::of_event(self.source.name, scanned, &mut self.json, &mut self.scratch.found);
         self.draft.scanned(&row, &mut self.scratch)
     }
@@ -107,7 +107,7 @@ impl<'s> Rows<'s> {
         record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         self.draft.left_field(record, name, value);
         self.draft.error_mut().map_or(Ok(()), |error| Err(error.clone()))
     }
@@ -119,12 +119,12 @@ impl<'s> Rows<'s> {
     }
 
     /// Rejects the history. Only the first error is kept.
-    pub(crate) fn reject(&mut self, error: FormatError) {
+    pub(crate) fn reject(&mut self, error: ReadError) {
         self.draft.reject(error);
     }
 
     /// Corrects the position of an error, because a row knows only its own text.
-    pub(crate) fn relocate(&mut self, change: impl FnOnce(&mut FormatError)) {
+    pub(crate) fn relocate(&mut self, change: impl FnOnce(&mut ReadError)) {
         self.draft.relocate(change);
     }
 
@@ -139,7 +139,7 @@ impl<'s> Rows<'s> {
     }
 
     /// The history or its first error, with notes for the user.
-    pub(crate) fn finish(self) -> Recording {
+    pub(crate) fn finish(self) -> Parsed {
         self.draft.finish()
     }
 }
@@ -172,7 +172,7 @@ mod tests {
         assert_eq!((history.function(OpId(0)), history.function(OpId(1))), (Function::Write, Function::Read));
         assert_eq!((history.start(OpId(1)), history.end(OpId(1)), history.line(OpId(1))), (12, 14, 3));
         assert!(!history.micro(OpId(1)).value.is_known());
-        assert!(crate::roles::is_unused(&history, "rack"));
+        assert!(crate::assumption::is_unused(&history, "rack"));
     }
 
     #[test]

@@ -5,9 +5,9 @@ use super::line::Line;
 use super::replica::Replicas;
 use super::row::{Clock, Row, micro_operations, operation};
 use super::{Expectation, Wrong, lineage, tokens, values, waiting};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::header::Header;
-use crate::recording::{Recording, Source};
+use crate::recording::{Parsed, Source};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use tribunal_history::history::{
@@ -33,7 +33,7 @@ pub(super) struct Figure {
     rows: Vec<Row>,
     expectations: Vec<Expectation>,
     begun: bool,
-    error: Option<FormatError>,
+    error: Option<ReadError>,
 }
 
 impl Figure {
@@ -61,7 +61,7 @@ impl Figure {
     }
 
     /// Rejects the figure. Only the first error is kept.
-    pub(super) fn reject(&mut self, error: FormatError) {
+    pub(super) fn reject(&mut self, error: ReadError) {
         self.begun = true;
         self.error.get_or_insert(error);
     }
@@ -103,18 +103,18 @@ impl Figure {
     }
 
     /// The history, or its first error.
-    pub(super) fn finish(mut self, source: &Source<'_>) -> Recording {
+    pub(super) fn finish(mut self, source: &Source<'_>) -> Parsed {
         let name = std::mem::take(&mut self.name);
         let mut notes = Vec::new();
         let history = match self.error.take() {
             Some(error) => Err(error),
             None => self.interpret(&mut notes, source).and_then(|()| self.build(source)),
         };
-        Recording { notes, ..source.recording(&name, history) }
+        Parsed { notes, ..source.recording(&name, history) }
     }
 
     /// Applies the conventions of textbooks, and notes those that the reader may not expect.
-    fn interpret(&mut self, notes: &mut Vec<String>, source: &Source<'_>) -> Result<(), FormatError> {
+    fn interpret(&mut self, notes: &mut Vec<String>, source: &Source<'_>) -> Result<(), ReadError> {
         if self.tabbed {
             self.rows.iter_mut().flat_map(|row| &mut row.items).for_each(|item| item.column = item.field);
         }
@@ -181,7 +181,7 @@ impl Figure {
         }
     }
 
-    fn build(mut self, source: &Source<'_>) -> Result<History, FormatError> {
+    fn build(mut self, source: &Source<'_>) -> Result<History, ReadError> {
         let clock = Clock { untimed: self.untimed };
         if self.has_columns() {
             self.builder.set_clock(tribunal_history::history::Clock::Columns);
@@ -219,7 +219,7 @@ fn spelled(name: &Datum) -> String {
 }
 
 /// Refuses `W2(x)a` on the line of P1.
-fn confirm_process(row: &Row, item: &Item, source: &Source<'_>) -> Result<(), FormatError> {
+fn confirm_process(row: &Row, item: &Item, source: &Source<'_>) -> Result<(), ReadError> {
     for process in item.operations().iter().filter_map(|operation| operation.process.as_ref()) {
         let label = row.label.as_ref().map(spelled).unwrap_or_default();
         let (_, own) = tokens::numbered(&label);
@@ -243,7 +243,7 @@ fn crash(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     if item.what != What::Crash {
         return Err(row.wrong(source, item, "a process's name in front of its operations"));
     }
@@ -260,7 +260,7 @@ fn take(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     confirm_process(row, item, source)?;
 
     match &item.what {
@@ -281,7 +281,7 @@ fn transaction(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     let (start, end) = clock.times(row, item, source)?;
     if let Some(step) = steps.iter().find(|step| step.value.is_none() && !step.may_lack_value()) {
         return Err(row.wrong(source, item, format!("a value after each {}, `W(x)a`", step.function)));
@@ -295,5 +295,5 @@ fn transaction(
     let transaction =
         Operation { outcome, start, end, line: row.line, ..Operation::new(process, Function::Txn, &micros) };
     let pushed = builder.push(&transaction).map(drop);
-    pushed.map_err(|error| FormatError::history(source.name, row.line, error))
+    pushed.map_err(|error| ReadError::history(source.name, row.line, error))
 }

@@ -5,7 +5,7 @@
 
 use super::Object;
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
 use crate::input::{Input, LIMIT};
 use crate::jepsen::fault;
 use crate::json::Scanner;
@@ -46,7 +46,7 @@ pub(crate) fn are_operations(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let mut rows = Rows::new(source, "");
     let error = match operations(input, source.name, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
@@ -65,7 +65,7 @@ pub(crate) fn each(
     input: &mut Input<'_>,
     file: &str,
     take: &mut dyn FnMut(u64, &[u8], Datum) -> bool,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     let mut goes_on = true;
     while goes_on {
         let whole = input.peek(AHEAD)?.len() < AHEAD;
@@ -97,7 +97,7 @@ pub(crate) fn each(
 /// A member: its name, its value in JSON, and its position in the map.
 type Entry = (String, String, usize);
 
-fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<(), FormatError> {
+fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<(), ReadError> {
     let (mut whole, mut entries) = (false, Vec::new());
     loop {
         let (start, end) = match next(input.bytes(), whole, &mut entries) {

@@ -5,10 +5,10 @@ mod commit;
 use super::cell::{elements, name, value, whole};
 use super::row::{Field, Row, is_shared};
 use crate::clock::{Timed, Typed, Unit};
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, ReadError, found};
 use crate::json::Token;
 use crate::names::Verb;
-use crate::recording::{Recording, Sink, Source};
+use crate::recording::{Parsed, Sink, Source};
 use crate::unused::Unused;
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
@@ -36,7 +36,7 @@ pub(super) struct Draft<'a, 's> {
 struct Open {
     name: String,
     log: Log,
-    error: Option<FormatError>,
+    error: Option<ReadError>,
     notes: Vec<String>,
     unused: Unused,
     unknown: BTreeSet<String>,
@@ -65,13 +65,11 @@ impl<'a, 's> Draft<'a, 's> {
     }
 
     pub(super) fn refuse(&mut self, line: u64, text: &[u8], expected: &str) {
-        self.fail(
-            FormatError::new(self.source.name, line, 0, &found(text), expected).kind(ErrorKind::Content),
-        );
+        self.fail(ReadError::new(self.source.name, line, 0, &found(text), expected).kind(ErrorKind::Content));
     }
 
     /// The first error of a log counts.
-    pub(super) fn fail(&mut self, error: FormatError) {
+    pub(super) fn fail(&mut self, error: ReadError) {
         self.open.error.get_or_insert(error);
     }
 
@@ -102,7 +100,7 @@ impl<'a, 's> Draft<'a, 's> {
             notes.push(format!("taken for local events: {}", Vec::from_iter(unknown).join(", ")));
         }
         let history = error.map_or_else(|| Ok(History::of_protocol(log).written_as(unit.clock())), Err);
-        let recording = Recording { notes, ..self.source.recording(&name, history) };
+        let recording = Parsed { notes, ..self.source.recording(&name, history) };
         self.is_over = self.is_over || (self.sink)(recording).is_break();
     }
 }

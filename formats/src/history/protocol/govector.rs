@@ -2,7 +2,7 @@
 
 use super::draft::Draft;
 use super::shiviz;
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::recording::{Sink, Source};
@@ -14,9 +14,9 @@ use std::path::{Path, PathBuf};
 const HEAD: usize = 4 << 10;
 
 /// The text of a file, if it begins like a log.
-fn text(path: &Path) -> Result<Option<String>, FormatError> {
+fn text(path: &Path) -> Result<Option<String>, ReadError> {
     let name = path.to_string_lossy();
-    let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
+    let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
     let mut input = Input::new(file, &name)?;
     if !shiviz::begins(input.peek(HEAD)?.trim_ascii_start()) {
         return Ok(None);
@@ -51,7 +51,7 @@ pub(crate) fn read(
     files: &[PathBuf],
     options: &ReadOptions,
     sink: Sink<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     let texts: Vec<String> =
         files.iter().map(|path| text(path).map(Option::unwrap_or_default)).collect::<Result<_, _>>()?;
     let name = folder.to_string_lossy();

@@ -12,7 +12,7 @@
 //! occurs, the times are doubled, and each start gets one more.
 
 use super::{add, data_lines, deliver, wrong};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::input::Input;
 use crate::json::Token;
 use crate::native::Rows;
@@ -105,7 +105,7 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     const HEADER: &str =
         "the data type, once and on the first line: # stack, # queue, # pqueue, # set or # deque";
     deliver(source, sink, |rows| {
@@ -154,7 +154,7 @@ fn add_rows(
     operations: &[Operation],
     file: &str,
     rows: &mut Rows<'_>,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     let column = usize::from(operations.iter().any(|operation| operation.method.0.starts_with("peek")));
     let spec = object.specs[column];
     add(rows, 1, &[("tribunal", Token::Int(1)), ("spec", Token::Text(spec))]);

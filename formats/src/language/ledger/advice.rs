@@ -1,8 +1,8 @@
 //! The messages about fields that were left over. Each ends with the entries of a mapping, one for each plausible meaning.
 
 use super::fields::last_part;
-use crate::error::{ErrorKind, FormatError, shorten};
-use crate::mapping::{Effect, Hint, Meaning, Rule, Test};
+use crate::error::{ErrorKind, ReadError, shorten};
+use crate::mapping::{Effect, Hint, Meaning, Rule, Test, Warning};
 use crate::names::{self, Member, Verb};
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::{Answer, answers};
@@ -26,6 +26,14 @@ pub(crate) enum Question {
     Unused,
 }
 
+impl Question {
+    fn advice(self) -> &'static str {
+        if self == Self::Expiry { "record the time of the end in \"until\"" } else { "" }
+    }
+}
+
+pub(super) const SEE_INSPECT: &str = "`tribunal inspect` shows how fields are read";
+
 /// The error about a field of a record with this function.
 pub(crate) fn question(
     file: &str,
@@ -34,7 +42,7 @@ pub(crate) fn question(
     path: &str,
     value: &Datum,
     about: Question,
-) -> FormatError {
+) -> ReadError {
     let field = format!("{}:{}", Datum::text(&shorten(path)), shorten(&value.to_string()));
     let (what, expected) = match about {
         Question::Error => ("that counts as successful", "its outcome"),
@@ -46,24 +54,24 @@ pub(crate) fn question(
         Question::Unused => ("that does not use it", "only fields with a meaning (--strict)"),
     };
     let found = format!("`{field}` on an operation `{}` {what}", shorten(function));
-    let error = FormatError::new(file, line, 0, "", expected).kind(ErrorKind::Unexplained);
-    FormatError { found, ..error }.help(entries(function, path, value, about))
+    let error = ReadError::new(file, line, 0, "", expected).kind(ErrorKind::Unexplained);
+    ReadError { found, ..error }.help(about.advice()).hints(hints(function, path, value, about))
 }
 
 /// The error about a column that is not used, under strict options.
-pub(super) fn unused_column(file: &str, name: &str) -> FormatError {
-    let error = FormatError::new(
+pub(super) fn unused_column(file: &str, name: &str) -> ReadError {
+    let error = ReadError::new(
         file,
         0,
         0,
         &format!("the field {}", Datum::text(name)),
         "only fields with a meaning (--strict)",
     );
-    error.kind(ErrorKind::Unexplained).help(ignoring([name].into_iter()))
+    error.kind(ErrorKind::Unexplained).help(SEE_INSPECT).hints([ignoring([name])])
 }
 
 /// The entries that say what a field means.
-pub(super) fn entries(function: &str, path: &str, value: &Datum, about: Question) -> String {
+fn hints(function: &str, path: &str, value: &Datum, about: Question) -> Vec<Hint> {
     let verb = Verb::called(function);
     let may = |answer| verb.is_some_and(|verb| answers(verb.function()).contains(&answer));
     let rule = |case, test: Test, then: Effect| {
@@ -126,18 +134,35 @@ pub(super) fn entries(function: &str, path: &str, value: &Datum, about: Question
         true => result("it does not matter", Test::Present(true), Meaning::Ignored),
         false => Hint::ignore("it does not matter", [path]),
     });
-    Hint::offer(if about == Question::Expiry { "record the time of the end in \"until\"" } else { "" }, hints)
+    hints
 }
 
 /// The entry that says that events of this type are responses.
-pub(crate) fn response_rule(kind: &Datum) -> String {
+pub(crate) fn response_rule(kind: &Datum) -> Hint {
     let when = vec![(Member::Type.name().into(), Test::is(kind.clone()))];
     let rule = Rule { when, then: Effect { event: Some("ok"), ..Effect::default() } };
-    Hint::offer("", [Hint::rule("it is a response", rule)])
+    Hint::rule("it is a response", rule)
 }
 
 /// The entry that says that these fields do not matter.
-pub(super) fn ignoring<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let entry = Hint::offer("", [Hint::ignore("these do not matter", names)]);
-    format!("`tribunal inspect` shows how fields are read; {entry}")
+pub(super) fn ignoring<'a>(names: impl IntoIterator<Item = &'a str>) -> Hint {
+    Hint::ignore("these do not matter", names)
+}
+
+/// Why an unused field may explain a violation.
+#[derive(Clone, Debug)]
+pub(super) struct Suspicion {
+    /// It may say that effects expire. Otherwise it may say that operations had none.
+    pub(super) is_expiry: bool,
+    pub(super) warning: Warning,
+}
+
+impl Suspicion {
+    /// About the field `name`. The path leads to the value that is suspect.
+    pub(super) fn new(function: &str, name: &str, (path, value): (&str, &Datum), about: Question) -> Self {
+        let is_expiry = about == Question::Expiry;
+        let what = if is_expiry { "effects may have expired" } else { "operations may have been refused" };
+        let warning = Warning::new(format!("{what} according to the unused field {}", Datum::text(name)));
+        Self { is_expiry, warning: warning.offering(about.advice(), hints(function, path, value, about)) }
+    }
 }

@@ -3,123 +3,101 @@
 //! | the field | outcome |
 //! | --- | --- |
 //! | is always zero or null, or the same in all records | nothing |
-//! | fits a [role](crate::roles) | a [`Doubt`] on the history, and a warning with the mapping of each role |
+//! | fits a [role](crate::roles) | an [`Assumption`], and a warning with the mapping of each role |
 //! | follows from used fields, or is in all records | no warning, unless a role fits it closely; a note if it could be a part of the key |
 //! | anything else | a warning |
 
 use super::fields::Class;
-use super::{Entry, Ledger};
-use crate::error::shorten;
-use crate::mapping::Mapping;
+use super::{Entry, Ledger, SHOWN};
+use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Method};
+use crate::language::risk::Risk;
+use crate::language::{count, quoted};
+
+use crate::mapping::{Hint, Mapping, Warning};
 use crate::names::Member;
-use crate::recording::Source;
-use crate::roles::{self, Column, Context, Doubt, Doubts, Idleness, Tried};
+use crate::recording::{Mode, Parsed, Source};
+use crate::roles::{self, Column, Context, Idleness, Reading};
 use std::sync::Arc;
 use tribunal_history::history::{Datum, History};
 
+/// What the values of the unused fields suggest.
+#[derive(Default)]
+struct Proposals {
+    roles: Vec<Assumption>,
+    refusals: Vec<Assumption>,
+    warnings: Vec<Warning>,
+    /// The quoted names that could be a part of the key, and that no warning has.
+    key_parts: Vec<String>,
+}
+
 impl Ledger {
-    /// Attaches the other readings to a history that was read by `mapping`, and returns it with the warnings that are left.
-    pub(crate) fn conclude(
-        mut self,
-        history: History,
-        source: &Source<'_>,
-        mapping: &Mapping,
-    ) -> (History, Vec<String>) {
-        let given = &source.options.mapping.functions;
-        let inferred = mapping.functions.iter().filter(|(name, _)| !given.contains_key(*name));
-        let mut doubts = Doubts {
-            functions: inferred.map(|(name, to)| (name.clone(), to.clone())).collect(),
-            unused: self
-                .entries
-                .iter()
-                .filter(|entry| entry.lines > 0)
-                .map(|entry| entry.column.name.clone())
-                .collect(),
-            absent: self.absent.take(),
-            guesses: std::mem::take(&mut self.guesses),
-            ..Doubts::default()
+    /// Attaches the assumptions to a history that was read by `mapping`, and adds their notes and the warnings that are left.
+    pub(crate) fn conclude(mut self, mut parsed: Parsed, source: &Source<'_>, mapping: &Mapping) -> Parsed {
+        parsed.notes.splice(..0, self.assumptions.iter().filter_map(|assumption| assumption.note.clone()));
+        parsed.warnings.extend(self.assumptions.iter().filter_map(|assumption| assumption.warning.clone()));
+        let Ok(history) = &parsed.history else {
+            parsed.warnings.extend(self.warnings());
+            return parsed;
         };
-        doubts.guesses.extend(std::mem::take(&mut self.failures).guesses(&history));
-        // Elsewhere, an operation is not the record that had the field.
-        if !self.has_statements && !history.is_picture() {
-            let examples = self.entries.iter_mut().filter_map(|entry| entry.example.take());
-            doubts.examples = examples.filter(|example| example.op.index() < history.len()).collect();
+
+        let mut attached = Assumptions {
+            list: std::mem::take(&mut self.assumptions),
+            functions: mapping.functions.clone(),
+            ..Assumptions::default()
+        };
+        attached.functions.retain(|name, _| !source.options.mapping.functions.contains_key(name));
+        attached.list.extend(std::mem::take(&mut self.failures).assumptions(history));
+        for entry in self.entries.iter_mut().filter(|entry| entry.lines > 0) {
+            attached.unused.push(entry.column.name.clone());
+            // Elsewhere, an operation is not the record that had the field.
+            if !self.has_statements && !history.is_picture() {
+                attached
+                    .examples
+                    .extend(entry.example.take().filter(|example| example.op.index() < history.len()));
+            }
         }
 
+        let mut context = Context::new(history, mapping, &source.options.initial);
+        context.has_statements = self.has_statements;
+        let Proposals { roles, refusals, warnings, key_parts } = self.propose(&context);
+        attached.list.extend(with_joined_keys(roles).into_iter().chain(with_joined_refusals(refusals)));
+        if mapping.truncated == Some(true) && matches!(source.mode, Mode::Together) {
+            infer_keys_again(&mut attached.list);
+        }
+
+        parsed.warnings.extend(warnings.into_iter().take(SHOWN).chain(self.warnings()));
+        if !key_parts.is_empty() {
+            let names = key_parts[..key_parts.len().min(SHOWN)].join(" or ");
+            parsed.notes.push(format!("{names} could be a part of the key, and was not used"));
+        }
+
+        if !attached.list.is_empty() || !attached.unused.is_empty() {
+            parsed.history = parsed.history.map(|history| history.with_doubts(Arc::new(attached)));
+        }
+        parsed
+    }
+
+    fn propose(&mut self, context: &Context<'_>) -> Proposals {
         let (mut columns, owners) = self.take_columns();
         if !self.versions.cells.is_empty() {
             let mut versions = std::mem::take(&mut self.versions);
-            versions.name =
-                mapping.paths(Member::Version).first().map_or(Member::Version.name(), |path| path).into();
+            versions.name = context
+                .mapping
+                .paths(Member::Version)
+                .first()
+                .map_or(Member::Version.name(), |path| path)
+                .into();
             versions.close();
             columns.push(Arc::new(versions));
         }
-        let mut context = Context::new(&history, mapping, &source.options.initial);
-        context.has_statements = self.has_statements;
 
-        let mut warnings = Vec::new();
-        let (mut unspoken, mut parts) = (Vec::new(), Vec::new());
+        let mut proposals = Proposals::default();
         for (at, entry) in self.entries.iter_mut().enumerate() {
-            let mut own =
-                columns.iter().zip(&owners).filter(|owned| *owned.1 == at).map(|owned| owned.0).peekable();
-            let Some(whole) = own.peek() else { continue };
-            let is_success =
-                |value: &Datum| *value == Datum::Null || roles::means_success(mapping, &whole.name, value);
-            if whole.cells.iter().all(|cell| is_success(&cell.1)) {
-                entry.suspicion = None;
-            }
-
-            let idleness = entry.idleness(whole, &context);
-            if idleness == Idleness::Constant || idleness == Idleness::Common && whole.is_on_reads(&context) {
-                // Only a violation makes it worth a message.
-                unspoken.extend(entry.suspicion().cloned());
-                entry.suspicion = None;
-            }
-
-            let has_roles = entry.class != Class::Error && (idleness != Idleness::Constant || entry.is_old());
-            let mut is_told = false;
-            for column in own.filter(|_| has_roles) {
-                if idleness == Idleness::Common && roles::may_name_objects(column, &context) {
-                    parts.push(Datum::text(&shorten(&column.name)).to_string());
-                }
-
-                let readings = roles::readings(column, &columns, &context);
-                let Some(first) = column.cells.first().filter(|_| !readings.is_empty()) else { continue };
-                let mut doubt =
-                    Doubt { name: column.name.clone(), line: history.line(first.0), warning: None, readings };
-
-                let fits_closely = doubt.readings.iter().any(|reading| reading.tried == Tried::Always);
-                if entry.suspicion().is_none() && (idleness == Idleness::Telling || fits_closely) {
-                    warnings.push(warning(&doubt, entry.lines));
-                    // An old value may also be a result, which no role tries. So no check settles its warning.
-                    doubt.warning = warnings.last().filter(|_| !entry.is_old()).cloned();
-                    is_told = true;
-                }
-                doubts.fields.push(doubt);
-            }
-            if is_told || idleness != Idleness::Telling && entry.suspicion().is_none() {
-                entry.lines = 0;
-            }
+            let own =
+                owners.partition_point(|&owner| owner < at)..owners.partition_point(|&owner| owner <= at);
+            entry.propose(&columns[own], &columns, context, &mut proposals);
         }
-
-        let spoken = self.entries.iter().filter_map(Entry::suspicion).take(super::SHOWN);
-        doubts.suspicions = spoken.cloned().chain(unspoken).collect();
-
-        roles::join_keys(&mut doubts.fields);
-        warnings.truncate(super::SHOWN);
-        warnings.extend(self.warnings());
-
-        parts.retain(|name| !warnings.iter().any(|warning| warning.contains(name)));
-        parts.truncate(super::SHOWN);
-        if !parts.is_empty() {
-            warnings.push(format!("{} could be a part of the key, and was not used", parts.join(" or ")));
-        }
-
-        let is_empty = doubts.guesses.is_empty()
-            && doubts.unused.is_empty()
-            && doubts.functions.is_empty()
-            && doubts.absent.is_none();
-        (if is_empty { history } else { history.with_doubts(Arc::new(doubts)) }, warnings)
+        proposals
     }
 
     /// The values of the fields, each followed by those of the fields inside it, and the entry that each column belongs to.
@@ -143,6 +121,79 @@ impl Ledger {
 }
 
 impl Entry {
+    /// `own` are its column and those of the fields inside it. Its lines are cleared unless it needs the general warning.
+    fn propose(
+        &mut self,
+        own: &[Arc<Column>],
+        all: &[Arc<Column>],
+        context: &Context<'_>,
+        proposals: &mut Proposals,
+    ) {
+        let Some(whole) = own.first() else {
+            return proposals.refusals.extend(self.refusal(context.history));
+        };
+        let is_success = |value: &Datum| {
+            *value == Datum::Null || roles::means_success(context.mapping, &whole.name, value)
+        };
+        if whole.cells.iter().all(|(_, value)| is_success(value)) {
+            self.suspicion = None;
+        }
+        proposals.refusals.extend(self.refusal(context.history));
+
+        let idleness = self.idleness(whole, context);
+        if idleness == Idleness::Constant || idleness == Idleness::Common && whole.is_on_reads(context) {
+            // Only a violation makes it worth a message.
+            self.suspicion = None;
+        }
+
+        let is_suspect = self.suspicion().is_some();
+        let has_roles = self.class != Class::Error && (idleness != Idleness::Constant || self.is_old());
+        let mut needs_warning = is_suspect || idleness == Idleness::Telling;
+        for column in own.iter().filter(|_| has_roles) {
+            let mut unused = unused_field(column, roles::readings(column, all, context), context.history);
+            let deserves_warning =
+                unused.others.iter().any(|role| role.risk == Risk::Both || idleness == Idleness::Telling);
+
+            if !is_suspect && deserves_warning {
+                let hints = unused.others.iter().map(|role| &role.hint).chain([&unused.taken]).cloned();
+                let text =
+                    format!("the check does not use {} (on {})", unused.subject, count(self.lines, "line"));
+                proposals.warnings.push(Warning::new(text).offering("", hints));
+                // An old value may also be a result, which no role tries. So no check settles its warning.
+                unused.warning = proposals.warnings.last().filter(|_| !self.is_old()).cloned();
+                needs_warning = false;
+            } else if !is_suspect && idleness == Idleness::Common && roles::may_name_objects(column, context)
+            {
+                proposals.key_parts.push(unused.subject.clone());
+            }
+
+            if !unused.others.is_empty() {
+                proposals.roles.push(unused);
+            }
+        }
+        if !needs_warning {
+            self.lines = 0;
+        }
+    }
+
+    /// The assumption that a suspect field is neither a refusal nor an expiry.
+    fn refusal(&self, history: &History) -> Option<Assumption> {
+        let (suspicion, &first) = self.suspicion().zip(self.suspects.first())?;
+        let taken = Hint::ignore("it does not matter", [&*self.column.name]);
+        let mut assumption = Assumption::about(
+            AssumptionKind::UnusedRefusal,
+            quoted(&self.column.name),
+            history.line(first),
+            taken,
+        );
+        assumption.warning = Some(suspicion.warning.clone());
+
+        // Its warning has the entries.
+        let method =
+            if suspicion.is_expiry { Method::Expiry } else { Method::Refused(self.suspects.clone()) };
+        Some(assumption.or_by(method, Hint::new("it matters", Mapping::default()), Risk::MayAccuse))
+    }
+
     /// The name of a result, a version or a level says that it matters, unless it never changes.
     fn idleness(&self, column: &Column, context: &Context<'_>) -> Idleness {
         match column.idleness(context) {
@@ -157,10 +208,56 @@ impl Entry {
     }
 }
 
-fn warning(doubt: &Doubt, lines: u64) -> String {
-    let (name, plural) = (Datum::text(&shorten(&doubt.name)), if lines == 1 { "" } else { "s" });
-    format!(
-        "warning: the check does not use {name} (on {lines} line{plural}); {}",
-        doubt.entries(doubt.readings.iter())
-    )
+fn unused_field(column: &Column, roles: Vec<Reading>, history: &History) -> Assumption {
+    let line = column.cells.first().map_or(0, |&(op, _)| history.line(op));
+    let taken = Hint::ignore("it does not matter", [&*column.name]);
+    roles
+        .into_iter()
+        .fold(Assumption::about(AssumptionKind::UnusedField, quoted(&column.name), line, taken), with_role)
+}
+
+fn with_role(unused: Assumption, role: Reading) -> Assumption {
+    let (hint, risk) = (role.hint(), role.risk);
+    unused.or_by(Method::Role(Box::new(role)), hint, risk)
+}
+
+/// Several fields may be parts of the key at once.
+fn with_joined_keys(mut fields: Vec<Assumption>) -> Vec<Assumption> {
+    let methods = fields.iter().flat_map(|field| &field.others).map(|other| &other.method);
+    let roles =
+        methods.filter_map(|method| if let Method::Role(role) = method { Some(&**role) } else { None });
+    if let Some(joined) = roles::join_keys(roles)
+        && let Some(first) =
+            fields.iter_mut().find(|field| field.taken.mapping.ignores(&joined.columns[0].name))
+    {
+        *first = with_role(first.clone(), joined);
+    }
+    fields
+}
+
+/// Several fields may be refusals at once.
+fn with_joined_refusals(mut fields: Vec<Assumption>) -> Vec<Assumption> {
+    let [first, _, ..] = &fields[..] else { return fields };
+    let mut all = Vec::new();
+    for other in fields.iter().flat_map(|field| &field.others) {
+        if let Method::Refused(ops) = &other.method {
+            all.extend(ops);
+        }
+    }
+
+    let mut joined = first.clone();
+    joined.others[0].method = Method::Refused(all);
+    fields.truncate(SHOWN);
+    fields.push(joined);
+    fields
+}
+
+/// The initial values of a truncated log follow from its keys, so another key needs the records.
+fn infer_keys_again(assumptions: &mut [Assumption]) {
+    for other in assumptions.iter_mut().flat_map(|assumption| &mut assumption.others) {
+        if matches!(other.method, Method::Role(_)) && !other.hint.mapping.paths(Member::Key).is_empty() {
+            other.method = Method::Records(Arc::default());
+        }
+    }
+    assumptions.sort_by_key(|assumption| !assumption.others.iter().any(Alternative::infers_again));
 }

@@ -8,9 +8,10 @@
 //! `"outcome":"fail"`, `:type :fail`, "aborted" and "rejected" promise that there was no effect, so they are no guesses.
 
 use super::fields::is_blank_error;
+use crate::assumption::{Assumption, AssumptionKind, Change, Method};
+use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
-use crate::roles::{Alternative, Change, Guess};
 use crate::words::answers::{Tells, error_tells, may_be_error};
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
@@ -107,7 +108,7 @@ impl Failures {
         self.0.first().map(|Group { form, .. }| &**form.error_field.as_ref().unwrap_or(&form.flag.0))
     }
 
-    pub(super) fn guesses(mut self, history: &History) -> Vec<Guess> {
+    pub(super) fn assumptions(mut self, history: &History) -> Vec<Assumption> {
         for Group { form, ops, .. } in &mut self.0 {
             ops.retain(|&op| form.is_guessed(history, op));
         }
@@ -117,15 +118,15 @@ impl Failures {
             self.0.iter().filter(|group| !group.ops.is_empty() && !history.is_of_run()).collect();
         let (errors, reads): (Vec<&Group>, Vec<&Group>) =
             all.iter().partition(|group| group.form.error_field.is_some());
-        let both = if errors.is_empty() || reads.is_empty() { Vec::new() } else { all };
 
+        let both = if errors.is_empty() || reads.is_empty() { Vec::new() } else { all };
         [
             (errors, ["the error of a failed call", "it had no effect", "its outcome is unknown"]),
             (reads, ["a read without success", "it found nothing", "it failed"]),
             (both, ["a call without success", "it had no effect or found nothing", "its outcome is unknown"]),
         ]
         .into_iter()
-        .filter_map(|(groups, wording)| guess(history, &groups, wording))
+        .filter_map(|(groups, wording)| assumption(history, &groups, wording))
         .collect()
     }
 
@@ -148,7 +149,11 @@ impl Failures {
     }
 }
 
-fn guess(history: &History, groups: &[&Group], [subject, taken, other]: [&'static str; 3]) -> Option<Guess> {
+fn assumption(
+    history: &History,
+    groups: &[&Group],
+    [subject, taken, other]: [&'static str; 3],
+) -> Option<Assumption> {
     let mut changes: Vec<Change> = groups.iter().flat_map(|group| group.changes(history)).collect();
     changes.sort_by_rank_of(|change| change.op);
     let line = history.line(changes.first()?.op);
@@ -158,12 +163,8 @@ fn guess(history: &History, groups: &[&Group], [subject, taken, other]: [&'stati
         Hint::new(case, Mapping { rules, ..Mapping::default() })
     };
     let other = hint(other, &|form| Effect { outcome: Some(form.other().name()), ..Effect::default() });
-    Some(Guess {
-        subject,
-        line,
-        taken: hint(taken, &Form::taken),
-        others: vec![Alternative { hint: other, changes }],
-    })
+    let assumption = Assumption::about(AssumptionKind::Failure, subject, line, hint(taken, &Form::taken));
+    Some(assumption.or_by(Method::Outcomes(changes), other, Risk::MayAccuse))
 }
 
 impl Group {

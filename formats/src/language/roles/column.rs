@@ -38,9 +38,9 @@ pub(crate) enum Idleness {
 
 /// A history, and what several roles need to know about it.
 pub(crate) struct Context<'a> {
-    pub(super) history: &'a History,
+    pub(crate) history: &'a History,
     /// The mapping that it was read by.
-    pub(super) mapping: &'a Mapping,
+    pub(crate) mapping: &'a Mapping,
     /// The values that the options give its keys at first.
     pub(super) initial: &'a [Datum],
     /// Its transactions were made of statements, so a field may have a value for each step.
@@ -226,10 +226,15 @@ impl Column {
 
     /// The value of an operation, unless it is null.
     pub(crate) fn get(&self, op: OpId) -> Option<&Datum> {
+        self.cell(op).filter(|value| **value != Datum::Null)
+    }
+
+    /// The same, even if it is null.
+    pub(crate) fn cell(&self, op: OpId) -> Option<&Datum> {
         let dense = self.cells.get(op.index()).filter(|cell| cell.0 == op);
         let cell =
             dense.or_else(|| Some(&self.cells[self.cells.binary_search_by_key(&op, |cell| cell.0).ok()?]));
-        cell.map(|cell| &cell.1).filter(|value| **value != Datum::Null)
+        cell.map(|cell| &cell.1)
     }
 
     /// The value of one step of a transaction that was made of statements. A value that is no list is that of all steps.

@@ -2,7 +2,8 @@
 
 use super::column::{Column, Context, time};
 use super::derived::{follows_from_value, travels_with_value};
-use super::reading::{Doubt, Reading, Tried};
+use super::reading::Reading;
+use crate::language::risk::Risk;
 use crate::mapping::{DURATION, Mapping, TXN};
 use crate::names::Member;
 use crate::words::fields::{Word, word};
@@ -56,12 +57,12 @@ fn key(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     if !is_shared {
         return None;
     }
-    let tried = Tried::always_if(reads_stay_apart(column, context)?);
+    let risk = Risk::of_role(reads_stay_apart(column, context)?);
 
     let member = if is_lock { Member::Lock } else { Member::Key };
     let is_named = history.ops().any(|op| context.object(op).is_some_and(|name| name != Value::NULL));
     (!follows_from_value(column, context, is_named))
-        .then(|| of_key(column, context, (member, is_named), tried))
+        .then(|| of_key(column, context, (member, is_named), risk))
 }
 
 /// Whether a field has a few values that reads and updates of one key share, as a tenant has. If reads return what was written under
@@ -117,7 +118,7 @@ pub(super) fn of_key(
     column: &Arc<Column>,
     context: &Context<'_>,
     (member, is_named): (Member, bool),
-    tried: Tried,
+    risk: Risk,
 ) -> Reading {
     // The standard name stands for the field that has this meaning so far.
     let with = |own: &[Box<str>]| {
@@ -136,16 +137,16 @@ pub(super) fn of_key(
     };
     Reading {
         standard: Some(with(&[])),
-        ..Reading::new(column, meaning, tried, with(context.mapping.paths(member)))
+        ..Reading::new(column, meaning, risk, with(context.mapping.paths(member)))
     }
 }
 
 /// Where several fields may each be a part of the key, adds the reading in which all of them are.
-pub(crate) fn join_keys(doubts: &mut [Doubt]) {
+pub(crate) fn join_keys<'r>(readings: impl Iterator<Item = &'r Reading>) -> Option<Reading> {
     let is_key =
         |reading: &&Reading| !reading.mapping.paths(Member::Key).is_empty() && reading.part.is_none();
-    let keys: Vec<&Reading> = doubts.iter().flat_map(|doubt| &doubt.readings).filter(is_key).collect();
-    let [first, _, ..] = keys[..] else { return };
+    let keys: Vec<&Reading> = readings.filter(is_key).collect();
+    let [first, _, ..] = keys[..] else { return None };
 
     let all = |mapping: &dyn Fn(&Reading) -> Option<&Mapping>| {
         let mut all = Mapping::default();
@@ -155,17 +156,14 @@ pub(crate) fn join_keys(doubts: &mut [Doubt]) {
         }
         all
     };
-    let joined = Reading {
+    Some(Reading {
         meaning: "it and other fields are parts of the key",
-        tried: Tried::ForViolation,
+        risk: Risk::MayAccuse,
         mapping: all(&|key| Some(&key.mapping)),
         standard: Some(all(&|key| key.standard.as_ref())),
         columns: keys.iter().map(|key| Arc::clone(&key.columns[0])).collect(),
         part: None,
-    };
-    if let Some(doubt) = doubts.iter_mut().find(|doubt| doubt.name == joined.columns[0].name) {
-        doubt.readings.push(joined);
-    }
+    })
 }
 
 /// `None` if a read returns a value that was written only under other values of the field. Otherwise whether nearly all reads have
@@ -240,12 +238,12 @@ fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         return None;
     }
 
-    let tried = match () {
-        () if is_shared && is_epoch() => Tried::ForIsolationOnly,
-        () if is_shared || is_of_client => Tried::ForIsolation,
-        () => Tried::Always,
+    let risk = match () {
+        () if is_shared && is_epoch() => Risk::IsolationOnly,
+        () if is_shared || is_of_client => Risk::AccusesOrHidesIsolation,
+        () => Risk::Both,
     };
-    Some(Reading::of_field(column, TXN, "it is the id of a transaction", tried))
+    Some(Reading::of_field(column, TXN, "it is the id of a transaction", risk))
 }
 
 fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) -> Vec<Reading> {
@@ -284,7 +282,7 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
                 .all(|process| history.program_order(ProcessId::from_index(process)).windows(2).all(follows))
     };
     let beside = |member: Member, meaning, role: &str, other: &Arc<Column>| {
-        let mut reading = Reading::of_field(column, member.name(), meaning, Tried::ForTimes);
+        let mut reading = Reading::of_field(column, member.name(), meaning, Risk::LosesTimes);
         reading.mapping.add_field(role, &other.name);
         reading.columns.push(Arc::clone(other));
         reading
@@ -304,7 +302,7 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
             column,
             Member::Time.name(),
             "it is the instant of each operation",
-            Tried::ForTimes,
+            Risk::LosesTimes,
         )]
     }
 }

@@ -1,8 +1,9 @@
 //! The roles of a field that holds what some operations lack: a result, an amount, a yes or no, an outcome, the terms of a lock.
 
 use super::column::{Column, Context, is_blank};
-use super::reading::{Reading, Tried};
+use super::reading::Reading;
 use super::settled::means_success;
+use crate::language::risk::Risk;
 use crate::mapping::{Effect, Meaning, Test};
 use crate::names::{self, Member};
 use crate::words::answers::yes_or_no;
@@ -67,12 +68,12 @@ fn value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
             column,
             Member::Result.name(),
             "it is the result",
-            Tried::always_if(is_unrecorded),
+            Risk::of_role(is_unrecorded),
         ));
     }
     let reads = history.ops().filter(|&op| returns(op) && result(op).is_known()).count();
     let mut reading =
-        Reading::of_field(column, Member::Value.name(), "it is the amount", Tried::always_if(reads <= FEW));
+        Reading::of_field(column, Member::Value.name(), "it is the amount", Risk::of_role(reads <= FEW));
 
     // The history has a decrement as an increment by -1.
     let signed = |(op, value): &(OpId, Datum)| match value {
@@ -105,7 +106,7 @@ fn absence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     })?;
     Reading::of_rule(
         column,
-        ("it says that nothing was there", Tried::ForViolation),
+        ("it says that nothing was there", Risk::MayAccuse),
         (&column.reads, &[Read, Dequeue, Pop, Poll]),
         (&Test::is(flag), &Effect { result: Some(Meaning::None), ..Effect::default() }),
     )
@@ -132,7 +133,7 @@ fn sum(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let fits = is_on_all
         && sums.iter().all(is_possible)
         && (sums.len() <= FEW || 4 * distinct.len() >= 3 * sums.len());
-    fits.then(|| Reading::of_field(column, Member::Result.name(), "it is the sum", Tried::Always))
+    fits.then(|| Reading::of_field(column, Member::Result.name(), "it is the sum", Risk::Both))
 }
 
 fn fence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
@@ -146,7 +147,7 @@ fn fence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         .count();
 
     let fits = fences.len() >= MANY && falls * MANY <= fences.len();
-    fits.then(|| Reading::of_field(column, Member::Fence.name(), "it is the fence", Tried::Always))
+    fits.then(|| Reading::of_field(column, Member::Fence.name(), "it is the fence", Risk::Both))
 }
 
 /// The yes or no of functions that have one.
@@ -184,8 +185,8 @@ fn answer(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         _ => true,
     };
     let has_no_other = column.values().any(|cell| history.function(cell.0) == Function::Contains);
-    let tried = Tried::always_if(has_no_other || noes.len() <= FEW && !noes.iter().any(shows_effect));
-    Some(Reading::of_field(column, Member::Ok.name(), "it is the yes or no of the operation", tried))
+    let risk = Risk::of_role(has_no_other || noes.len() <= FEW && !noes.iter().any(shows_effect));
+    Some(Reading::of_field(column, Member::Ok.name(), "it is the yes or no of the operation", risk))
 }
 
 fn outcome_in(value: &Datum) -> Option<Outcome> {
@@ -195,14 +196,14 @@ fn outcome_in(value: &Datum) -> Option<Outcome> {
 fn outcome(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let fits = column.values().all(|cell| outcome_in(cell.1).is_some())
         && column.values().any(|cell| context.is_ok(cell.0) && outcome_in(cell.1) != Some(Outcome::Ok));
-    fits.then(|| Reading::of_field(column, Member::Outcome.name(), "it is the outcome", Tried::Always))
+    fits.then(|| Reading::of_field(column, Member::Outcome.name(), "it is the outcome", Risk::Both))
 }
 
 fn mode(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let is_mode = |(_, value): (OpId, &Datum)| matches!(value, Datum::Text(mode) if matches!(&**mode, "shared" | "exclusive"));
     let fits =
         is_only_on(column, context, &[Function::Acquire, Function::Release]) && column.values().all(is_mode);
-    fits.then(|| Reading::of_field(column, Member::Mode.name(), "it is the mode of the lock", Tried::Always))
+    fits.then(|| Reading::of_field(column, Member::Mode.name(), "it is the mode of the lock", Risk::Both))
 }
 
 fn permits(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
@@ -231,7 +232,7 @@ fn permits(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
             column,
             Member::Permits.name(),
             "it is the number of permits",
-            Tried::always_if(is_on_both),
+            Risk::of_role(is_on_both),
         )
     })
 }
@@ -246,7 +247,5 @@ fn until(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
             && (!context.is_ok(op) || end >= history.end(op))
             && history.until(op).is_none()
     });
-    fits.then(|| {
-        Reading::of_field(column, Member::Until.name(), "it is the end of a lease", Tried::ForViolation)
-    })
+    fits.then(|| Reading::of_field(column, Member::Until.name(), "it is the end of a lease", Risk::MayAccuse))
 }

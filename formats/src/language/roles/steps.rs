@@ -3,7 +3,8 @@
 use super::column::{Column, Context};
 use super::derived::is_word;
 use super::groups::of_key;
-use super::reading::{Part, Reading, Tried};
+use super::reading::{Part, Reading};
+use crate::language::risk::Risk;
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
@@ -39,16 +40,16 @@ pub(super) fn readings(column: &Arc<Column>, context: &Context<'_>) -> Vec<Readi
     if are_all(is_amount) {
         add(
             Part::Value,
-            Reading::of_field(column, Member::Value.name(), "it is the amount", Tried::ForViolation),
+            Reading::of_field(column, Member::Value.name(), "it is the amount", Risk::MayAccuse),
         );
     }
     if are_all(is_result) {
-        let tried = Tried::always_if(having().any(|(step, _)| !step.value.is_known()));
-        add(Part::Value, Reading::of_field(column, Member::Result.name(), "it is the result", tried));
+        let risk = Risk::of_role(having().any(|(step, _)| !step.value.is_known()));
+        add(Part::Value, Reading::of_field(column, Member::Result.name(), "it is the result", risk));
     }
     if tells_keys_apart(&steps) {
         let is_named = history.find_key(Value::NULL).is_none();
-        add(Part::Key, of_key(column, context, (Member::Key, is_named), Tried::ForViolation));
+        add(Part::Key, of_key(column, context, (Member::Key, is_named), Risk::MayAccuse));
     }
     readings
 }

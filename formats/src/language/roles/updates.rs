@@ -2,8 +2,9 @@
 
 use super::column::{Column, Context, is_blank};
 use super::derived::is_word;
-use super::reading::{Reading, Tried};
+use super::reading::Reading;
 use super::settled::means_success;
+use crate::language::risk::Risk;
 use crate::mapping::{Effect, Mapping, Place, Rule, Test};
 use crate::names::{self, Member, Verb};
 use crate::words::is_of_removal;
@@ -38,7 +39,7 @@ fn unknown_outcome(column: &Arc<Column>) -> Option<Reading> {
             let then = Effect { outcome: Some(Outcome::Info.name()), ..Effect::default() };
             let rules = vec![Rule { when: vec![(column.name.clone(), Test::is(yes.clone()))], then }];
             let mapping = Mapping { rules, ..Mapping::default() };
-            Reading::new(column, "it says that the outcome is unknown", Tried::ForViolation, mapping)
+            Reading::new(column, "it says that the outcome is unknown", Risk::MayAccuse, mapping)
         },
     )
 }
@@ -86,7 +87,7 @@ fn expected_value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading
         fields: vec![Place::new(Member::Old.name(), &column.name)],
         ..Effect::default()
     };
-    of_writes(column, "it is the value that the write expects", Tried::Always, &test, &then)
+    of_writes(column, "it is the value that the write expects", Risk::Both, &test, &then)
 }
 
 /// A condition that is the version which the key must have, where another unused field has the versions.
@@ -114,12 +115,8 @@ fn expected_version(column: &Arc<Column>, versions: &Arc<Column>, context: &Cont
     }
     had_before(context, &condition, &|op| versions.get(op).cloned(), &|_| false).then_some(())?;
 
-    let mut reading = Reading::of_field(
-        column,
-        "expected_version",
-        "it is the version that the write expects",
-        Tried::Always,
-    );
+    let mut reading =
+        Reading::of_field(column, "expected_version", "it is the version that the write expects", Risk::Both);
     reading.mapping.spec = Some(SpecKind::TaggedRegister.name().into());
     if !matches!(Member::called(&versions.name), Some(Member::Result | Member::Version)) {
         reading.mapping.add_field(Member::Version.name(), &versions.name);
@@ -221,9 +218,9 @@ fn flags(column: &Arc<Column>, context: &Context<'_>) -> Vec<Reading> {
             && flagged().any(|op| context.value(op) != Value::NULL)
         {
             let then = Effect { f: Some(Verb::Delete.name().into()), ..Effect::default() };
-            let tried =
-                Tried::always_if(is_unseen || !is_blank(value) && write_nothing_new(column, value, context));
-            readings.extend(of_writes(column, "it deletes the key", tried, &test, &then));
+            let risk =
+                Risk::of_role(is_unseen || !is_blank(value) && write_nothing_new(column, value, context));
+            readings.extend(of_writes(column, "it deletes the key", risk, &test, &then));
         }
         if is_success {
             continue;
@@ -234,7 +231,7 @@ fn flags(column: &Arc<Column>, context: &Context<'_>) -> Vec<Reading> {
         readings.push(Reading::new(
             column,
             "it says that the operation had no effect",
-            Tried::always_if(is_unseen),
+            Risk::of_role(is_unseen),
             Mapping { rules, ..Mapping::default() },
         ));
     }
@@ -268,10 +265,10 @@ fn write_nothing_new(column: &Column, flag: &Datum, context: &Context<'_>) -> bo
 fn of_writes(
     column: &Arc<Column>,
     meaning: &'static str,
-    tried: Tried,
+    risk: Risk,
     test: &Test,
     then: &Effect,
 ) -> Option<Reading> {
     let functions = (&column.writes[..], &[Function::Write, Function::Put][..]);
-    Reading::of_rule(column, (meaning, tried), functions, (test, then))
+    Reading::of_rule(column, (meaning, risk), functions, (test, then))
 }

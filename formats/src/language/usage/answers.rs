@@ -1,4 +1,4 @@
-//! Infers the rules that say what statuses, errors and results mean. Each function here only looks at the records, and returns rules.
+//! Infers the rules that say what statuses, errors and results mean. Each function here only looks at the records, and returns assumptions.
 //!
 //! | recorded | on | rule |
 //! | --- | --- | --- |
@@ -11,17 +11,23 @@
 //!
 //! What no rule explains is left over, and the [ledger](crate::ledger) decides about it.
 
+mod nested;
 mod results;
+mod statuses;
 
 pub(super) use crate::words::answers::{is_error, yes_or_no};
+pub(super) use nested::of_nested_previous;
 pub(super) use results::of_results;
+pub(super) use statuses::{of_outcomes, of_unclear_statuses};
+
+use crate::assumption::{Assumption, AssumptionKind};
 
 use super::{Field, Op, Record};
-use crate::error::{ErrorKind, FormatError};
-use crate::ledger::is_blank_error;
-use crate::mapping::{Effect, Hint, Meaning, Rule, Test};
-use crate::names::{self, Member, Verb};
-use crate::words::answers::{Tells, error_tells, status, tells};
+use crate::error::{ErrorKind, ReadError};
+
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test, Warning};
+use crate::names::{Member, Verb};
+use crate::words::answers::{Tells, tells};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::{Answer, answers};
@@ -54,7 +60,7 @@ impl<'r> Rules<'r> {
         values.extend(value.filter(|value| !values.contains(value)).cloned());
     }
 
-    fn finish(self) -> Vec<Rule> {
+    fn finish(self, kind: AssumptionKind) -> Assumption {
         let rule = |((_, function, outcome, field, then), values): (
             (bool, &str, &str, &str, Effect),
             BTreeSet<Datum>,
@@ -69,15 +75,27 @@ impl<'r> Rules<'r> {
             ));
             Rule { when, then }
         };
-        self.found.into_iter().map(rule).collect()
+        Assumption::of_rules(kind, self.found.into_iter().map(rule))
     }
 }
 
-fn outcome(outcome: Outcome) -> Effect {
+/// A rule for the functions of some records. It has their recorded names, so that a user's mapping can have it too.
+pub(super) fn rule_for<'r>(
+    rows: impl IntoIterator<Item = &'r Record>,
+    path: &str,
+    test: Test,
+    then: Effect,
+) -> Rule {
+    let functions: BTreeSet<&str> = rows.into_iter().filter_map(Record::recorded).collect();
+    let functions = Test::OneOf(functions.into_iter().map(Datum::text).collect());
+    Rule { when: vec![(Member::F.name().into(), functions), (path.into(), test)], then }
+}
+
+pub(super) fn outcome(outcome: Outcome) -> Effect {
     Effect { outcome: Some(outcome.name()), ..Effect::default() }
 }
 
-fn ok(yes: bool) -> Effect {
+pub(super) fn ok(yes: bool) -> Effect {
     Effect { ok: Some(yes), ..Effect::default() }
 }
 
@@ -85,12 +103,12 @@ fn means(meaning: Meaning) -> Effect {
     Effect { result: Some(meaning), ..Effect::default() }
 }
 
-fn may(verb: Verb, answer: Answer) -> bool {
+pub(super) fn may(verb: Verb, answer: Answer) -> bool {
     answers(verb.function()).contains(&answer) && verb != Verb::Drain
 }
 
 /// The responses of operations with a known function: the invocation, the response, and the function.
-fn responses<'r>(
+pub(super) fn responses<'r>(
     rows: &'r [Record],
     ops: &'r [Op],
 ) -> impl Iterator<Item = (&'r Record, &'r Record, Verb)> + Clone {
@@ -99,85 +117,6 @@ fn responses<'r>(
         let verb = if super::keys::has_steps(call) { Verb::Is(Function::Txn) } else { call.verb()? };
         Some((call, &rows[op.answer?], verb))
     })
-}
-
-/// The rules for statuses and errors. With `trusts_failures`, a read that failed stays failed whatever its error says.
-pub(super) fn of_outcomes(
-    rows: &[Record],
-    ops: &[Op],
-    trusts_failures: bool,
-    notes: &mut Vec<String>,
-) -> Vec<Rule> {
-    let mut rules = Rules::default();
-    let (mut has_codes, mut lost) = (false, 0);
-    for (_, row, verb) in responses(rows, ops).filter(|(_, row, _)| row.outcome() != Some(Outcome::Info)) {
-        let (failed, reads) = (row.outcome() == Some(Outcome::Fail), may(verb, Answer::Value));
-        let effect = |told: Tells, is_status: bool| match told {
-            Tells::Nothing if reads && failed && trusts_failures => None,
-            Tells::Nothing if reads => Some(Effect { result: Some(Meaning::None), ..outcome(Outcome::Ok) }),
-            Tells::No if may(verb, Answer::Done) => {
-                let result = row.get(Member::Result).map(|_| Meaning::Ignored);
-                Some(Effect { ok: Some(false), result, ..outcome(Outcome::Ok) })
-            }
-            _ if failed => is_status.then(|| outcome(Outcome::Fail)),
-            // A transaction that is reported as a conflict may have committed.
-            Tells::No | Tells::Nothing => {
-                (is_status && verb.function() != Function::Txn).then(|| outcome(Outcome::Fail))
-            }
-            Tells::Lost => Some(outcome(Outcome::Info)),
-            Tells::Done => is_status.then(|| outcome(Outcome::Ok)),
-        };
-
-        if let Some((field, told)) =
-            row.field(Member::Outcome).and_then(|field| Some((field, coded(&field.value)?)))
-        {
-            has_codes |= matches!(field.value, Datum::Int(_));
-            effect(told, true).into_iter().for_each(|then| rules.add(row, field, Some(&field.value), then));
-            if told != Tells::Done {
-                continue;
-            }
-        }
-
-        let is_one =
-            |field: &&Field| field.member.is_none() && is_error(&field.name) && !is_blank_error(&field.value);
-        let Some(field) = row.fields.iter().find(is_one) else { continue };
-        let has_value = row.some(Member::Value).is_some();
-        let is_declared = row.get(Member::Type).or(row.get(Member::Outcome)).is_some();
-        let is_open = failed || !has_value || !reads && !is_declared;
-        let told = error_tells(&field.value).filter(|_| is_open);
-        match told.and_then(|(word, told)| Some((word, effect(told, false)?))) {
-            Some((word, then)) => {
-                lost += row.weight * u64::from(then == outcome(Outcome::Info));
-                rules.add(row, field, Some(word), then);
-            }
-            None if reads && !failed && !has_value && row.some(Member::Result).is_none() => {
-                lost += row.weight;
-                rules.add(row, field, Some(&field.value), outcome(Outcome::Info));
-            }
-            None => {}
-        }
-    }
-
-    if has_codes {
-        notes.push("outcomes were read as HTTP status codes: 2xx is ok; 404 and 410 found nothing; 408, 499 and 5xx are unknown; other 4xx were refused".into());
-    }
-    match lost {
-        0 => {}
-        1 => notes.push("1 operation has an error in the place of a result: it is not known".into()),
-        _ => notes.push(format!("{lost} operations have an error in the place of a result: it is not known")),
-    }
-    rules.finish()
-}
-
-/// What a status says that is not the name of an outcome.
-fn coded(value: &Datum) -> Option<Tells> {
-    match value {
-        Datum::Int(code) => status(*code),
-        Datum::Text(text) if names::outcome(text).is_none() => {
-            text.parse().ok().and_then(status).or_else(|| tells(text))
-        }
-        _ => None,
-    }
 }
 
 /// The field with the result of a successful operation, if it has one.
@@ -232,16 +171,17 @@ fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
 }
 
 /// The rules for results that are objects, as the clients of databases return them.
-pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Vec<Rule> {
+pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Assumption {
     let replies =
         responses(rows, ops).filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?, verb)));
     let mut objects = replies.filter(|(_, field, _)| matches!(field.value, Datum::Map(_))).peekable();
     if objects.peek().is_none() {
-        return Vec::new();
+        return Rules::default().finish(AssumptionKind::Layout);
     }
 
     let known = written(rows, ops);
     let writes_objects = known.iter().any(|value| matches!(value, Datum::Map(_)));
+    let stores_scalars = !writes_objects && responses(rows, ops).any(|(.., verb)| may(verb, Answer::Refused));
     let mut rules = Rules::default();
     for (row, field, verb) in
         objects.filter(|(_, field, verb)| !known.contains(&field.value) && verb.function() != Function::Echo)
@@ -250,7 +190,10 @@ pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Vec<Rule> {
         let member = |names: &[&str]| {
             fields.iter().find(|(name, _)| names.contains(&&*name.trim_start_matches('_').to_lowercase()))
         };
-        let is_nothing = matches!(member(&["type"]), Some((_, Datum::Text(kind))) if tells(kind) == Some(Tells::Nothing))
+        // A struct whose fields are all omitted has neither a value nor a yes.
+        let is_empty = fields.is_empty() && may(verb, Answer::Value) && stores_scalars;
+        let is_nothing = is_empty
+            || matches!(member(&["type"]), Some((_, Datum::Text(kind))) if tells(kind) == Some(Tells::Nothing))
             || matches!(member(&["found", "exists"]), Some((_, Datum::Bool(false))));
         let inner = member(&["value", "val", "v", "current", "actual", "previous", "prev", "existing"]);
         let done = member(&["ok", "success", "applied", "acquired", "swapped", "succeeded"]);
@@ -271,11 +214,11 @@ pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Vec<Rule> {
             _ => {}
         }
     }
-    rules.finish()
+    rules.finish(AssumptionKind::Layout)
 }
 
 /// The rules for Redis' blocking pops, which return the name of the list with the value.
-pub(super) fn of_blocking_pops(rows: &[Record]) -> Vec<Rule> {
+pub(super) fn of_blocking_pops(rows: &[Record]) -> Assumption {
     let mut rules = Rules::default();
     let pops = |row: &&Record| {
         row.recorded().is_some_and(|name| ["blpop", "brpop"].iter().any(|pop| name.eq_ignore_ascii_case(pop)))
@@ -287,7 +230,7 @@ pub(super) fn of_blocking_pops(rows: &[Record]) -> Vec<Rule> {
             rules.add(row, field, None, Effect { take: Some("1".into()), ..Effect::default() });
         }
     }
-    rules.finish()
+    rules.finish(AssumptionKind::Layout)
 }
 
 /// The rules for functions such as `create` and `insert`, which fail where the key exists. One that says that it succeeded has written.
@@ -300,8 +243,7 @@ pub(super) fn of_creates(
     ops: &[Op],
     file: &str,
     begins_empty: bool,
-    notes: &mut Vec<String>,
-) -> Result<Vec<Rule>, FormatError> {
+) -> Result<Assumption, ReadError> {
     let creates = responses(rows, ops).filter(|&(call, row, verb)| {
         let is_named_so = call.recorded().and_then(Verb::called) == Some(Verb::PutIfAbsent);
         let has_answer = row.get(Member::Ok).or(row.some(Member::Result)).is_some() || row.meaning.is_some();
@@ -314,7 +256,7 @@ pub(super) fn of_creates(
             then: ok(true),
         }
     };
-    let entry = |function: &str| Hint::offer("", [Hint::rule("all did", rule(function))]);
+    let entry = |function: &str| [Hint::rule("all did", rule(function))];
 
     let (mut functions, mut keys) = (BTreeSet::new(), BTreeSet::new());
     let mut silent = Vec::new();
@@ -331,20 +273,22 @@ pub(super) fn of_creates(
         {
             let found = format!("a second `{function}` of a key");
             let error =
-                FormatError::new(file, row.line, 0, &found, "an \"ok\" that says whether each one wrote");
-            return Err(error.kind(ErrorKind::Unexplained).help(entry(function)));
+                ReadError::new(file, row.line, 0, &found, "an \"ok\" that says whether each one wrote");
+            return Err(error.kind(ErrorKind::Unexplained).hints(entry(function)));
         }
     }
 
+    let mut warning = None;
     if begins_empty && come_first(&silent, rows) {
         functions.extend(silent.iter().filter_map(|create| create.recorded()));
     } else if let Some(function) = silent.first().and_then(|create| create.recorded()) {
-        let entry = entry(function);
-        notes.push(format!(
-            "warning: `{function}` does not say whether it wrote, so its outcome is unknown; {entry}"
-        ));
+        let text = format!("`{function}` does not say whether it wrote, so its outcome is unknown");
+        warning = Some(Warning::new(text).offering("", entry(function)));
     }
-    Ok(functions.into_iter().map(rule).collect())
+    Ok(Assumption {
+        warning,
+        ..Assumption::of_rules(AssumptionKind::ResultWord, functions.into_iter().map(rule))
+    })
 }
 
 /// Whether each of these operations precedes all other updates of its key.
@@ -369,7 +313,7 @@ fn come_first(creates: &[&Record], rows: &[Record]) -> bool {
 ///
 /// # Errors
 /// If all return lists, and not only the rows of one column.
-pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<(), FormatError> {
+pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<(), ReadError> {
     let removals = responses(rows, ops)
         .filter(|(.., verb)| matches!(verb, Verb::Is(Function::Dequeue | Function::Pop | Function::Poll)));
     let mut results = removals.filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?)));
@@ -386,21 +330,30 @@ pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<
 
     let when = vec![("f".into(), Test::is(Datum::text(row.recorded().unwrap_or_default())))];
     let rule = Rule { when, then: Effect { each: Some((*field.name).into()), ..Effect::default() } };
-    let help =
-        Hint::offer("record each value of a batch as an operation", [Hint::rule("it is a batch", rule)]);
-    let error = FormatError::new(
+
+    let error = ReadError::new(
         file,
         row.line,
         0,
         &format!("`{}`", field.value),
         "one value, because no list was put in",
     );
-    Err(error.kind(ErrorKind::Unexplained).help(help))
+    Err(error
+        .kind(ErrorKind::Unexplained)
+        .help("record each value of a batch as an operation")
+        .hints([Hint::rule("it is a batch", rule)]))
+}
+
+pub(super) fn quoted_numbers(rows: &[Record], ops: &[Op]) -> Option<Assumption> {
+    let note = "numbers were written and texts of them were read: these count as the same, unless [read] has quoted_numbers = false";
+    let mapping = Mapping { quoted_numbers: Some(true), ..Mapping::default() };
+    quotes_numbers(rows, ops).then(|| Assumption::new(AssumptionKind::Layout, mapping).noted(note))
 }
 
 /// Whether numbers were written, and all reads return them as strings.
-pub(super) fn quotes_numbers(rows: &[Record], ops: &[Op]) -> bool {
-    let reads = responses(rows, ops).filter(|&(_, _, verb)| may(verb, Answer::Value));
+fn quotes_numbers(rows: &[Record], ops: &[Op]) -> bool {
+    let reads = responses(rows, ops)
+        .filter(|&(_, row, verb)| may(verb, Answer::Value) && row.outcome() == Some(Outcome::Ok));
     let mut read =
         reads.filter_map(|(_, row, _)| row.some(Member::Result).or(row.some(Member::Value))).peekable();
     if read.peek().is_none() || !read.all(|value| super::spelled_number(value).is_some()) {

@@ -3,6 +3,7 @@
 //! Either says what the key held just after the append. That is checked as a read of its own during the append.
 
 use super::{Op, Record};
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::mapping::{Effect, Meaning, Rule, Test};
 use crate::names::Member;
 use rustc_hash::FxHashSet;
@@ -12,7 +13,7 @@ use tribunal_history::history::{Datum, Outcome};
 const APPEND: &str = "append";
 
 /// The rule for the results of appends, if most of them end in something that was written.
-pub(super) fn infer(rows: &[Record], ops: &[Op], omits_empty: bool) -> Option<Rule> {
+pub(super) fn infer(rows: &[Record], ops: &[Op], omits_empty: bool) -> Option<Assumption> {
     let has_content = |result: &&Datum| match result {
         Datum::Text(text) => !text.is_empty(),
         result => matches!(result, Datum::List(items) if !items.is_empty()),
@@ -41,8 +42,8 @@ pub(super) fn infer(rows: &[Record], ops: &[Op], omits_empty: bool) -> Option<Ru
     let meaning = if is_new { Meaning::Value } else { Meaning::Previous };
 
     let when = vec![(Member::F.name().into(), Test::is(Datum::text(APPEND)))];
-    (2 * contents > results.len())
-        .then(|| Rule { when, then: Effect { result: Some(meaning), ..Effect::default() } })
+    let rule = Rule { when, then: Effect { result: Some(meaning), ..Effect::default() } };
+    (2 * contents > results.len()).then(|| Assumption::of_rules(AssumptionKind::PreviousValue, [rule]))
 }
 
 /// Turns the results that have a meaning into what the appends left. With `omits_empty`, an absent result is the empty string.

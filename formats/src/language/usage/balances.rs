@@ -2,7 +2,8 @@
 
 use super::apply::{by_key, inside, key_name};
 use super::{Record, keys};
-use crate::error::{ErrorKind, FormatError, shorten};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::{ErrorKind, ReadError, shorten};
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::{Member, Verb};
 use std::collections::BTreeSet;
@@ -57,19 +58,22 @@ pub(super) fn are_balances(value: &Datum) -> bool {
 }
 
 /// The rules for the results that hold their balances in only one way.
-pub(super) fn infer(rows: &[Record], accounts: &Accounts) -> Vec<Rule> {
+pub(super) fn infer(rows: &[Record], accounts: &Accounts) -> Assumption {
     let only = |(row, result)| {
         <[Effect; 1]>::try_from(ways(result, accounts)).ok().map(|[then]| (Record::function(row), then))
     };
     let found: BTreeSet<_> = odd_reads(rows).filter_map(only).collect();
-    found.into_iter().map(|(function, then)| rule(function, then)).collect()
+    Assumption::of_rules(
+        AssumptionKind::Layout,
+        found.into_iter().map(|(function, then)| rule(function, then)),
+    )
 }
 
 /// Makes sure that all reads return balances.
 ///
 /// # Errors
 /// If one does not. The error has a rule for each way to find them in it.
-pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Result<(), FormatError> {
+pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Result<(), ReadError> {
     let Some((row, result)) = odd_reads(rows).next().or_else(|| read_of_no_account(rows, accounts)) else {
         return Ok(());
     };
@@ -79,18 +83,16 @@ pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Resul
         .collect();
     let help = match &ways[..] {
         [] if are_balances(result) => {
-            "no transfer has such an account; record the balance of each, and not their total".into()
+            "no transfer has such an account; record the balance of each, and not their total"
         }
         [] => {
             "record whole amounts, such as cents; a rule with `take` finds them in rows or in a nested object"
-                .into()
         }
-        _ => Hint::offer("", ways),
+        _ => "",
     };
     let found = format!("`{}`", shorten(&result.to_string()));
-    let error =
-        FormatError::new(file, row.line, 0, "", "the balances of a bank: an integer for each account");
-    Err(FormatError { found, ..error }.kind(ErrorKind::Unexplained).help(help))
+    let error = ReadError::new(file, row.line, 0, "", "the balances of a bank: an integer for each account");
+    Err(ReadError { found, ..error }.kind(ErrorKind::Unexplained).help(help).hints(ways))
 }
 
 fn rule(function: Option<&str>, then: Effect) -> Rule {

@@ -6,16 +6,24 @@ use crate::format::Format;
 use crate::ledger::Failure;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::words::answers::yes_or_no;
+use crate::words::answers::{finds_nothing, yes_or_no};
 use tribunal_history::history::{Datum, Function, Outcome};
 
-pub(super) fn mark(row: &mut Record, source: &Source<'_>) {
-    if let Some(failure) = failure(row, source) {
+/// Whether writes say `"ok":true`. They find nothing, so that field is then about success.
+pub(super) fn writes_say_ok(rows: &[Record]) -> bool {
+    rows.iter().any(|row| {
+        row.get(Member::Ok) == Some(&Datum::Bool(true))
+            && matches!(row.verb(), Some(Verb::Is(Function::Write | Function::Put)))
+    })
+}
+
+pub(super) fn mark(row: &mut Record, source: &Source<'_>, writes_say_ok: bool) {
+    if let Some(failure) = failure(row, source, writes_say_ok) {
         row.fate.get_or_insert_default().failure = Some(failure);
     }
 }
 
-fn failure(row: &Record, source: &Source<'_>) -> Option<Failure> {
+fn failure(row: &Record, source: &Source<'_>, writes_say_ok: bool) -> Option<Failure> {
     let flag = row.fields.iter().find(|field| says_no(row, field))?;
     let is_response = row.event().is_none_or(|outcome| outcome == Some(Outcome::Ok));
     if row.is_decided
@@ -32,7 +40,12 @@ fn failure(row: &Record, source: &Source<'_>) -> Option<Failure> {
         .filter(|field| field.member.is_none())
         .map(|field| (&*field.name, field.value.clone()));
     let no = flag.recorded.as_deref().unwrap_or(&flag.value).clone();
-    Failure::new(row.recorded()?, (&flag.name, no), unused, !may_be_failed_read(row, flag, source))
+    Failure::new(
+        row.recorded()?,
+        (&flag.name, no),
+        unused,
+        !may_be_failed_read(row, flag, source, writes_say_ok),
+    )
 }
 
 fn says_no(row: &Record, field: &Field) -> bool {
@@ -56,15 +69,18 @@ fn has_definite_outcome(row: &Record) -> bool {
 }
 
 /// Whether a no without an error may be that of a read which got no answer.
-fn may_be_failed_read(row: &Record, flag: &Field, source: &Source<'_>) -> bool {
+fn may_be_failed_read(row: &Record, flag: &Field, source: &Source<'_>, writes_say_ok: bool) -> bool {
     let found = row.some(Member::Result).or(row.some(Member::Value));
-    let is_empty = |found: &Datum| is_zero(found) || *found == Datum::List(Vec::new());
+    let is_empty = |found: &Datum| {
+        is_zero(found)
+            || finds_nothing(found)
+            || [Datum::List(Vec::new()), Datum::Map(Vec::new())].contains(found)
+    };
 
     // Go's `value, ok` says whether something was there, and so does a name such as `found`.
     let is_about_presence = match &*flag.name {
         name if name.eq_ignore_ascii_case(Member::Ok.name()) => {
-            found.is_some()
-                || source.format == Format::Porcupine
+            !writes_say_ok && (found.is_some() || source.format == Format::Porcupine)
                 || row.verb() != Some(Verb::Is(Function::Read))
         }
         name => Member::called(name).is_none(),

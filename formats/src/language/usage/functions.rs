@@ -1,6 +1,7 @@
 //! Finds the container that functions belong to: `put` and `take` belong to a queue, `put` and `get` to a store.
 
 use super::{Field, Op, Record};
+use crate::assumption::{Assumption, AssumptionKind};
 pub(super) use crate::words::plain;
 
 use crate::mapping::Mapping;
@@ -86,6 +87,14 @@ pub(crate) fn is_known(name: &str) -> bool {
         || SpecKind::NAMED.iter().any(is_call)
 }
 
+/// What the function of a record is by its name alone, before functions are inferred.
+pub(super) fn likely_verb(row: &Record) -> Option<Verb> {
+    row.verb().or_else(|| {
+        let word = plain(row.function()?);
+        OTHERS.iter().find(|(name, _)| *name == word).and_then(|(_, standard)| Verb::called(standard))
+    })
+}
+
 /// Whether the name of a function says that it returns the previous value.
 pub(super) fn gives_back(name: &str) -> bool {
     let name = plain(name);
@@ -93,13 +102,7 @@ pub(super) fn gives_back(name: &str) -> bool {
 }
 
 /// The standard names of the functions that the mapping has not renamed. `in_company` lets the other functions decide, too.
-pub(super) fn infer(
-    rows: &[Record],
-    ops: &[Op],
-    spec: Option<&str>,
-    in_company: bool,
-    notes: &mut Vec<String>,
-) -> Mapping {
+pub(super) fn infer(rows: &[Record], ops: &[Op], spec: Option<&str>, in_company: bool) -> Assumption {
     let all: BTreeSet<&str> = ops.iter().filter_map(|op| rows[op.call].function()).collect();
     let answered =
         || ops.iter().any(|op| op.answer.is_some_and(|answer| says_yes_or_no(&rows[op.call], &rows[answer])));
@@ -124,11 +127,12 @@ pub(super) fn infer(
             mapping.functions.insert(name.into(), standard.into());
         }
     }
-    if !taken.is_empty() {
-        let taken: Vec<String> = taken.into_iter().collect();
-        notes.push(format!("assumed that {}", taken.join(", ")));
+    let assumption = Assumption::new(AssumptionKind::FunctionName, mapping);
+    if taken.is_empty() {
+        assumption
+    } else {
+        assumption.noted(format!("assumed that {}", Vec::from_iter(taken).join(", ")))
     }
-    mapping
 }
 
 /// Whether amounts are added, and a read returns a number. The builder finds that out too, but only after the results are read.

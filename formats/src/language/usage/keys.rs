@@ -1,9 +1,10 @@
 //! Values that are `[key value]` pairs, as `jepsen.independent` writes them, and values that are the steps of a transaction.
 
 use super::{Record, token};
-use crate::error::{ErrorKind, FormatError, shorten};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::{ErrorKind, ReadError, shorten};
 use crate::keyed::{Evidence, evidence};
-use crate::mapping::Hint;
+use crate::mapping::{Hint, Mapping};
 use crate::meaning::is_step;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
@@ -29,21 +30,18 @@ pub(super) fn has_steps(row: &Record) -> bool {
 ///
 /// # Errors
 /// If some of Jepsen's invocations have a key, and the first that shows it has none.
-pub(super) fn infer(
-    rows: &[Record],
-    source: &Source<'_>,
-    notes: &mut Vec<String>,
-) -> Result<bool, FormatError> {
+pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assumption>, ReadError> {
+    let keyed = Assumption::new(AssumptionKind::Layout, Mapping { keyed: Some(true), ..Mapping::default() });
     let mut calls = rows.iter().filter(|row| row.event() == Some(None)).peekable();
     if !source.is_jepsen() {
         let reads = |row: &&Record| row.verb().is_some_and(|verb| verb.function().returns_value());
-        return Ok(calls.find(reads).is_some_and(|row| shown(row) == Evidence::Keyed));
+        return Ok(calls.find(reads).is_some_and(|row| shown(row) == Evidence::Keyed).then_some(keyed));
     }
     let has_calls = calls.peek().is_some();
     match calls.by_ref().map(shown).find(|&shown| shown != Evidence::Either) {
         Some(Evidence::Plain) => match calls.find(|row| shown(row) == Evidence::Keyed) {
             Some(row) => {
-                let error = FormatError::new(
+                let error = ReadError::new(
                     source.name,
                     row.line,
                     0,
@@ -52,13 +50,12 @@ pub(super) fn infer(
                 );
                 Err(error.kind(ErrorKind::Content).help("--keyed no takes pairs as values"))
             }
-            None => Ok(false),
+            None => Ok(None),
         },
         None if has_calls => {
-            notes.push("every value is a pair: read as [key value] of independent keys".into());
-            Ok(true)
+            Ok(Some(keyed.noted("every value is a pair: read as [key value] of independent keys")))
         }
-        shown => Ok(shown.is_some()),
+        shown => Ok(shown.and(Some(keyed))),
     }
 }
 
@@ -83,14 +80,14 @@ fn shown(row: &Record) -> Evidence {
 ///
 /// # Errors
 /// If the record needs a pair, and has none.
-pub(super) fn split(row: &mut Record, file: &str) -> Result<(), FormatError> {
+pub(super) fn split(row: &mut Record, file: &str) -> Result<(), ReadError> {
     if row.function().is_none() {
         return Ok(());
     }
     if let Some(key) = row.some(Member::Key).or(row.some(Member::Lock))
         && !matches!(row.get(Member::Value), Some(Datum::List(pair)) if pair.first() == Some(key))
     {
-        let error = FormatError::new(
+        let error = ReadError::new(
             file,
             row.line,
             0,
@@ -98,7 +95,7 @@ pub(super) fn split(row: &mut Record, file: &str) -> Result<(), FormatError> {
             "keys only in [key value] pairs",
         );
         let hint = Hint::ignore("it does not matter", row.field(Member::Key).map(|said| &*said.name));
-        return Err(error.kind(ErrorKind::Unexplained).help(Hint::offer("leave out --keyed yes", [hint])));
+        return Err(error.kind(ErrorKind::Unexplained).help("leave out --keyed yes").hints([hint]));
     }
     let function = row.verb().map(Verb::function);
     let (key, value) = match row.get(Member::Value) {
@@ -141,14 +138,14 @@ fn within(outer: &Datum, step: &Datum) -> Datum {
 }
 
 /// A response may leave out everything except the result of a read.
-fn without_pair(row: &Record, file: &str) -> Result<(), FormatError> {
+fn without_pair(row: &Record, file: &str) -> Result<(), ReadError> {
     let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
     let value = row.get(Member::Value);
     match row.event() {
         Some(Some(outcome)) if outcome != Outcome::Ok || !reads || value.is_none() => Ok(()),
         _ => {
             let found = value.map_or("no value".into(), |value| format!("`{}`", shorten(&value.to_string())));
-            let error = FormatError::new(file, row.line, 0, &found, "a value that is [key value]");
+            let error = ReadError::new(file, row.line, 0, &found, "a value that is [key value]");
             Err(error
                 .kind(ErrorKind::Content)
                 .help("with --keyed yes, or keys in other values, all values have a key"))

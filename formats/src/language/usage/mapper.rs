@@ -1,9 +1,11 @@
 //! Applies the user's mapping to the records of a reader that has functions and fields of its own. Nothing is inferred.
 
 use super::field::Layouts;
+use super::meanings::Meanings;
 use super::repeats::Repeats;
 use super::{Record, apply, times};
-use crate::error::FormatError;
+use crate::error::ReadError;
+use crate::format::ReadOptions;
 use crate::mapping::Mapping;
 use tribunal_history::history::Datum;
 
@@ -38,8 +40,9 @@ impl<'m> FieldMapper<'m> {
         rows: &mut [Record],
         file: &str,
         notes: &mut Vec<String>,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         let records = times::Records { rows, repeats: &Repeats::default(), intervals: &mut Vec::new() };
-        times::convert(records, &mut self.mapping.clone(), file, notes).map(|_| ())
+        let mut meanings = Meanings::new(&ReadOptions::new().mapping(self.mapping.clone()), true);
+        times::convert(records, &mut meanings, file, notes).map(|_| ())
     }
 }

@@ -2,22 +2,23 @@
 
 use super::field::Field;
 use super::{Record, candidates, functions, variants};
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{Cause, ErrorKind, ReadError};
 use crate::ledger;
-use crate::mapping::{Effect, Hint, Mapping, Rule, TXN, Test};
+use crate::mapping::{Effect, Hint, Mapping, Place, Rule, TXN, Test};
 use crate::names::{self, Member, Verb};
 use crate::words::may_be_key;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
 
 /// Finds the function and the type of event, if no record has them: the only field whose values are such words.
-pub(super) fn infer(rows: &[Record], notes: &mut Vec<String>) -> Mapping {
-    let mut mapping = Mapping::default();
+pub(super) fn infer(rows: &[Record]) -> Vec<Assumption> {
+    let mut found = Vec::new();
     let lacks = |member| rows.iter().all(|row| row.get(member).is_none());
     let (lacks_function, lacks_type) = (lacks(Member::F), lacks(Member::Type));
     if !lacks_function && !lacks_type {
-        return mapping;
+        return found;
     }
 
     // A field with many values is neither, and its set stops growing.
@@ -40,8 +41,9 @@ pub(super) fn infer(rows: &[Record], notes: &mut Vec<String>) -> Mapping {
     let mut place = |member: Member, what: &str, fits: &dyn Fn(&BTreeSet<&str>) -> bool| {
         let mut names = words.iter().filter(|(name, words)| !ledger::is_ignored(name) && fits(words));
         if let (Some((name, _)), None) = (names.next(), names.next()) {
-            mapping.add_field(member.name(), name);
-            notes.push(format!("{} was read as {what}, by its values", Datum::text(name)));
+            let mapping = Mapping { fields: vec![Place::new(member.name(), name)], ..Mapping::default() };
+            let note = format!("{} was read as {what}, by its values", Datum::text(name));
+            found.push(Assumption::new(AssumptionKind::FieldName, mapping).noted(note));
         }
     };
     if lacks_function {
@@ -50,17 +52,16 @@ pub(super) fn infer(rows: &[Record], notes: &mut Vec<String>) -> Mapping {
     if lacks_type {
         place(Member::Type, "the type of event", &are_types);
     }
-    mapping
+    found
 }
 
 /// Adds to the error about a record the entries for its unused fields that may be what it lacks. `later` are the records after it.
-pub(crate) fn offer(mut error: FormatError, row: &Record, later: &[Record]) -> FormatError {
-    if Hint::is_in(error.help.as_deref()) {
+pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> ReadError {
+    if error.has_hints() {
         return error;
     }
-    if let Some(hints) = meanings(row).filter(|_| error.expected.starts_with("a function such as")) {
-        let help = Hint::offer(error.help.as_deref().unwrap_or_default(), hints);
-        return error.help(help);
+    if let Some(hints) = meanings(row).filter(|_| error.is(Cause::UnknownFunction)) {
+        return error.hints(hints);
     }
 
     let lacks = |member| row.get(member).is_none();
@@ -84,8 +85,8 @@ pub(crate) fn offer(mut error: FormatError, row: &Record, later: &[Record]) -> F
     };
 
     // The errors of data types name the argument that is missing.
-    let argument = error.found.rsplit_once("no \"").and_then(|(_, name)| name.strip_suffix('"'));
-    let is_about_end = error.to_string().contains("no \"end\"");
+    let argument = if let Some(Cause::Lacks(name)) = error.advice.cause { Some(name) } else { None };
+    let is_about_end = error.is(Cause::Lacks(Member::End.name()));
     let nested = unused().find_map(|field| nested_fields(field, row));
     match () {
         () if nested.is_some() => offers.extend(nested),
@@ -129,8 +130,7 @@ pub(crate) fn offer(mut error: FormatError, row: &Record, later: &[Record]) -> F
     if error.kind == ErrorKind::Content {
         error.kind = ErrorKind::Unexplained;
     }
-    let help = Hint::offer(error.help.as_deref().unwrap_or_default(), offers);
-    error.help(help)
+    error.hints(offers)
 }
 
 /// The entries for a function that no data type has: by a part of its name, or else as a write or a read.

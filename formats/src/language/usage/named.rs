@@ -29,11 +29,13 @@ pub(super) use deletes::have_results as deletes_have_results;
 pub(crate) use types::nearer;
 pub(super) use types::{claim_members, is_client, near, own_types};
 
-use super::{Op, Record, functions};
+use super::meanings::Meanings;
+use super::{Op, Record, answers, flags, functions};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::{ErrorKind, ReadError};
 use crate::header::Header;
 use crate::mapping::Mapping;
 use crate::names::Member;
-use crate::roles::Guess;
 use heard::Heard;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,8 +44,10 @@ use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Returns};
 use types::Type;
 
-/// A line number, what was found there, and what was expected.
-pub(crate) type Wrong = (u64, String, String);
+/// The error about an operation that fits no call. The caller adds the file.
+fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<String>) -> ReadError {
+    ReadError::new("", line, 0, found.as_ref(), expected).kind(ErrorKind::Call)
+}
 
 /// Translates the history to tribunal's words if it is of such a type, and returns the type's name. `own` are the candidates
 /// among the user's types.
@@ -56,9 +60,9 @@ pub(super) fn settle(
     own: &[Type<'_>],
     spec: Option<&str>,
     (header, initial): (Option<&Header>, &[Datum]),
-    mapping: &mut Mapping,
-    (notes, guessed): (&mut Vec<String>, &mut Vec<Guess>),
-) -> Result<Option<String>, Wrong> {
+    meanings: &mut Meanings,
+    notes: &mut Vec<String>,
+) -> Result<Option<String>, ReadError> {
     let named = spec.and_then(SpecKind::named);
     let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
     let built_in = match spec {
@@ -101,15 +105,16 @@ pub(super) fn settle(
     }
     versions::choose_field(rows);
     let definitions: Vec<_> = own.iter().map(|own| own.definition).collect();
-    let mut heard = heard::all(rows, &ops, &words, &definitions, mapping.keyed.is_none());
+    let mut heard = heard::all(rows, &ops, &words, &definitions, meanings.mapping().keyed.is_none());
     for heard in &mut heard {
         heard.is_strange &=
             !heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| initial.contains(told));
     }
     let is_sure = kinds.iter().all(Type::has_versions) && is_new;
-    let is_open = mapping.expects_version.is_none();
+    let mut expects_version = meanings.mapping().expects_version;
+    let is_open = expects_version.is_none();
     match may_be_versioned
-        .then(|| versions::settle(&mut heard, is_sure, has_header, &mut mapping.expects_version, notes))
+        .then(|| versions::settle(&mut heard, is_sure, has_header, &mut expects_version, notes))
         .transpose()?
         .flatten()
     {
@@ -124,16 +129,24 @@ pub(super) fn settle(
     if matches!(SpecKind::named(kind.name), Some(SpecKind::MessageGroup | SpecKind::WorkQueue)) {
         same_keys(&heard)?;
     }
-    if is_open && mapping.expects_version == Some(true) {
-        guessed.extend(guesses::of_expected(&heard, rows));
+    if is_open && expects_version == Some(true) {
+        guesses::of_expected(&heard, rows).into_iter().for_each(|assumption| meanings.list(assumption));
     }
     if spec.is_none() && own.is_empty() && kind.has_versions() {
-        guessed.extend(guesses::of_type(&heard, rows, kind.name));
+        guesses::of_type(&heard, rows, kind.name)
+            .into_iter()
+            .for_each(|assumption| meanings.list(assumption));
     }
 
     let is_set = !is_asked && own.is_empty() && sets::is_plain(kind, &heard, &calls, initial);
     if spec == Some(SpecKind::Set.name()) && !is_asked && !is_set {
         return Ok(None);
+    }
+
+    // The steps for plain types do not run, and these two only propose other readings.
+    meanings.infer(rows, |rows, _| answers::of_unclear_statuses(rows, &ops));
+    if !has_header {
+        meanings.infer(rows, |rows, _| flags::omitted(rows, &ops));
     }
 
     let mut renamed = BTreeSet::new();
@@ -164,14 +177,17 @@ pub(super) fn settle(
         let renamed: Vec<String> = renamed.iter().map(|(word, name)| format!("{word} as {name}")).collect();
         notes.push(format!("functions were read as those of {kind}: {}", renamed.join(", ")));
     }
-    mapping.spec = Some(name.into());
+    meanings.list(Assumption::new(
+        AssumptionKind::DataType,
+        Mapping { spec: Some(name.into()), expects_version, ..Mapping::default() },
+    ));
     Ok(Some(name.into()))
 }
 
 /// Clients name the queue or the group when they send, but often not when they receive. Those would be two queues here.
-fn same_keys(heard: &[Heard<'_>]) -> Result<(), Wrong> {
+fn same_keys(heard: &[Heard<'_>]) -> Result<(), ReadError> {
     match (heard.iter().find(|op| op.key.is_some()), heard.iter().find(|op| op.key.is_none())) {
-        (Some(with), Some(without)) => Err((
+        (Some(with), Some(without)) => Err(wrong_call(
             without.line,
             format!("{} without a key", without.word),
             format!("its queue or group in \"key\", as on line {}", with.line),
@@ -189,18 +205,18 @@ fn choose<'a>(
     kinds: &[Type<'a>],
     heard: &[Heard<'_>],
     words: &BTreeSet<String>,
-) -> Result<(Type<'a>, Vec<Reading>), Wrong> {
-    let (mut chosen, mut wrong): (Option<(Type<'a>, Vec<Reading>)>, Option<Wrong>) = (None, None);
+) -> Result<(Type<'a>, Vec<Reading>), ReadError> {
+    let (mut chosen, mut wrong): (Option<(Type<'a>, Vec<Reading>)>, Option<ReadError>) = (None, None);
     for &kind in kinds {
         match (read_as(kind, heard, words), &chosen) {
             // The type that fits longest is most likely meant.
-            (Err(error), _) => wrong = wrong.filter(|first| first.0 >= error.0).or(Some(error)),
+            (Err(error), _) => wrong = wrong.filter(|first| first.line >= error.line).or(Some(error)),
             (Ok(calls), None) => chosen = Some((kind, calls)),
             (Ok(calls), Some((_, first)))
                 if !kind.definition.is_own && calls.iter().zip(first).all(|(a, b)| a.0.name == b.0.name) => {}
             (Ok(_), Some((first, _))) => {
                 let found = format!("calls that fit {first} and {kind}");
-                return Err((
+                return Err(wrong_call(
                     heard[0].line,
                     found,
                     format!("the name of the type: --spec {} or --spec {}", first.option(), kind.option()),
@@ -212,10 +228,11 @@ fn choose<'a>(
 }
 
 /// The call of each operation. Operations that have the same word and the same kind of arguments are the same call.
-fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Result<Vec<Reading>, Wrong> {
+fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Result<Vec<Reading>, ReadError> {
     let definition = kind.definition;
-    let named = |(line, found, expected): Wrong| {
-        (line, found, format!("{expected}; see `tribunal specs {}`", kind.option()))
+    let named = |error: ReadError| ReadError {
+        expected: format!("{}; see `tribunal specs {}`", error.expected, kind.option()),
+        ..error
     };
     let meanings: FxHashMap<&str, _> = words.iter().map(|word| (&**word, kind.calls(word, words))).collect();
     let mut groups: BTreeMap<(&str, Vec<&str>), Vec<usize>> = BTreeMap::new();
@@ -223,7 +240,7 @@ fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Res
         let calls = &meanings[op.word];
         let Some(first) = calls.first() else {
             let all: Vec<&str> = definition.calls().map(|call| call.name).collect();
-            return Err(named((
+            return Err(named(wrong_call(
                 op.line,
                 format!("`{}`", op.word),
                 format!("a function: {}", all.join(", ")),

@@ -5,7 +5,7 @@
 use super::Record;
 use super::apply::key_name;
 use super::zeros::reads;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
 use crate::names::{self, Member};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ struct Client {
 
 /// # Errors
 /// If a response fits several calls, or none.
-pub(super) fn assign_lanes(rows: &mut [Record], file: &str) -> Result<(), FormatError> {
+pub(super) fn assign_lanes(rows: &mut [Record], file: &str) -> Result<(), ReadError> {
     let mut clients: FxHashMap<Datum, Client> = FxHashMap::default();
     let calls = rows.iter().filter(|row| row.event() == Some(None));
     let ids: FxHashSet<&Datum> = calls.filter_map(id).collect();
@@ -71,7 +71,7 @@ fn answered(response: &Record, open: &[(usize, usize)], rows: &[Record]) -> Opti
     fitting.next().filter(|_| fitting.next().is_none())
 }
 
-fn unclear(response: &Record, file: &str) -> FormatError {
+fn unclear(response: &Record, file: &str) -> ReadError {
     let expected = "an \"id\" on both events, which says which of its client's calls in flight it belongs to";
-    FormatError::new(file, response.line, 0, "a response", expected).kind(ErrorKind::Unexplained)
+    ReadError::new(file, response.line, 0, "a response", expected).kind(ErrorKind::Unexplained)
 }

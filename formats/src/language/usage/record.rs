@@ -81,9 +81,13 @@ impl Record {
         self.fate.as_ref()?.failure.as_ref()
     }
 
-    /// Whether it was an update that found nothing, and has become a read of null.
+    /// Whether an update that found nothing, or a read without success, has become a read of null.
     pub(crate) fn is_implied_null(&self) -> bool {
-        self.meaning == Some(Meaning::Previous) && self.get(Member::Value) == Some(&Datum::Null)
+        let is_failed_read = self.failure().is_some()
+            && self.outcome() == Some(Outcome::Ok)
+            && self.verb().is_some_and(|verb| verb.function().returns_value());
+        (is_failed_read || self.meaning == Some(Meaning::Previous))
+            && self.get(Member::Value) == Some(&Datum::Null)
     }
 
     /// Whether it is a read whose result a rule ignores.

@@ -1,6 +1,10 @@
 //! Histories that are cut out of longer ones, as people quote them: answers without their calls, and values from before.
 
 use super::{Op, Record};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::language::count;
+use crate::language::risk::Risk;
+use crate::mapping::{Hint, Mapping};
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
@@ -30,62 +34,84 @@ pub(super) fn without_invocations(rows: &mut Vec<Record>, notes: &mut Vec<String
     notes.push("there are only responses: each is an operation whose start is not known".into());
 }
 
-/// Puts the missing calls in front; true if there are any.
-pub(super) fn complete(rows: &mut Vec<Record>, notes: &mut Vec<String>) -> bool {
+/// The places of the responses that are the first events of their clients.
+pub(super) fn orphans(rows: &[Record]) -> Vec<usize> {
     // A history of transactions may record only their ends.
     if rows.iter().all(|row| row.event() != Some(None)) && rows.iter().any(super::keys::has_steps) {
-        return false;
+        return Vec::new();
     }
-    let (mut open, mut known, mut missing) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
-    for row in rows.iter() {
-        let process = row.get(Member::Process).cloned();
-        match row.event() {
-            Some(None) => {
-                open.insert(process);
-            }
-            // An event that only says that something happened is not the answer to a call.
-            Some(Some(outcome)) => {
-                let has_call = open.remove(&process) || known.contains(&process);
-                missing.extend(
-                    (!has_call && process.is_some() && outcome != Outcome::Info).then(|| row.clone()),
-                );
-            }
-            None => {}
-        }
-        known.insert(row.get(Member::Process).cloned());
-    }
-    if missing.is_empty() {
-        return false;
-    }
-    let count = missing.len();
-    let first = |member: Member| {
-        let ints = rows.iter().filter_map(|row| match row.get(member) {
-            Some(&Datum::Int(int)) => Some(int),
-            _ => None,
+
+    let (mut known, mut orphans) = (BTreeSet::new(), Vec::new());
+    for (at, row) in rows.iter().enumerate() {
+        let (Some(event), Some(process)) = (row.event(), row.get(Member::Process)) else { continue };
+        // An event that only says that something happened is not the answer to a call.
+        let is_response = event.is_some_and(|outcome| {
+            outcome != Outcome::Info || row.verb().is_some() && row.some(Member::Value).is_some()
         });
-        ints.min()
-    };
-    let (index, time) = (first(Member::Index), first(Member::Time));
-    for (place, call) in missing.iter_mut().enumerate() {
-        call.set(Member::Type, Datum::text("invoke"));
-        if call.verb().is_some_and(|verb| verb.function().returns_value()) {
-            call.leave_out(Member::Value);
+        if known.insert(process) && is_response {
+            orphans.push(at);
         }
-        call.fields.retain(|field| {
-            !matches!(field.member, None | Some(Member::Result | Member::Ok | Member::Outcome))
-        });
+    }
+    orphans
+}
+
+/// That the calls of such responses began before the log. Stored mappings rely on that, so it holds under `infer = false` too.
+pub(super) fn assumption(rows: &[Record], orphans: &[usize]) -> Option<Assumption> {
+    let hint =
+        |case, truncated| Hint::new(case, Mapping { truncated: Some(truncated), ..Mapping::default() });
+    let line = rows[*orphans.first()?].line;
+    let assumption = Assumption::about(
+        AssumptionKind::Truncated,
+        "a response without an invocation",
+        line,
+        hint("the log begins in mid-run", true),
+    );
+
+    let note = format!(
+        "{} began before the first line: no invocation was recorded",
+        count(orphans.len() as u64, "operation")
+    );
+    Some(assumption.or(hint("only the invocation is missing", false), Risk::MayHide).noted(note))
+}
+
+/// Gives those responses their invocations: before the log if that `is_truncated`, and otherwise just before each of them.
+pub(super) fn add_invocations(rows: &mut Vec<Record>, orphans: &[usize], is_truncated: bool) {
+    if orphans.is_empty() {
+        return;
+    }
+    if !is_truncated {
+        for (at, row) in std::mem::take(rows).into_iter().enumerate() {
+            if orphans.binary_search(&at).is_ok() {
+                rows.push(invocation(&row));
+            }
+            rows.push(row);
+        }
+        return;
+    }
+
+    let [index, time] = [Member::Index, Member::Time].map(|member| integers(rows, member).min());
+
+    let mut calls: Vec<Record> = orphans.iter().map(|&at| invocation(&rows[at])).collect();
+    for (before, call) in (1..).zip(calls.iter_mut().rev()) {
         if let Some(index) = index {
-            call.set(Member::Index, Datum::Int(index - (count - place) as i64));
+            call.set(Member::Index, Datum::Int(index.saturating_sub(before)));
         }
         if let Some(time) = time {
             call.set(Member::Time, Datum::Int(time));
         }
     }
-    missing.append(rows);
-    *rows = missing;
-    let calls = if count == 1 { "1 operation".into() } else { format!("{count} operations") };
-    notes.push(format!("{calls} began before the first line: only the answers are there"));
-    true
+    rows.splice(..0, calls);
+}
+
+fn invocation(response: &Record) -> Record {
+    let mut call = response.clone();
+    call.set(Member::Type, Datum::text("invoke"));
+    if super::zeros::reads(&call) {
+        call.leave_out(Member::Value);
+    }
+    call.fields
+        .retain(|field| !matches!(field.member, None | Some(Member::Result | Member::Ok | Member::Outcome)));
+    call
 }
 
 /// A list may have the newest event first. The first event is then an answer, and is newer than the last. A list in no
@@ -113,11 +139,17 @@ pub(super) fn newest_last(rows: &mut [Record], notes: &mut Vec<String>) {
     }
 }
 
-/// The values of keys before the first line. This is the result of a key's first read, if no operation can have written it by
-/// then. Any other value that no operation wrote comes from a call that is not shown, so reads of it are not checked.
-pub(super) fn held(rows: &mut [Record], ops: &[Op]) -> Vec<(Datum, Datum)> {
+/// The values of keys before the first line. This is what a key's first read or cas found, if no operation can have written it by
+/// then. The first `earlier` calls began before the log, so they may have read an even older value, and are then not checked.
+/// Nor are other such reads, if the indices show a missing line for each of them.
+pub(super) fn held(
+    rows: &mut [Record],
+    ops: &[Op],
+    earlier: usize,
+    notes: &mut Vec<String>,
+) -> Vec<(Datum, Datum)> {
     let mut ends: Vec<(usize, Op)> = ops.iter().filter_map(|op| Some((op.answer?, *op))).collect();
-    ends.sort_by_rank_of(|end| end.0);
+    ends.sort_by_rank_of(|&(end, op)| (op.call < earlier && swapped(&rows[op.call]).is_none(), end));
     // The initial balances of accounts are found with their transfers.
     if rows.iter().any(|row| row.function() == Some("transfer")) {
         return Vec::new();
@@ -127,29 +159,80 @@ pub(super) fn held(rows: &mut [Record], ops: &[Op]) -> Vec<(Datum, Datum)> {
     let mut first_write: BTreeMap<(Datum, &Datum), usize> = BTreeMap::new();
     for (at, row) in rows.iter().enumerate() {
         let writes = row.verb().is_some_and(|verb| !verb.function().returns_value());
-        let Some(put) = row.get(Member::Value).filter(|_| writes) else { continue };
+        let put = swapped(row).map(|[_, new]| new).or(row.get(Member::Value));
+        let Some(put) = put.filter(|_| writes) else { continue };
         let parts = if let Datum::List(parts) = put { &parts[..] } else { &[] };
         for value in parts.iter().chain([put]) {
             first_write.entry((key_of(row).unwrap_or(Datum::Null), value)).or_insert(at);
         }
     }
 
-    let (mut held, mut strange) = (BTreeMap::new(), Vec::new());
+    let (mut held, mut excused, mut strange) = (BTreeMap::new(), Vec::new(), Vec::new());
     for (end, op) in ends {
         let (call, answer) = (&rows[op.call], &rows[end]);
         let is_read = call.verb() == Some(Verb::Is(Function::Read));
         let is_done = matches!(answer.event(), None | Some(Some(Outcome::Ok)));
-        let Some(value) = answer.get(Member::Value).filter(|_| is_read && is_done) else { continue };
+        let has_matched = answer.get(Member::Ok) != Some(&Datum::Bool(false));
+        let found = if is_read {
+            answer.get(Member::Value)
+        } else {
+            swapped(call).filter(|_| has_matched).map(|[old, _]| old)
+        };
+        let Some(value) = found.filter(|_| is_done) else { continue };
         let key = key_of(answer).or_else(|| key_of(call)).unwrap_or(Datum::Null);
         let is_written = first_write.get(&(key.clone(), value)).is_some_and(|&at| at < end);
-        if !is_written && held.entry(key).or_insert_with(|| value.clone()) != value {
-            strange.push(end);
+        if !is_written && held.entry(key).or_insert_with(|| value.clone()) != value && is_read {
+            if op.call < earlier { excused.push(end) } else { strange.push(end) }
         }
     }
-    for end in strange {
+    if strange.len() as u64 <= missing_lines(rows) {
+        excused.append(&mut strange);
+    } else {
+        notes.push("only one value of each key can be from before the log; if more writes are missing, use --excerpt".into());
+    }
+    if !excused.is_empty() {
+        notes.push(format!(
+            "{} of values that no line wrote went unchecked",
+            count(excused.len() as u64, "read")
+        ));
+    }
+    for end in excused {
         rows[end].set_outcome(Outcome::Info.name());
     }
-    held.into_iter().filter(|(_, value)| *value != Datum::Null).collect()
+    held.retain(|_, value| *value != Datum::Null);
+
+    if !held.is_empty() {
+        let shown = held.iter().take(4).map(|(key, value)| {
+            if *key == Datum::Null { value.to_string() } else { format!("{key}: {value}") }
+        });
+        let shown = Vec::from_iter(shown).join(", ");
+        notes.push(format!(
+            "the history begins in the middle: what was read first was there before ({shown})"
+        ));
+    }
+    Vec::from_iter(held)
+}
+
+/// The old and the new value of a cas.
+fn swapped(row: &Record) -> Option<[&Datum; 2]> {
+    match (row.get(Member::Old), row.get(Member::Value)) {
+        _ if row.verb() != Some(Verb::Is(Function::Cas)) => None,
+        (Some(old), value) => Some([old, row.get(Member::New).or(value)?]),
+        (None, Some(Datum::List(pair))) if pair.len() == 2 => Some([&pair[0], &pair[1]]),
+        _ => None,
+    }
+}
+
+/// How many indices are skipped.
+fn missing_lines(rows: &[Record]) -> u64 {
+    let indices = integers(rows, Member::Index);
+    let (Some(first), Some(last)) = (indices.clone().min(), indices.clone().max()) else { return 0 };
+    last.abs_diff(first).saturating_sub(indices.count() as u64 - 1)
+}
+
+fn integers(rows: &[Record], member: Member) -> impl Iterator<Item = i64> + Clone {
+    rows.iter()
+        .filter_map(move |row| if let Some(&Datum::Int(int)) = row.get(member) { Some(int) } else { None })
 }
 
 /// Sets the initial values of a history's keys. Keys that no operation names are left out.

@@ -14,8 +14,9 @@ mod merge;
 pub(super) use merge::{merge, step_name};
 
 use super::{Op, Record, reshape};
-use crate::error::{ErrorKind, FormatError};
-use crate::mapping::{MARKERS, TXN};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::{ErrorKind, ReadError};
+use crate::mapping::{MARKERS, Mapping, Place, TXN};
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
@@ -37,6 +38,19 @@ pub(super) fn marker(name: &str) -> Option<&'static str> {
     }
 }
 
+/// The standard names of the markers.
+pub(super) fn markers(rows: &[Record]) -> Assumption {
+    let names: FxHashSet<&str> =
+        rows.iter().filter(|row| row.called.is_none()).filter_map(Record::function).collect();
+    let markers = names
+        .into_iter()
+        .filter_map(|name| Some((name.into(), marker(name).filter(|&to| to != name)?.into())));
+    Assumption::new(
+        AssumptionKind::FunctionName,
+        Mapping { functions: markers.collect(), ..Mapping::default() },
+    )
+}
+
 /// The marker that a record is, by its standard name.
 pub(super) fn marker_of(row: &Record) -> Option<&'static str> {
     MARKERS.into_iter().find(|&marker| row.function() == Some(marker))
@@ -48,7 +62,7 @@ pub(super) fn id(row: &Record) -> Option<&Datum> {
 }
 
 /// The field whose values are the ids of the transactions that the markers show, if there is one.
-pub(super) fn id_field(rows: &[Record], ops: &[Op]) -> Option<Box<str>> {
+pub(super) fn id_field(rows: &[Record], ops: &[Op]) -> Option<Assumption> {
     let calls = || ops.iter().map(|op| &rows[op.call]);
     let names: BTreeSet<&str> =
         calls().find(|row| marker_of(row).is_some())?.open_fields().map(|said| &*said.name).collect();
@@ -71,7 +85,11 @@ pub(super) fn id_field(rows: &[Record], ops: &[Op]) -> Option<Box<str>> {
         }
         (open.len() < ops.len()).then_some(open.len())
     };
-    names.into_iter().filter_map(|name| Some((count_groups(name)?, name))).min().map(|(_, name)| name.into())
+    let (_, name) = names.into_iter().filter_map(|name| Some((count_groups(name)?, name))).min()?;
+    Some(Assumption::new(
+        AssumptionKind::FieldName,
+        Mapping { fields: vec![Place::new(TXN, name)], ..Mapping::default() },
+    ))
 }
 
 /// The records of one transaction.
@@ -209,9 +227,9 @@ impl Transactions {
     ///
     /// # Errors
     /// If the records are invocations and responses.
-    pub(super) fn share_outcomes(&self, rows: &mut Vec<Record>, file: &str) -> Result<(), FormatError> {
+    pub(super) fn share_outcomes(&self, rows: &mut Vec<Record>, file: &str) -> Result<(), ReadError> {
         if let Some(event) = rows.iter().find(|row| row.event() == Some(None)) {
-            let error = FormatError::new(
+            let error = ReadError::new(
                 file,
                 event.line,
                 0,

@@ -1,20 +1,21 @@
 //! The order of the steps that give records their standard form.
 
+use super::meanings::Meanings;
 use super::repeats::Repeats;
 use super::sample::{self, Sample};
 use super::{
-    Op, Record, answers, appends, apply, balances, calls, clients, failures, frames, functions, keys,
+    Op, Record, answers, appends, apply, balances, calls, clients, failures, flags, frames, functions, keys,
     members, missing, named, overlap, pairs, reshape, results, start, statements, times, values, vectors,
     workloads, zeros,
 };
-use crate::error::{ErrorKind, FormatError};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::Format;
 use crate::header::Header;
-use crate::mapping::{Hint, Mapping, Place, Rule, TXN};
+use crate::mapping::{Hint, TXN, Warning};
 use crate::names::{self, Member, Verb};
 use crate::recording::Source;
-use crate::roles::Guess;
-use rustc_hash::FxHashSet;
+
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
@@ -23,6 +24,7 @@ use tribunal_history::spec::SpecKind;
 pub(crate) struct Interpretation {
     pub(crate) rows: Vec<Record>,
     pub(crate) notes: Vec<String>,
+    pub(crate) warnings: Vec<Warning>,
     /// The initial values of keys, if the history is part of a longer one.
     pub(crate) initial_of: Vec<(Datum, Datum)>,
     /// The initial values that the test itself installed, by the names of their keys.
@@ -30,21 +32,19 @@ pub(crate) struct Interpretation {
     /// The name of its data type, if the calls of that type are identified by name.
     pub(crate) kind: Option<String>,
     /// If such a type has most of the history's functions, the first function that it lacks.
-    pub(crate) near: Option<named::Wrong>,
+    pub(crate) near: Option<ReadError>,
     /// The user's mapping, and what was inferred so far.
-    pub(crate) mapping: Mapping,
+    pub(crate) meanings: Meanings,
     /// How its times were written, if they were converted.
     pub(crate) converted: Option<times::Converted>,
-    /// What inference has chosen among several readings.
-    pub(crate) guesses: Vec<Guess>,
+
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
     /// The records that the mapping drops.
     pub(super) dropped: Vec<Record>,
     /// The values that keys begin with, as far as the header and the options say.
     initial: Vec<Datum>,
-    /// Words that are not standard get a meaning from the whole history.
-    infers: bool,
+
     /// If the rows are a [`sample`]: the other records, and their converted times.
     repeats: Arc<Repeats>,
     intervals: Vec<times::Interval>,
@@ -57,11 +57,9 @@ impl Interpretation {
         rows: Vec<Record>,
         repeats: Arc<Repeats>,
         source: &Source<'_>,
+        header: Option<&Header>,
         initial: Vec<Datum>,
     ) -> Self {
-        let options = source.options;
-        let mapping = Mapping { keyed: options.keyed, ..options.mapping.clone() };
-        let infers = !mapping.is_complete && !options.surveys_names() && !options.takes_any_call();
         let (notes, initial_of, installed) = Default::default();
         Self {
             rows,
@@ -70,13 +68,12 @@ impl Interpretation {
             installed,
             kind: None,
             near: None,
-            guesses: Vec::new(),
-            mapping,
+            warnings: Vec::new(),
+            meanings: Meanings::new(source.options, header.is_some_and(|header| header.is_of_run)),
             converted: None,
             has_statements: false,
             dropped: Vec::new(),
             initial,
-            infers,
             is_sample: repeats.count() > 0,
             repeats,
             intervals: Vec::new(),
@@ -87,39 +84,38 @@ impl Interpretation {
     pub(super) fn sample(&mut self) -> Option<Sample> {
         let is_plain = self.kind.is_none()
             && !self.has_statements
-            && self.mapping.zeros != Some(true)
-            && self.mapping.keyed != Some(true);
+            && self.meanings.mapping().zeros != Some(true)
+            && self.meanings.mapping().keyed != Some(true);
         (self.is_sample && is_plain).then_some(())?;
-        Sample::new(Arc::clone(&self.repeats), std::mem::take(&mut self.intervals), &self.rows, &self.mapping)
+        Sample::new(
+            Arc::clone(&self.repeats),
+            std::mem::take(&mut self.intervals),
+            &self.rows,
+            self.meanings.mapping(),
+        )
     }
 
     pub(super) fn standardize(
         &mut self,
         source: &Source<'_>,
         header: Option<&Header>,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         let spec = source.options.spec.as_deref().or_else(|| header?.spec.as_deref());
-        let of_call = |(line, found, expected): named::Wrong| {
-            let (expected, hints) = Hint::offered(&expected).unwrap_or((&expected, Vec::new()));
-            let error = FormatError::new(source.name, line, 0, &found, expected).kind(ErrorKind::Call);
-            if hints.is_empty() { error } else { error.help(Hint::offer("", hints)) }
-        };
+        let of_call = |error| ReadError { file: source.name.into(), ..error };
 
-        if header.is_some_and(|header| header.is_of_run) {
-            (self.infers, self.mapping.is_complete) = (false, true);
-        }
         self.apply_given(source)?;
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
         self.infer_fields(&arguments, source);
         let records =
             times::Records { rows: &mut self.rows, repeats: &self.repeats, intervals: &mut self.intervals };
-        self.converted = times::convert(records, &mut self.mapping, source.name, &mut self.notes)?;
+        self.converted = times::convert(records, &mut self.meanings, source.name, &mut self.notes)?;
         self.find_operations(source);
 
         let ops = pairs(&self.rows);
         calls::share_functions(&mut self.rows, &ops);
-        self.rows.iter_mut().for_each(|row| failures::mark(row, source));
+        let writes_say_ok = self.meanings.mapping().zeros.is_none() && failures::writes_say_ok(&self.rows);
+        self.rows.iter_mut().for_each(|row| failures::mark(row, source, writes_say_ok));
         self.is_sample = self.is_sample && sample::fits_type(&self.rows, &ops, spec);
         let is_plain = own.is_empty() && !source.options.takes_any_call();
         if is_plain && self.of_statements(source, header.is_some(), spec)? {
@@ -131,10 +127,10 @@ impl Interpretation {
         let needs_map =
             source.options.is_strict && own.is_empty() && named::deletes_have_results(&self.rows, &ops);
         let spec = spec.or(needs_map.then(|| SpecKind::Map.name()));
-        if !source.options.takes_any_call() && (spec.is_some() || !self.mapping.is_complete) {
-            let Self { rows, mapping, notes, initial, guesses, .. } = self;
-            self.kind = named::settle(rows, &ops, &own, spec, (header, initial), mapping, (notes, guesses))
-                .map_err(of_call)?;
+        if !source.options.takes_any_call() && (spec.is_some() || !self.meanings.mapping().is_complete) {
+            let Self { rows, meanings, notes, initial, .. } = self;
+            self.kind =
+                named::settle(rows, &ops, &own, spec, (header, initial), meanings, notes).map_err(of_call)?;
         }
         if self.kind.is_none() && !source.options.takes_any_call() {
             self.near = spec.is_none().then(|| named::near(&self.rows, source.options)).flatten();
@@ -142,7 +138,7 @@ impl Interpretation {
         }
 
         if let Some(row) = self.rows.iter().find(|row| results::has_two_outcomes(row)) {
-            let error = FormatError::new(source.name, row.line, 0, "two outcomes that differ", "one");
+            let error = ReadError::new(source.name, row.line, 0, "two outcomes that differ", "one");
             return Err(error
                 .kind(ErrorKind::Content)
                 .help("leave the wrong one out, or ignore it in the mapping"));
@@ -155,7 +151,7 @@ impl Interpretation {
     }
 
     /// Applies the user's mapping.
-    fn apply_given(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
+    fn apply_given(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
         let given = &source.options.mapping;
         let txn = given.fields.iter().find(|place| *place.role == *TXN && !self.rows.is_empty());
         if let Some(place) = txn
@@ -178,18 +174,15 @@ impl Interpretation {
                 row.rename(Function::Txn.name());
             }
         }
-        if self.infers {
+        if self.meanings.infers() {
             values::release_labels(&mut self.rows);
-            let inferred = missing::infer(&self.rows, &mut self.notes);
-            self.adopt(inferred);
+            self.meanings.infer(&mut self.rows, |rows, _| missing::infer(rows));
             self.rows.iter_mut().for_each(|row| apply::function(row, given));
-
-            let is_open = given.rules.is_empty() && source.options.types.is_empty();
-            let arguments = is_open.then(|| values::arguments_in_value(&self.rows, &mut self.notes));
-            self.adopt(arguments.flatten().unwrap_or_default());
-            let status =
-                is_open.then(|| values::status_in_result(&self.rows, &self.initial, &mut self.notes));
-            self.adopt(status.flatten().unwrap_or_default());
+        }
+        if source.options.types.is_empty() {
+            self.meanings.infer_without_rules(&mut self.rows, values::arguments_in_value);
+            self.meanings
+                .infer_without_rules(&mut self.rows, |rows| values::status_in_result(rows, &self.initial));
         }
         frames::restore(&mut self.rows, source.format, &mut self.notes);
         clients::set_aside(&mut self.rows);
@@ -201,7 +194,7 @@ impl Interpretation {
             let ops = pairs(&self.rows);
             calls::share_functions(&mut self.rows, &ops);
         }
-        if self.mapping.keyed == Some(true) {
+        if self.meanings.mapping().keyed == Some(true) {
             self.split_keys(source)?;
         }
         self.rows.iter_mut().for_each(|row| apply::rules(row, given));
@@ -220,50 +213,26 @@ impl Interpretation {
         reshape::batches(&mut self.rows, source.name, &mut self.notes)
     }
 
-    /// Applies a part of a mapping that was inferred, and adds it to the whole.
-    fn adopt(&mut self, inferred: Mapping) {
-        if inferred == Mapping::default() {
-            return;
-        }
-        for row in &mut self.rows {
-            apply::fields(row, &inferred);
-            apply::function(row, &inferred);
-            apply::rules(row, &inferred);
-        }
-        for place in inferred.fields {
-            self.mapping.fields.retain(|known| known.role != place.role);
-            self.mapping.fields.push(place);
-        }
-        self.mapping.functions.extend(inferred.functions);
-        self.mapping.rules.extend(inferred.rules);
-    }
-
-    fn adopt_rules(&mut self, rules: Vec<Rule>) {
-        self.adopt(Mapping { rules, ..Mapping::default() });
-    }
-
     fn infer_fields(&mut self, arguments: &[&str], source: &Source<'_>) {
-        vectors::name_entries(&mut self.rows, &mut self.notes);
-        members::release_stamps(&mut self.rows);
-        for place in members::synonyms(&self.rows).fields {
-            place.paths.iter().for_each(|path| self.mapping.add_field(&place.role, path));
-        }
-        if self.infers || source.infers_early() {
-            self.adopt(times::fields::instants(&self.rows, &self.mapping, arguments, self.infers));
-        }
-        if self.infers {
-            self.adopt(times::fields::durations(
-                &self.rows,
-                &self.mapping,
-                arguments,
-                source.options.is_joined,
-            ));
-            let inferred = members::infer(&self.rows, &self.mapping, arguments, &mut self.notes);
-            self.adopt(inferred);
-            self.adopt_rules(answers::of_blocking_pops(&self.rows));
+        let Self { rows, meanings, .. } = self;
+        vectors::name_entries(rows, &mut self.warnings);
+        members::release_stamps(rows);
 
-            let key = arguments.is_empty().then(|| values::remark_as_key(&self.rows, &mut self.notes));
-            self.adopt(key.flatten().unwrap_or_default());
+        // A survey shows the names that a first reading takes by itself.
+        meanings.list(members::synonyms(rows, meanings.mapping()));
+        if meanings.infers() || source.infers_early() {
+            let instants = times::fields::instants(rows, meanings.mapping(), arguments, meanings.infers());
+            meanings.assume(rows, instants);
+        }
+
+        meanings.infer(rows, |rows, known| {
+            times::fields::durations(rows, known, arguments, source.options.is_joined)
+        });
+        meanings.infer(rows, |rows, known| members::key_parts(rows, known, arguments));
+        meanings.infer(rows, |rows, _| flags::infer(rows, arguments));
+        meanings.infer(rows, |rows, _| [answers::of_blocking_pops(rows)]);
+        if arguments.is_empty() {
+            meanings.infer(rows, |rows, _| values::remark_as_key(rows));
         }
     }
 
@@ -279,7 +248,7 @@ impl Interpretation {
         start::newest_last(&mut self.rows, &mut self.notes);
     }
 
-    fn split_keys(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
+    fn split_keys(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
         self.rows.iter_mut().try_for_each(|row| keys::split(row, source.name))
     }
 
@@ -289,26 +258,16 @@ impl Interpretation {
         source: &Source<'_>,
         has_header: bool,
         spec: Option<&str>,
-    ) -> Result<bool, FormatError> {
-        if self.infers {
-            let names = self.rows.iter().filter(|row| row.called.is_none()).filter_map(Record::function);
-            let names: FxHashSet<&str> = names.collect();
-            let markers = names
-                .into_iter()
-                .filter_map(|name| Some((name, statements::marker(name).filter(|&to| to != name)?)));
-            let functions = markers.map(|(name, to)| (name.into(), to.into())).collect();
-            self.adopt(Mapping { functions, ..Mapping::default() });
-        }
+    ) -> Result<bool, ReadError> {
+        self.meanings.infer(&mut self.rows, |rows, _| [statements::markers(rows)]);
         let has_markers = self.rows.iter().any(|row| statements::marker_of(row).is_some());
         let has_ids = self.rows.iter().any(|row| statements::id(row).is_some());
         if !has_markers && !has_ids || self.rows.iter().any(keys::has_steps) {
             return Ok(false);
         }
 
-        if let Some(name) =
-            (self.infers && !has_ids).then(|| statements::id_field(&self.rows, &pairs(&self.rows))).flatten()
-        {
-            self.adopt(Mapping { fields: vec![Place::new(TXN, &name)], ..Mapping::default() });
+        if !has_ids {
+            self.meanings.infer(&mut self.rows, |rows, _| statements::id_field(rows, &pairs(rows)));
         }
         let ops = pairs(&self.rows);
         let transactions = statements::Transactions::of(&self.rows, &ops);
@@ -320,7 +279,7 @@ impl Interpretation {
         // In a transaction, an insert writes like any other statement.
         let ops: Vec<Op> =
             ops.into_iter().filter(|op| statements::marker_of(&self.rows[op.call]).is_none()).collect();
-        let mut inferred = functions::infer(&self.rows, &ops, spec, self.infers, &mut Vec::new());
+        let mut inferred = functions::infer(&self.rows, &ops, spec, self.meanings.infers()).taken.mapping;
         inferred
             .functions
             .values_mut()
@@ -332,7 +291,7 @@ impl Interpretation {
         };
         if !ops.iter().all(|op| is_step(&self.rows[op.call])) {
             let is_known = |op: &Op| self.rows[op.call].function().is_some_and(functions::is_known);
-            if (has_markers || self.mapping.has_role(TXN)) && ops.iter().all(is_known) {
+            if (has_markers || self.meanings.mapping().has_role(TXN)) && ops.iter().all(is_known) {
                 self.notes.push(
                     "each operation has the outcome of its transaction; their atomicity is not checked"
                         .into(),
@@ -342,14 +301,14 @@ impl Interpretation {
                 let row = &self.rows[op.call];
                 let name = row.function().unwrap_or_default();
                 let (expected, help) = names::unknown_function(name);
-                let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
+                let error = ReadError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
                 let help = format!("{help}; the statements around a transaction are begin, commit and abort");
-                return Err(error.kind(ErrorKind::Unexplained).help(help));
+                return Err(error.kind(ErrorKind::Unexplained).help(help).cause(Cause::UnknownFunction));
             }
             return Ok(false);
         }
 
-        self.adopt(inferred);
+        self.meanings.assume(&mut self.rows, Assumption::new(AssumptionKind::FunctionName, inferred));
         calls::complete(&mut self.rows, &ops);
         self.settle_results(source, &ops, has_header, spec)?;
         results::outcomes(&mut self.rows);
@@ -365,34 +324,42 @@ impl Interpretation {
         source: &Source<'_>,
         header: Option<&Header>,
         spec: Option<&str>,
-    ) -> Result<(), FormatError> {
-        if self.mapping.keyed.is_none()
-            && !self.mapping.is_complete
-            && keys::infer(&self.rows, source, &mut self.notes)?
+    ) -> Result<(), ReadError> {
+        if self.meanings.mapping().keyed.is_none()
+            && !self.meanings.mapping().is_complete
+            && let Some(keyed) = keys::infer(&self.rows, source)?
         {
-            self.mapping.keyed = Some(true);
+            self.meanings.list(keyed);
             self.split_keys(source)?;
         }
         let accounts = balances::accounts(&self.rows);
-        if self.infers && !accounts.is_empty() {
-            self.adopt_rules(balances::infer(&self.rows, &accounts));
+        if !accounts.is_empty() {
+            self.meanings.infer(&mut self.rows, |rows, _| [balances::infer(rows, &accounts)]);
         }
         self.installed = workloads::initial_rows(&mut self.rows);
         let begun_with = workloads::settle(&mut self.rows);
         start::without_invocations(&mut self.rows, &mut self.notes);
-        let is_part = start::complete(&mut self.rows, &mut self.notes);
+        let orphans = start::orphans(&self.rows);
+        if self.meanings.mapping().truncated.is_none()
+            && let Some(truncated) = start::assumption(&self.rows, &orphans)
+        {
+            self.meanings.list(truncated);
+        }
+        let is_truncated = self.meanings.mapping().truncated == Some(true) && !orphans.is_empty();
+        start::add_invocations(&mut self.rows, &orphans, is_truncated);
+
         let ops = pairs(&self.rows);
         calls::complete(&mut self.rows, &ops);
 
         self.infer_functions(source, &ops, header, spec)?;
-        self.is_sample = self.is_sample && sample::fits_operations(&self.rows, &ops, self.infers);
+        self.is_sample = self.is_sample && sample::fits_operations(&self.rows, &ops, self.meanings.infers());
         self.settle_results(source, &ops, header.is_some(), spec)?;
         if !accounts.is_empty() {
             balances::confirm(&self.rows, &accounts, source.name)?;
         }
 
-        if is_part {
-            self.begin_in_the_middle(&ops);
+        if is_truncated {
+            self.initial_of = start::held(&mut self.rows, &ops, orphans.len(), &mut self.notes);
         }
         self.initial_of.extend(begun_with);
         Ok(())
@@ -404,28 +371,20 @@ impl Interpretation {
         ops: &[Op],
         has_header: bool,
         spec: Option<&str>,
-    ) -> Result<(), FormatError> {
-        if self.infers
-            && self.mapping.zeros.is_none()
-            && zeros::are_structs(&self.rows, source.format, &self.initial)
-        {
-            self.mapping.zeros = Some(true);
-            self.notes.push("a zero in a field that its function does not use counts as absent, unless [read] has zeros = false".into());
+    ) -> Result<(), ReadError> {
+        if self.meanings.mapping().zeros.is_none() {
+            self.meanings.infer(&mut self.rows, |rows, _| zeros::infer(rows, source.format, &self.initial));
         }
-        if self.mapping.zeros == Some(true) {
+        if self.meanings.mapping().zeros == Some(true) {
             zeros::drop(&mut self.rows, ops);
         }
 
         let omits_empty = source.format == Format::Porcupine;
-        if self.infers {
-            self.adopt_rules(Vec::from_iter(appends::infer(&self.rows, ops, omits_empty)));
-        }
+        self.meanings.infer(&mut self.rows, |rows, _| appends::infer(rows, ops, omits_empty));
         appends::take_results(&mut self.rows, ops, omits_empty, &mut self.notes);
 
-        if self.infers {
-            self.infer_results(source, ops, has_header)?;
-        }
-        if self.mapping.quoted_numbers == Some(true) {
+        self.infer_results(source, ops, has_header)?;
+        if self.meanings.mapping().quoted_numbers == Some(true) {
             results::unquote(&mut self.rows);
         }
         results::settle(&mut self.rows, ops, spec, &mut self.notes);
@@ -438,79 +397,58 @@ impl Interpretation {
         ops: &[Op],
         header: Option<&Header>,
         spec: Option<&str>,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         // A history with a header and only tribunal's names means exactly what these names say.
         let is_ours = |row: &Record| row.function().is_none_or(|name| Function::from_name(name).is_some());
-        let in_company = self.infers && !(header.is_some() && self.rows.iter().all(is_ours));
-        let mut inferred = functions::infer(&self.rows, ops, spec, in_company, &mut self.notes);
-        if self.infers
-            && spec.is_none_or(|spec| spec == SpecKind::Set.name())
-            && workloads::has_elements(&self.rows)
-        {
-            inferred.functions.insert("write".into(), "add".into());
-            self.notes.push("reads return all that was written: written values are elements of a set".into());
+        let in_company = self.meanings.infers() && !(header.is_some() && self.rows.iter().all(is_ours));
+        let inferred = functions::infer(&self.rows, ops, spec, in_company);
+        if spec.is_none_or(|spec| spec == SpecKind::Set.name()) {
+            self.meanings.infer(&mut self.rows, |rows, _| workloads::elements(rows));
         }
 
-        let unmapped = self
-            .rows
-            .iter()
-            .filter(|row| !is_ours(row))
-            .find_map(|row| Some((row, inferred.functions.get_key_value(row.function()?)?)));
-        if let Some((row, (name, meant))) = unmapped.filter(|_| self.mapping.is_complete) {
+        let unmapped =
+            self.rows.iter().filter(|row| !is_ours(row)).find_map(|row| {
+                Some((row, inferred.taken.mapping.functions.get_key_value(row.function()?)?))
+            });
+        if let Some((row, (name, meant))) = unmapped.filter(|_| self.meanings.mapping().is_complete) {
             let expected = "a standard function, because the mapping has infer = false";
-            let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
-            let help = Hint::offer("", [Hint::function(name, meant)]);
-            return Err(error.kind(ErrorKind::Unexplained).help(help));
+            let error = ReadError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
+            return Err(error
+                .kind(ErrorKind::Unexplained)
+                .hints([Hint::function(name, meant)])
+                .cause(Cause::Entry));
         }
-        self.adopt(inferred);
+        self.meanings.assume(&mut self.rows, inferred);
         Ok(())
     }
 
-    fn infer_results(
-        &mut self,
-        source: &Source<'_>,
-        ops: &[Op],
-        has_header: bool,
-    ) -> Result<(), FormatError> {
+    fn infer_results(&mut self, source: &Source<'_>, ops: &[Op], has_header: bool) -> Result<(), ReadError> {
+        let Self { rows, meanings, initial, .. } = self;
+
         // In Jepsen's and Maelstrom's workloads of independent keys, `:fail` is all that counts.
-        let trusts_failures = self.mapping.keyed == Some(true);
-        let rules = answers::of_outcomes(&self.rows, ops, trusts_failures, &mut self.notes);
-        self.adopt_rules(rules);
-        self.adopt_rules(answers::of_objects(&self.rows, ops));
-        let rules =
-            answers::of_results(&self.rows, ops, source, (has_header, &self.initial), &mut self.notes)?;
-        self.adopt_rules(rules);
-        let rules =
-            answers::of_creates(&self.rows, ops, source.name, self.initial.is_empty(), &mut self.notes)?;
-        self.adopt_rules(rules);
+        let trusts_failures = meanings.mapping().keyed == Some(true);
+        meanings.infer(rows, |rows, _| answers::of_unclear_statuses(rows, ops));
+        meanings.infer(rows, |rows, _| answers::of_outcomes(rows, ops, trusts_failures));
+
+        meanings.infer(rows, |rows, _| answers::of_nested_previous(rows, ops));
+        meanings.infer(rows, |rows, _| [answers::of_objects(rows, ops)]);
+        meanings.try_infer(rows, |rows| answers::of_results(rows, ops, source, (has_header, initial)))?;
         if !has_header {
-            answers::refuse_batches(&self.rows, ops, source.name)?;
+            meanings.infer(rows, |rows, _| flags::omitted(rows, ops));
+            meanings.infer(rows, |rows, _| flags::contradicted(rows));
+        }
+        meanings.try_infer(rows, |rows| {
+            answers::of_creates(rows, ops, source.name, initial.is_empty()).map(Some)
+        })?;
+        if meanings.infers() && !has_header {
+            answers::refuse_batches(rows, ops, source.name)?;
         }
 
         // Those workloads also specify that a read returns what was written.
-        let may_quote = self.mapping.quoted_numbers.is_none() && !(trusts_failures && source.is_jepsen());
-        if may_quote && answers::quotes_numbers(&self.rows, ops) {
-            self.mapping.quoted_numbers = Some(true);
-            self.notes.push(
-                "numbers were written and texts of them were read: these count as the same, unless [read] has quoted_numbers = false".into(),
-            );
+        if meanings.mapping().quoted_numbers.is_none() && !(trusts_failures && source.is_jepsen()) {
+            meanings.infer(rows, |rows, _| answers::quoted_numbers(rows, ops));
         }
         Ok(())
-    }
-
-    /// Finds the values from before the first line.
-    fn begin_in_the_middle(&mut self, ops: &[Op]) {
-        self.initial_of = start::held(&mut self.rows, ops);
-        let held = self.initial_of.iter().take(4).map(|(key, value)| match key {
-            Datum::Null => value.to_string(),
-            key => format!("{key}: {value}"),
-        });
-        let held = held.collect::<Vec<_>>().join(", ");
-        if !held.is_empty() {
-            self.notes.push(format!(
-                "the history begins in the middle: what was read first was there before ({held})"
-            ));
-        }
     }
 
     /// What Jepsen's formats specify beyond the others.

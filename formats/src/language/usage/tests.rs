@@ -183,7 +183,7 @@ fn an_error_in_the_place_of_a_result_leaves_it_open() {
 fn a_text_that_counts_as_nothing_is_named() {
     let text = told(&[r#""f":"write","value":null"#, r#""f":"read","value":"null""#], false);
     let notes = read(&text).notes;
-    assert!(notes.iter().any(|note| note.contains(r#""null" counts as: nothing was there"#)), "{notes:?}");
+    assert!(notes.iter().any(|note| note.contains(r#"read "null" as null"#)), "{notes:?}");
 }
 
 #[test]
@@ -191,7 +191,11 @@ fn what_could_be_an_answer_marks_its_operation() {
     let marked = |fields: &str| {
         let Recording { history, notes, .. } = read(&told(&[WROTE, fields], false));
         assert!(notes.iter().any(|note| note.contains("\"worked\"")), "{notes:?}");
-        crate::suspects(&history.unwrap()).iter().map(|suspect| suspect.operations.len()).sum::<usize>()
+        let history = history.unwrap();
+        crate::Assumption::all(&history)
+            .iter()
+            .filter(|assumption| assumption.kind == crate::AssumptionKind::UnusedRefusal)
+            .count()
     };
     assert_eq!(marked(r#""f":"cas","value":[5,6],"result":true,"worked":false"#), 0, "the answer is known");
     assert_eq!(marked(r#""f":"cas","value":[5,6],"worked":false"#), 1);

@@ -16,8 +16,11 @@ pub(crate) use numbers::{has_distant_ends, has_several_units};
 pub(super) use records::{Interval, Records};
 pub(crate) use stated::convert_alone;
 
+use super::meanings::Meanings;
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::factor;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
+use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping, Units};
 use columns::Column;
 use tribunal_history::history::{Clock, units};
@@ -49,29 +52,32 @@ struct Unclear {
     readings: Vec<(String, Units)>,
 }
 
-/// Converts the times of all records if they need that, and adds to the mapping what was decided.
+/// Converts the times of all records if they need that, and lists what was assumed.
 pub(super) fn convert(
     mut records: Records<'_>,
-    mapping: &mut Mapping,
+    meanings: &mut Meanings,
     file: &str,
     notes: &mut Vec<String>,
-) -> Result<Option<Converted>, FormatError> {
-    let given = mapping.units;
+) -> Result<Option<Converted>, ReadError> {
+    let given = meanings.mapping().units;
+    let mut assumed =
+        Assumption::new(AssumptionKind::TimeUnit, Mapping { units: given, ..Mapping::default() });
 
-    decide(&mut records, mapping, notes).map_err(|Unclear { row, found, expected, readings }| {
-        let error =
-            FormatError::new(file, records.row(row).line, 0, "", expected).kind(ErrorKind::Unexplained);
+    let decided = decide(&mut records, meanings.mapping(), &mut assumed, notes);
+    meanings.list(assumed);
+    decided.map_err(|Unclear { row, found, expected, readings }| {
+        let error = ReadError::new(file, records.row(row).line, 0, "", expected).kind(ErrorKind::Unexplained);
         let hint = |(case, units): (String, Units)| {
             Hint::new(case, Mapping { units: units.or(given), ..Mapping::default() })
         };
-        let help = (!readings.is_empty()).then(|| Hint::offer("", readings.into_iter().map(hint)));
-        FormatError { found, help, ..error }
+        ReadError { found, ..error }.hints(readings.into_iter().map(hint))
     })
 }
 
 fn decide(
     records: &mut Records<'_>,
-    mapping: &mut Mapping,
+    mapping: &Mapping,
+    assumed: &mut Assumption,
     notes: &mut Vec<String>,
 ) -> Result<Option<Converted>, Unclear> {
     let (mut instants, mut lengths) = columns::of(records.rows, mapping)?;
@@ -79,19 +85,37 @@ fn decide(
         records.add_repeats(&column.name, &mut column.cells);
     }
 
-    let has_moved = days::place(&mut instants, records, &mut mapping.units, notes)?;
+    let has_moved = days::place(&mut instants, records, &mut assumed.taken.mapping.units, notes)?;
     let are_mixed = numbers::give_units(&mut instants, mapping.units, notes)?;
     if instants.is_empty() || !has_moved && !are_mixed && lengths.is_empty() {
         return Ok(None);
     }
 
+    let is_bare = instants[0].is_bare() && !instants[0].has_decimals(records);
     for length in &mut lengths {
         durations::give_unit(length, &mut instants, records, mapping)?;
         notes.extend(length.is_number().then(|| durations::note(length, &instants)));
     }
     if let ([start], [length]) = (&instants[..], &lengths[..]) {
-        let start = start.unit.filter(|_| start.is_number());
-        mapping.units = mapping.units.or(Units { start, duration: length.unit, ..Units::default() });
+        if is_bare
+            && let Some(unit) = start.unit
+            && let Some(coarser) = durations::coarser_unit(start)
+        {
+            let taken = Assumption::about(
+                AssumptionKind::TimeUnit,
+                start.to_string(),
+                records.row(start.cells[0].0).line,
+                Hint::unit(unit),
+            );
+            *assumed = taken.or(Hint::unit(coarser), Risk::MayHide);
+        }
+
+        let units = &mut assumed.taken.mapping.units;
+        *units = units.or(Units {
+            start: start.unit.filter(|_| start.is_number()),
+            duration: length.unit,
+            ..Units::default()
+        });
     }
 
     // Where no unit is known, all columns have the same.

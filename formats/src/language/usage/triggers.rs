@@ -3,56 +3,17 @@
 //! Every operation is looked at, so that the position of a record never changes its meaning.
 
 use super::apply::{inside, key_name};
-use crate::error::{ErrorKind, FormatError};
-use crate::words::finds_nothing;
-use rustc_hash::FxHashSet;
-use tribunal_history::history::{Datum, Function, History, OpId, Value};
+use crate::error::ErrorKind;
+use crate::words::answers::as_result;
+use rustc_hash::{FxHashMap, FxHashSet};
+use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_history::spec::infer;
 
-/// What clients return where nothing was there, as programs spell it.
-const NOTHING: &[&str] = &[
-    "nil",
-    "null",
-    "None",
-    "none",
-    "NULL",
-    "Nil",
-    "undefined",
-    "nothing",
-    "empty",
-    "Empty",
-    "EMPTY",
-    "exhausted",
-    "EmptyException",
-    "NoSuchElementException",
-    "java.util.NoSuchElementException",
-    "queue.Empty",
-    "Queue.Empty",
-    "_queue.Empty",
-    "IndexError",
-    "KeyError",
-    "not found",
-    "notfound",
-    "not_found",
-    "NotFound",
-    "NOT_FOUND",
-    "key not found",
-    "KeyNotFound",
-    "ErrNoKey",
-    "ErrKeyNotFound",
-    "redis: nil",
-    "queue is empty",
-    "Queue is empty",
-    "queue empty",
-    "QueueEmpty",
-    "(nil)",
-];
-
 /// Whether a history, or its error, could change if its words were interpreted together.
-pub(crate) fn could_tell_more(history: &Result<History, FormatError>) -> bool {
+pub(crate) fn could_tell_more(history: Result<&History, &ErrorKind>) -> bool {
     match history {
-        Err(error) => {
-            matches!(error.kind, ErrorKind::Content | ErrorKind::History(_) | ErrorKind::Unexplained)
+        Err(kind) => {
+            matches!(kind, ErrorKind::Content | ErrorKind::History(_) | ErrorKind::Unexplained)
         }
         Ok(history) => {
             let keys_expire = || {
@@ -85,16 +46,35 @@ fn written<'h>(history: &'h History, functions: &'h [Function]) -> impl Iterator
     history.ops().filter(|&op| functions.contains(&history.function(op))).map(|op| history.micro(op).value)
 }
 
-/// Whether a read returned a word for nothing, in any spelling, that nobody stored. It is not asked of a history with a header, whose
-/// strings may be values that tribunal wrote.
-pub(crate) fn may_spell_nothing(history: &History) -> bool {
+/// Whether some successful updates of a function say yes, and others say nothing. `confirmed` counts the yeses that the history
+/// does not store.
+pub(crate) fn omits_flags(history: &History, confirmed: &FxHashMap<Function, usize>) -> bool {
+    let successes = |function| {
+        history
+            .ops()
+            .filter(move |&op| history.function(op) == function && history.outcome(op) == Outcome::Ok)
+    };
+    let has = |function, answer| successes(function).any(|op| history.answer(op) == answer);
+
+    let of_cas = history.has(Function::Cas)
+        && !has(Function::Cas, Some(false))
+        && has(Function::Cas, Some(true))
+        && has(Function::Cas, None);
+    of_cas
+        || confirmed
+            .iter()
+            .any(|(&function, &count)| !has(function, Some(false)) && count < successes(function).count())
+}
+
+/// Whether a read returned a word that inference knows, and that nobody stored.
+pub(crate) fn returns_words(history: &History, has_header: bool) -> bool {
     use Function::{Enqueue, Insert, Push, Put, Write};
     let values = history.values();
     // Such a word is the part of a string before any colon or bracket. Most values have a digit there.
     let may_be_word = |text: &[u8]| {
         let head = text.split(|byte| matches!(byte, b':' | b'\n')).next().unwrap_or_default();
         let last = head.rsplit(|byte| matches!(byte, b'.' | b'/')).next().unwrap_or_default();
-        last.len() > 2 && !last.iter().any(u8::is_ascii_digit) || head.contains(&b'(')
+        last.len() > 1 && !last.iter().any(u8::is_ascii_digit) || head.contains(&b'(')
     };
 
     let mut words: FxHashSet<Value> =
@@ -102,28 +82,27 @@ pub(crate) fn may_spell_nothing(history: &History) -> bool {
     if !words.is_empty() {
         written(history, &[Write, Put, Enqueue, Push, Insert]).for_each(|value| _ = words.remove(&value));
     }
-    words.into_iter().any(|word| values.get(word).is_some_and(|word| finds_nothing(&word)))
+    words.into_iter().any(|word| values.get(word).is_some_and(|word| as_result(&word, has_header).is_some()))
 }
 
-/// Whether reads return something else than what was written: a word for nothing, a quoted number, the elements of a set, a value
+/// Whether reads return something else than what was written: an object for nothing, a quoted number, the elements of a set, a value
 /// with its version, balances in another shape.
 pub(crate) fn has_odd_results(history: &History) -> bool {
-    // Looking up the words takes longer than reading a short history.
+    // Most histories have only small integers.
     if results(history).all(|value| value == Value::NULL) {
         return false;
     }
 
     let values = history.values();
     let object = Datum::map(vec![("type".into(), Datum::text("nil"))]);
-    let words = NOTHING.iter().map(|word| Datum::text(word)).chain([object]);
-    let words: FxHashSet<Value> = words.filter_map(|word| values.find(&word)).collect();
+    let nothing = values.find(&object);
     let is_number =
         |text: &[u8]| !text.is_empty() && text.iter().all(|&byte| byte.is_ascii_digit() || byte == b'-');
     let is_plain = |value: Value| !values.is_list(value) && !values.is_map(value);
 
     let (mut has_quoted_number, mut has_collection, mut has_other_than_balances) = (false, false, false);
     for value in results(history).filter(|&value| value != Value::NULL) {
-        if words.contains(&value) {
+        if nothing == Some(value) {
             return true;
         }
         has_quoted_number |= values.with_text(value, is_number) == Some(true);

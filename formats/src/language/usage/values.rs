@@ -10,8 +10,10 @@
 
 use super::zeros::reads;
 use super::{Field, Record};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::language::risk::Risk;
 use crate::ledger::says_done;
-use crate::mapping::Mapping;
+use crate::mapping::{Hint, Mapping};
 use crate::names::{self, Member};
 use crate::words::answers::{status, tells};
 use crate::words::may_be_key;
@@ -39,7 +41,7 @@ pub(super) fn release_labels(rows: &mut [Record]) {
 }
 
 /// Takes the field for the value as an object of arguments, if it is one.
-pub(super) fn arguments_in_value(rows: &[Record], notes: &mut Vec<String>) -> Option<Mapping> {
+pub(super) fn arguments_in_value(rows: &[Record]) -> Option<Assumption> {
     let update = rows.iter().find(|row| row.verb().is_some() && !reads(row))?;
     let Field { name, value: Datum::Map(members), is_placed: false, .. } = update.field(Member::Value)?
     else {
@@ -58,7 +60,7 @@ pub(super) fn arguments_in_value(rows: &[Record], notes: &mut Vec<String>) -> Op
         && rows.iter().all(|row| row.get(Member::Key).is_none()))
     .then_some(())?;
 
-    notes.push(format!("{} was read as the key and the value", Datum::text(name)));
+    let note = format!("{} was read as the key and the value", Datum::text(name));
     let mut mapping = Mapping::default();
     mapping.add_field(Member::Key.name(), &format!("{}.{key}", &**name));
     mapping.add_field(Member::Value.name(), &format!("{}.{value}", &**name));
@@ -68,15 +70,11 @@ pub(super) fn arguments_in_value(rows: &[Record], notes: &mut Vec<String>) -> Op
     {
         mapping.add_field(Member::Value.name(), other);
     }
-    Some(mapping)
+    Some(Assumption::new(AssumptionKind::Layout, mapping).noted(note))
 }
 
 /// Takes the field for results as the status, if it is one.
-pub(super) fn status_in_result(
-    rows: &[Record],
-    initial: &[Datum],
-    notes: &mut Vec<String>,
-) -> Option<Mapping> {
+pub(super) fn status_in_result(rows: &[Record], initial: &[Datum]) -> Option<Assumption> {
     let results = || rows.iter().filter_map(|row| Some((row, row.field(Member::Result)?)));
     let is_success =
         |value: &Datum| ![Datum::Null, Datum::text("")].contains(value) && says_done("status", value);
@@ -100,10 +98,10 @@ pub(super) fn status_in_result(
     let is_free = |row: &Record| row.get(member).is_none() && row.get(Member::Value) != Some(success);
     (is_on_reads && rows.iter().all(is_free) && !initial.contains(success)).then_some(())?;
 
-    notes.push(format!(
+    let note = format!(
         "{} was read as the status, because reads and updates alike have {success} in it",
         Datum::text(name)
-    ));
+    );
     let mut mapping = Mapping::default();
     mapping.add_field(member.name(), name);
 
@@ -115,7 +113,7 @@ pub(super) fn status_in_result(
     if let Some(field) = other {
         mapping.add_field(Member::Result.name(), &field.name);
     }
-    Some(mapping)
+    Some(Assumption::new(AssumptionKind::FieldName, mapping).noted(note))
 }
 
 fn is_status(value: &Datum) -> bool {
@@ -128,7 +126,7 @@ fn is_status(value: &Datum) -> bool {
 }
 
 /// Takes a remark as the key, if operations have none.
-pub(super) fn remark_as_key(rows: &[Record], notes: &mut Vec<String>) -> Option<Mapping> {
+pub(super) fn remark_as_key(rows: &[Record]) -> Option<Assumption> {
     let operations = || rows.iter().filter(|row| row.function().is_some());
     let name = &*operations().next()?.open_fields().find(|field| may_be_key(&field.name))?.name;
 
@@ -167,10 +165,11 @@ pub(super) fn remark_as_key(rows: &[Record], notes: &mut Vec<String>) -> Option<
     values(true).all(is_own).then_some(())?;
 
     let quoted = Datum::text(name);
-    notes.push(format!(
+    let note = format!(
         "{quoted} was read as the key, because nothing else is one, unless [read] has ignore = [{quoted}]"
-    ));
-    let mut mapping = Mapping::default();
-    mapping.add_field(Member::Key.name(), name);
-    Some(mapping)
+    );
+    let taken = Hint::field("it is the key", Member::Key.name(), name);
+    let assumption =
+        Assumption::about(AssumptionKind::KeyPart, quoted.to_string(), operations().next()?.line, taken);
+    Some(assumption.or(Hint::ignore("it does not matter", [name]), Risk::Both).noted(note))
 }

@@ -2,6 +2,7 @@
 
 use super::Record;
 use super::apply::key_name;
+use crate::mapping::Warning;
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
@@ -10,13 +11,15 @@ use tribunal_history::history::Datum;
 type Places = FxHashMap<Datum, usize>;
 
 /// Names the entries of all such clocks, or warns that it cannot.
-pub(super) fn name_entries(rows: &mut [Record], notes: &mut Vec<String>) {
+pub(super) fn name_entries(rows: &mut [Record], warnings: &mut Vec<Warning>) {
     if clocks(rows).next().is_none() {
         return;
     }
     let Some(places) = numberings(rows).into_iter().find(|places| counts_own_operations(rows, places)) else {
-        let warning = "warning: the check does not use the vector clocks, because it is not clear which entry of a list is whose";
-        notes.push(format!("{warning}; write each as an object with an entry for each process"));
+        let warning = "the check does not use the vector clocks, because it is not clear which entry of a list is whose";
+        warnings.push(
+            Warning::new(warning).offering("write each as an object with an entry for each process", []),
+        );
         return;
     };
 

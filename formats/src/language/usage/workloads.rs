@@ -10,6 +10,8 @@
 //! | Maelstrom's sets and counters | `:final? true` on the last reads | others are not final: their clients read once more, and nobody knows what |
 
 use super::Record;
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::mapping::Hint;
 use crate::names::Member;
 use crate::words::{FINAL, finds_nothing};
 use std::collections::{BTreeMap, BTreeSet};
@@ -112,8 +114,15 @@ fn balances(rows: &mut [Record]) {
     }
 }
 
+pub(super) fn elements(rows: &[Record]) -> Option<Assumption> {
+    let note = "reads return all that was written: written values are elements of a set";
+    has_elements(rows).then(|| {
+        Assumption::new(AssumptionKind::FunctionName, Hint::function("write", "add").mapping).noted(note)
+    })
+}
+
 /// Whether reads return lists of the values that were written one by one. These are then the elements of a set.
-pub(super) fn has_elements(rows: &[Record]) -> bool {
+fn has_elements(rows: &[Record]) -> bool {
     if rows.iter().filter_map(Record::function).any(|name| !matches!(name, "write" | "read")) {
         return false;
     }

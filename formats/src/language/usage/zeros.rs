@@ -1,7 +1,9 @@
 //! Records that have every field, as Go writes its structs: a zero in a field that the function does not use is absent.
 
 use super::{Op, Record};
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::format::Format;
+use crate::mapping::Mapping;
 use crate::names::{Member, Verb};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
@@ -22,13 +24,20 @@ fn says_no(row: &Record) -> bool {
     row.get(Member::Ok) == Some(&Datum::Bool(false))
 }
 
-fn result(row: &Record) -> Option<&Datum> {
+pub(super) fn result(row: &Record) -> Option<&Datum> {
     row.some(Member::Result).or(row.some(Member::Value))
+}
+
+pub(super) fn infer(rows: &[Record], format: Format, initial: &[Datum]) -> Option<Assumption> {
+    let note =
+        "a zero in a field that its function does not use counts as absent, unless [read] has zeros = false";
+    let mapping = Mapping { zeros: Some(true), ..Mapping::default() };
+    are_structs(rows, format, initial).then(|| Assumption::new(AssumptionKind::Layout, mapping).noted(note))
 }
 
 /// Whether the records are such structs: porcupine's; ones in which reads have an argument and updates a result, and these are zero; or
 /// ones that all have a yes or no, where a read says no beside a zero that is neither written nor among the `initial` values.
-pub(super) fn are_structs(rows: &[Record], format: Format, initial: &[Datum]) -> bool {
+fn are_structs(rows: &[Record], format: Format, initial: &[Datum]) -> bool {
     if format == Format::Porcupine {
         return rows.iter().any(says_no);
     }

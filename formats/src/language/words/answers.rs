@@ -14,13 +14,9 @@ pub(in crate::language) enum Tells {
     Lost,
 }
 
+/// What functions without a result return, as programs print it.
+const VOID: &[&str] = &["nil", "null", "none", "undefined", "nothing", "empty"];
 const NOTHING: &[&str] = &[
-    "nil",
-    "null",
-    "none",
-    "undefined",
-    "nothing",
-    "empty",
     "isempty",
     "queueempty",
     "queueisempty",
@@ -44,6 +40,43 @@ const NOTHING: &[&str] = &[
     "index",
 ];
 
+/// The exact spellings that count under a header too.
+const USUAL_NOTHING: &[&str] = &[
+    "nil",
+    "null",
+    "None",
+    "none",
+    "NULL",
+    "Nil",
+    "undefined",
+    "nothing",
+    "empty",
+    "Empty",
+    "EMPTY",
+    "exhausted",
+    "EmptyException",
+    "NoSuchElementException",
+    "java.util.NoSuchElementException",
+    "queue.Empty",
+    "Queue.Empty",
+    "_queue.Empty",
+    "IndexError",
+    "KeyError",
+    "not found",
+    "notfound",
+    "not_found",
+    "NotFound",
+    "NOT_FOUND",
+    "key not found",
+    "KeyNotFound",
+    "ErrNoKey",
+    "ErrKeyNotFound",
+    "queue is empty",
+    "Queue is empty",
+    "queue empty",
+    "QueueEmpty",
+    "(nil)",
+];
 const NO: &[&str] = &[
     "no",
     "false",
@@ -105,7 +138,7 @@ pub(in crate::language) fn tells(text: &str) -> Option<Tells> {
     // A bare `key` is Python's KeyError only with its ending.
     let is_cut = bare.len() < plain.len();
     let is = |list: &[&str]| list.contains(&bare) && (is_cut || !matches!(bare, "key" | "index"));
-    if is(NOTHING) {
+    if is(VOID) || is(NOTHING) {
         Some(Tells::Nothing)
     } else if is(NO) {
         Some(Tells::No)
@@ -113,6 +146,24 @@ pub(in crate::language) fn tells(text: &str) -> Option<Tells> {
         Some(Tells::Lost)
     } else {
         matches!(bare, "ok" | "yes" | "true" | "success" | "done").then_some(Tells::Done)
+    }
+}
+
+/// Whether a word for nothing may also say that a function has no result.
+pub(in crate::language) fn may_be_void(word: &str) -> bool {
+    let word = super::plain(word);
+    VOID.iter().any(|void| word.contains(void))
+}
+
+/// What a word that nobody stored says as the result of a read. Inference and its trigger both ask this.
+pub(in crate::language) fn as_result(word: &Datum, has_header: bool) -> Option<Tells> {
+    let Datum::Text(word) = word else { return None };
+    match tells(word)? {
+        // tribunal may have written that value itself, so it is only questioned, as an error is.
+        Tells::Nothing if has_header && !USUAL_NOTHING.contains(&&**word) => Some(Tells::Lost),
+        Tells::No | Tells::Lost if has_header => None,
+        Tells::Done => None,
+        told => Some(told),
     }
 }
 

@@ -89,13 +89,14 @@ const ENDS: &[&str] = &[
 
 const LASTS: &[&str] = &["duration", "dur", "latency", "elapsed", "took", "rtt", "lasted"];
 
+/// Names that no recorder means in another way. Those in the lists after them may also be remarks.
+const SURE_OBJECTS: &[&str] = &["queue", "topic", "table", "bucket"];
+const SURE_DONE: &[&str] = &["applied", "swapped", "acquired", "granted", "accepted"];
+const SURE_REFUSED: &[&str] = &["refused", "rejected", "denied"];
+
 const OBJECTS: &[&str] = &[
-    "queue",
-    "topic",
     "channel",
     "stack",
-    "table",
-    "bucket",
     "account",
     "collection",
     "database",
@@ -107,19 +108,14 @@ const OBJECTS: &[&str] = &[
 ];
 
 const DONE: &[&str] = &[
-    "applied",
-    "swapped",
     "exchanged",
     "updated",
     "modified",
     "matched",
     "created",
     "inserted",
-    "acquired",
     "locked",
-    "granted",
     "obtained",
-    "accepted",
     "deleted",
     "removed",
     "added",
@@ -129,7 +125,7 @@ const DONE: &[&str] = &[
     "written",
 ];
 
-const REFUSED: &[&str] = &["refused", "rejected", "denied", "conflict", "full", "mismatch"];
+const REFUSED: &[&str] = &["conflict", "full", "mismatch"];
 
 const FOUND: &[&str] = &[
     "found",
@@ -145,6 +141,12 @@ const FOUND: &[&str] = &[
     "prevvalue",
 ];
 
+/// Whether a name that suggests a part of the key, a yes or a no could also be that of a remark.
+pub(in crate::language) fn may_be_remark(name: &str) -> bool {
+    let joined = words(name).concat();
+    [OBJECTS, DONE, REFUSED].iter().any(|list| list.contains(&&*joined))
+}
+
 /// Whether a name says that something was deleted or removed.
 pub(crate) fn is_of_removal(name: &str) -> bool {
     let verb = name.strip_suffix(['d', 'D']).and_then(Verb::called);
@@ -156,13 +158,13 @@ pub(in crate::language) fn word(name: &str) -> Option<Word> {
     let words = words(name);
     let joined = words.concat();
     let is = |list: &[&str]| list.contains(&&*joined);
-    if is(OBJECTS) {
+    if is(SURE_OBJECTS) || is(OBJECTS) {
         return Some(Word::Object);
     }
-    if is(DONE) {
+    if is(SURE_DONE) || is(DONE) {
         return Some(Word::Done(true));
     }
-    if is(REFUSED) {
+    if is(SURE_REFUSED) || is(REFUSED) {
         return Some(Word::Done(false));
     }
     if is(FOUND) {

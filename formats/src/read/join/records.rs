@@ -1,10 +1,11 @@
 //! Writes the objects, maps and rows of several files as JSON Lines, and remembers where each was.
 
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::json::object::members;
 use crate::json::{Cell, Fault, Token, python};
+use crate::mapping::Warning;
 use crate::names::Member;
 use crate::recording::{Mode, Source};
 use crate::{detect, objects, table};
@@ -36,7 +37,7 @@ struct File<'a, 'o> {
     /// The field for records that name no process.
     process: String,
     first: Option<First>,
-    error: Option<FormatError>,
+    error: Option<ReadError>,
 }
 
 /// What the first operation of a file shows.
@@ -63,12 +64,7 @@ impl<'o> Records<'o> {
     }
 
     /// Adds a file. If its first operation names no process, all of them are this one's.
-    pub(super) fn add(
-        &mut self,
-        input: &mut Input<'_>,
-        name: &str,
-        process: &str,
-    ) -> Result<(), FormatError> {
+    pub(super) fn add(&mut self, input: &mut Input<'_>, name: &str, process: &str) -> Result<(), ReadError> {
         let options = self.options;
         let format = super::super::mapped::detect(input, name, options)?.or(options.format);
         let format = format.map_or_else(|| detect::detect(input, name), Ok)?;
@@ -86,7 +82,7 @@ impl<'o> Records<'o> {
             None if options.is_strict => {
                 return Err(refusal(name, 0, "no operations", "some in each file (--strict)"));
             }
-            None => self.notes.push(format!("warning: {name} has no operations")),
+            None => self.notes.push(Warning::new(format!("{name} has no operations")).note(|_| true)),
             Some(_) if *self.is_porcupine.get_or_insert(is_porcupine) != is_porcupine => {
                 return Err(refusal(
                     name,
@@ -104,7 +100,7 @@ impl<'o> Records<'o> {
 }
 
 impl File<'_, '_> {
-    fn scan(&mut self, input: &mut Input<'_>, format: Format) -> Result<(), FormatError> {
+    fn scan(&mut self, input: &mut Input<'_>, format: Format) -> Result<(), ReadError> {
         let name = self.name;
         let scanned = match format {
             Format::Native | Format::JepsenJson | Format::Porcupine | Format::Log => {
@@ -168,7 +164,7 @@ impl File<'_, '_> {
     /// Like `object`, for a record that was in another syntax.
     fn converted(&mut self, line: u64, text: &str) -> bool {
         self.object(line, text).unwrap_or_else(|fault| {
-            self.error = Some(FormatError { column: 0, ..fault.error(self.name, line, 0, text) });
+            self.error = Some(ReadError { column: 0, ..fault.error(self.name, line, 0, text) });
             false
         })
     }
@@ -226,10 +222,10 @@ impl table::Body for File<'_, '_> {
 }
 
 /// Whether the input ends within its last line.
-fn is_torn(error: &FormatError, input: &Input<'_>) -> bool {
-    error.found == "the end of the input" && !input.bytes().trim_ascii_start().contains(&b'\n')
+fn is_torn(error: &ReadError, input: &Input<'_>) -> bool {
+    error.is(Cause::Unfinished) && !input.bytes().trim_ascii_start().contains(&b'\n')
 }
 
-fn refusal(file: &str, line: u64, found: &str, expected: &str) -> FormatError {
-    FormatError::new(file, line, 0, found, expected).kind(ErrorKind::Content)
+fn refusal(file: &str, line: u64, found: &str, expected: &str) -> ReadError {
+    ReadError::new(file, line, 0, found, expected).kind(ErrorKind::Content)
 }

@@ -69,7 +69,7 @@ pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> 
 
     #[cfg(feature = "formats")]
     if holds {
-        return crate::qualify::doubts::pass_stands(history, model, options);
+        return crate::qualify::assumptions::pass_stands(history, model, &options);
     }
     holds
 }

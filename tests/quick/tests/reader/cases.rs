@@ -22,8 +22,12 @@ macro_rules! files {
 
 files! {
     a_cas_and_a_removal_are_reads,
+    a_clock_decides_no_verdict_by_accident,
+    a_cut_log_has_one_initial_value_for_each_key,
+    a_delete_that_finds_nothing_is_a_read,
     a_lock_belongs_to_its_client_in_a_list_of_events,
     a_pass_that_could_not_fail_is_no_pass,
+    a_result_with_two_meanings_is_questioned,
     a_retry_that_must_apply_once_is_one_operation,
     a_vector_clock_may_be_a_list,
     absent_results_of_other_data_types_are_questioned,

@@ -94,7 +94,7 @@ pub(super) fn happened(history: &History, op: OpId) -> bool {
 pub(in crate::find) fn precedes(history: &History, model: Model, a: OpId, b: OpId) -> bool {
     // If operations have levels, the level of each one decides what it must follow.
     let level = if model.is_in_real_time() { history.level(b) } else { OperationLevel::Linearizable };
-    let key = |op: OpId| (history.start(op), history.end(op), op.0);
+    let key = |op: OpId| history.program_rank(op);
     let program_order =
         history.process(a) == history.process(b) && history.outcome(a) != Outcome::Info && key(a) < key(b);
     let time = history.is_timed()

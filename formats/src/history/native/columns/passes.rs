@@ -7,7 +7,7 @@ use super::{Cell, Heading, Table};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::json::Token;
 use crate::names::Verb;
-use crate::recording::{Mode, Recording, Source};
+use crate::recording::{Mode, Parsed, Recording, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::Function;
@@ -57,13 +57,19 @@ pub fn read<T, E>(
     }
     let met = AtomicBool::new(false);
     let (by_row, rest) = rows(Pass { options, mode: Mode::First(&met) })?;
-    let is_odd =
-        met.load(Ordering::Relaxed) || by_row.iter().any(|recording| could_tell_more(&recording.history));
+    let is_odd = met.load(Ordering::Relaxed)
+        || by_row
+            .iter()
+            .any(|recording| could_tell_more(recording.history.as_ref().map_err(|error| &error.kind)));
     if !is_odd || options.takes_any_call() {
         return Ok((by_row, rest));
     }
     let (again, rest) = rows(whole)?;
-    Ok((again.into_iter().zip(by_row).map(|(again, by_row)| again.or_by_line(Some(by_row))).collect(), rest))
+    let both = again.into_iter().zip(by_row);
+    Ok((
+        both.map(|(again, by_row)| Parsed::from(again).or_by_line(Some(by_row.into())).into()).collect(),
+        rest,
+    ))
 }
 
 impl Table<'_> {

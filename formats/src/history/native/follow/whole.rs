@@ -3,7 +3,7 @@
 use super::{Draft, Follower, Transcript};
 use crate::absent::AbsentCount;
 use crate::recording::Mode;
-use crate::usage::{could_tell_more, has_odd_results, may_spell_nothing};
+use crate::usage::{could_tell_more, has_odd_results, returns_words};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The state for one history.
@@ -82,8 +82,8 @@ impl<'s> Follower<'s> {
     #[doc(hidden)]
     pub fn review_results(&mut self) {
         let (header, builder) = self.draft.header_mut();
-        self.whole.dropped_odd_results |= builder
-            .lend(|history| has_odd_results(history) || header.is_none() && may_spell_nothing(history));
+        self.whole.dropped_odd_results |=
+            builder.lend(|history| has_odd_results(history) || returns_words(history, header.is_some()));
     }
 
     /// The reads of this history whose absent results may mean that nothing was there.
@@ -142,7 +142,8 @@ impl<'s> Follower<'s> {
         let (header, builder) = self.draft.header_mut();
         let history = self.source.finish(builder.clone());
         self.whole.dropped_odd_results
-            || history.is_ok() && could_tell_more(&history)
-            || header.is_none() && history.as_ref().is_ok_and(may_spell_nothing)
+            || history.is_ok_and(|history| {
+                could_tell_more(Ok(&history)) || returns_words(&history, header.is_some())
+            })
     }
 }

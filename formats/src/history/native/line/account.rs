@@ -3,7 +3,7 @@
 use super::super::operation::{outcome, verb};
 use super::super::row::{Field, Found, Row, Scanned};
 use super::Draft;
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::json::Token;
 use crate::ledger::{Failure, Seen, Site, is_taken};
 use crate::names::Verb;
@@ -14,7 +14,7 @@ use tribunal_history::spec::{Answer, answers};
 impl Draft<'_> {
     /// Accounts for all members of a line.
     #[inline]
-    pub(super) fn account(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {
+    pub(super) fn account(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), ReadError> {
         let function = self.builder.function(op);
         let verb = match function {
             Function::Write | Function::Cas => verb(row).unwrap_or(Verb::Is(function)),
@@ -51,6 +51,10 @@ impl Draft<'_> {
             }
             self.ledger.has_results |= field == Field::Result && function.returns_value();
         }
+        if row.get(Field::Ok) == Token::Bool(true) {
+            self.count_yes(op);
+        }
+
         // A record has noted its failure before it got its standard form.
         if found.recorded.is_empty()
             && (self.builder.outcome(op) == Outcome::Fail || self.builder.answer(op) == Some(false))
@@ -71,6 +75,18 @@ impl Draft<'_> {
         event
             .unknown_fields()
             .try_for_each(|(name, at)| self.left_over(row, op, name, &|| event.value_at(at, format), found))
+    }
+
+    /// Counts the yes of an update, unless the history stores it. The fast path of mapped lines could not count theirs.
+    pub(in crate::history::native) fn count_yes(&mut self, op: OpId) {
+        let function = self.builder.function(op);
+        if self.builder.answer(op).is_none()
+            && self.builder.outcome(op) == Outcome::Ok
+            && !function.returns_value()
+            && !self.is_mapped()
+        {
+            *self.confirmed.entry(function).or_default() += 1;
+        }
     }
 
     /// Notes the unit in the name of the first time. If another time names none, only the whole history shows its unit.
@@ -124,7 +140,7 @@ impl Draft<'_> {
         op: OpId,
         field: Field,
         found: &Found,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         self.left_over(row, op, row.name(field, found), &|| row.datum(field), found)
     }
 
@@ -155,7 +171,7 @@ impl Draft<'_> {
         value: &dyn Fn() -> Datum,
     ) {
         if !self.is_wrong()
-            && let Err(error) = self.ledger.left_over(&self.source, &mut self.builder, record, name, value)
+            && let Err(error) = self.ledger.left_over(&self.source, &self.builder, record, name, value)
         {
             self.reject(error);
         }
@@ -176,7 +192,7 @@ impl Draft<'_> {
         name: &str,
         value: &dyn Fn() -> Datum,
         found: &Found,
-    ) -> Result<(), FormatError> {
+    ) -> Result<(), ReadError> {
         let function = match row.get(Field::F) {
             _ if !found.recorded.is_empty() => &found.recorded,
             Token::Text(function) => function,
@@ -198,7 +214,7 @@ impl Draft<'_> {
             has_value: seen(row.get(Field::Value)) != Seen::Null && (is_call || !row.has(Field::Type)),
             is_followed: self.followed.is_some(),
         };
-        self.ledger.left_over(&self.source, &mut self.builder, record, name, value)
+        self.ledger.left_over(&self.source, &self.builder, record, name, value)
     }
 }
 

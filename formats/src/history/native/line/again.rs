@@ -1,29 +1,25 @@
-//! Reads the records of a history again, to try a hint on them.
+//! Reads the records of a history again, with more entries in the mapping.
 
 use super::Draft;
-use crate::error::FormatError;
+use crate::assumption::{ALL_LINES, Assumptions, Replay};
+use crate::error::ReadError;
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::language::hints;
-use crate::mapping::{Hint, Mapping};
-use crate::recording::{Mode, Recording, Source};
-use crate::roles::Replay;
+use crate::mapping::Mapping;
+use crate::recording::{Mode, Parsed, Source};
 use crate::usage::Packed;
 use std::ops::RangeInclusive;
-use tribunal_history::history::{History, HistoryBuilder};
-
-const ALL: RangeInclusive<u64> = 0..=u64::MAX;
+use std::sync::Arc;
+use tribunal_history::history::HistoryBuilder;
 
 /// The hints of an error are tried on this many lines before and after it, if these have the same error.
 const AROUND: u64 = 1 << 12;
 
-/// The hints of a warning are tried on this many lines.
-const SAMPLE: u64 = 256;
-
 /// All that a history is made from.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Original {
-    records: Packed,
+    records: Arc<Packed>,
     /// It has the values of the header.
     builder: HistoryBuilder,
     header: Option<Header>,
@@ -35,7 +31,7 @@ impl Original {
     /// `None` if the lines were read one by one.
     pub(super) fn of(draft: &Draft<'_>) -> Option<Self> {
         Some(Self {
-            records: draft.records.as_ref()?.packed(),
+            records: Arc::new(draft.records.as_ref()?.packed()),
             builder: draft.builder.clone(),
             header: draft.header.clone(),
             format: draft.source.format,
@@ -43,38 +39,38 @@ impl Original {
         })
     }
 
-    pub(super) fn try_hints(&self, error: &mut FormatError) {
-        if !Hint::is_in(error.help.as_deref()) {
+    pub(super) fn try_hints(&self, error: &mut ReadError) {
+        if !error.has_hints() {
             return;
         }
 
         let near = error.line.saturating_sub(AROUND)..=error.line.saturating_add(AROUND);
-        let is_enough = self.read(&near, &self.options).history.is_err_and(|own| hints::is_same(&own, error));
-        let lines = if is_enough { near } else { ALL };
-        hints::keep_helpful(error, &self.options, &|options| self.read(&lines, options).history);
+        let is_enough =
+            self.read(&near, &Mapping::default()).history.is_err_and(|own| hints::is_same(&own, error));
+        let lines = if is_enough { near } else { ALL_LINES };
+        hints::keep_helpful(error, &|entries| self.read(&lines, entries));
     }
 
-    fn read(&self, lines: &RangeInclusive<u64>, options: &ReadOptions) -> Recording {
-        let source = Source { mode: Mode::Together, ..Source::new("", self.format, options) };
-        let mut draft = Draft::within(source, "", self.builder.clone());
-        draft.header.clone_from(&self.header);
-        draft.adopt(Box::new(self.records.records(lines)));
-        draft.into_recording()
+    /// Stays with the history that was made from it, if that needs it.
+    pub(super) fn attach(self, parsed: &Parsed) {
+        if let Some(assumptions) = parsed.history.as_ref().ok().and_then(Assumptions::of)
+            && assumptions.needs_records(&parsed.warnings)
+        {
+            assumptions.records.get_or_init(|| Box::new(self));
+        }
     }
 }
 
 impl Replay for Original {
-    fn with(&self, hint: &Mapping) -> Option<History> {
-        self.read(&ALL, &self.options.following(hint)).history.ok()
-    }
+    fn read(&self, lines: &RangeInclusive<u64>, entries: &Mapping) -> Parsed {
+        let options = self.options.following(entries);
+        let source = Source { mode: Mode::Together, ..Source::new("", self.format, &options) };
+        let mut draft = Draft::within(source, "", self.builder.clone());
+        draft.header.clone_from(&self.header);
+        draft.adopt(Box::new(self.records.records(lines)));
 
-    fn settles(&self, hint: &Hint, first: u64) -> bool {
-        // A sample that cannot be read says nothing against a hint.
-        let sample = 0..=first + SAMPLE;
-        let lines = if self.read(&sample, &self.options).history.is_ok() { sample } else { ALL };
-
-        let after = self.read(&lines, &self.options.following(&hint.mapping));
-        let mut offers = after.notes.iter().filter_map(|note| Hint::offered(note));
-        after.history.is_ok() && !offers.any(|(_, hints)| hints.contains(hint))
+        let parsed = draft.into_recording();
+        Self { options, ..self.clone() }.attach(&parsed);
+        parsed
     }
 }

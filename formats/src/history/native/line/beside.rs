@@ -3,7 +3,7 @@
 use super::super::parts::process;
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Style};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::header::Header;
 use crate::json::Token;
 use tribunal_history::history::{Datum, EventKind, OpId, Value};
@@ -11,7 +11,7 @@ use tribunal_history::spec::SpecKind;
 
 impl Draft<'_> {
     /// A crash, or an annotation.
-    pub(super) fn beside(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
+    pub(super) fn beside(&mut self, row: &Row<'_>) -> Result<(), ReadError> {
         let kind = match row.get(Field::Event) {
             Token::Text("crash") => self.crash(row)?,
             // An annotation with only a text becomes that text. Any other is kept as written.
@@ -33,7 +33,7 @@ impl Draft<'_> {
     }
 
     /// What crashes: every process, the named process, or everything that ran at a replica.
-    fn crash(&mut self, row: &Row<'_>) -> Result<EventKind, FormatError> {
+    fn crash(&mut self, row: &Row<'_>) -> Result<EventKind, ReadError> {
         if row.has(Field::Process) {
             return process(row, &mut self.builder).map(EventKind::ProcessCrash);
         }
@@ -46,7 +46,7 @@ impl Draft<'_> {
     }
 
     /// What a replica has applied.
-    pub(super) fn log(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
+    pub(super) fn log(&mut self, row: &Row<'_>) -> Result<(), ReadError> {
         if !row.has(Field::Replica) {
             return Err(row.missing(Field::Replica, "the replica whose log it is"));
         }
@@ -68,7 +68,7 @@ impl Draft<'_> {
     }
 
     /// Reads a header, which describes the whole history.
-    pub(super) fn header(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
+    pub(super) fn header(&mut self, row: &Row<'_>, found: &Found) -> Result<(), ReadError> {
         if self.header.is_some() || !self.builder.is_empty() {
             let expected = "the header once, before the operations";
             return Err(row
@@ -143,7 +143,7 @@ impl Draft<'_> {
     }
 
     /// For each key the operations that made its versions, in the order in which the store installed them.
-    fn orders(&self, row: &Row<'_>) -> Result<Vec<(String, Vec<OpId>)>, FormatError> {
+    fn orders(&self, row: &Row<'_>) -> Result<Vec<(String, Vec<OpId>)>, ReadError> {
         let wrong = || {
             row.wrong(Field::Versions, "for each key the ids of the operations that wrote it, {\"x\":[0,3]}")
         };
@@ -162,7 +162,7 @@ impl Draft<'_> {
     }
 
     /// An object whose members' names are keys.
-    fn by_key(&mut self, row: &Row<'_>, field: Field) -> Result<Vec<(String, Value)>, FormatError> {
+    fn by_key(&mut self, row: &Row<'_>, field: Field) -> Result<Vec<(String, Value)>, ReadError> {
         let mut pairs = Vec::new();
         if !row.has(field) {
             return Ok(pairs);

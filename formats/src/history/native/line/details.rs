@@ -2,7 +2,7 @@
 
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Scratch};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::json::Token;
 use crate::{ledger, names, stamps, words};
 use std::ops::Range;
@@ -11,7 +11,7 @@ use tribunal_history::history::{Datum, Function, OpId, OperationLevel};
 impl Draft<'_> {
     /// Replica, hint and unknown members.
     #[inline]
-    pub(super) fn details(&mut self, row: &Row<'_>, op: OpId, scratch: &Scratch) -> Result<(), FormatError> {
+    pub(super) fn details(&mut self, row: &Row<'_>, op: OpId, scratch: &Scratch) -> Result<(), ReadError> {
         if row.has(Field::Until) {
             self.lease(row, op)?;
         }
@@ -124,7 +124,7 @@ impl Draft<'_> {
 
     /// The consistency that an operation requested.
     #[cold]
-    fn level(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {
+    fn level(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), ReadError> {
         let text = row.get(Field::Level).text().ok().flatten();
         match text.and_then(|text| names::level(&text)) {
             Some(Some(level)) if level != OperationLevel::Linearizable && self.followed.is_some() => {
@@ -151,7 +151,7 @@ impl Draft<'_> {
 
     /// When the effect of an operation may expire.
     #[cold]
-    fn lease(&mut self, row: &Row<'_>, op: OpId) -> Result<(), FormatError> {
+    fn lease(&mut self, row: &Row<'_>, op: OpId) -> Result<(), ReadError> {
         let Some(until) = self.time(row, Field::Until)? else { return Ok(()) };
         if self.followed.is_some() {
             let error = row.wrong(Field::Until, "no lease in a history that is checked as it comes");

@@ -6,7 +6,7 @@ use super::super::parts::{Parts, process};
 use super::super::row::{Field, Row};
 use super::time::typed;
 use super::{Draft, Scratch, Style, refused, spec};
-use crate::error::FormatError;
+use crate::error::ReadError;
 use crate::format::NilRead;
 use crate::json::Token;
 use crate::meaning::{Beside, record_drained};
@@ -18,7 +18,7 @@ use tribunal_history::history::{
 
 impl Draft<'_> {
     /// A call, an answer, or something that the nemesis did.
-    pub(super) fn event(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), FormatError> {
+    pub(super) fn event(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), ReadError> {
         if self.hold(row)? {
             return Ok(());
         }
@@ -84,7 +84,7 @@ impl Draft<'_> {
         &mut self,
         row: &Row<'_>,
         scratch: &mut Scratch,
-    ) -> Result<Option<OpId>, FormatError> {
+    ) -> Result<Option<OpId>, ReadError> {
         self.event(row, scratch)?;
         Ok(self.last.map(|(op, _)| op))
     }
@@ -97,12 +97,7 @@ impl Draft<'_> {
     }
 
     /// Jepsen's histories of transactions may record only their ends.
-    fn call_if_missing(
-        &mut self,
-        row: &Row<'_>,
-        time: i64,
-        scratch: &mut Scratch,
-    ) -> Result<(), FormatError> {
+    fn call_if_missing(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<(), ReadError> {
         let process = process(row, &mut self.builder)?;
         if self.builder.in_flight(process).is_none() && verb(row) == Ok(Verb::Is(Function::Txn)) {
             self.call(row, time, scratch)?;
@@ -110,7 +105,7 @@ impl Draft<'_> {
         Ok(())
     }
 
-    fn call(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<OpId, FormatError> {
+    fn call(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<OpId, ReadError> {
         let spec = spec(&self.source, self.header.as_ref());
         let Scratch { micros, form, .. } = scratch;
         let Parts { process, spelled, answer } =
@@ -143,7 +138,7 @@ impl Draft<'_> {
         outcome: Outcome,
         time: i64,
         scratch: &mut Scratch,
-    ) -> Result<OpId, FormatError> {
+    ) -> Result<OpId, ReadError> {
         if self.is_custom() {
             return self.custom_answer(row, outcome, time);
         }
@@ -209,7 +204,7 @@ impl Draft<'_> {
     }
 
     /// Makes sure that an answer names the key, or the lock with its mode and permits, of its call, or none.
-    fn is_on_the_object_of(&mut self, row: &Row<'_>, call: OpId) -> Result<(), FormatError> {
+    fn is_on_the_object_of(&mut self, row: &Row<'_>, call: OpId) -> Result<(), ReadError> {
         let own = self.builder.micro(call, 0);
         if row.get(Field::Mode) == Token::Text("shared") && !self.builder.is_shared(call) {
             return Err(row
@@ -242,7 +237,7 @@ impl Draft<'_> {
     }
 
     /// Answers a call of any name.
-    fn custom_answer(&mut self, row: &Row<'_>, outcome: Outcome, time: i64) -> Result<OpId, FormatError> {
+    fn custom_answer(&mut self, row: &Row<'_>, outcome: Outcome, time: i64) -> Result<OpId, ReadError> {
         let process = process(row, &mut self.builder)?;
         if row.has(Field::F) {
             let name = custom::name(row, &mut self.builder)?;
@@ -274,7 +269,7 @@ impl Draft<'_> {
         verb: Verb,
         call: OpId,
         scratch: &mut Scratch,
-    ) -> Result<Beside, FormatError> {
+    ) -> Result<Beside, ReadError> {
         let function = self.builder.function(call);
         let value = row.get(Field::Value);
         let is_plain = !matches!(value, Token::Raw(_)) && !row.has(Field::Result) && !row.has(Field::Lock);
@@ -349,7 +344,7 @@ impl Draft<'_> {
     }
 
     /// Records an event's time and index, and gives it its position. `beside` means that it is not a client event.
-    pub(super) fn mark(&mut self, row: &Row<'_>, beside: bool) -> Result<(), FormatError> {
+    pub(super) fn mark(&mut self, row: &Row<'_>, beside: bool) -> Result<(), ReadError> {
         self.position += 1;
         if self.followed.is_some() {
             self.note_odd_time(row);
@@ -382,9 +377,9 @@ fn is_keyed(value: Token<'_>) -> bool {
 }
 
 #[cold]
-fn unknown_type(row: &Row<'_>) -> FormatError {
+fn unknown_type(row: &Row<'_>) -> ReadError {
     let error = row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\"");
-    error.help(ledger::response_rule(&row.datum(Field::Type)))
+    error.hints([ledger::response_rule(&row.datum(Field::Type))])
 }
 
 #[cold]
@@ -394,7 +389,7 @@ fn called(kind: Token<'_>) -> Option<Option<Outcome>> {
 
 /// The error for a line that is no event, in a history that is checked as it comes.
 #[cold]
-pub(in crate::history::native) fn no_event(row: &Row<'_>) -> FormatError {
+pub(in crate::history::native) fn no_event(row: &Row<'_>) -> ReadError {
     let expected = "a call or an answer: \"invoke\", \"ok\", \"fail\" or \"info\"";
     row.missing(Field::Type, expected).help(
         "only events come in the order of time; for a file of operations use check, because convert makes no events of them",

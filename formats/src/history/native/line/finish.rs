@@ -3,13 +3,13 @@
 use super::again::Original;
 use super::{Draft, Style};
 use crate::absent::AbsentCount;
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, ReadError};
 use crate::format::{EventOrder, NilRead};
 use crate::input::Line;
 use crate::language::hints;
-use crate::mapping::Mapping;
-use crate::recording::Recording;
-use crate::roles::{AbsentResults, Doubts};
+use crate::mapping::{Mapping, Warning};
+use crate::recording::{Mode, Parsed};
+
 use crate::{absent, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
@@ -17,27 +17,20 @@ use tribunal_history::spec::SpecKind;
 
 impl Draft<'_> {
     /// The history, or its first error.
-    pub(in crate::history::native) fn finish(self) -> Recording {
+    pub(in crate::history::native) fn finish(self) -> Parsed {
         let (options, original) = (self.source.options, Original::of(&self));
         let mut recording = self.into_recording();
 
-        match &mut recording.history {
-            Ok(history) => {
-                let doubts =
-                    history.doubts::<Doubts>().filter(|doubts| doubts.needs_records(&recording.notes));
-                if let Some((doubts, original)) = doubts.zip(original) {
-                    doubts.records.get_or_init(|| Box::new(original));
-                }
-            }
-            Err(error) => {
-                hints::offer_overlap(error, options);
-                original.iter().for_each(|original| original.try_hints(error));
-            }
+        if let Err(error) = &mut recording.history {
+            hints::offer_overlap(error, options);
+            original.iter().for_each(|original| original.try_hints(error));
+        } else if let Some(original) = original {
+            original.attach(&recording);
         }
         recording
     }
 
-    pub(super) fn into_recording(mut self) -> Recording {
+    pub(super) fn into_recording(mut self) -> Parsed {
         let is_interpreted = self.records.is_some();
         let (begins_with, mapping) = self.interpret();
         let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
@@ -69,51 +62,57 @@ impl Draft<'_> {
                 self.build(mapping, begins_late)
             }
         };
-        if self.header.is_none() && history.as_ref().is_ok_and(usage::may_spell_nothing) {
+        if matches!(self.source.mode, Mode::First(_))
+            && history.as_ref().is_ok_and(|history| self.needs_all_records(history, mapping))
+        {
             self.source.ask_for_all_records();
         }
         // The kind keeps this error from being replaced by that of the first reading, which knew no such function.
         let history = history.map_err(|error| if is_named { error.of_call() } else { error });
         self.notes.extend(order::fences(self.fences));
-        let history = match history {
-            Ok(history) => {
-                if self.may_mix_units(&history, mapping) {
-                    self.source.ask_for_all_records();
-                }
-                let history = self.with_absent_results(history, mapping);
-                let (history, warnings) = self.ledger.conclude(history, &self.source, mapping);
-                self.notes.extend(warnings);
-                Ok(history)
-            }
-            Err(error) => {
-                self.notes.extend(self.ledger.warnings());
-                Err(error)
-            }
+        let history = history.map(|history| self.with_absent_results(history, mapping));
+
+        let parsed = Parsed {
+            notes: self.notes,
+            warnings: self.warnings,
+            ..self.source.recording(&self.name, history)
         };
-        Recording { notes: self.notes, ..self.source.recording(&self.name, history) }
+        self.ledger.conclude(parsed, &self.source, mapping)
+    }
+
+    /// Whether the names, the flags or the words of its records may mean more than each line has shown.
+    fn needs_all_records(&self, history: &History, mapping: &Mapping) -> bool {
+        let has_header = self.header.is_some();
+        self.may_mix_units(history, mapping)
+            || usage::returns_words(history, has_header)
+            || !has_header && usage::omits_flags(history, &self.confirmed)
     }
 
     /// Puts the events in order, and makes the history. `begins_late` means that its first values are from before its first line.
-    fn build(&mut self, mapping: &Mapping, begins_late: bool) -> Result<History, FormatError> {
+    fn build(&mut self, mapping: &Mapping, begins_late: bool) -> Result<History, ReadError> {
         let (mut builder, options) = (std::mem::take(&mut self.builder), self.source.options);
         builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
         builder.set_time_unit(self.stated_unit(mapping));
 
-        let mut is_ordered = true;
+        let (mut is_ordered, mut lateness) = (true, 0);
         if self.has_events() && options.is_joined && options.order != Some(EventOrder::Position) {
             is_ordered = order::across_files(&mut builder, &mut self.notes);
         } else if self.has_events() {
             self.notes.extend(order::settle(&mut builder, options.order));
+            if options.order.is_none() && !builder.has_indices() && !self.source.is_jepsen() {
+                lateness = builder.lateness();
+            }
         }
 
         for &(append, state) in &self.appended {
             builder
                 .push_read_beside(append, state)
-                .map_err(|error| FormatError::history(self.source.name, 0, error))?;
+                .map_err(|error| ReadError::history(self.source.name, 0, error))?;
         }
         self.notes.extend(order::drains(&mut builder, options));
 
         let history = self.source.finish(builder)?;
+        self.ledger.assumptions.extend(order::assumed_unit(&history, lateness));
         let history = if is_ordered { history } else { history.without_times() };
         let is_excerpt = self.header.as_ref().is_some_and(|header| header.is_excerpt)
             || begins_late && history.ops().all(|op| history.function(op) == Function::Read);
@@ -126,8 +125,9 @@ impl Draft<'_> {
             return absent::as_nothing(history, &self.source.options.initial);
         }
         if !self.settles_absent_results(mapping) {
-            self.ledger.absent =
-                AbsentResults::find(&history, self.has_standard_names(mapping), self.implied_nulls);
+            let assumption =
+                absent::assumption(&history, self.has_standard_names(mapping), self.implied_nulls);
+            self.ledger.assumptions.extend(assumption);
         }
         history
     }
@@ -155,17 +155,16 @@ impl Draft<'_> {
     fn note_idle_options(&mut self) {
         let options = self.source.options;
         if options.order.is_some() && self.style == Some(Style::Operations) {
-            self.notes.push(
-                "warning: --order applies to events; these operations are ordered by their times".into(),
-            );
+            self.warnings
+                .push(Warning::new("--order applies to events; these operations are ordered by their times"));
         }
         if options.nil_read == Some(NilRead::Any) && self.is_custom() {
-            self.notes.push("warning: --nil-read any does not apply to this data type; leave out the results that were not recorded".into());
+            self.warnings.push(Warning::new("--nil-read any does not apply to this data type; leave out the results that were not recorded"));
         }
     }
 
     /// A queue without room that accepts a value hands it from one operation to another, which no data type does.
-    fn has_room(&self) -> Result<(), FormatError> {
+    fn has_room(&self) -> Result<(), ReadError> {
         let capacity = self.header.as_ref().and_then(|header| header.initial?.as_small_int());
         let is_bounded =
             [SpecKind::BoundedQueue, SpecKind::Deque].iter().any(|kind| self.declared() == Some(kind.name()));
@@ -180,7 +179,7 @@ impl Draft<'_> {
         if !is_bounded || capacity != Some(0) || !(0..builder.len()).map(OpId::from_index).any(is_accepted) {
             return Ok(());
         }
-        let error = FormatError::new(
+        let error = ReadError::new(
             self.source.name,
             0,
             0,
@@ -217,6 +216,9 @@ impl Draft<'_> {
         self.has_own_names |= piece.has_own_names;
         self.ignores_results |= piece.ignores_results;
         self.implied_nulls += piece.implied_nulls;
+        for (function, count) in piece.confirmed {
+            *self.confirmed.entry(function).or_default() += count;
+        }
         Some(piece.builder)
     }
 

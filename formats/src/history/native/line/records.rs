@@ -105,7 +105,7 @@ impl Draft<'_> {
             .interpret_sample(&records, initial.clone())
             .or_else(|| self.interpret_all(*records, initial));
         interpretation.map_or((Vec::new(), None), |interpretation| {
-            (interpretation.initial_of, Some(interpretation.mapping))
+            (interpretation.initial_of, Some(interpretation.meanings.mapping().clone()))
         })
     }
 
@@ -160,7 +160,8 @@ impl Draft<'_> {
     fn take_findings(&mut self, interpretation: &mut Interpretation) {
         self.notes.append(&mut interpretation.notes);
         self.converted = interpretation.converted;
-        self.ledger.guesses = std::mem::take(&mut interpretation.guesses);
+        self.warnings.append(&mut interpretation.warnings);
+        self.ledger.assumptions = interpretation.meanings.assumptions().to_vec();
         self.ledger.has_statements = interpretation.has_statements;
 
         if let Some(kind) = interpretation.kind.take() {

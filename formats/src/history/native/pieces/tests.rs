@@ -27,8 +27,8 @@ fn seen_of(mut input: Input<'_>, size: usize) -> Vec<String> {
     let options = ReadOptions::new().threads(if size == 0 { 1 } else { 3 });
     let source = Source::new("a.jsonl", Format::Native, &options);
     let mut all = Vec::new();
-    let mut sink = |recording: Recording| {
-        all.push(show(&recording));
+    let mut sink = |recording: crate::recording::Parsed| {
+        all.push(show(&recording.into()));
         ControlFlow::Continue(())
     };
     let done = if size == 0 {
@@ -169,14 +169,14 @@ fn a_file_may_end_early_or_be_given_up() {
         };
         let source = Source::new("a.jsonl", Format::Native, &options);
         let mut lengths = Vec::new();
-        let mut sink = |recording: Recording| {
+        let mut sink = |recording: crate::recording::Parsed| {
             lengths.push(recording.history.map(|history| history.len()));
             ControlFlow::Continue(())
         };
         let done = Input::of_file(&file, "a.jsonl", &go_on)
             .and_then(|mut input| read_parts(&mut input, &source, &mut sink, &|_| 2_000));
         let expected = if shorter { "became shorter" } else { "enough" };
-        assert!(done.unwrap_err().to_string().contains(expected), "{calls} {shorter} {lengths:?}");
+        assert!(done.unwrap_err().found.contains(expected), "{calls} {shorter} {lengths:?}");
         assert_eq!(lengths, []);
     }
 }

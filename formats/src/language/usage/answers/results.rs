@@ -2,13 +2,16 @@
 
 use super::super::functions::{gives_back, plain};
 use super::super::{Field, Op, Record};
-use super::{Rules, is_built_of, may, means, ok, outcome, reply, responses, written};
-use crate::error::FormatError;
+use super::{Rules, is_built_of, may, means, ok, outcome, reply, responses, rule_for, written};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::ReadError;
+use crate::language::quoted;
+use crate::language::risk::Risk;
 use crate::ledger::{Question, question};
-use crate::mapping::{Meaning, Rule};
+use crate::mapping::{Effect, Hint, Meaning, Test, Warning};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::words::answers::{Tells, tells, yes_or_no};
+use crate::words::answers::{Tells, as_result, may_be_void, tells, yes_or_no};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
@@ -51,8 +54,7 @@ pub(in crate::language::usage) fn of_results(
     ops: &[Op],
     source: &Source<'_>,
     (has_header, initial): (bool, &[Datum]),
-    notes: &mut Vec<String>,
-) -> Result<Vec<Rule>, FormatError> {
+) -> Result<Vec<Assumption>, ReadError> {
     let mut rules = Rules::default();
     let written = written(rows, ops);
     let appends = rows.iter().any(|row| row.function() == Some("append"));
@@ -83,30 +85,80 @@ pub(in crate::language::usage) fn of_results(
     }
 
     let context = Context { source, written, by_function, has_header };
+    let mut assumptions = vec![rules.finish(AssumptionKind::ResultWord)];
     for replies in context.by_function.values().filter(|replies| !replies.all.is_empty()) {
         match replies.verb {
-            verb if may(verb, Answer::Value) => nothing(replies, &mut rules, notes),
+            verb if may(verb, Answer::Value) => assumptions.extend(of_words(replies, has_header)),
             Verb::Is(Function::Echo) => {}
-            _ => context.changes(replies, &mut rules, notes)?,
+            _ => assumptions.extend(context.changes(replies)?),
         }
     }
-    Ok(rules.finish())
+    Ok(assumptions)
 }
 
-/// The words with which reads say that nothing was there.
-fn nothing<'r>(replies: &Replies<'r>, rules: &mut Rules<'r>, notes: &mut Vec<String>) {
-    let mut words = BTreeSet::new();
-    for Reply { row, said, .. } in
-        replies.all.iter().filter(|reply| matches!(reply.tells, Some(Tells::Nothing | Tells::No)))
-    {
-        words.insert(&said.value);
-        rules.add(row, said, Some(&said.value), means(Meaning::None));
+/// The words that reads return in place of a value.
+fn of_words(replies: &Replies<'_>, has_header: bool) -> Vec<Assumption> {
+    let (mut nothing, mut refusals, mut errors) = (Vec::new(), Vec::new(), Vec::new());
+    for &reply in replies.all.iter().filter(|reply| reply.tells.is_some()) {
+        match as_result(&reply.said.value, has_header) {
+            Some(Tells::Nothing) => nothing.push(reply),
+            _ if reply.row.meaning.is_some() => {}
+            // A removal that would have to wait is refused.
+            Some(Tells::No) if replies.verb.function() != Function::Read => refusals.push(reply),
+            Some(_) => errors.push(reply),
+            None => {}
+        }
     }
-    if !words.is_empty() {
-        let words: Vec<String> =
-            words.iter().take(3).map(|word| crate::error::shorten(&word.to_string())).collect();
-        notes.push(format!("as an answer {} counts as: nothing was there", words.join(" or ")));
+
+    let mut assumptions = Vec::new();
+    if !nothing.is_empty() {
+        let mut rules = Rules::default();
+        nothing.iter().for_each(|reply| {
+            rules.add(reply.row, reply.said, Some(&reply.said.value), means(Meaning::None))
+        });
+        assumptions.push(
+            rules.finish(AssumptionKind::ResultWord).noted(format!("read {} as null", listed(&nothing))),
+        );
     }
+
+    let as_value = |replies| hint_for(replies, "it is a value", means(Meaning::Value));
+    let as_null = |replies| hint_for(replies, "nothing was there", means(Meaning::None));
+    let as_unknown = |replies| hint_for(replies, "the outcome is unknown", outcome(Outcome::Info));
+    if let Some(first) = refusals.first() {
+        let taken = Assumption::about(
+            AssumptionKind::ErrorWord,
+            listed(&refusals),
+            first.row.line,
+            as_null(&refusals),
+        );
+        let note = format!("read {} as null", taken.subject);
+        assumptions.push(
+            taken
+                .or(as_value(&refusals), Risk::MayHide)
+                .or(as_unknown(&refusals), Risk::MayAccuse)
+                .noted(note),
+        );
+    }
+    if let Some(first) = errors.first() {
+        let taken =
+            Assumption::about(AssumptionKind::ErrorWord, listed(&errors), first.row.line, as_value(&errors));
+        assumptions.push(
+            taken.or(as_null(&errors), Risk::MayAccuse).or(as_unknown(&errors), Risk::MayAccuse).by_default(),
+        );
+    }
+    assumptions
+}
+
+/// The entry that gives these results a meaning.
+fn hint_for(replies: &[Reply<'_>], case: &str, then: Effect) -> Hint {
+    let words = Test::OneOf(replies.iter().map(|reply| reply.said.value.clone()).collect());
+    Hint::rule(case, rule_for(replies.iter().map(|reply| reply.row), &replies[0].said.name, words, then))
+}
+
+/// A few of these results, for a message.
+fn listed(replies: &[Reply<'_>]) -> String {
+    let words: BTreeSet<&Datum> = replies.iter().map(|reply| &reply.said.value).collect();
+    Vec::from_iter(words.iter().take(3).map(|word| crate::error::shorten(&word.to_string()))).join(" or ")
 }
 
 fn is_bit(value: &Datum) -> bool {
@@ -140,12 +192,8 @@ impl<'r> Replies<'r> {
 
 impl<'r> Context<'r> {
     /// The rules for a function that changes or tests its object.
-    fn changes(
-        &self,
-        replies: &Replies<'r>,
-        rules: &mut Rules<'r>,
-        notes: &mut Vec<String>,
-    ) -> Result<(), FormatError> {
+    fn changes(&self, replies: &Replies<'r>) -> Result<Vec<Assumption>, ReadError> {
+        let mut rules = Rules::default();
         let verb = replies.verb;
         let function = verb.function();
         let returns_written = self.returns_written(replies);
@@ -183,6 +231,9 @@ impl<'r> Context<'r> {
                 (Some(Tells::Done), _) => ok(true),
                 (Some(Tells::No), _) => ok(false),
                 (Some(Tells::Nothing), _) if is_previous => means(Meaning::None),
+                (Some(Tells::Nothing), Datum::Text(word)) if verb == Verb::Delete && !may_be_void(word) => {
+                    ok(false)
+                }
                 (_, Datum::Null) if null_is_no => ok(false),
                 // What a delete found is left over, because a register does not check it.
                 _ if verb == Verb::Delete
@@ -209,12 +260,60 @@ impl<'r> Context<'r> {
             };
             rules.add(row, said, Some(&said.value), then);
         }
+        let mut assumption = rules.finish(if is_previous {
+            AssumptionKind::PreviousValue
+        } else {
+            AssumptionKind::ResultWord
+        });
         if ignored > 0 {
             let Reply { call, said, .. } = replies.all[0];
             let (name, field) = (call.recorded().unwrap_or_default(), Datum::text(&said.name));
-            notes.push(format!("warning: the check does not use {field} of {name} ({ignored} times)"));
+            assumption.warning =
+                Some(Warning::new(format!("the check does not use {field} of {name} ({ignored} times)")));
         }
-        Ok(())
+
+        let mut assumptions = vec![assumption];
+        if returns_written {
+            assumptions.extend(self.may_be_counts(replies));
+        }
+        Ok(assumptions)
+    }
+
+    /// The other reading of numbers that are taken for previous values, although one was never written, or is the write's own.
+    /// Revisions and sizes are often among the written values by chance.
+    fn may_be_counts(&self, replies: &Replies<'_>) -> Option<Assumption> {
+        if !matches!(replies.verb, Verb::Is(Function::Write | Function::Put))
+            || is_named_previous(replies)
+            || self.has_header
+        {
+            return None;
+        }
+
+        let stray = replies.values().find(|reply| {
+            matches!(reply.said.value, Datum::Int(_))
+                && (!self.written.contains(&reply.said.value)
+                    || reply.call.get(Member::Value) == Some(&reply.said.value))
+        })?;
+        let hint = |case, meaning| {
+            Hint::rule(
+                case,
+                rule_for(
+                    replies.all.iter().map(|reply| reply.row),
+                    &stray.said.name,
+                    Test::Present(true),
+                    means(meaning),
+                ),
+            )
+        };
+
+        let subject = format!("{} on a write", quoted(&stray.said.name));
+        let taken = Assumption::about(
+            AssumptionKind::PreviousValue,
+            subject,
+            stray.row.line,
+            hint("it is the previous value", Meaning::Previous),
+        );
+        Some(taken.or(hint("it does not matter", Meaning::Ignored), Risk::MayAccuse).by_default())
     }
 
     /// Whether some results are values that other operations wrote. If all are 1 or 0, they are more likely counts of rows.
@@ -261,7 +360,7 @@ impl<'r> Context<'r> {
     }
 
     /// Whether 1 and 0 are yes and no.
-    fn has_bits(&self, replies: &Replies<'_>, returns_written: bool) -> Result<bool, FormatError> {
+    fn has_bits(&self, replies: &Replies<'_>, returns_written: bool) -> Result<bool, ReadError> {
         let verb = replies.verb;
         let only_bits = replies.values().all(|reply| is_bit(&reply.said.value));
         let (zero, count) = (replies.with(&Datum::Int(0)).filter(|_| only_bits), replies.values().count());
@@ -312,7 +411,7 @@ impl<'r> Context<'r> {
     }
 
     /// Null may say that the function returns nothing, that it was refused, or that nothing was there.
-    fn nulls_say_nothing(&self, replies: &Replies<'_>) -> Result<(), FormatError> {
+    fn nulls_say_nothing(&self, replies: &Replies<'_>) -> Result<(), ReadError> {
         let is_null =
             |reply: &&Reply<'_>| reply.said.value == Datum::Null && reply.row.get(Member::Ok).is_none();
         let Some(null) = replies.all.iter().find(is_null) else { return Ok(()) };
@@ -322,7 +421,7 @@ impl<'r> Context<'r> {
     }
 
     /// Numbers that appends return are left unchecked only if they are the places at which reads show the elements.
-    fn lengths_fit(&self, replies: &Replies<'_>) -> Result<(), FormatError> {
+    fn lengths_fit(&self, replies: &Replies<'_>) -> Result<(), ReadError> {
         let mut by_element: BTreeMap<_, Option<(&Reply<'_>, i64)>> = BTreeMap::new();
         for reply in replies.values() {
             let Datum::Int(number) = reply.said.value else { continue };
@@ -349,7 +448,7 @@ impl<'r> Context<'r> {
         Ok(())
     }
 
-    fn ask(&self, Reply { call, row, said, .. }: &Reply<'_>) -> FormatError {
+    fn ask(&self, Reply { call, row, said, .. }: &Reply<'_>) -> ReadError {
         let function = call.recorded().unwrap_or_default();
         question(self.source.name, row.line, function, &said.name, &said.value, Question::Result)
     }

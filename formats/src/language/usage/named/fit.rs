@@ -5,7 +5,8 @@ use super::super::functions::plain;
 use super::errors::word;
 use super::heard::Heard;
 use super::members::place;
-use super::{Reading, Wrong};
+use super::{Reading, wrong_call};
+use crate::error::{Cause, ReadError};
 use crate::words::answers::Tells;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};
@@ -18,10 +19,14 @@ pub(super) fn arguments<'a>(
     definition: &Definition,
     call: &Call,
     op: &'a Heard<'_>,
-) -> Result<(Datum, Option<&'a Datum>), Wrong> {
-    let wrong = |found: String| (op.line, format!("{} with {found}", op.word), call.expected());
+) -> Result<(Datum, Option<&'a Datum>), ReadError> {
+    let wrong = |found: String| wrong_call(op.line, format!("{} with {found}", op.word), call.expected());
     if definition.is_whole && call.is_on_all == op.key.is_some() {
-        return Err(wrong(if call.is_on_all { "a \"key\"" } else { "no \"key\"" }.into()));
+        return Err(if call.is_on_all {
+            wrong("a \"key\"".into())
+        } else {
+            wrong("no \"key\"".into()).cause(Cause::Lacks("key"))
+        });
     }
     if op.has_until && !call.expires {
         return Err(wrong("\"until\"".into()));
@@ -30,10 +35,10 @@ pub(super) fn arguments<'a>(
     if matches!((op.word, &op.value), ("lpush" | "rpush" | "sadd", Some(Datum::List(_))))
         && !definition.is_own
     {
-        return Err((
+        return Err(wrong_call(
             op.line,
             format!("{} of several values", op.word),
-            "one value in each operation".into(),
+            "one value in each operation",
         ));
     }
     let (mut given, mut result) = (vec![None; call.parameters.len()], op.result.as_ref());
@@ -95,7 +100,9 @@ pub(super) fn arguments<'a>(
     }
     for (parameter, given) in call.parameters.iter().zip(&given) {
         match given {
-            None if !parameter.is_optional => return Err(wrong(format!("no \"{}\"", parameter.name))),
+            None if !parameter.is_optional => {
+                return Err(wrong(format!("no \"{}\"", parameter.name)).cause(Cause::Lacks(parameter.name)));
+            }
             Some(value) if !parameter.takes(value) => {
                 return Err(wrong(format!("{value} as \"{}\"", parameter.name)));
             }
@@ -122,7 +129,7 @@ pub(super) fn answer(
     (call, is_void): Reading,
     op: &Heard<'_>,
     result: Option<&Datum>,
-) -> Result<(Outcome, Option<Datum>), Wrong> {
+) -> Result<(Outcome, Option<Datum>), ReadError> {
     use Returns::{
         Conditional, Done, DoneOrNumber, Entries, List, Nothing, Number, Set, Value, Version, Versioned,
         YesOrNo,
@@ -180,7 +187,7 @@ pub(super) fn answer(
     };
     match returns.fits(&answer) {
         true => Ok((Outcome::Ok, Some(answer))),
-        false => Err((
+        false => Err(wrong_call(
             op.line,
             format!("{} with the answer {answer}", op.word),
             format!("the answer of {}: {}", call.name, returns.description()),

@@ -3,8 +3,10 @@
 use super::super::Record;
 use super::heard::Heard;
 use super::versions::{is_refused, reads};
+use crate::assumption::Assumption;
+use crate::assumption::AssumptionKind::Version;
+use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
-use crate::roles::Guess;
 use crate::words::{is_expected_version, is_version};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
@@ -13,7 +15,7 @@ use tribunal_history::spec::SpecKind;
 
 /// The version of a write, which was taken for the expected one, may be the new one or that of the whole store. `None` if the records
 /// rule that out: a write has both or is refused for its version, or a key has two values at one version.
-pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Record]) -> Option<Guess> {
+pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Record]) -> Option<Assumption> {
     let writes = || all.iter().filter_map(|op| Some((op, expected(op)?)));
     let mut states = all.iter().filter(|op| is_done(op)).filter_map(|op| {
         let value = op.result.as_ref().filter(|_| reads(op)).or(op.value.as_ref())?;
@@ -27,14 +29,17 @@ pub(super) fn of_expected(all: &[Heard<'_>], rows: &[Record]) -> Option<Guess> {
 
     let hint =
         |case, expects| Hint::new(case, Mapping { expects_version: Some(expects), ..Mapping::default() });
-    let others =
-        vec![hint("it is the new one", false), ignoring("it is that of the whole store", rows, is_version)];
+
     let line = writes().next().filter(|_| is_open)?.0.line;
-    Some(Guess::new("the version of a write", line, hint("it is the expected one", true), others))
+    Some(
+        Assumption::about(Version, "the version of a write", line, hint("it is the expected one", true))
+            .or(hint("it is the new one", false), Risk::Both)
+            .or(ignoring("it is that of the whole store", rows, is_version), Risk::MayAccuse),
+    )
 }
 
 /// The data type, which the versions have suggested.
-pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<Guess> {
+pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<Assumption> {
     let conditional = || all.iter().filter(|op| expected(op).is_some());
     let line = conditional().next().or(all.first())?.line;
 
@@ -42,12 +47,10 @@ pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<
         |op: &Heard<'_>| op.word == "cas" && matches!(&op.value, Some(Datum::List(two)) if two.len() == 2);
     if conditional().any(has_pair) {
         let other = ignoring("it is the old and the new value", rows, is_version);
-        return Some(Guess::new(
-            "the pair of a cas",
-            line,
-            Hint::spec("it is the new value", kind),
-            vec![other],
-        ));
+        return Some(
+            Assumption::about(Version, "the pair of a cas", line, Hint::spec("it is the new value", kind))
+                .or(other, Risk::Both),
+        );
     }
 
     if reads_show_other_keys(all) {
@@ -55,17 +58,21 @@ pub(super) fn of_type(all: &[Heard<'_>], rows: &[Record], kind: &str) -> Option<
             is_version(name) && !is_expected_version(name)
         });
         other.mapping.spec = Some(SpecKind::TaggedRegister.name().into());
-        return Some(Guess::new(
-            "the version of a read",
-            line,
-            Hint::spec("it is that of its key", kind),
-            vec![other],
-        ));
+        return Some(
+            Assumption::about(
+                Version,
+                "the version of a read",
+                line,
+                Hint::spec("it is that of its key", kind),
+            )
+            .or(other, Risk::MayAccuse),
+        );
     }
 
     (kind == SpecKind::VersionedRegister.name() && may_skip(all)).then(|| {
         let other = Hint::spec("it may skip numbers", SpecKind::TaggedRegister.name());
-        Guess::new("a version", line, Hint::spec("it counts the writes of its key", kind), vec![other])
+        Assumption::about(Version, "a version", line, Hint::spec("it counts the writes of its key", kind))
+            .or(other, Risk::MayAccuse)
     })
 }
 

@@ -1,8 +1,8 @@
 //! The data types that a history may be of: the built-in ones, and those that the user has defined.
 
 use super::super::{Record, functions};
-use super::{Wrong, members, versions};
-use crate::error::FormatError;
+use super::{members, versions, wrong_call};
+use crate::error::{Cause, ReadError};
 use crate::format::ReadOptions;
 use crate::names::{Member, Verb};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -105,7 +105,7 @@ pub(in crate::language::usage) fn own_types<'a>(
 }
 
 /// The first call that the nearest type lacks. That type has more of the history's functions than it lacks, and one that no plain type has.
-pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -> Option<Wrong> {
+pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -> Option<ReadError> {
     let calls = || rows.iter().filter(|row| is_call(row));
     let words = words(calls());
     let own = options.types.iter().map(|(name, definition)| Type { name, definition });
@@ -122,13 +122,13 @@ pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -
          `tribunal specs --for HISTORY > my-type.rhai`",
         kind.option()
     );
-    Some((row.line, format!("`{}`", row.function()?), expected))
+    Some(wrong_call(row.line, format!("`{}`", row.function()?), expected))
 }
 
 /// Replaces an error about a function that no plain type has with the error of the nearest type.
-pub(crate) fn nearer(error: FormatError, near: Option<&Wrong>) -> FormatError {
-    match near.filter(|_| error.expected.starts_with("a function")) {
-        Some((line, found, expected)) => FormatError::new(&error.file, *line, 0, found, expected).of_call(),
+pub(crate) fn nearer(error: ReadError, near: Option<&ReadError>) -> ReadError {
+    match near.filter(|_| error.is(Cause::UnknownFunction)) {
+        Some(near) => ReadError { file: error.file, ..near.clone() },
         None => error,
     }
 }
@@ -145,7 +145,7 @@ fn is_call(row: &Record) -> bool {
 pub(in crate::language::usage) fn claim_members(
     rows: &mut [Record],
     own: &[Type<'_>],
-) -> Result<Vec<&'static str>, Wrong> {
+) -> Result<Vec<&'static str>, ReadError> {
     use Member::{End, F, Index, Key, Outcome, Process, Start, Time, Until, Value};
     let mut names = Vec::new();
     for (kind, name) in
@@ -169,7 +169,7 @@ pub(in crate::language::usage) fn claim_members(
                 | Until),
             ) => {
                 let expected = format!("another name, because that one means \"{}\"", member.name());
-                return Err((0, format!("an argument \"{name}\" of {kind}"), expected));
+                return Err(wrong_call(0, format!("an argument \"{name}\" of {kind}"), expected));
             }
             _ => names.push(name),
         }

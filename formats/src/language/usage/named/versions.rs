@@ -6,9 +6,10 @@
 use super::super::answers::{is_error, yes_or_no};
 use super::super::field::Name;
 use super::super::{Field, Record};
-use super::Wrong;
 use super::errors::{blames_version, error, error_blames_version, word};
 use super::heard::Heard;
+use super::wrong_call;
+use crate::error::ReadError;
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::Member;
 use crate::words::answers::Tells;
@@ -128,7 +129,7 @@ pub(super) fn settle(
     has_header: bool,
     expects_version: &mut Option<bool>,
     notes: &mut Vec<String>,
-) -> Result<Option<SpecKind>, Wrong> {
+) -> Result<Option<SpecKind>, ReadError> {
     let used = |all: &[Heard<'_>]| -> FxHashSet<&str> {
         all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| member.0).collect()
     };
@@ -183,10 +184,10 @@ pub(super) fn settle(
             notes.push("the version of a write was read as the one that it expected".into());
         } else if is_blamed || is_sure && same == 0 {
             let found = format!("{} with an expected or a new version", first.word);
-            return Err((
+            return Err(wrong_call(
                 first.line,
                 found,
-                "a name that tells which: \"expected_version\" or \"new_version\"".into(),
+                "a name that tells which: \"expected_version\" or \"new_version\"",
             ));
         }
         *expects_version = Some(is_expected).filter(|&is_expected| is_expected || is_sure);
@@ -228,7 +229,7 @@ pub(super) fn settle(
 }
 
 /// A string that a write returns is its new tag. But a word that is seen nowhere as a tag is more likely a status.
-fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), Wrong> {
+fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), ReadError> {
     let named = all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| &member.1);
     let tags: FxHashSet<&Datum> = all.iter().filter_map(|op| Some(shown(op)?.1)).chain(named).collect();
     let is_status = |result: &&Datum| {
@@ -244,9 +245,12 @@ fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), Wrong> {
             let when = vec![(Member::Result.name().into(), Test::is(result.clone()))];
             Hint::rule(case, Rule { when, then: Effect { ok: Some(ok), ..Effect::default() } })
         };
-        let expected =
-            Hint::offer("a tag that some read shows", [hint("it means done", true), hint("refused", false)]);
-        Err((op.line, format!("{} with the result {result}", op.word), expected))
+        let error = wrong_call(
+            op.line,
+            format!("{} with the result {result}", op.word),
+            "a tag that some read shows",
+        );
+        Err(error.hints([hint("it means done", true), hint("refused", false)]))
     })
 }
 

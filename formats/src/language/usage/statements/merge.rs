@@ -4,7 +4,7 @@ use super::super::field::Field;
 use super::super::zeros::is_zero;
 use super::super::{Op, Record};
 use super::{Transaction, Transactions, forget_ids, marker, outcome};
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{Cause, ErrorKind, ReadError};
 use crate::ledger::{Question, is_blank_error, may_matter, question, says_done};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
@@ -32,7 +32,7 @@ pub(in crate::language::usage) fn merge(
     transactions: &Transactions,
     rows: &mut Vec<Record>,
     file: &str,
-) -> Result<(), FormatError> {
+) -> Result<(), ReadError> {
     let mut events = rows.iter().filter(|row| row.is_operation());
     let has_times = events.all(|row| row.get(Member::Type).is_none() || row.some(Member::Time).is_some());
     let merger = Merger { rows, file, has_times };
@@ -55,7 +55,7 @@ struct Merger<'a> {
 }
 
 impl Merger<'_> {
-    fn record(&self, transaction: &Transaction, became: Outcome) -> Result<Record, FormatError> {
+    fn record(&self, transaction: &Transaction, became: Outcome) -> Result<Record, ReadError> {
         let (mut steps, mut sources) = (Vec::new(), Vec::new());
         for &op in &transaction.statements {
             self.steps(op, became, &mut steps)?;
@@ -100,7 +100,7 @@ impl Merger<'_> {
     }
 
     /// Adds the steps of one statement of a transaction with the outcome `became`.
-    fn steps(&self, op: Op, became: Outcome, steps: &mut Vec<Datum>) -> Result<(), FormatError> {
+    fn steps(&self, op: Op, became: Outcome, steps: &mut Vec<Datum>) -> Result<(), ReadError> {
         let (call, answer) = (&self.rows[op.call], op.answer.map(|at| &self.rows[at]));
         let Some((verb, name)) = call.verb().and_then(|verb| Some((verb, step_name(verb)?))) else {
             return Ok(());
@@ -112,7 +112,7 @@ impl Merger<'_> {
             ));
         };
         let wrong = |found: &str, expected: &str| {
-            FormatError::new(self.file, call.line, 0, found, expected).kind(ErrorKind::Unexplained)
+            ReadError::new(self.file, call.line, 0, found, expected).kind(ErrorKind::Unexplained)
         };
 
         match (name, outcome(self.rows, op)) {
@@ -137,7 +137,8 @@ impl Merger<'_> {
                     step(name, two.last());
                 }
                 (Verb::Is(Function::Cas), ..) => {
-                    return Err(wrong("no \"value\"", "the old and the new value of the cas"));
+                    return Err(wrong("no \"value\"", "the old and the new value of the cas")
+                        .cause(Cause::Lacks("value")));
                 }
                 (Verb::Is(Function::Inc), amount, _) => {
                     step(name, amount.filter(|amount| **amount != Datum::Null));
@@ -147,7 +148,9 @@ impl Merger<'_> {
                     step(name, Some(&Datum::Int(amount.saturating_neg())));
                 }
                 (Verb::Decrement, ..) | (_, None, _) => {
-                    return Err(wrong("no \"value\"", "what the statement wrote"));
+                    return Err(
+                        wrong("no \"value\"", "what the statement wrote").cause(Cause::Lacks("value"))
+                    );
                 }
                 (_, value, _) => step(name, value),
             },
@@ -156,7 +159,7 @@ impl Merger<'_> {
     }
 
     /// A step has no place for a result, so that may only say that the statement succeeded.
-    fn has_no_result(&self, op: Op) -> Result<(), FormatError> {
+    fn has_no_result(&self, op: Op) -> Result<(), ReadError> {
         let Some(row) = op.answer.map(|at| &self.rows[at]).filter(|_| outcome(self.rows, op) == Outcome::Ok)
         else {
             return Ok(());

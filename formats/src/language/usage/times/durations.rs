@@ -5,7 +5,7 @@
 
 use super::columns::Column;
 use super::{Records, Unclear};
-use crate::clock::{Typed, factor};
+use crate::clock::{DAY, Typed, factor};
 use crate::mapping::{Mapping, Units};
 use crate::names::Member;
 use rustc_hash::FxHashMap;
@@ -74,6 +74,13 @@ pub(super) fn give_unit(
         column.unit.get_or_insert(plain.instant);
     }
     Ok(())
+}
+
+/// The next larger unit of some instants, if they then span at most a day. It makes the operations shorter beside the pauses, which
+/// always fits the recording. So only a verdict can show whether it matters.
+pub(super) fn coarser_unit(instants: &Column) -> Option<i64> {
+    let span = instants.greatest().saturating_sub(instants.wholes().min()?);
+    Some(instants.unit? * 1_000).filter(|&unit| unit <= SECOND && span <= DAY / unit)
 }
 
 /// Says how a column of durations was read.

@@ -1,5 +1,6 @@
 //! Infers which fields are times and durations. Records from several sources may have different names for one of them.
 
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
 use crate::mapping::{DURATION, Mapping};
 use crate::names::Member;
@@ -15,7 +16,7 @@ pub(in crate::language::usage) fn instants(
     known: &Mapping,
     arguments: &[&str],
     takes_all: bool,
-) -> Mapping {
+) -> Assumption {
     let has_events = operations(rows).any(|row| row.get(Member::Type).is_some());
     let is_time =
         |value: &Datum| matches!(value, Datum::Null | Datum::Float(_)) || Typed::of(value).is_some();
@@ -33,7 +34,7 @@ pub(in crate::language::usage) fn instants(
             mapping.add_field(member.name(), name);
         }
     }
-    mapping
+    Assumption::new(AssumptionKind::FieldName, mapping)
 }
 
 /// The durations of operations that have a start and no end. Of joined files, some may have ends.
@@ -42,10 +43,10 @@ pub(in crate::language::usage) fn durations(
     known: &Mapping,
     arguments: &[&str],
     is_joined: bool,
-) -> Mapping {
+) -> Option<Assumption> {
     let mut mapping = Mapping::default();
     if known.durations().next().is_some() {
-        return mapping;
+        return None;
     }
 
     for name in open_names(rows, arguments).filter(|name| matches!(word(name), Some(Word::Lasts))) {
@@ -59,5 +60,5 @@ pub(in crate::language::usage) fn durations(
             mapping.add_field(DURATION, name);
         }
     }
-    mapping
+    Some(Assumption::new(AssumptionKind::FieldName, mapping))
 }

@@ -129,7 +129,7 @@ impl History {
         self.ticks_per_second().or_else(|| match self.clock() {
             Clock::Fractions(_) => Some(SECOND),
             _ if !self.is_timed() => None,
-            _ => match (self.epoch_unit(), self.median_length() >= LONG_OPERATION) {
+            _ => match (self.epoch_unit(), self.has_long_operations()) {
                 // Microseconds since 1970 look just like the nanoseconds of a machine that has been up for weeks.
                 (Some(..=1_000) | None, false) => None,
                 (Some(unit), _) => Some(SECOND / unit),
@@ -169,12 +169,13 @@ impl History {
         instants.map(|instant| self.shown(instant)).chain(of_events.map(|interval| interval.0))
     }
 
-    fn median_length(&self) -> i64 {
+    /// Whether its operations take so many ticks that these may be nanoseconds.
+    pub fn has_long_operations(&self) -> bool {
         let sample = (0..self.len()).step_by(self.len() / SAMPLE + 1).map(OpId::from_index);
         let ended = sample.filter(|&op| self.end(op) != NEVER && self.lease_of(op).is_none());
         let mut lengths: Vec<i64> =
             ended.map(|op| self.shown(self.end(op)).saturating_sub(self.shown(self.start(op)))).collect();
         lengths.sort_by_rank();
-        lengths.get(lengths.len() / 2).copied().unwrap_or(0)
+        lengths.get(lengths.len() / 2).is_some_and(|&median| median >= LONG_OPERATION)
     }
 }

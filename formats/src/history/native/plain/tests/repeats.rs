@@ -4,7 +4,7 @@ use super::LONG_WAY;
 use crate::json::object::members;
 use crate::recording::{Mode, Source};
 use crate::usage::Usage;
-use crate::{AbsentResults, Format, Guess, Mapping, ReadOptions, doubts, inspect, suspects};
+use crate::{Assumption, Format, Mapping, ReadOptions, inspect};
 use proptest::prelude::*;
 use proptest::sample::select;
 
@@ -86,12 +86,8 @@ fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     let found = inspect(text.as_bytes(), "a", options).unwrap().remove(0);
     LONG_WAY.set(false);
 
-    let open = found.recording.history.as_ref().map(|history| {
-        let readings =
-            Vec::from_iter(doubts(history).iter().map(|doubt| doubt.entries(doubt.readings.iter())));
-        (readings, Guess::all(history), suspects(history), AbsentResults::of(history))
-    });
-    format!("{:?} {open:?} {found:?}", Vec::from_iter(found.recording.tried_notes()))
+    let assumptions = found.recording.history.as_ref().map(Assumption::all);
+    format!("{assumptions:?} {found:?}")
 }
 
 #[test]

@@ -1,0 +1,98 @@
+//! The kinds of assumptions. The table in `docs/mapping.md` is generated from this one.
+
+macro_rules! kinds {
+    ($($kind:ident: $recorded:literal, $taken:literal, $other:literal;)+) => {
+        /// What an assumption is about.
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+        pub enum AssumptionKind {
+            $(#[doc = $recorded] $kind,)+
+        }
+
+        impl AssumptionKind {
+            /// All kinds, in the order of the manual.
+pub const ALL: &[Self] = &[$(Self::$kind),+];
+
+            /// What is recorded, how it is read, and which other reading is checked.
+            pub fn description(self) -> [&'static str; 3] {
+                match self {
+                    $(Self::$kind => [$recorded, $taken, $other],)+
+                }
+            }
+        }
+    };
+}
+
+kinds! {
+    FieldName:
+        "a field with another name, such as `started_at`, or whose values are functions or statuses",
+        "the standard field",
+        "none";
+    FunctionName:
+        "`upsert`, `select` or `incrby`; `put` beside `take`; `lpush` beside `lpop`",
+        "the functions of a store, a queue or a stack",
+        "none";
+    Layout:
+        "arguments, results or balances inside objects and pairs; Go's zeros; numbers that come back as strings",
+        "the plain values",
+        "none";
+    ResultWord:
+        "1 and 0, `applied`, `swapped`, `acquired`; `\"nil\"`, `EmptyException` or `{}`, unless somebody stored that; `timeout`",
+        "yes or no; null; an unknown outcome",
+        "none";
+    Status:
+        "an HTTP status",
+        "2xx is ok, 404 and 410 found nothing, 408 and 499 are unknown, other 4xx are refusals, and the rest is unknown",
+        "a redirect succeeded or failed; a cas with 403 or 429 was never tried";
+    KeyPart:
+        "`queue`, `topic`, `table` or `bucket`; a name such as `db` or `account`; `addr`, if nothing else is the key",
+        "part of the key",
+        "it is a remark; none for the first four names";
+    Flag:
+        "`\"created\":false` on a write; `\"current\":false` beside the result of a read",
+        "it was refused; nothing was there",
+        "it is a remark";
+    OmittedFlag:
+        "a flag that is true or absent, and never false",
+        "an update without it succeeded",
+        "it was refused";
+    ErrorWord:
+        "a result such as `\"locked\"` or `\"Timeout\"`, which nobody stored",
+        "a value; a refused removal found nothing",
+        "an unknown outcome; a value";
+    PreviousValue:
+        "the old value, returned by an update; the old or new content, returned by an append",
+        "a read at that moment",
+        "a nested null, or a number that nobody wrote, says nothing";
+    Failure:
+        "`\"success\":false` or `\"status\":\"failed\"` with an error that is no known refusal; such a read without a result",
+        "no effect; nothing was there",
+        "an unknown outcome; the read failed";
+    Version:
+        "a `version` or `revision` that the reads suggest is a condition",
+        "the expected version, which counts the writes of its key",
+        "it is the new version, is the store's, or skips numbers; the pair of a cas is the old and the new value";
+    Truncated:
+        "a response without an invocation",
+        "the log begins in mid-run, so the first value read from a key may be its initial one",
+        "only the invocation is missing";
+    TimeUnit:
+        "times without a unit, beside a duration or in events that are out of order",
+        "the plainest unit",
+        "another unit that fits";
+    AbsentResult:
+        "a successful read without a result",
+        "the result was not recorded",
+        "nothing was there";
+    UnusedField:
+        "any other field",
+        "it does not matter",
+        "each role that its values fit";
+    UnusedRefusal:
+        "an unused `ttl`, or an unused no on an update",
+        "it does not matter",
+        "keys expire; the update had no effect";
+    DataType:
+        "no data type",
+        "the simplest one that has the functions",
+        "other types that have them";
+}

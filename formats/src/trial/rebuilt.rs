@@ -1,0 +1,162 @@
+//! Records that are rebuilt from a history, for a reading that needs nothing else of the input.
+//!
+//! The history is written in the native format, each line gets the fields in question, and the usual reader takes these lines.
+
+use crate::assumption::{Change, Example};
+use crate::format::{Format, ReadOptions};
+use crate::mapping::Mapping;
+use crate::names::{Member, Verb};
+use crate::recording::Parsed;
+use crate::roles::{Part, Reading};
+use crate::{json, native, read};
+use tribunal_history::history::{Datum, History, OpId, Value};
+use tribunal_history::spec::SpecKind;
+
+type Fields = Vec<(Box<str>, Datum)>;
+
+pub(super) fn with_role(history: &History, role: &Reading) -> Option<Parsed> {
+    if let Some(part) = role.part {
+        return reread(history, &Mapping::default(), &|op, fields| {
+            change_steps(fields, part, &|step| role.columns[0].of_step(op, step).cloned());
+        });
+    }
+
+    let mapping = role.standard.as_ref().unwrap_or(&role.mapping);
+    reread(history, mapping, &|op, fields| {
+        if !mapping.paths(Member::Result).is_empty() && may_have_lost_arguments(history, op) {
+            return fields.retain(|(name, _)| **name != *Member::Result.name());
+        }
+        if mapping.spec.is_some() {
+            name_the_call(fields);
+        }
+        fields.extend(
+            role.columns.iter().filter_map(|column| Some((column.name.clone(), column.cell(op)?.clone()))),
+        );
+    })
+}
+
+/// The history of one operation, with its unused field.
+pub(super) fn with_example(operation: &History, example: &Example, mapping: &Mapping) -> Option<Parsed> {
+    // The rules name the recorded function of this operation, which has its standard name by now.
+    let mut mapping = mapping.clone();
+    for rule in &mut mapping.rules {
+        rule.when.retain(|(path, _)| **path != *Member::F.name());
+    }
+
+    reread(operation, &mapping, &|_, fields| {
+        if mapping.spec.is_some() {
+            name_the_call(fields);
+        }
+        fields.push((example.name.clone(), example.value.clone()));
+    })
+}
+
+pub(super) fn with_outcomes(history: &History, changes: &[Change]) -> Option<Parsed> {
+    reread(history, &Mapping::default(), &|op, fields| {
+        let Ok(at) = changes.binary_search_by_key(&op, |change| change.op) else { return };
+        let is_result = |name: &str| name == "value" && history.function(op).returns_value();
+        fields.retain(|(name, _)| !matches!(&**name, "outcome" | "ok" | "result") && !is_result(name));
+        fields.push(("outcome".into(), Datum::text(changes[at].outcome.name())));
+
+        if changes[at].is_delete
+            && let Some((_, function)) = fields.iter_mut().find(|(name, _)| **name == *"f")
+        {
+            *function = Datum::text(Verb::Delete.name());
+        }
+    })
+}
+
+pub(super) fn as_type(
+    history: &History,
+    spec: SpecKind,
+    functions: &[(&str, &str)],
+    is_reversed: bool,
+) -> Option<Parsed> {
+    let functions = functions.iter().map(|&(standard, own)| (standard.into(), own.into())).collect();
+    let mapping = Mapping { spec: Some(spec.name().into()), functions, ..Mapping::default() };
+    reread(history, &mapping, &|_, fields| {
+        if is_reversed && let Some((_, value)) = fields.iter_mut().find(|(name, _)| **name == *"value") {
+            negate(value);
+        }
+    })
+}
+
+/// Reads the lines of a history by a mapping, after `change` has seen the fields of each operation.
+fn reread(history: &History, mapping: &Mapping, change: &dyn Fn(OpId, &mut Fields)) -> Option<Parsed> {
+    let mut written = Vec::new();
+    native::write(history, &mut written).ok()?;
+
+    let (mut text, mut ops) =
+        (String::with_capacity(written.len()), native::native_order(history).into_iter());
+    for line in std::str::from_utf8(&written).ok()?.lines() {
+        if line.starts_with("{\"process\":") {
+            let Datum::Map(mut fields) = json::datum(line).ok()? else { return None };
+            change(ops.next()?, &mut fields);
+            text.push_str(&Datum::map(fields).to_string());
+        } else {
+            text.push_str(line);
+        }
+        text.push('\n');
+    }
+
+    let options = ReadOptions::new().format(Format::Native).threads(1).mapping(mapping.clone());
+    read::read_behind(0, text.as_bytes(), "", &options).ok()?.pop()
+}
+
+/// Whether an operation is a query without its optional arguments. Where no result was seen, these were dropped or taken for it, so
+/// no result of it can be tried.
+fn may_have_lost_arguments(history: &History, op: OpId) -> bool {
+    let definition = history.declared_spec().and_then(SpecKind::named).and_then(SpecKind::definition);
+    let Some(([name, _, Value::NULL, ..], definition)) = history.call_values(op).zip(definition) else {
+        return false;
+    };
+    definition
+        .call(&history.values().plain(name))
+        .is_some_and(|call| call.looks() && !call.parameters.is_empty())
+}
+
+/// Puts the values of a field of statements into the steps of their transaction.
+fn change_steps(fields: &mut Fields, part: Part, of_step: &dyn Fn(usize) -> Option<Datum>) {
+    let Some((_, Datum::List(steps))) = fields.iter_mut().find(|field| *field.0 == *"value") else { return };
+    for (at, step) in steps.iter_mut().enumerate() {
+        let (Datum::List(step), Some(mut value)) = (step, of_step(at)) else { continue };
+        match part {
+            Part::Key => step[1] = Datum::List(vec![value, step[1].clone()]),
+            Part::Value => {
+                // The history has a decrement as an increment by -1.
+                if step.get(2) == Some(&Datum::Int(-1)) {
+                    negate(&mut value);
+                }
+                step.truncate(2);
+                step.push(value);
+            }
+        }
+    }
+}
+
+/// A data type with versions has calls for what a register stores as a write of null, and as a cas from null.
+fn name_the_call(fields: &mut Fields) {
+    let get = |name: &str| fields.iter().find(|field| *field.0 == *name).map(|field| &field.1);
+    let (function, value) = match (get("f"), get("value")) {
+        (Some(Datum::Text(f)), Some(Datum::Null)) if **f == *"write" => ("delete", None),
+        (Some(Datum::Text(f)), Some(Datum::List(two)))
+            if **f == *"cas" && two.first() == Some(&Datum::Null) =>
+        {
+            ("create", two.last().cloned())
+        }
+        _ => return,
+    };
+    fields.retain(|field| !matches!(&*field.0, "f" | "value"));
+    fields.push(("f".into(), Datum::text(function)));
+    fields.extend(value.map(|value| ("value".into(), value)));
+}
+
+/// Negates a number, or the priority of a pair.
+fn negate(value: &mut Datum) {
+    match value {
+        Datum::Int(int) => *int = int.saturating_neg(),
+        Datum::Float(float) => *float = -*float,
+        Datum::List(pair) => pair.first_mut().into_iter().for_each(negate),
+        _ => {}
+    }
+}

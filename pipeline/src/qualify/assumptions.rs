@@ -1,0 +1,180 @@
+//! Checks a verdict or a bound under the readings that the reader has not taken.
+//!
+//! | under another reading, the result | the user gets |
+//! | --- | --- |
+//! | is the same | that result |
+//! | is no violation any more | an error with the entries for both; for most data types, a note |
+//! | becomes a violation | a warning with the entries for both; for a role or absent results, it may be an error |
+//! | is not known within the budget | a warning that names the assumption |
+
+mod consequence;
+mod inquiry;
+
+use super::Question;
+use super::substance::proves_nothing;
+use crate::at_most::Bound;
+use crate::clocked::clocked;
+use crate::pipeline::{Case, Pipeline};
+use crate::read::Reader;
+use consequence::Claim;
+use inquiry::{Checked, Finding, Inquiry, Trial, Tried};
+use tribunal_checker::anomalies::Request;
+use tribunal_checker::engine::{self, Options};
+use tribunal_checker::history::History;
+use tribunal_checker::limits::{Limits, Purpose};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::verdict::Verdict;
+use tribunal_formats::{Alternative, Assumption, AssumptionKind};
+use tribunal_report::{Anomalies, Answer, Note, Outcome, ProblemKind};
+
+/// The tables of such a check may take this many bytes, and this many more for each operation. That bounds its steps.
+const TABLES: u64 = 16 << 20;
+const TABLES_PER_OPERATION: u64 = 1 << 10;
+
+impl Pipeline {
+    /// Adds to a result what the other readings show.
+    ///
+    /// # Errors
+    /// If the verdict rests on an assumption.
+    pub(super) fn question_verdict(&self, outcome: &mut Outcome, case: Case<'_>) -> Result<(), Question> {
+        let history = case.history;
+        let finding = match &mut outcome.answer {
+            Answer::Consistent(_) if outcome.vacuous => Finding::Vacuous,
+            Answer::Consistent(_) => Finding::Holds,
+            Answer::Violated(_) => Finding::Violated,
+            Answer::Error { message, .. } if outcome.model.needs_times() => {
+                message
+                    .extend(Alternative::entries_for_times(history).map(|entries| format!("; or {entries}")));
+                return Ok(());
+            }
+            _ => return Ok(()),
+        };
+        if finding != Finding::Violated && Assumption::all(history).is_empty() {
+            return Ok(());
+        }
+
+        // Another reading may have another clock, so lengths of time count as they were given.
+        let given = self.models(case.name).into_iter().find(|model| model.in_ticks(history) == outcome.model);
+        let model = given.unwrap_or(outcome.model);
+
+        let mut more = Vec::new();
+        let mut lengths = [model.delta(), Some(self.settle), self.reader.clock_error].into_iter().flatten();
+        if lengths.any(|length| length.assumes_unit(history)) {
+            more.extend(Assumption::of_epoch(history));
+        }
+        if finding == Finding::Violated && self.reader.infers_type(history) {
+            more.extend(outcome.spec.map(|spec| Assumption::of_type(history, spec)));
+        }
+
+        let (limits, _guard) = case.supervisor.begin();
+        let judge = &|other: &History, spec| {
+            verdict(other, model, &Options { spec, settle: self.settle(other), limits: limits.clone() })
+        };
+        let inquiry = Inquiry {
+            reader: &self.reader,
+            finding,
+            is_isolation: matches!(model, Model::Isolation(_)),
+            judge,
+        };
+        let tried = inquiry.run(Checked { history, spec: outcome.spec }, &more);
+
+        let claim =
+            Claim { history, name: &model, finding, is_bound: false, is_strict: self.reader.is_strict };
+        let notes = consequences(&claim, &tried);
+        withdraw_warnings(outcome, &claim, &tried);
+        outcome.notes.extend(notes?);
+        Ok(())
+    }
+
+    /// The warnings about a bound that other readings exceed.
+    ///
+    /// # Errors
+    /// The question about an exceeded bound that another reading keeps.
+    pub(crate) fn question_bound(
+        &self,
+        bound: &Bound,
+        anomalies: &Anomalies,
+        case: Case<'_>,
+    ) -> Result<Vec<Note>, String> {
+        let history = case.history;
+        let Some(finding) = compare(bound, anomalies, history) else { return Ok(Vec::new()) };
+        let more = if bound.assumes_unit(history) { Assumption::of_epoch(history) } else { None };
+
+        let judge = &|history: &History, _| {
+            let request = Request { kinds: &[bound.kind()], is_detailed: false, is_brief: false };
+            let counted = self.count(Case { history, ..case }, request);
+            counted.map_or(Some(Finding::Vacuous), |anomalies| compare(bound, &anomalies, history))
+        };
+        let inquiry = Inquiry { reader: &self.reader, finding, is_isolation: false, judge };
+        let tried = inquiry.run(Checked { history, spec: Some(SpecKind::Register) }, more.as_slice());
+
+        let claim = Claim { history, name: bound, finding, is_bound: true, is_strict: self.reader.is_strict };
+        consequences(&claim, &tried).map_err(|question| question.message)
+    }
+}
+
+/// Whether a history that the engine finds consistent would be reported so. A note promises a pass only then.
+pub(crate) fn pass_stands(history: &History, model: Model, options: &Options) -> bool {
+    // Another reading is made from the history, which has the user's options in it.
+    let (reader, finding) = (&Reader::default(), Finding::Holds);
+    let judge = &|other: &History, spec| verdict(other, model, &Options { spec, ..options.clone() });
+    let inquiry = Inquiry { reader, finding, is_isolation: matches!(model, Model::Isolation(_)), judge };
+
+    let claim = Claim { history, name: &model, finding, is_bound: false, is_strict: false };
+    consequences(&claim, &inquiry.run(Checked { history, spec: options.spec }, &[])).is_ok()
+}
+
+fn consequences(claim: &Claim<'_>, tried: &[Tried<'_>]) -> Result<Vec<Note>, Question> {
+    // A field that holds the missing results says more than their absence does.
+    let (absent, others): (Vec<_>, Vec<_>) =
+        tried.iter().partition(|tried| tried.assumption.kind == AssumptionKind::AbsentResult);
+    others.into_iter().chain(absent).filter_map(|tried| claim.consequence(tried).transpose()).collect()
+}
+
+/// Removes the reader's warnings about unused fields, where no role changes the verdict or an error says more.
+fn withdraw_warnings(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_>]) {
+    // A field that may hold the missing results matters again once the violation is mended.
+    let may_matter = claim.finding == Finding::Violated
+        && tried.iter().any(|tried| tried.assumption.kind == AssumptionKind::AbsentResult);
+
+    for tried in tried.iter().filter(|tried| tried.assumption.kind == AssumptionKind::UnusedField) {
+        let is_harmless =
+            !may_matter && tried.with(|trial| trial == Trial::Same).len() == tried.assumption.others.len();
+        if (is_harmless || !tried.with(Trial::differs).is_empty())
+            && let Some(warning) = tried.assumption.warning(claim.history)
+        {
+            outcome.notes.retain(|note| !matches!(note, Note::Unused(text) if text == warning));
+        }
+    }
+}
+
+/// The verdict on another history, if it has one within the budget.
+fn verdict(history: &History, model: Model, options: &Options) -> Option<Finding> {
+    let budget = TABLES + TABLES_PER_OPERATION * history.len() as u64;
+    let memory = Some(options.limits.memory.map_or(budget, |memory| memory.min(budget)));
+    let options = Options { limits: Limits { memory, ..options.limits.clone() }, ..options.clone() };
+
+    let model = model.in_ticks(history).on(history);
+    let judgement =
+        engine::check_for(Purpose::VERDICT, &clocked(history, model, options.settle), model, &options)
+            .ok()?;
+    match judgement.verdict {
+        Verdict::Consistent(_)
+            if judgement.vacuous || proves_nothing(history, Some(judgement.spec), model) =>
+        {
+            Some(Finding::Vacuous)
+        }
+        Verdict::Consistent(_) => Some(Finding::Holds),
+        Verdict::Violated(_) => Some(Finding::Violated),
+        Verdict::Unknown(_) => None,
+    }
+}
+
+fn compare(bound: &Bound, anomalies: &Anomalies, history: &History) -> Option<Finding> {
+    match bound.problem(Some(anomalies), Some(history)) {
+        None => Some(Finding::Holds),
+        Some(problem) if problem.kind == ProblemKind::AboveBound => Some(Finding::Violated),
+        Some(_) => None,
+    }
+}

@@ -1,0 +1,161 @@
+//! What the user gets once the other readings of an assumption have been tried.
+
+use super::inquiry::{Finding, Trial, Tried};
+use crate::qualify::Question;
+use std::fmt::Display;
+use tribunal_checker::history::History;
+use tribunal_checker::spec::SpecKind;
+use tribunal_formats::{Alternative, Assumption, AssumptionKind};
+use tribunal_report::{Note, WarningKind};
+
+/// A note for the result, or the error that replaces it.
+type Consequence = Result<Option<Note>, Question>;
+
+/// The result that was questioned.
+pub(super) struct Claim<'a> {
+    pub(super) history: &'a History,
+    /// Its model or its bound.
+    pub(super) name: &'a dyn Display,
+    pub(super) finding: Finding,
+    pub(super) is_bound: bool,
+    pub(super) is_strict: bool,
+}
+
+impl Claim<'_> {
+    pub(super) fn consequence(&self, tried: &Tried<'_>) -> Consequence {
+        let (assumption, differing) = (tried.assumption, tried.with(Trial::differs));
+        let Assumption { subject, line, .. } = assumption;
+
+        let message = match assumption.kind {
+            AssumptionKind::DataType => return self.of_type(tried),
+            AssumptionKind::AbsentResult => return self.of_absent_results(tried),
+            _ if differing.is_empty() => return Ok(self.unchecked(tried)),
+            AssumptionKind::UnusedRefusal => {
+                format!("a field means: {}", assumption.warning(self.history).unwrap_or(subject))
+            }
+            // Only a role that fits closely is tried on a pass, so that is an error too.
+            AssumptionKind::UnusedField if !self.is_bound => {
+                let is_violated = !tried.with(|trial| trial == Trial::Differs(Finding::Violated)).is_empty();
+                let with = word(if is_violated { Finding::Violated } else { Finding::Holds });
+                let (without, entries) = (word(self.finding), assumption.entries(differing));
+                format!("{subject} means: the history is {with} with it, and {without} otherwise; {entries}")
+            }
+            _ if self.finding == Finding::Violated => {
+                let failure = if self.is_bound { "the bound is exceeded" } else { "the history is violated" };
+                format!(
+                    "{subject} means: {failure} if {}; {}",
+                    assumption.meaning(),
+                    assumption.entries([differing[0]])
+                )
+            }
+            _ => {
+                let is_alone = tried.with(|trial| trial == Trial::DiffersWithOthers).is_empty();
+                let rest = if is_alone { "" } else { ", and another assumption is wrong too" };
+                let what = format!("{} is {} if {}{rest}", self.name, self.failure(), differing[0].meaning());
+                return Ok(Some(warning(assumption, "depends", &what, differing)));
+            }
+        };
+        Err(Question { message: format!("the verdict depends on what {message}"), line: *line })
+    }
+
+    fn failure(&self) -> &'static str {
+        if self.is_bound { "exceeded" } else { "violated" }
+    }
+
+    /// The warning about readings that have no result.
+    fn unchecked(&self, tried: &Tried<'_>) -> Option<Note> {
+        // An unused field has a warning of its own, and a role that the model does not take is no reading of it.
+        let is_used =
+            !matches!(tried.assumption.kind, AssumptionKind::UnusedField | AssumptionKind::UnusedRefusal);
+        let open = tried.with(|trial| match trial {
+            Trial::NotReached => true,
+            Trial::Undecided => is_used,
+            Trial::Unreadable => is_used && self.finding != Finding::Violated,
+            _ => false,
+        });
+        let what = format!(
+            "it was assumed that {}, and the other reading has no verdict",
+            tried.assumption.meaning()
+        );
+        if open.is_empty() { None } else { Some(warning(tried.assumption, "may depend", &what, open)) }
+    }
+
+    /// An error, unless the file has the standard names and the options are not strict.
+    fn of_absent_results(&self, tried: &Tried<'_>) -> Consequence {
+        let Some(&(other, trial)) = tried.trials.iter().find(|&&(_, trial)| trial != Trial::Same) else {
+            return Ok(None);
+        };
+        let Assumption { subject, line, .. } = tried.assumption;
+        let message = format!(
+            "the verdict depends on {subject}, from line {line} on: {} {} {} if that means that nothing was there; {}",
+            self.name,
+            if trial.differs() { "is" } else { "may be" },
+            self.failure(),
+            tried.assumption.entries([other])
+        );
+
+        if !self.is_bound && (self.is_strict || trial.differs() && !other.is_against_default()) {
+            return Err(Question { message, line: *line });
+        }
+        Ok(Some(Note::AbsentResults(message)))
+    }
+
+    /// The note that names the data types which hold. For a map or an mv-register it is an error, because the functions may then
+    /// mean something else altogether.
+    fn of_type(&self, tried: &Tried<'_>) -> Consequence {
+        let ask = |other: String| {
+            let taken = tried.assumption.meaning();
+            Err(Question {
+                message: format!(
+                    "the verdict depends on the data type: the history is violated as {taken}, {other}"
+                ),
+                line: 0,
+            })
+        };
+
+        // No register returns several values, so its violation says nothing, even where the model does not apply to them.
+        if let [(other, Trial::Undecided)] = tried.trials[..]
+            && other.data_type() == Some(SpecKind::MvRegister)
+        {
+            return ask(format!(
+                "but its reads return several written values, like those of {}, for which {} has no verdict; \
+                 only eventual supports such siblings",
+                other.meaning(),
+                self.name
+            ));
+        }
+
+        let holding = tried.with(Trial::differs);
+        let [first, rest @ ..] = &holding[..] else { return Ok(None) };
+        if matches!(first.data_type(), Some(SpecKind::Map | SpecKind::MvRegister)) {
+            return ask(format!("and consistent as {}", first.meaning()));
+        }
+
+        // That type holds wherever another one does.
+        let rest = rest.iter().filter(|other| other.data_type() != Some(SpecKind::AtLeastOnce));
+        let others =
+            Vec::from_iter([first].into_iter().chain(rest).map(|other| other.meaning())).join(", or as ");
+        Ok(Some(Note::GuessedType(format!(
+            "{}; the history is consistent as {others}",
+            tried.assumption.subject
+        ))))
+    }
+}
+
+fn warning(assumption: &Assumption, depends: &str, what: &str, others: Vec<&Alternative>) -> Note {
+    let Assumption { subject, line, .. } = assumption;
+    let place = if *line > 0 { format!(" (line {line})") } else { String::new() };
+    let entries = assumption.entries_from_taken(others);
+    Note::Warning(
+        WarningKind::Assumption,
+        format!("the result {depends} on what {subject} means{place}: {what}; {entries}"),
+    )
+}
+
+fn word(finding: Finding) -> &'static str {
+    match finding {
+        Finding::Holds => "consistent",
+        Finding::Vacuous => "without a result to check",
+        Finding::Violated => "violated",
+    }
+}
