@@ -178,12 +178,13 @@ fn mark(accesses: &Accesses<'_>, kinds: &[AnomalyKind], meter: &Meter) -> Result
     );
 
     for ranking in rankings? {
-        if let Some(graph) = graph.as_ref().filter(|_| wants_learned) {
-            learned::mark(accesses, graph, &ranking, &mut marks, meter)?;
-        }
-        if !ranking.scattered.is_empty() && (wants_learned || wants(&[MonotonicReads])) {
+        if wants_learned || !ranking.scattered.is_empty() && wants(&[MonotonicReads]) {
             let graph = graph.get_or_insert_with(|| Graph::of(accesses));
-            learned::mark_scattered(accesses, graph, &ranking, &mut marks, meter)?;
+            let learned = learned::Learned::new(accesses, graph, &ranking);
+            if wants_learned {
+                learned.mark(&mut marks, meter)?;
+            }
+            learned.mark_scattered(&mut marks, meter)?;
         }
     }
     Ok(marks)

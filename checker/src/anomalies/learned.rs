@@ -20,6 +20,7 @@ use super::graph::{Edges, Graph};
 use super::ranking::Ranking;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::NONE;
+use std::cell::OnceCell;
 use std::ops::{BitOr, Range};
 use tribunal_base::sort::Sort;
 use tribunal_history::anomalies::AnomalyKind::{Causal, MonotonicReads, MonotonicWrites, WritesFollowReads};
@@ -30,83 +31,92 @@ const BITS: usize = u64::BITS as usize;
 /// Windows up to this length count as equally long.
 const SHORT: usize = 1 << 9;
 
-pub(super) fn mark(
-    accesses: &Accesses<'_>,
-    graph: &Graph,
-    ranking: &Ranking,
-    marks: &mut Marks,
-    meter: &Meter,
-) -> Result<(), Stop> {
-    let first_layers = ranking.suffix_minima(NONE, |write| graph.layers[write as usize]);
-
-    let suspect = |&read: &u32| {
-        let rank = ranking.first_newer(read)?;
-        let is_suspect = first_layers[rank as usize] <= graph.layer_before(read)?;
-        (is_suspect && !ranking.is_scattered(read)).then_some((rank, read))
-    };
-    let mut suspects = Vec::from_iter(accesses.reads.iter().filter_map(suspect));
-    if suspects.is_empty() {
-        return Ok(());
-    }
-    suspects.sort_by_rank();
-
-    let mut targets = Vec::new();
-    for suspects in suspects.chunk_by(|a, b| a.0 == b.0) {
-        let rank = suspects[0].0;
-        let last = suspects.iter().filter_map(|&(_, read)| graph.layer_before(read)).max().unwrap_or(0);
-        let window = graph.order.range(first_layers[rank as usize]).start..graph.order.range(last).end;
-        targets.push(Target { rank, group: ranking.group(rank), window, suspects });
-    }
-
-    let mut sweeper =
-        Sweeper { graph, nodes: nodes(accesses, graph, ranking), labels: Vec::new(), marks, meter };
-    let mut rest = Vec::new();
-    for group in targets.chunk_by(|a, b| a.group == b.group) {
-        let length: u64 = group.iter().map(|target| target.window.len() as u64).sum();
-        // The windows of a batch overlap only in part, so its sweep is about twice as long as one of them.
-        if 2 * length / BITS as u64 > span(group).len() as u64 {
-            sweeper.by_rank(group)?;
-        } else {
-            rest.extend_from_slice(group);
-        }
-    }
-    sweeper.by_bits(&mut rest, ranking.group_count())
+/// What all sweeps for one ranking share.
+pub(super) struct Learned<'a> {
+    accesses: &'a Accesses<'a>,
+    graph: &'a Graph,
+    ranking: &'a Ranking,
+    /// For each rank, the first layer with a write of that rank or a later one of its group.
+    first_layers: Vec<u32>,
+    /// Most histories have no suspects, and so need no nodes.
+    nodes: OnceCell<Vec<Node>>,
 }
 
-/// The same for the reads whose newer writes are scattered. It also finds their anomalies of monotonic-reads.
-pub(super) fn mark_scattered(
-    accesses: &Accesses<'_>,
-    graph: &Graph,
-    ranking: &Ranking,
-    marks: &mut Marks,
-    meter: &Meter,
-) -> Result<(), Stop> {
-    let first_layers = ranking.suffix_minima(NONE, |write| graph.layers[write as usize]);
-    let targets = ranking.scattered.iter().filter_map(|scattered| {
-        let first = scattered.newer.iter().map(|range| first_layers[range.start as usize]).min()?;
-        let is_suspect = |&read: &u32| graph.layer_before(read) >= Some(first);
-        let suspects = Vec::from_iter(scattered.reads.iter().copied().filter(is_suspect));
-
-        let last = suspects.iter().filter_map(|&read| graph.layer_before(read)).max()?;
-        let window = graph.order.range(first).start..graph.order.range(last).end;
-        Some(ScatteredTarget { newer: &scattered.newer, window, suspects })
-    });
-
-    let mut targets = Vec::from_iter(targets);
-    if targets.is_empty() {
-        return Ok(());
+impl<'a> Learned<'a> {
+    pub(super) fn new(accesses: &'a Accesses<'a>, graph: &'a Graph, ranking: &'a Ranking) -> Self {
+        let first_layers = ranking.suffix_minima(NONE, |write| graph.layers[write as usize]);
+        Self { accesses, graph, ranking, first_layers, nodes: OnceCell::new() }
     }
-    targets.sort_by_rank_of(|target| batch_order(&target.window));
 
-    let mut sweeper =
-        Sweeper { graph, nodes: nodes(accesses, graph, ranking), labels: Vec::new(), marks, meter };
-    let mut rest = &targets[..];
-    while !rest.is_empty() {
-        let (length, window) = next_batch(rest.iter().map(|target| &target.window));
-        sweeper.by_ranges(&rest[..length], &window)?;
-        rest = &rest[length..];
+    /// Marks the reads whose newer writes are one range of ranks.
+    pub(super) fn mark(&self, marks: &mut Marks, meter: &Meter) -> Result<(), Stop> {
+        let Self { accesses, graph, ranking, first_layers, .. } = self;
+        let suspect = |&read: &u32| {
+            let rank = ranking.first_newer(read)?;
+            let is_suspect = first_layers[rank as usize] <= graph.layer_before(read)?;
+            (is_suspect && !ranking.is_scattered(read)).then_some((rank, read))
+        };
+        let mut suspects = Vec::from_iter(accesses.reads.iter().filter_map(suspect));
+        if suspects.is_empty() {
+            return Ok(());
+        }
+        suspects.sort_by_rank();
+
+        let mut targets = Vec::new();
+        for suspects in suspects.chunk_by(|a, b| a.0 == b.0) {
+            let rank = suspects[0].0;
+            let last = suspects.iter().filter_map(|&(_, read)| graph.layer_before(read)).max().unwrap_or(0);
+            let window = graph.order.range(first_layers[rank as usize]).start..graph.order.range(last).end;
+            targets.push(Target { rank, group: ranking.group(rank), window, suspects });
+        }
+
+        let mut sweeper = self.sweeper(marks, meter);
+        let mut rest = Vec::new();
+        for group in targets.chunk_by(|a, b| a.group == b.group) {
+            let length: u64 = group.iter().map(|target| target.window.len() as u64).sum();
+            // The windows of a batch overlap only in part, so its sweep is about twice as long as one of them.
+            if 2 * length / BITS as u64 > span(group).len() as u64 {
+                sweeper.by_rank(group)?;
+            } else {
+                rest.extend_from_slice(group);
+            }
+        }
+        sweeper.by_bits(&mut rest, ranking.group_count())
     }
-    Ok(())
+
+    /// The same for the reads whose newer writes are scattered. It also finds their anomalies of monotonic-reads.
+    pub(super) fn mark_scattered(&self, marks: &mut Marks, meter: &Meter) -> Result<(), Stop> {
+        let Self { graph, ranking, first_layers, .. } = self;
+        let targets = ranking.scattered.iter().filter_map(|scattered| {
+            let first = scattered.newer.iter().map(|range| first_layers[range.start as usize]).min()?;
+            let is_suspect = |&read: &u32| graph.layer_before(read) >= Some(first);
+            let suspects = Vec::from_iter(scattered.reads.iter().copied().filter(is_suspect));
+
+            let last = suspects.iter().filter_map(|&read| graph.layer_before(read)).max()?;
+            let window = graph.order.range(first).start..graph.order.range(last).end;
+            Some(ScatteredTarget { newer: &scattered.newer, window, suspects })
+        });
+
+        let mut targets = Vec::from_iter(targets);
+        if targets.is_empty() {
+            return Ok(());
+        }
+        targets.sort_by_rank_of(|target| batch_order(&target.window));
+
+        let mut sweeper = self.sweeper(marks, meter);
+        let mut rest = &targets[..];
+        while !rest.is_empty() {
+            let (length, window) = next_batch(rest.iter().map(|target| &target.window));
+            sweeper.by_ranges(&rest[..length], &window)?;
+            rest = &rest[length..];
+        }
+        Ok(())
+    }
+
+    fn sweeper<'s>(&'s self, marks: &'s mut Marks, meter: &'s Meter) -> Sweeper<'s> {
+        let nodes = self.nodes.get_or_init(|| nodes(self.accesses, self.graph, self.ranking));
+        Sweeper { graph: self.graph, nodes, labels: Vec::new(), marks, meter }
+    }
 }
 
 /// The suspects for which the writes in some disjoint ranges of ranks are newer.
@@ -189,7 +199,7 @@ struct Labels {
 
 struct Sweeper<'a> {
     graph: &'a Graph,
-    nodes: Vec<Node>,
+    nodes: &'a [Node],
     /// For each position of the current window.
     labels: Vec<Labels>,
     marks: &'a mut Marks,
