@@ -119,8 +119,9 @@ pub(crate) fn item(history: &History, model: &str, number: usize) -> Item {
     }
     for (other, before) in history.ops.iter().enumerate() {
         // The removals of a drain come before its last removal, which found nothing.
-        let place =
-            |op: &Op, number| (op.start, op.end, op.part_of.unwrap_or(number), op.part_of.is_none(), number);
+        let place = |op: &Op, number| {
+            (op.start, op.awaited_until(), op.part_of.unwrap_or(number), op.part_of.is_none(), number)
+        };
         let is_earlier = before.process == op.process
             && !is_moved(before)
             && place(before, other) < place(op, number)

@@ -193,6 +193,11 @@ impl History {
 }
 
 impl Op {
+    /// The end by which it has its place in program order. A client may go on at once after a timeout.
+    pub(crate) fn awaited_until(&self) -> i64 {
+        if self.end == NEVER { self.start } else { self.end }
+    }
+
     fn read(place: i64, line: &Value) -> Self {
         let text = |name: &str| line.get(name).map(Value::to_string);
         let number = |name: &str| line.get(name).and_then(Value::as_i64);

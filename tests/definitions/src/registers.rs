@@ -114,7 +114,7 @@ impl Run {
             let (x, y) = (&history.ops[a], &history.ops[b]);
             x.process == y.process
                 && x.outcome == Outcome::Ok
-                && (x.start, x.end, a) < (y.start, y.end, b)
+                && (x.start, x.awaited_until(), a) < (y.start, y.awaited_until(), b)
                 && history.machines.orders(x, y)
         };
         let accesses = ops.iter().map(|&op| {

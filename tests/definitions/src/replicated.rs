@@ -33,7 +33,7 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
     };
 
     let mut ops = Vec::from_iter(&history.ops);
-    ops.sort_by_key(|op| (op.start, op.end));
+    ops.sort_by_key(|op| (op.start, op.awaited_until()));
     let steps: Vec<Step<'_>> = ops.into_iter().flat_map(steps_of).collect();
     if !is_known || !history.ops.iter().all(is_plain) || history.initial.is_string() || steps.len() > MOST {
         return None;

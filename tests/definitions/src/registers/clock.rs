@@ -62,7 +62,7 @@ impl Run {
             let repeats = |(number, op): (usize, &Op)| {
                 (&*op.key, &op.process, &*op.f) == (key, &own.process, "read")
                     && op.is_answered()
-                    && own.place < (op.start, op.end, number)
+                    && own.place < (op.start, op.awaited_until(), number)
                     && history.machines.has_waited(own.place.1, op.start)
             };
             own.key == key && own.read.is_some() && !history.ops.iter().enumerate().any(repeats)

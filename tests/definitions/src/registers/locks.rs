@@ -40,7 +40,7 @@ pub(super) fn explain(history: &History, run: &Run, model: &str) -> bool {
             let op = &history.ops[number];
             Thing {
                 process: &op.process,
-                place: (op.start, op.end, number),
+                place: (op.start, op.awaited_until(), number),
                 key: &op.key,
                 f: &op.f,
                 shared: op.shared,

@@ -61,6 +61,14 @@ fn remark_like_a_key(run: &mut Run, rng: &mut Rng) {
 
 fn split_key(run: &mut Run, rng: &mut Rng) {
     let name = rng.choice(["table", "db", "tenant"]).unwrap();
+
+    // An unknown field that follows from the value could be a checksum. It is tried as a key only if clients visibly choose it.
+    for _ in 0..4 {
+        for (function, key) in [("write", 0), ("write", 1), ("read", 0)] {
+            run.push(Part::Noise, function, key, key);
+        }
+    }
+
     for record in &mut run.records {
         record.rename("key", name);
         record.fields["key"] = json!("x");
