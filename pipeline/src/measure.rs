@@ -59,7 +59,7 @@ impl Pipeline {
             for outcome in &mut *outcomes {
                 match (&questioned, &mut outcome.anomalies) {
                     (Ok(warnings), Some(_)) => {
-                        warnings.iter().for_each(|warning| add_note(outcome, warning.clone()))
+                        warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
                     }
                     (Err(question), Some(anomalies)) => {
                         let others =

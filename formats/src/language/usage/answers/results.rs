@@ -113,9 +113,9 @@ fn of_words(replies: &Replies<'_>, has_header: bool) -> Vec<Assumption> {
     let mut assumptions = Vec::new();
     if !nothing.is_empty() {
         let mut rules = Rules::default();
-        nothing.iter().for_each(|reply| {
-            rules.add(reply.row, reply.said, Some(&reply.said.value), means(Meaning::None))
-        });
+        for Reply { row, said, .. } in &nothing {
+            rules.add(row, said, Some(&said.value), means(Meaning::None));
+        }
         assumptions.push(
             rules.finish(AssumptionKind::ResultWord).noted(format!("read {} as null", listed(&nothing))),
         );

@@ -46,7 +46,8 @@ fn error_as_result(run: &mut Run, rng: &mut Rng) {
 fn unused_refusal(run: &mut Run, _: &mut Rng) {
     let before = run.push(Part::Noise, "read", 0, 0)["value"].clone();
     run.push(Part::Noise, "write", 0, 0)["went_through"] = json!(false);
-    run.push(Part::Noise, "read", 0, 0)["value"] = before;
+    run.states[0] = before;
+    run.push(Part::Noise, "read", 0, 0);
 }
 
 fn remark_like_a_key(run: &mut Run, rng: &mut Rng) {

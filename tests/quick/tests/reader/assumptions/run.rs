@@ -57,7 +57,7 @@ pub(super) const SCENE: usize = 2;
 pub(super) struct Run {
     pub(super) records: Vec<Record>,
     pub(super) bug: Option<Bug>,
-    states: [Value; 3],
+    pub(super) states: [Value; 3],
 }
 
 impl Run {
