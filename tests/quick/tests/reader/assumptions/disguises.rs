@@ -85,7 +85,8 @@ fn remark_like_a_refusal(run: &mut Run, rng: &mut Rng) {
 }
 
 fn previous_values(run: &mut Run, _: &mut Rng) {
-    for write in run.of("write") {
+    // Beside a result, an unused refusal is only a role, and the roles of two fields are not combined.
+    for write in run.of("write").filter(|write| write.fields["went_through"] != false) {
         let previous = if write.before.is_null() { Value::Null } else { json!({ "value": write.before }) };
         write.fields["result"] = json!({ "prev_kv": previous });
     }
