@@ -63,6 +63,8 @@ pub(super) struct Marks {
     latest: i64,
     /// The longest step back of the time.
     back: i64,
+    /// The places of both events of each timeout since the time first stepped back. The operation keeps no end.
+    timeouts: Vec<(i64, i64)>,
     /// Index minus place, where that changes: (place, index).
     indices: Vec<(usize, i64)>,
     unindexed: bool,
@@ -95,6 +97,12 @@ impl Marks {
             _ => self.push_any(time, index),
         }
         self.count += 1;
+    }
+
+    pub(super) fn note_timeout(&mut self, call: i64, answer: i64) {
+        if self.back > 0 {
+            self.timeouts.push((call, answer));
+        }
     }
 
     /// Handles an event that is not simply the next one.
@@ -267,6 +275,7 @@ impl HistoryBuilder {
 
         let answered = columns.start.iter().zip(&columns.end).filter(|&(_, &end)| end != NEVER);
         answered
+            .chain(self.marks.timeouts.iter().map(|(start, end)| (start, end)))
             .map(|(&start, &end)| latest[place(start)].saturating_sub(times[place(end)]))
             .fold(0, i64::max)
     }

@@ -76,6 +76,7 @@ impl HistoryBuilder {
             self.columns.end[op.index()] = response.time;
         } else {
             self.columns.end[op.index()] = NEVER;
+            self.marks.note_timeout(self.columns.start[op.index()], response.time);
         }
         Ok(op)
     }
