@@ -230,18 +230,20 @@ fn as_events(run: &mut Run, time: &str) {
     }
 }
 
-/// Each write expects a revision, and all keys share one counter for them. A value is its own revision.
+/// Each write expects a revision, and each response has that of the whole store. A value is its own revision.
 fn store_revisions(run: &mut Run) {
     let revision = |value: &Value| json!(value.as_i64().unwrap_or(0));
     run.records.retain(|record| record.fields["ok"] != false);
 
+    let mut latest = json!(0);
     for record in &mut run.records {
         record.rename("new", "value");
         record.take("old");
         if record.function != "read" {
             (record.fields["f"], record.fields["expected_version"]) =
                 (json!("write"), revision(&record.before));
+            latest = revision(&record.fields["value"]);
         }
-        record.fields["version"] = revision(&record.fields["value"]);
+        record.fields["version"] = latest.clone();
     }
 }
