@@ -1,4 +1,7 @@
 //! Several objects in one part: a state is a tuple of the objects' states.
+//!
+//! The tuple is a tree of short rows, and equal rows are stored once. A step changes one row on each level, so its time and memory
+//! grow only with the logarithm of the number of objects. The searches rely on that, because their budgets count steps.
 
 use super::number;
 use crate::limits::{Meter, Stop};
@@ -7,19 +10,38 @@ use crate::sync::Mutex;
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
+const WIDTH: usize = 8;
+
+/// States of objects on the lowest level, and otherwise numbers of rows of the level below.
+type Row = [u32; WIDTH];
+
 /// The machine of independent objects side by side; action `i` is `actions[i]`: an object and its own action.
 pub(crate) struct Product<'a> {
     objects: Vec<Box<dyn Machine + 'a>>,
     actions: &'a [(u32, u32)],
-    initial: u32,
-    tuples: Mutex<Tuples>,
+    /// The lowest comes first. A state is the number of a row of the last.
+    levels: Mutex<Vec<Level>>,
     meter: &'a Meter,
 }
 
 #[derive(Default)]
-struct Tuples {
-    rows: Vec<Box<[u32]>>,
-    ids: HashMap<Box<[u32]>, u32, FxBuildHasher>,
+struct Level {
+    rows: Vec<Row>,
+    ids: HashMap<Row, u32, FxBuildHasher>,
+}
+
+impl Level {
+    fn intern(&mut self, row: Row, meter: &Meter) -> Result<u32, Stop> {
+        if let Some(&id) = self.ids.get(&row) {
+            return Ok(id);
+        }
+
+        meter.charge(4 * size_of::<Row>())?;
+        let id = number(self.rows.len());
+        self.rows.push(row);
+        self.ids.insert(row, id);
+        Ok(id)
+    }
 }
 
 impl<'a> Product<'a> {
@@ -29,44 +51,56 @@ impl<'a> Product<'a> {
         actions: &'a [(u32, u32)],
         meter: &'a Meter,
     ) -> Result<Self, Stop> {
-        let start = objects.iter().map(|object| object.initial()).collect();
-        let mut product = Self { objects, actions, initial: 0, tuples: Mutex::new(Tuples::default()), meter };
-        product.initial = product.number(start)?;
-        Ok(product)
+        let mut entries: Vec<u32> = objects.iter().map(|object| object.initial()).collect();
+        let mut levels = Vec::new();
+
+        while levels.is_empty() || entries.len() > 1 {
+            let mut level = Level::default();
+            entries.resize(entries.len().next_multiple_of(WIDTH), 0);
+            let (rows, _) = entries.as_chunks();
+            entries = rows.iter().map(|&row| level.intern(row, meter)).collect::<Result<_, _>>()?;
+            levels.push(level);
+        }
+        Ok(Self { objects, actions, levels: Mutex::new(levels), meter })
     }
 
-    fn number(&self, tuple: Box<[u32]>) -> Result<u32, Stop> {
-        let mut tuples = self.tuples.lock();
-        if let Some(&id) = tuples.ids.get(&tuple) {
-            return Ok(id);
-        }
-        self.meter.charge(2 * (tuple.len() * size_of::<u32>() + 48))?;
-        let id = number(tuples.rows.len());
-        tuples.rows.push(tuple.clone());
-        tuples.ids.insert(tuple, id);
-        Ok(id)
+    fn state_of(&self, object: u32, tuple: u32) -> u32 {
+        let levels = self.levels.lock();
+        let downwards = levels.iter().enumerate().rev();
+        downwards.fold(tuple, |row, (height, level)| level.rows[row as usize][column(object, height)])
     }
+
+    /// The tuple in which one object has another state.
+    fn with_state(&self, levels: &mut [Level], tuple: u32, object: u32, state: u32) -> Result<u32, Stop> {
+        let Some((level, below)) = levels.split_last_mut() else { return Ok(state) };
+
+        let mut row = level.rows[tuple as usize];
+        let entry = &mut row[column(object, below.len())];
+        *entry = self.with_state(below, *entry, object, state)?;
+        level.intern(row, self.meter)
+    }
+}
+
+/// The entry of a row that leads to an object.
+fn column(object: u32, height: usize) -> usize {
+    (object as usize >> (height * WIDTH.ilog2() as usize)) % WIDTH
 }
 
 impl Machine for Product<'_> {
     fn initial(&self) -> u32 {
-        self.initial
+        0
     }
 
-    fn step(&self, state: u32, action: u32) -> Result<NextStates, Stop> {
+    fn step(&self, tuple: u32, action: u32) -> Result<NextStates, Stop> {
         let (object, action) = self.actions[action as usize];
-        let tuple = self.tuples.lock().rows[state as usize].clone();
-        let next = self.objects[object as usize].step(tuple[object as usize], action)?;
-        let mut numbers = Vec::new();
-        for &after in next.as_slice() {
-            let mut tuple = tuple.clone();
-            tuple[object as usize] = after;
-            numbers.push(self.number(tuple)?);
-        }
-        Ok(match numbers[..] {
+        let before = self.state_of(object, tuple);
+        let with_state = |&state: &u32| self.with_state(&mut self.levels.lock(), tuple, object, state);
+
+        Ok(match self.objects[object as usize].step(before, action)?.as_slice() {
             [] => NextStates::None,
-            [one] => NextStates::One(one),
-            _ => NextStates::Many(numbers.into()),
+            [after] if *after == before => NextStates::One(tuple),
+            [after] => NextStates::One(with_state(after)?),
+            many => NextStates::Many(many.iter().map(with_state).collect::<Result<_, _>>()?),
         })
     }
 }
