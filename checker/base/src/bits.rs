@@ -6,7 +6,7 @@
 use bitvec::prelude::{BitSlice, Lsb0};
 use bitvec::view::BitView;
 use std::ops::{BitAnd, BitOr, Not};
-use word::{Word, of, of_mut};
+use word::{Word, of};
 
 /// `bitvec` does not accept words that are longer than the machine's words.
 #[cfg(not(target_pointer_width = "32"))]
@@ -16,16 +16,12 @@ mod word {
     pub(super) fn of(words: &[u64]) -> &[Word] {
         words
     }
-
-    pub(super) fn of_mut(words: &mut [u64]) -> &mut [Word] {
-        words
-    }
 }
 
 /// Words of half the length, the lower half first, so that the members keep their positions.
 #[cfg(target_pointer_width = "32")]
 mod word {
-    pub(super) use bytemuck::{cast_slice as of, cast_slice_mut as of_mut};
+    pub(super) use bytemuck::cast_slice as of;
     pub(super) type Word = u32;
 }
 
@@ -36,12 +32,6 @@ pub type Bits = BitSlice<Word, Lsb0>;
 #[inline]
 pub fn bits(words: &[u64]) -> &Bits {
     of(words).view_bits()
-}
-
-/// The set that these words hold.
-#[inline]
-pub fn bits_mut(words: &mut [u64]) -> &mut Bits {
-    of_mut(words).view_bits_mut()
 }
 
 /// Whether a set contains a number. Gives the same answer as [`bits`], for callers that ask at every step.
@@ -207,7 +197,7 @@ mod tests {
     fn sets_have_what_was_put_in() {
         let mut set = vec![0; 3];
         for member in [0, 63, 64, 190] {
-            bits_mut(&mut set).set(member, true);
+            insert(&mut set, member);
         }
         assert_eq!(bits(&set).iter_ones().collect::<Vec<_>>(), [0, 63, 64, 190]);
         assert_eq!(

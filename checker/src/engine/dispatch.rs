@@ -104,13 +104,15 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
             }
             Route::Registers(table) => solve_registers(table, task, options, saving),
             Route::Replicated => replicated::judge(history, model, spec, options, &meter),
-            Route::Convergence => convergence::judge(history, spec, options),
+            Route::Convergence => convergence::judge(history, spec, options.settle, &meter),
             Route::Staleness => staleness::judge(history, model, spec, options, &meter),
         },
-        Family::Protocol(promises, log) => protocols::judge(history, log, promises, spec, options),
-        Family::Store(store) => versioned::judge(store, history, model, options),
-        Family::Log(log) => Ok(versioned::judge_log(log, model, options)),
-        Family::Stream(stream) => Ok(versioned::judge_stream(stream, history, model, options)),
+        Family::Protocol(promises, log) => {
+            protocols::judge(history, log, promises, spec, options.settle, &meter)
+        }
+        Family::Store(store) => versioned::judge(store, history, model, &meter),
+        Family::Log(log) => Ok(versioned::judge_log(log, model, &meter)),
+        Family::Stream(stream) => Ok(versioned::judge_stream(stream, history, model, &meter)),
         Family::Buffered => buffered::decide(subject, &linearizable::BUDGETS).map(of_verdict),
         Family::Versioned => versioned::judge_counted(history, model, spec, &meter).map(of_verdict),
         Family::Levels => {

@@ -6,7 +6,7 @@ mod timestamps;
 
 pub use timestamps::{TimestampFault, timestamp_fault};
 
-use crate::engine::judgement::{CheckError, Judgement, Options};
+use crate::engine::judgement::{CheckError, Judgement};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId};
 use crate::isolation::Stamped;
@@ -22,10 +22,10 @@ pub(crate) fn judge(
     log: Option<&Log>,
     promises: Promises,
     spec: SpecKind,
-    options: &Options,
+    settle: i64,
+    meter: &Meter,
 ) -> Result<Judgement, CheckError> {
-    let meter = Meter::start(&options.limits);
-    let within = tribunal_protocols::Options { settle: options.settle, stop: &|| meter.check().is_err() };
+    let within = tribunal_protocols::Options { settle, stop: &|| meter.check().is_err() };
     let (report, method) = match log {
         Some(log) => (tribunal_protocols::check(log, promises, &within).map_err(|unfit| unfit.0), "replay"),
         None => (Stamped::of(history, promises).map(|all| timestamps::check(&all, promises)), "timestamps"),

@@ -3,7 +3,7 @@
 
 mod search;
 
-use crate::engine::judgement::{CheckError, Judgement, Options};
+use crate::engine::judgement::{CheckError, Judgement};
 use crate::engine::total_order;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId};
@@ -19,8 +19,7 @@ use tribunal_versions::stream::{self, Stream};
 use tribunal_versions::{Doubt, Limits, Verdict as Found, judge as judge_store};
 
 /// Checks a log by its offsets. They are the evidence if it is consistent.
-pub(crate) fn judge_log(log: &Log, model: Model, options: &Options) -> Judgement {
-    let meter = Meter::start(&options.limits);
+pub(crate) fn judge_log(log: &Log, model: Model, meter: &Meter) -> Judgement {
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
     let Survey { findings, unseen, unplaced, is_complete, .. } = decide(log, &limits);
     let verdict = match findings.first() {
@@ -49,8 +48,7 @@ pub(crate) fn judge_log(log: &Log, model: Model, options: &Options) -> Judgement
 }
 
 /// Checks a stream with a tail.
-pub(crate) fn judge_stream(stream: &Stream, history: &History, model: Model, options: &Options) -> Judgement {
-    let meter = Meter::start(&options.limits);
+pub(crate) fn judge_stream(stream: &Stream, history: &History, model: Model, meter: &Meter) -> Judgement {
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
     let ids = |operations: Vec<usize>| operations.into_iter().map(OpId::from_index).collect();
     let verdict = match stream::judge(stream, &limits) {
@@ -83,9 +81,8 @@ pub(crate) fn judge(
     store: &tribunal_versions::History,
     history: &History,
     model: Model,
-    options: &Options,
+    meter: &Meter,
 ) -> Result<Judgement, CheckError> {
-    let meter = Meter::start(&options.limits);
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
     let ids = |operations: Vec<usize>| operations.into_iter().map(OpId::from_index).collect();
     let verdict = match judge_store(store, &limits) {

@@ -16,7 +16,7 @@ mod list;
 mod set;
 mod written;
 
-use crate::engine::judgement::{CheckError, Judgement, Missing, Options};
+use crate::engine::judgement::{CheckError, Judgement, Missing};
 use crate::evidence::{OneStep, Refutation, Witness};
 use crate::history::{Function, History, OpId, Outcome, ProcessId};
 use crate::limits::{Meter, Stop};
@@ -67,18 +67,22 @@ impl From<SpecError> for Halt {
 ///
 /// # Errors
 /// If an operation does not fit.
-pub(crate) fn judge(history: &History, spec: SpecKind, options: &Options) -> Result<Judgement, CheckError> {
-    let meter = Meter::start(&options.limits);
+pub(crate) fn judge(
+    history: &History,
+    spec: SpecKind,
+    settle: i64,
+    meter: &Meter,
+) -> Result<Judgement, CheckError> {
     let mut found = Found::default();
     let judged = match spec {
-        SpecKind::Counter => counter::judge(history, options.settle, &meter, &mut found),
-        SpecKind::Set => set::judge(history, options.settle, &meter, &mut found),
+        SpecKind::Counter => counter::judge(history, settle, meter, &mut found),
+        SpecKind::Set => set::judge(history, settle, meter, &mut found),
         SpecKind::AppendList => {
             let events =
                 Events::of(history, spec).map_err(|unfit| CheckError::of_events(Model::Eventual, unfit))?;
-            list::judge(history, &events, options.settle, &meter, &mut found)
+            list::judge(history, &events, settle, meter, &mut found)
         }
-        _ => written::judge(history, spec, options.settle, &meter, &mut found),
+        _ => written::judge(history, spec, settle, meter, &mut found),
     };
     found.finals.sort_by_rank();
     found.finals.dedup();
