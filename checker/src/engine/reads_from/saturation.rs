@@ -4,4 +4,3 @@ pub(crate) mod ancestors;
 pub(crate) mod arbiter;
 pub(crate) mod clauses;
 pub(crate) mod explain;
-pub(crate) mod happens_before;

@@ -32,6 +32,7 @@ mod constraints;
 mod explain;
 mod forced;
 mod handovers;
+mod happens_before;
 mod known;
 pub(crate) mod labelled;
 mod locks;
@@ -58,6 +59,9 @@ use tribunal_base::csr::Csr;
 
 /// When a round finds at most one new order per this many known ones, an order is built and tried.
 const LITTLE: usize = 8;
+
+/// Clocks with so many counters in all take hundreds of megabytes.
+const MANY_COUNTERS: usize = 1 << 25;
 
 /// A verdict of weak, release or entry, if one good order of the synchronisation operations gives a witness or none can.
 /// Every source must be known.
@@ -144,11 +148,14 @@ impl Saturation<'_> {
         }
 
         // In an input that is nearly in order, the forced orders find violations whose proofs are easier to verify.
+        let are_clocks_large =
+            self.registers.len().saturating_mul(self.registers.chains.len()) > MANY_COUNTERS;
         if may_schedule
             && !schedules_first
-            && let found @ Some(Finding { evidence: Ok(_), .. }) = self.order_sections()?
+            && let Some(found) = self.order_sections()?
+            && (found.evidence.is_ok() || are_clocks_large)
         {
-            return Ok(found);
+            return Ok(Some(found));
         }
 
         // Each chain takes a counter in the clocks. What is forced without the short ones is also forced with them.

@@ -11,7 +11,7 @@ use crate::history::{History, OpId, ProcessId};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use bitvec::vec::BitVec;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_base::sort::Sort;
 use tribunal_base::threads;
@@ -189,6 +189,12 @@ impl Registers {
     pub(crate) fn nodes_of(&self, mut ops: Vec<OpId>) -> Vec<u32> {
         ops.sort_by_rank();
         self.nodes().filter(|&node| ops.binary_search(&self.op(node)).is_ok()).collect()
+    }
+
+    /// The nodes of many operations, in the order of these.
+    pub(crate) fn nodes_in_order(&self, ops: &[OpId]) -> Vec<u32> {
+        let node_of: FxHashMap<OpId, u32> = self.op.iter().copied().zip(0..).collect();
+        ops.iter().filter_map(|op| node_of.get(op).copied()).collect()
     }
 
     /// Every node.

@@ -4,7 +4,7 @@
 //! it. In each chain only the last such write matters. These edges are forced if happens-before is forced. If they have no cycle,
 //! and no operation reads a later write or reads the initial value too late, any order that extends them is an arbitration.
 
-use crate::engine::reads_from::saturation::happens_before::HappensBefore;
+use super::happens_before::HappensBefore;
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{Registers, Runs, UNKNOWN};
 use tribunal_base::csr::Csr;

@@ -3,8 +3,8 @@
 //! In every order of the synchronisation operations that the definition may choose, at least this much happens before.
 
 use super::forced::Forced;
+use super::happens_before::HappensBefore;
 use super::syncs::{Syncs, last_below};
-use crate::engine::reads_from::saturation::happens_before::HappensBefore;
 use crate::engine::scope::Scope;
 use crate::limits::{Meter, Stop};
 use crate::model::Model;

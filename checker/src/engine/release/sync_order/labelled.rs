@@ -3,7 +3,6 @@
 use super::handovers;
 use crate::engine::labelling::Labelling;
 use crate::engine::reads_from::saturation::ancestors::Ancestors;
-use crate::engine::reads_from::saturation::happens_before::nodes_of;
 use crate::engine::scope::Scope;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
@@ -24,7 +23,7 @@ pub(crate) fn labelled(
         return Ok(None);
     }
     let likely = Moments::new(scope.history, registers).order();
-    let timeline = handovers::timeline(scope, registers, &likely, &nodes_of(registers, sync_order));
+    let timeline = handovers::timeline(scope, registers, &likely, &registers.nodes_in_order(sync_order));
     label(registers, &timeline, meter).map(Some)
 }
 

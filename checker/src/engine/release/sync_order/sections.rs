@@ -20,7 +20,6 @@ use super::{Saturation, confirm, constraints};
 use crate::engine::reads_from::Found;
 use crate::engine::sequential::schedule;
 use crate::engine::total_order::answer::Answer;
-use crate::history::OpId;
 use crate::limits::Stop;
 use crate::problem::reads_from::{INITIAL, Kind, Moments, NONE, Registers, UNKNOWN};
 
@@ -62,8 +61,8 @@ impl Saturation<'_> {
         let meter = &self.meter.with_work(steps as u64);
 
         let found = schedule::decide(self.scope.history, encoded, meter).and_then(|answer| match answer {
-            Answer::Order(ops) => self.repair_from(&self.nodes_of(&ops)),
-            Answer::Conflict(ops) => self.confirm_conflict(self.nodes_of(&ops)),
+            Answer::Order(ops) => self.repair_from(&self.registers.nodes_in_order(&ops)),
+            Answer::Conflict(ops) => self.confirm_conflict(self.registers.nodes_of(ops)),
             _ => Ok(None),
         });
         if found == Err(Stop::Budget) { Ok(None) } else { found }
@@ -140,13 +139,5 @@ impl Saturation<'_> {
 
         let cas = kind.iter().filter(|&&kind| kind == Kind::Cas).count();
         Registers { kind, key, keys: unwritten + 1, cas, ..registers.with_sources(sources) }
-    }
-
-    fn nodes_of(&self, ops: &[OpId]) -> Vec<u32> {
-        let mut nodes = vec![NONE; self.scope.history.len()];
-        for node in self.registers.nodes() {
-            nodes[self.registers.op(node).index()] = node;
-        }
-        ops.iter().map(|op| nodes[op.index()]).collect()
     }
 }
