@@ -28,7 +28,6 @@ use super::table::{Found, Question};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
-use crate::history::Function;
 use crate::limits::{Charged, Stop};
 use crate::problem::reads_from::{Kind, Moments, NONE, Parts, UNKNOWN, releases};
 use estimate::Estimate;
@@ -153,7 +152,7 @@ impl Repair<'_> {
             if node < UNKNOWN && !std::mem::replace(&mut self.is_taken[node as usize], true) {
                 nodes.push(node);
                 wanted.extend(source(node));
-                wanted.extend(self.releases(node));
+                wanted.extend(releases(scope.history, registers, node));
             }
         }
         nodes.iter().for_each(|&node| self.is_taken[node as usize] = false);
@@ -198,7 +197,7 @@ impl Repair<'_> {
     fn refute(&mut self, progress: &Progress) -> Found {
         let &Progress { repairs, ref suspects, .. } = progress;
         let registers = self.asked.registers;
-        let releases = suspects.iter().flat_map(|&node| self.releases(node));
+        let releases = suspects.iter().flat_map(|&node| releases(self.asked.scope.history, registers, node));
         let nodes = registers.with_their_sources(releases.chain(suspects.iter().copied()).collect());
 
         // The solver has turns of its own at a short history. That a cas happened may follow from a read outside these nodes.
@@ -210,13 +209,5 @@ impl Repair<'_> {
         let found = asked
             .within(u64::from(repairs.max(STUCK) * CONTEXT) * WORK as u64, |asked| asked.solve().map(Some))?;
         Ok(found.flatten().filter(|found| found.evidence.is_err()))
-    }
-
-    /// The operations that may end a hold, if a node begins one.
-    fn releases(&self, node: u32) -> Vec<u32> {
-        let Question { scope, registers, .. } = self.asked;
-        let is_acquire = registers.kind(node) == Kind::Sync
-            && scope.history.function(registers.op(node)) == Function::Acquire;
-        if is_acquire { releases(scope.history, registers, node) } else { Vec::new() }
     }
 }

@@ -40,7 +40,7 @@ impl Problem<'_> {
         match self.registers.kind(node) {
             Kind::Sync => self.registers.is_unanswered(node),
             Kind::Write if self.has_process_views() => false,
-            _ => self.registers.sources.optional.binary_search(&node).is_ok(),
+            _ => self.registers.is_optional(node),
         }
     }
 

@@ -12,9 +12,8 @@
 
 use super::encoding::{Encoding, Problem};
 use crate::engine::scope::Scope;
-use crate::history::Function;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{INITIAL, Kind, Moments, NONE, Parts, Registers, UNKNOWN, releases};
+use crate::problem::reads_from::{INITIAL, Moments, NONE, Parts, Registers, UNKNOWN, releases};
 use std::ops::Range;
 use tribunal_base::csr::Csr;
 use tribunal_base::sort::Sort;
@@ -105,8 +104,7 @@ impl<'a> Windows<'a> {
     /// The registers with the sources so far, without the optional writes that nothing read.
     fn guessed(&self) -> Option<Registers> {
         let registers = self.registers;
-        let certain =
-            registers.nodes().filter(|node| registers.sources.optional.binary_search(node).is_err());
+        let certain = registers.nodes().filter(|&node| !registers.is_optional(node));
         let guessed = registers.with_sources(self.sources.clone());
         let nodes = guessed.with_their_sources(certain.collect());
 
@@ -120,6 +118,7 @@ impl<'a> Windows<'a> {
         let unknown = vec![NONE; self.registers.len()];
         let mut parts = Parts::new(self.registers, &unknown);
         let length = self.likely.len() as u32;
+        let budget = self.meter.work_left();
 
         for start in (0..length).step_by(KEPT as usize) {
             let mut scale = 1;
@@ -129,6 +128,13 @@ impl<'a> Windows<'a> {
                 let own = &self.meter.with_work((WORK * u64::from(scale)).min(self.meter.work_left()));
                 let solved = self.solve(&mut parts, open.start.saturating_sub(context), open, scale, own);
                 self.meter.spend(own.worked() as usize)?;
+
+                // At this pace the budget will not last, so the other searches need not wait until it is used up.
+                let share = (budget / u64::from(length)).saturating_mul(u64::from(start + KEPT + length / 8));
+                if budget - self.meter.work_left() > share {
+                    self.meter.spend(self.meter.work_left() as usize)?;
+                    return Err(Stop::Budget);
+                }
                 match solved {
                     Ok(true) => break,
                     Ok(false) | Err(Stop::Budget) if scale < LARGEST_SCALE => scale *= 2,
@@ -193,11 +199,7 @@ impl<'a> Windows<'a> {
         let mut nodes = inside.to_vec();
         for &node in inside {
             nodes.extend(candidates(node).into_iter().flatten().filter(|&source| source < UNKNOWN));
-            if registers.kind(node) == Kind::Sync
-                && scope.history.function(registers.op(node)) == Function::Acquire
-            {
-                nodes.extend(releases(scope.history, registers, node));
-            }
+            nodes.extend(releases(scope.history, registers, node));
         }
         nodes.sort_by_rank();
         nodes.dedup();

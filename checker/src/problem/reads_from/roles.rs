@@ -58,7 +58,12 @@ pub(crate) fn synchronised_order(history: &History, model: Model, registers: &Re
 }
 
 /// The releases that may end the hold of an acquire: its process's next answered one, and the unanswered ones before that.
+/// Other nodes have none.
 pub(crate) fn releases(history: &History, registers: &Registers, acquire: u32) -> Vec<u32> {
+    if registers.kind(acquire) != Kind::Sync || history.function(registers.op(acquire)) != Function::Acquire {
+        return Vec::new();
+    }
+
     let own = registers.chains.range(registers.chains.of(acquire));
     let is_release = |&node: &u32| {
         registers.key(node) == registers.key(acquire)
