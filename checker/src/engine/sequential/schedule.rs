@@ -16,6 +16,9 @@
 //! So a write is assumed to move ahead by at most some *slack*, and one that is further away waits, too. A nogood that rests on this
 //! holds only for a small slack. If such a nogood has no pairs, the slack grows. It shrinks again as the order advances.
 //!
+//! Where hundreds of writes are concurrent, it takes long to prove a slack too small. So if the budget ends, a second try gets half as
+//! much work again, and no bound on the slack.
+//!
 //! # Why it is correct
 //! A write is placed only when the old value has no readers left, so every read returns its source. In a deadlock, each operation
 //! needs another one of them first in every order in which the pairs hold, so no legal order has all these pairs. A nogood without
@@ -47,8 +50,14 @@ pub(crate) fn decide(
     memory.now(registers.len() * Timeline::BYTES)?;
     let timeline = &Timeline::causal(registers, &Moments::new(history, registers).order());
 
-    let mut schedule = Schedule::new(timeline);
-    if schedule.run(meter)? {
+    let second_try = &meter.with_work(meter.work_left() / 2);
+    let mut schedule = Schedule::new(timeline, 0);
+    let mut is_complete = schedule.run(meter);
+    if is_complete == Err(Stop::Budget) {
+        schedule = Schedule::new(timeline, timeline.len());
+        is_complete = schedule.run(second_try);
+    }
+    if is_complete? {
         return Ok(Answer::Order(timeline.ops(registers, &schedule.order)));
     }
 
@@ -114,6 +123,7 @@ struct Schedule<'a> {
     /// All steps before this one are placed.
     goal: u32,
     slack: u32,
+    least_slack: u32,
     nogoods: Vec<Nogood>,
     /// For each write, the nogoods in which it is the first of a pair.
     nogoods_of: FxHashMap<u32, Vec<u32>>,
@@ -122,7 +132,7 @@ struct Schedule<'a> {
 }
 
 impl<'a> Schedule<'a> {
-    fn new(timeline: &'a Timeline) -> Self {
+    fn new(timeline: &'a Timeline, least_slack: u32) -> Self {
         let current = |version| Current { version, reader: timeline.first_reader(version) };
 
         let mut slots: Vec<Slot> = Vec::with_capacity(timeline.steps.len());
@@ -145,7 +155,8 @@ impl<'a> Schedule<'a> {
             slots,
             current: timeline.initial_versions().map(current).collect(),
             goal: 0,
-            slack: 0,
+            slack: least_slack,
+            least_slack,
             nogoods: Vec::new(),
             nogoods_of: FxHashMap::default(),
             nogood_bytes: 0,
@@ -169,7 +180,7 @@ impl<'a> Schedule<'a> {
             if !self.is_missing(place) {
                 self.goal += 1;
                 if self.goal == end_of_stretch {
-                    self.slack /= 2;
+                    self.slack = self.least_slack.max(self.slack / 2);
                     end_of_stretch = end_of_stretch.saturating_add(STRETCH);
                 }
                 continue;
