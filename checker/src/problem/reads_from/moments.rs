@@ -3,6 +3,8 @@
 //! Procedures begin with the order of these moments, and repair it. The fewer operations are out of place, the less there is to
 //! repair. The moments never affect a verdict.
 
+mod counted;
+
 use super::{Kind, NONE, Registers, Stuck, UNKNOWN, walk};
 use crate::history::{Function, History, OpId, Outcome};
 use tribunal_base::threads;
@@ -15,19 +17,21 @@ const FEW: usize = 64;
 pub(crate) struct Moments(Vec<i64>);
 
 impl Moments {
-    /// The recorded moments, unless the recording is a concatenation of logs. Then they follow from who read from whom.
+    /// The recorded moments, unless the recording is a concatenation of logs. Then they follow from the written values, or from
+    /// who read from whom.
     pub(crate) fn new(history: &History, registers: &Registers) -> Self {
         let mut moments = Self(recorded(history, registers));
 
         let are_binding = history.is_timed() && registers.kind.contains(&Kind::Sync);
-        if registers.len() > FEW
-            && !are_binding
-            && moments.are_misleading(registers)
-            && let Some(depths) = causal_depths(registers).map(Self)
-            && (!registers.sources.open.is_empty()
-                || depths.distances(registers) < moments.distances(registers))
-        {
-            return depths;
+        if registers.len() > FEW && !are_binding && moments.are_misleading(registers) {
+            if let Some(by_values) = counted::moments(history, registers) {
+                moments = Self(by_values);
+            } else if let Some(depths) = causal_depths(registers).map(Self)
+                && (!registers.sources.open.is_empty()
+                    || depths.distances(registers) < moments.distances(registers))
+            {
+                return depths;
+            }
         }
 
         moments.delay_unanswered_writes(registers);
