@@ -9,6 +9,9 @@ use crate::engine::work::Budget;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop, applies, is_left_out, search_by, try_ask};
 use crate::problem::reads_from::Registers;
+use crate::sync;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// `None` passes the question on to the next row.
 pub(crate) type Found = Result<Option<Finding>, Stop>;
@@ -85,6 +88,13 @@ pub(crate) struct Question<'a> {
     pub(crate) meter: &'a Meter,
 }
 
+/// How a search ended, and what it cost.
+struct Attempt {
+    found: Found,
+    work: u64,
+    has_work_left: bool,
+}
+
 const KNOWN: Premise =
     Premise { holds: |asked| asked.registers.sources.open.is_empty(), otherwise: "values repeat" };
 
@@ -117,17 +127,12 @@ impl Question<'_> {
     /// Gives each search the same work, and then several times as much. So none of them costs much more than the quickest.
     fn take_turns(self, rows: &[Row]) -> Result<Finding, Stop> {
         let length = self.registers.len();
-        let mut open: Vec<&Row> = rows.iter().collect();
+        let mut open: Vec<&Row> = rows.iter().filter(|row| matches!(row, Row::Turns(..))).collect();
         let mut work = self.table.budgets.first_turn.work(length);
 
         loop {
-            for row in std::mem::take(&mut open) {
-                let Row::Turns(name, premises, decide) = *row else { continue };
-                match self.within(work, |asked| asked.ask(name, premises, decide))? {
-                    Some(Some(finding)) => return Ok(finding),
-                    Some(None) => {}
-                    None => open.push(row),
-                }
+            if let Some(finding) = self.take_turn(&mut open, work)? {
+                return Ok(finding);
             }
             if open.is_empty() {
                 return self.solve();
@@ -143,6 +148,51 @@ impl Question<'_> {
         }
     }
 
+    /// The finding of the first row that has one. Only the rows that need more work stay open.
+    fn take_turn(self, open: &mut Vec<&Row>, work: u64) -> Found {
+        let mut ahead = self.side_by_side(open, work).into_iter();
+
+        for row in std::mem::take(open) {
+            // The searches shared the memory, so one that ran out of it is repeated alone.
+            let attempt = ahead.next().filter(|attempt| attempt.found != Err(Stop::Memory));
+            match self.pay_for(attempt.unwrap_or_else(|| self.attempt(work, |asked| asked.ask_row(row))))? {
+                Some(Some(finding)) => return Ok(Some(finding)),
+                Some(None) => {}
+                None => open.push(row),
+            }
+        }
+        Ok(None)
+    }
+
+    /// Runs the rows on all threads, if none of them can change the budget of another. A finding interrupts only the rows after it, so
+    /// the first is the same as on one thread.
+    fn side_by_side(self, rows: &[&Row], work: u64) -> Vec<Attempt> {
+        let is_unbounded = self.meter.work_left() > u64::MAX / 2 && !self.meter.purpose().is_brief;
+        if !is_unbounded || self.registers.len() <= solver::FEW_NODES || sync::threads() == 1 {
+            return Vec::new();
+        }
+
+        let answered = Arc::new(AtomicUsize::new(usize::MAX));
+        sync::map_numbers(rows.len(), |at| {
+            let mut meter = self.meter.of_parts(&answered);
+            meter.begin_part(at);
+
+            let attempt = Question { meter: &meter, ..self }.attempt(work, |asked| {
+                asked.meter.check()?;
+                asked.ask_row(rows[at])
+            });
+            if matches!(attempt.found, Ok(Some(_))) {
+                answered.fetch_min(at, Ordering::Relaxed);
+            }
+            attempt
+        })
+    }
+
+    fn ask_row(self, row: &Row) -> Found {
+        let Row::Turns(name, premises, decide) = *row else { return Ok(None) };
+        self.ask(name, premises, decide)
+    }
+
     /// What a search finds with so much work, or `None` if it needs more. One that reaches a bound of its own finds nothing.
     #[expect(clippy::option_option, reason = "the inner one is that of `Found`")]
     pub(super) fn within(
@@ -150,14 +200,23 @@ impl Question<'_> {
         work: u64,
         search: impl FnOnce(Question<'_>) -> Found,
     ) -> Result<Option<Option<Finding>>, Stop> {
+        self.pay_for(self.attempt(work, search))
+    }
+
+    fn attempt(self, work: u64, search: impl FnOnce(Question<'_>) -> Found) -> Attempt {
         let meter = &self.meter.with_work(work.min(self.meter.work_left()));
         let found = search(Question { meter, ..self });
-        let spent = self.meter.spend(meter.worked() as usize);
+        Attempt { found, work: meter.worked(), has_work_left: meter.work_left() > 0 }
+    }
 
-        match found {
+    #[expect(clippy::option_option, reason = "the inner one is that of `Found`")]
+    fn pay_for(self, attempt: Attempt) -> Result<Option<Option<Finding>>, Stop> {
+        let spent = self.meter.spend(attempt.work as usize);
+
+        match attempt.found {
             Ok(found) => Ok(Some(found)),
             Err(Stop::Memory) => Ok(Some(None)),
-            Err(Stop::Budget) if meter.work_left() > 0 => Ok(Some(None)),
+            Err(Stop::Budget) if attempt.has_work_left => Ok(Some(None)),
             Err(Stop::Budget) => spent.map(|()| None),
             Err(stop) => Err(stop),
         }
