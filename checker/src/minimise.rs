@@ -29,4 +29,5 @@ mod whole;
 pub(crate) use part::Case;
 #[doc(hidden)]
 pub use replicated::closed;
+pub(crate) use start::least_size;
 pub(crate) use whole::{Reply, Run, Smallest};

@@ -250,6 +250,13 @@ fn shrunk(
     Shrunk::new(smallest, judgement)
 }
 
+/// How many operations an operation needs in a counterexample, with itself.
+#[doc(hidden)]
+#[must_use]
+pub fn least_size(history: &History, model: Model, spec: SpecKind, op: OpId) -> usize {
+    crate::minimise::least_size(Case { history, model, spec }, op)
+}
+
 /// The part of one operation that is a violation by itself.
 fn alone(history: &History, op: OpId, model: Model, spec: SpecKind, options: &ShrinkOptions) -> Shrunk {
     let part = history.subset(&[op], &[]);

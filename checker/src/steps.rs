@@ -166,7 +166,8 @@ fn up_to_misfit(
             scene.pending = scene.ops.iter().copied().filter(overlaps).collect();
         }
         let others = scene.without_misfit();
-        match check_for(Purpose::FULL.briefly(), &others, model, &options()).ok()?.verdict {
+        let purpose = Purpose { wants_small_evidence: model == Model::Sequential, ..Purpose::FULL.briefly() };
+        match check_for(purpose, &others, model, &options()).ok()?.verdict {
             Verdict::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
             Verdict::Violated(refutation) => {
                 // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
@@ -224,7 +225,7 @@ fn first_wrong(
         // Results of one instant count one by one, or else the first would be blamed for all.
         let tied = answered[middle + 1..].iter().copied().take_while(|&op| end(op) == until);
         let open: Vec<OpId> = begun.iter().copied().filter(|&op| end(op) > until).chain(tied).collect();
-        match check_for(Purpose::ANSWER.briefly(), &history.subset(&begun, &open), model, &options())
+        match check_for(Purpose::VERDICT.briefly(), &history.subset(&begun, &open), model, &options())
             .ok()?
             .verdict
         {
@@ -305,7 +306,7 @@ impl<'a> Scene<'a> {
         let own = |op: OpId| self.ops.binary_search(&op).map(OpId::from_index).ok();
         let misfit = own(self.misfit)?;
         if !matches!(
-            check_for(Purpose::ANSWER.briefly(), &history, model, &options()).ok()?.verdict,
+            check_for(Purpose::VERDICT.briefly(), &history, model, &options()).ok()?.verdict,
             Verdict::Violated(_)
         ) {
             return None;
@@ -340,7 +341,7 @@ impl<'a> Scene<'a> {
         let telling = telling(&order, &states, behind, &fits);
         let judge = |instead: &History| {
             Some(matches!(
-                check_for(Purpose::ANSWER.briefly(), instead, model, &options()).ok()?.verdict,
+                check_for(Purpose::VERDICT.briefly(), instead, model, &options()).ok()?.verdict,
                 Verdict::Consistent(_)
             ))
         };

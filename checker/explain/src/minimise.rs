@@ -6,7 +6,7 @@ use tribunal_checker::engine::{Options, check_for, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::model::Model;
-use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink, shrink_around};
+use tribunal_checker::shrink::{ShrinkOptions, Shrunk, least_size, shrink, shrink_around};
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::steps::{Steps, steps};
 use tribunal_checker::verdict::Verdict;
@@ -22,6 +22,9 @@ const EFFORT_AROUND: u64 = 2_000;
 
 /// A history with more operations counts as long.
 pub(crate) const LONG: usize = 5_000;
+
+/// A counterexample with more operations is far too large to be shown.
+const HOPELESS: usize = 128;
 
 /// Bytes that the search of a part may use for its tables, plus an allowance for each operation of the history. Long searches are
 /// large, so this bounds their steps, and a history gets the same report on every machine.
@@ -95,11 +98,8 @@ pub fn smallest(
     }
     let limits = with_bounded_tables(history, limits);
     let check = Options { spec: Some(spec), settle, limits };
-    // For these types a sound part keeps every earlier change, so a long history has no small part to look for.
     if let Refutation::Core { stuck: Some(stuck), exhausted: true, .. } = refutation
-        && (spec.definition().is_some() || history.footprint(*stuck).is_some())
-        && history.len() > LONG
-        && model != Model::Sequential
+        && has_no_small_part(Subject { history, model, spec }, *stuck)
     {
         return Smallest { steps: steps(history, model, spec, &[*stuck], &check), ..nothing };
     }
@@ -122,6 +122,15 @@ pub fn smallest(
     Smallest { part: is_true.then_some(shrunk), steps, ..nothing }
 }
 
+/// For some types a sound part keeps every earlier change, or each one that led to the cells of the wrong operation.
+fn has_no_small_part(Subject { history, model, spec }: Subject<'_>, wrong: OpId) -> bool {
+    match history.footprint(wrong) {
+        _ if model == Model::Sequential => false,
+        Some(_) => history.len() > LONG || least_size(history, model, spec, wrong) > HOPELESS,
+        None => history.len() > LONG && spec.definition().is_some(),
+    }
+}
+
 /// The operations of a part that is violated by itself, as small as the bounded effort gets it.
 pub(crate) fn violated_part(subject: Subject<'_>, refutation: &Refutation, limits: &Limits) -> Vec<OpId> {
     shrink(subject.history, subject.model, subject.spec, refutation, &bounded(subject, limits)).operations
@@ -137,6 +146,9 @@ pub(crate) fn part_around(subject: Subject<'_>, named: &[OpId], limits: &Limits)
 /// A counterexample among the steps. They lead to the first violation of an object, and the engine may have found another one.
 pub(crate) fn part_of_steps(subject: Subject<'_>, steps: &Steps, limits: &Limits) -> Option<Shrunk> {
     let Subject { history, model, spec } = subject;
+    if has_no_small_part(subject, steps.misfit) {
+        return None;
+    }
 
     // A write that ends after the misfit is as free as one that never ends, and can stay as it was recorded.
     let mut pending = steps.pending.clone();

@@ -57,6 +57,12 @@ pub(super) fn find(case: Case<'_>, refutation: &Refutation, violates: &mut dyn F
     Part::new(case, everything, &none)
 }
 
+/// How many operations a sound part has at least, if it has this one.
+pub(crate) fn least_size(case: Case<'_>, op: OpId) -> usize {
+    let ops = case.history.ops().filter(|&other| other == op || case.judges(other)).collect();
+    rules::needs(case, &Part::new(case, ops, &FxHashSet::default())).closure(&[op]).len()
+}
+
 /// Until when a value was read, and the best write of it so far, with its rank.
 type Lacking = (i64, Option<((bool, i64), OpId)>);
 

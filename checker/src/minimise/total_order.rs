@@ -70,8 +70,11 @@ pub(crate) struct Violation<'a> {
 
 /// The refutation of a violated part, as small as the budget allows.
 pub(crate) fn refute(violation: Violation<'_>) -> Refutation {
-    // A core in real time is always wanted, because the procedures of weaker models are guided by it.
-    if violation.model == Model::Sequential && !violation.meter.purpose().wants_small_evidence {
+    // A core in real time guides the procedures of other models, so only the many checks of an explanation go without it.
+    let purpose = violation.meter.purpose();
+    let may_skip =
+        violation.model == Model::Sequential || violation.model == Model::Linearizable && purpose.is_brief;
+    if may_skip && !purpose.wants_small_evidence {
         return told(violation, None);
     }
 

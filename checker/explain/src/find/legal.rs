@@ -18,6 +18,9 @@ const TABLES: u64 = 16 << 20;
 const EFFORT: usize = 100_000;
 const TRIED: usize = 24;
 
+/// A user's spec takes noticeably long for so many steps.
+const MANY_STEPS: usize = 256;
+
 /// Claims the legal results that are found.
 pub(super) fn add(
     subject: Subject<'_>,
@@ -275,9 +278,14 @@ impl Guesses<'_> {
         let nearest_first = (0..wrong.0).rev().map(OpId).chain(history.ops().skip(wrong.index()));
         let alike = nearest_first.filter(|&op| history.micro(op).value == history.micro(wrong).value);
         let results = alike.take(4 * TRIED).filter_map(|op| history.custom_result(op));
-        results
-            .filter(|result| Some(result) != history.custom_result(wrong).as_ref())
-            .map(Alteration::Returns)
-            .collect()
+        let mut results =
+            Vec::from_iter(results.filter(|result| Some(result) != history.custom_result(wrong).as_ref()));
+
+        // Each try checks all steps again. If these are many, it pays to begin with the results that occur in the state.
+        if let Some(steps) = self.steps.filter(|steps| steps.order.len() > MANY_STEPS) {
+            let state = steps.holds(steps.order.len()).to_string();
+            results.sort_by_key(|result| !state.contains(&result.to_string()));
+        }
+        results.into_iter().map(Alteration::Returns).collect()
     }
 }

@@ -10,7 +10,7 @@ use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Subject};
 use crate::engine::work;
 use crate::history::{History, OpId};
-use crate::limits::Meter;
+use crate::limits::{Meter, Purpose};
 use crate::model::Model;
 use crate::spec::{Decoder, SpecKind};
 use crate::sync;
@@ -20,6 +20,9 @@ const MOST: usize = 16;
 
 /// A legal order of all operations on registers except some reads, which respects time; `None` if a few steps find none.
 pub(crate) fn order(history: &History, meter: &Meter, budgets: &Budgets) -> Option<Vec<OpId>> {
+    let meter = &meter
+        .with_work(meter.work_left())
+        .for_purpose(Purpose { wants_small_evidence: true, ..meter.purpose() });
     let subject = Subject { history, kind: SpecKind::Register, model: Model::Linearizable, meter };
     let (parts, ask) = (subject.split(), Ask::Within(work::steps(budgets.quick)));
     let view = |decoder: &mut Decoder<'_>, part: usize| {
