@@ -20,7 +20,7 @@ pub(super) mod session;
 use super::causal::{self, MANY_COUNTERS, arbitration, vector_clocks};
 use super::finding::Finding;
 use super::reads_from::Row::{ByKey, Guess, Known, Turns};
-use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, WHOLE};
+use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, WHOLE};
 use super::reads_from::{Found, Premise, Question, Table, scanned};
 use super::scope::Scope;
 use crate::model::{Guarantees, Model};
@@ -37,6 +37,7 @@ pub(super) const TABLE: Table = Table {
         Known("all-guarantees",  &[FEWER],                                   by_all_four),
         Known("monotonic-graph", &[FEWER, MONOTONIC],                        by_monotonic),
         Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
+        Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
         Turns("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),

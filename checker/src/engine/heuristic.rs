@@ -5,6 +5,8 @@
 //! | --- | --- | --- |
 //! | [`Sweep`] | an order in real time, or where to look for a violation | one register |
 //! | [`local`] search | an order | [`registers`], [`transactions`] on them, sets; queues, stacks and priority queues ([`containers`]); [`lists`] |
+//! | the same, [`near`] the order of a faster procedure | an order | registers |
+//! | search of [`runs`] | an order without times | the logs of a few threads on registers and locks |
 //! | [`beam`] search | an order | accounts ([`sums`], [`cells`]), [`lists`] |
 //! | search of [`subsets`] | an order in real time | many small banks |
 //! | [`forced`] orders | that there is no sequential order | containers, sets, lists |
@@ -21,7 +23,9 @@ mod forced;
 mod lists;
 mod local;
 mod meaning;
+mod near;
 mod registers;
+pub(super) mod runs;
 mod steps;
 mod subsets;
 mod sums;

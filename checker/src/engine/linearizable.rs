@@ -12,6 +12,7 @@
 //!
 //! A row has a name, [`premises`], a [`Share`] of the budgets, and a function in [`rows`].
 
+mod by_key;
 mod compiled;
 pub(super) mod factored;
 pub(super) mod in_doubt;
@@ -42,7 +43,7 @@ use crate::verdict::Verdict;
 use crate::{problem, sync};
 use premises::{
     CERTAIN, COARSE, EVIDENCE, FITS_PLAIN_SEARCH, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT,
-    PATIENT, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
+    PATIENT, SPREAD, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
 };
 use shape::Share::{self, Asked, Brief, Direct, Lengthy, OnePass, Short};
 use table::Search::{Complete, Factored, Recent};
@@ -79,6 +80,7 @@ const REGISTER: &[Row] = &[
     row("sweep",              &[CERTAIN, WHOLE, ONE_OBJECT, WORTH_A_PASS], OnePass, rows::sweep),
     // In a window, values may be unique that repeat in the history. So each window begins at the top of this table.
     row("windows",            &[CERTAIN, WHOLE, NO_TIES, LONG, EVIDENCE],  OnePass, rows::windows),
+    row("ties",               &[CERTAIN, TIES, SPREAD],                    Asked,   by_key::decide),
     row("reads-from-in-time", &[CERTAIN],                                  Asked,   rows::reads_from_in_time),
     BY_PROCESS,
     // A short turn of the complete search decides most histories before an incomplete one is tried.

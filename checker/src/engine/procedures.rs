@@ -41,7 +41,7 @@ pub const PROCEDURES: &[Procedure] = &[
     procedure(
         "ties",
         "one order, where a clock is so coarse that operations touch",
-        "a data type that is decided directly",
+        "registers, or a data type that is decided directly",
     ),
     procedure("direct-register", "registers, by zones", "each value written once"),
     procedure("direct-counter", "counters, in one pass", "known results of what is read"),
@@ -127,10 +127,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "a consistent history",
     ),
     search("search", "one order in real time"),
+    procedure("schedule", "sequential consistency, by repairing the recorded order", "registers"),
     procedure(
-        "schedule",
-        "sequential consistency, by repairing the recorded order",
-        "registers whose values do not repeat",
+        "thread-runs",
+        "sequential and weaker models of registers, by an order that rarely switches threads",
+        "a sequential history of a few logs without times, one after the other",
     ),
     procedure("version-order", "sequential consistency, in the order of the versions", "versions, and times"),
     procedure("linearization", "sequential consistency, of what is linearizable", "times"),

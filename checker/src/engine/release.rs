@@ -15,7 +15,7 @@ mod sync_order;
 
 use super::reads_from::Row::{Guess, Known, Turns};
 use super::reads_from::Table;
-use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, WHOLE};
+use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, WHOLE};
 
 pub(super) use lock_notes::notes;
 
@@ -26,6 +26,7 @@ pub(super) const TABLE: Table = Table {
         // It passes if no order that it tries explains the reads, although none is ruled out.
         Known("sync-order",      &[],                                        sync_order::decide),
         Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
+        Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
         Turns("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),

@@ -27,7 +27,7 @@ use super::total_order::{Pace, SEARCH, Subject};
 use super::work::{self, Budget, STEP};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId};
-use crate::limits::{Meter, search_by};
+use crate::limits::{Meter, Purpose, search_by};
 use crate::minimise::total_order::{self, Oracle, Violation};
 use crate::model::Model;
 use crate::sort;
@@ -35,7 +35,7 @@ use crate::spec::SpecKind::{AppendList, Bank, MultiRegister, PriorityQueue, Queu
 use crate::verdict::Verdict;
 use premises::{
     ANY_CORE, CERTAIN, EVIDENCE, FEW_COUNTERS, FITS_PLAIN_SEARCH, FITS_SOLVER, LATER_TURN, LONG, PATIENT,
-    TIMES, VERSIONS, WORTH_A_PASS,
+    THREADS, TIMES, VERSIONS, WORTH_A_PASS,
 };
 use rustc_hash::FxHashMap;
 use table::{Question, Row, Share};
@@ -52,22 +52,24 @@ macro_rules! row {
     };
 }
 
-const SCHEDULE: Row = row!("schedule", Register, [ANY_CORE], Short, schedule);
+const SCHEDULE_FOR_VIEW: Row = row!("schedule", Register, [ANY_CORE], Own, schedule_for_view);
 
 /// For the whole history, before any search.
 #[rustfmt::skip]
 const SHORTCUTS: &[Row] = &[
-    SCHEDULE,
-    row!("version-order", _,        [EVIDENCE, VERSIONS],  Own, version_order),
-    row!("linearization", _,        [TIMES, WORTH_A_PASS], Own, linearization),
-    row!("weaker-model",  Register, [EVIDENCE, LONG],      Own, weaker),
+    row!("schedule",      Register, [ANY_CORE],            Short, schedule),
+    row!("thread-runs",   Register, [LONG, THREADS],       Short, runs),
+    row!("version-order", _,        [EVIDENCE, VERSIONS],  Own,   version_order),
+    row!("linearization", _,        [TIMES, WORTH_A_PASS], Own,   linearization),
+    row!("weaker-model",  Register, [EVIDENCE, LONG],      Own,   weaker),
 ];
 
 /// For the whole history, in each turn.
 #[rustfmt::skip]
 const WHOLE: &[Row] = &[
-    row!("schedule",      Register, [LONG],  Fourfold, schedule),
-    row!("linearization", _,        [TIMES], Asked,    linearization_in_turns),
+    row!("schedule",      Register, [LONG],          Fourfold, schedule_in_turns),
+    row!("thread-runs",   Register, [LONG, THREADS], Fourfold, runs),
+    row!("linearization", _,        [TIMES],         Asked,    linearization_in_turns),
 ];
 
 /// For a component, or one of its objects, in each turn.
@@ -198,7 +200,7 @@ pub(crate) fn violates(subject: Subject<'_>, budgets: &Budgets) -> (Option<bool>
 pub(crate) fn find(subject: Subject<'_>, budgets: &Budgets) -> Option<Witness> {
     let no_ties = FxHashMap::default();
     let whole = subject.part(&[], &no_ties, &budgets.pace);
-    if let Some(answer) = Question::new(whole, Ask::View, budgets).put_to(&[SCHEDULE]).ok()? {
+    if let Some(answer) = Question::new(whole, Ask::View, budgets).put_to(&[SCHEDULE_FOR_VIEW]).ok()? {
         return answer.order().map(Witness::View);
     }
 
@@ -213,7 +215,11 @@ pub(crate) fn find(subject: Subject<'_>, budgets: &Budgets) -> Option<Witness> {
 /// The evidence that a part is violated: a small core wherever possible.
 fn refute(part: Part<'_>, clue: Clue, budgets: &Budgets) -> Refutation {
     let subject = part.subject();
-    let oracle: Oracle<'_> = &|history, meter| violates(Subject { history, meter, ..subject }, budgets);
+    let oracle: Oracle<'_> = &|history, meter| {
+        let purpose = Purpose { wants_small_evidence: false, ..meter.purpose() };
+        let meter = &meter.with_work(meter.work_left()).for_purpose(purpose);
+        violates(Subject { history, meter, ..subject }, budgets)
+    };
 
     match clue {
         Clue::Shown(refutation) => refutation,

@@ -1,6 +1,7 @@
 //! The procedures against one another and against the definitions.
 
 mod agreement;
+mod awkward;
 mod levels;
 mod recovery;
 mod resumed;

@@ -140,8 +140,8 @@ fn single(history: &History, witness: &Witness, timed: bool) -> Option<Vec<OpId>
         .then(|| order.into_iter().map(OpId).filter(|op| present.contains(op)).collect())
 }
 
-/// A witness from one legal order of everything.
-fn of_order(history: &History, order: &[OpId], to: Model) -> Option<Witness> {
+/// A witness from one legal order of everything. If it has lock operations, their holds must not overlap.
+pub(super) fn of_order(history: &History, order: &[OpId], to: Model) -> Option<Witness> {
     let on_registers = |&&op: &&OpId| reads(history, op) || writes(history, op);
     let order_of_registers: Vec<OpId> = order.iter().filter(on_registers).copied().collect();
     let order_of_writes =
@@ -163,7 +163,7 @@ fn of_order(history: &History, order: &[OpId], to: Model) -> Option<Witness> {
             for op in order_of_writes() {
                 arbitration.entry(key(history, op)?).or_default().push(op);
             }
-            let syncs = order.iter().copied().filter(|&op| history.function(op) == Function::Sync);
+            let syncs = order.iter().copied().filter(|&op| history.function(op).is_sync());
             Witness::Synchronised {
                 sync_order: syncs.collect(),
                 reads_from: reads_from(),

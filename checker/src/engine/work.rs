@@ -18,6 +18,9 @@ pub(crate) const CLOCK_STEP: u64 = 64;
 /// The processes that the search by process looks at in the time of a step.
 pub(crate) const PROCESS_STEP: u64 = 32;
 
+/// The words that it stores in the time and the memory of a step.
+pub(crate) const FRONTIER_STEP: u64 = 64;
+
 /// What the incomplete searches count in the time of a step.
 pub(crate) const HEURISTIC_STEP: u64 = 256;
 

@@ -102,6 +102,12 @@ pub(super) fn find_for_any(
     race(&attempts, AT_LENGTH).err()
 }
 
+/// An order for steps that are due where they nearly fit.
+pub(super) fn find_near(steps: &[Step], meaning: &Meaning, patience: u64, meter: &Meter) -> Option<Vec<u32>> {
+    let (_, nearly) = BRIEF;
+    find(steps, meaning, (patience, nearly), (meter, &|| true)).ok()
+}
+
 /// An order that respects the times and predecessors of the steps. The error is how near the search came to one.
 fn find(
     steps: &[Step],

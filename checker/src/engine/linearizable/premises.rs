@@ -1,6 +1,7 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
 use super::shape::{Shape, Share};
+use crate::engine::total_order::part::Ask;
 use crate::engine::total_order::plain_search;
 use crate::model::Model;
 
@@ -53,6 +54,14 @@ pub(super) const EVIDENCE: Premise =
 pub(super) const PATIENT: Premise = Premise {
     holds: |asked| asked.steps_for(Share::Asked) > asked.steps_for(Share::Short),
     otherwise: "the turn of this object is too short",
+};
+
+/// Without program order, all operations of one tick are concurrent. A shrinker gets no views of the keys that could be merged.
+pub(super) const SPREAD: Premise = Premise {
+    holds: |asked| {
+        !asked.is_coarse && asked.length > asked.budgets.few_operations && asked.ask != Ask::Existence
+    },
+    otherwise: "the operations are few, or most share a tick of the clock",
 };
 
 pub(super) const COARSE: Premise = Premise {

@@ -6,7 +6,7 @@
 use super::table::{Found, Question};
 use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
-use crate::problem::reads_from::{Kind, Parts, UNKNOWN};
+use crate::problem::reads_from::Kind;
 
 /// A violation, if these operations show one.
 ///
@@ -14,12 +14,7 @@ use crate::problem::reads_from::{Kind, Parts, UNKNOWN};
 /// The limit that was reached.
 pub(crate) fn refute(asked: Question<'_>) -> Found {
     let Question { table, scope, registers, .. } = asked;
-    let is_known = |node: u32| registers.kind(node) == Kind::Read && registers.source(node) != UNKNOWN;
-    let is_certain = |&node: &u32| registers.kind(node) != Kind::Read && !registers.is_optional(node);
-
-    let nodes: Vec<u32> = registers.nodes().filter(|node| is_known(*node) || is_certain(node)).collect();
-    let source = |node: u32| is_known(node).then(|| registers.source(node));
-    let part = Parts::new(registers, registers.sources.all()).assuming(&nodes, source);
+    let part = registers.known_part(|kind| kind == Kind::Read);
 
     let scope = Scope { witness: false, ..scope };
     Ok(match (Question { scope, registers: &part, ..asked }).saturate(table.rows)? {

@@ -2,11 +2,12 @@
 
 use super::table::{Found, Premise, Question};
 use super::{assume, by_key};
+use crate::engine::heuristic::runs;
 use crate::engine::solver;
 use crate::model::Model;
 
 pub(crate) use super::known_reads::refute as known_reads;
-pub(crate) use super::stronger::{holds as stronger, sequential};
+pub(crate) use super::stronger::{by_runs, holds as stronger, sequential};
 
 pub(crate) const REPEATED: Premise = Premise {
     holds: |asked| !asked.registers.sources.open.is_empty(),
@@ -53,6 +54,11 @@ pub(crate) const UNCHECKED: Premise = Premise {
 pub(crate) const ALL_KEYS: Premise = Premise {
     holds: |asked| (WHOLE.holds)(asked) && !by_key::is_local(asked.scope.model),
     otherwise: "only a part is checked",
+};
+
+pub(crate) const THREADS: Premise = Premise {
+    holds: |asked| (ALL_KEYS.holds)(asked) && runs::applies(asked.scope.history),
+    otherwise: "these are not a few whole logs without times",
 };
 
 pub(crate) const HARD: Premise = Premise {

@@ -18,8 +18,9 @@
 
 use super::table::{Found, Question};
 use crate::engine::finding::Finding;
+use crate::engine::heuristic::runs;
 use crate::engine::total_order::Subject;
-use crate::engine::weaken::weaken;
+use crate::engine::weaken::{of_order, weaken};
 use crate::engine::{linearizable, sequential};
 use crate::evidence::Witness;
 use crate::model::Model;
@@ -43,6 +44,16 @@ pub(crate) fn holds(asked: Question<'_>) -> Found {
 /// The limit that was reached.
 pub(crate) fn sequential(asked: Question<'_>) -> Found {
     implied_by(Model::Sequential, asked)
+}
+
+/// The same by the [runs] of threads. Their order respects locks, so it also serves the models that sequential does not imply because
+/// it ignores them: happens-before follows that order, in which each read returns the last write.
+///
+/// # Errors
+/// The limit that was reached.
+pub(crate) fn by_runs(Question { scope, registers, meter, .. }: Question<'_>) -> Found {
+    let order = runs::order(scope.history, registers, meter)?;
+    Ok(order.and_then(|order| of_order(scope.history, &order, scope.model)).map(Finding::holds))
 }
 
 fn implied_by(model: Model, Question { scope, meter, .. }: Question<'_>) -> Found {

@@ -1,6 +1,7 @@
 //! The conditions under which a row is asked. `check --trace` names the first one that does not hold.
 
 use super::table::{Premise, Share};
+use crate::engine::heuristic::runs;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::engine::total_order::plain_search;
 use crate::engine::{solver, work};
@@ -45,6 +46,11 @@ pub(super) const WORTH_A_PASS: Premise = Premise {
         asked.ask.wants_evidence() || asked.part.history.len() > asked.budgets.linearization.few_operations
     },
     otherwise: "the history has few operations",
+};
+
+pub(super) const THREADS: Premise = Premise {
+    holds: |asked| asked.ask.wants_evidence() && runs::applies(asked.part.history),
+    otherwise: "these are not a few whole logs without times",
 };
 
 pub(super) const VERSIONS: Premise = Premise {

@@ -8,7 +8,7 @@ use crate::engine::linearizable;
 use crate::engine::total_order::answer::{Answer, Clue, of_search};
 use crate::engine::total_order::part::{Part, Subject};
 use crate::engine::total_order::{chain_search, known_reads_from, plain_search, thin_air};
-use crate::engine::work::{self, HEURISTIC_STEP, PROCESS_STEP, STEP};
+use crate::engine::work::{self, HEURISTIC_STEP, STEP};
 use crate::history::{History, OpId};
 use crate::limits::{Purpose, Stop};
 use crate::minimise::total_order::{Oracle, refute};
@@ -16,10 +16,22 @@ use crate::model::Model;
 use crate::problem::version_order;
 use crate::spec::{Decoder, kept};
 
+/// Where many reads have several possible sources, the other shortcuts are quicker.
 pub(super) fn schedule(asked: &mut Question<'_>, steps: u64) -> Passes {
-    let Part { history, meter, .. } = asked.part;
-    let is_last = steps >= asked.budgets.longest_shortcut.steps(history.len());
-    Ok(registers::by_schedule(history, steps, meter).filter(|answer| !(is_last && answer.is_open())))
+    Ok(registers::by_schedule(&asked.part, asked.part.history.len() / 8, steps))
+}
+
+pub(super) fn schedule_in_turns(asked: &mut Question<'_>, steps: u64) -> Passes {
+    Ok(registers::by_schedule(&asked.part, usize::MAX, steps))
+}
+
+/// The caller asks only once, so this is as long as a first turn.
+pub(super) fn schedule_for_view(asked: &mut Question<'_>, _: u64) -> Passes {
+    schedule_in_turns(asked, 16 * asked.steps_for(Share::Short))
+}
+
+pub(super) fn runs(asked: &mut Question<'_>, steps: u64) -> Passes {
+    Ok(registers::by_runs(&asked.part, steps))
 }
 
 pub(super) fn weaker(asked: &mut Question<'_>, _: u64) -> Passes {
@@ -44,8 +56,7 @@ fn linearized(asked: &Question<'_>, history: &History) -> Option<Answer> {
 }
 
 pub(super) fn linearization_in_turns(asked: &mut Question<'_>, steps: u64) -> Passes {
-    let Part { history, meter, .. } = asked.part;
-    let is_last = steps >= asked.budgets.longest_shortcut.steps(history.len());
+    let meter = asked.part.meter;
 
     // Nobody reads why the history is not linearizable.
     let meter =
@@ -56,9 +67,7 @@ pub(super) fn linearization_in_turns(asked: &mut Question<'_>, steps: u64) -> Pa
         match linearizable::attempt_within(subject, steps.saturating_mul(STEP), &asked.budgets.linearization)
         {
             Some(Answer::Order(view)) => Some(Answer::Order(view)),
-            Some(Answer::Open(Stop::Budget, progress)) if !is_last => {
-                Some(Answer::Open(Stop::Budget, progress))
-            }
+            Some(Answer::Open(Stop::Budget, progress)) => Some(Answer::Open(Stop::Budget, progress)),
             _ => None,
         },
     )
@@ -78,7 +87,7 @@ pub(super) fn solver(asked: &mut Question<'_>, steps: u64) -> Passes {
 }
 
 pub(super) fn chains(asked: &mut Question<'_>, steps: u64) -> Passes {
-    let cost = if steps == u64::MAX { 1 } else { asked.part.processes_in(PROCESS_STEP).max(1) };
+    let cost = if steps == u64::MAX { 1 } else { chain_search::steps_per_choice(&asked.part) };
     let choices = steps / cost;
 
     // Its preparation costs as much as a choice for each operation.

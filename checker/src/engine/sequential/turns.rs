@@ -13,9 +13,7 @@ use crate::engine::total_order::part::{Ask, Part};
 use crate::evidence::Refutation;
 use crate::history::OpId;
 use crate::limits::Stop;
-use crate::spec::{Object, object_of};
-use crate::{sort, sync};
-use rustc_hash::FxHashMap;
+use crate::sync;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -68,7 +66,11 @@ fn all_at_once(
     budgets: &Budgets,
 ) -> Result<Option<Answer<Refutation>>, CheckError> {
     for row in std::mem::take(rows) {
-        match Question::new(whole, Ask::Within(steps), budgets).put_to_row(row)? {
+        let mut question = Question::new(whole, Ask::Within(steps), budgets);
+        let is_last = question.steps_for(row.share) >= budgets.longest_shortcut.steps(whole.history.len());
+
+        match question.put_to_row(row)? {
+            Some(answer) if answer.is_out_of_budget() && is_last => {}
             Some(answer) if answer.is_out_of_budget() => rows.push(row),
             Some(answer) => return Ok(Some(answer.map_conflict(|clue| refute(whole, clue, budgets)))),
             None => {}
@@ -90,7 +92,7 @@ impl<'a> Component<'a> {
     fn new(part: Part<'a>) -> Self {
         Self {
             part,
-            open_objects: objects(part),
+            open_objects: part.objects().into_iter().filter(|ops| ops.len() < part.ops.len()).collect(),
             is_new: true,
             is_open: true,
             answer: Answer::Open(Stop::Budget, String::new()),
@@ -119,7 +121,11 @@ impl<'a> Component<'a> {
         is_last: bool,
         budgets: &Budgets,
     ) -> Result<Answer<Refutation>, CheckError> {
-        if let Some(answer) = each_alone(self.part, &mut self.open_objects, steps, budgets)? {
+        // The turn grows with the length of the history, so the objects of a long component share it.
+        let is_long = self.part.ops.len() > budgets.few_operations;
+        let shares =
+            if is_long { (self.open_objects.len() as u64).clamp(1, budgets.growth.pow(2)) } else { 1 };
+        if let Some(answer) = each_alone(self.part, &mut self.open_objects, steps / shares, budgets)? {
             self.is_open = false;
             return Ok(answer);
         }
@@ -134,18 +140,6 @@ impl<'a> Component<'a> {
         self.is_open = answer.is_out_of_budget() && ask.steps(budgets.quick) < u64::MAX;
         Ok(answer.map_conflict(|clue| refute(self.part, clue, budgets)))
     }
-}
-
-/// The operations of each object, the smallest first; nothing if there is only one object.
-fn objects(part: Part<'_>) -> Vec<Vec<OpId>> {
-    let mut objects: FxHashMap<Option<Object>, Vec<OpId>> = FxHashMap::default();
-    for &op in part.ops {
-        objects.entry(object_of(part.history, part.kind, op)).or_default().push(op);
-    }
-
-    let mut objects: Vec<_> = objects.into_values().filter(|ops| ops.len() < part.ops.len()).collect();
-    sort::by(&mut objects, |a, b| (a.len(), a[0]).cmp(&(b.len(), b[0])));
-    objects
 }
 
 /// Removes the objects that have a view. The first one that is violated, or that a limit ends, has the answer for the component.

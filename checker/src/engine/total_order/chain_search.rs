@@ -13,10 +13,21 @@ use super::answer::{Answer, DeadEnd};
 use super::part::Part;
 use super::saving::Saving;
 use super::saving::traced::Traced;
+use crate::engine::work::{FRONTIER_STEP, PROCESS_STEP};
+use crate::history::Outcome;
 use crate::limits::{Meter, Stop};
 use crate::problem::transitions::actions;
-use crate::spec::{Machine, SpecError};
+use crate::spec::{Machine, SpecError, object_of};
 use problem::Component;
+use rustc_hash::FxHashSet;
+
+/// A choice looks at each process and each operation of unknown outcome. The memo keeps a word for each of these, and for each object.
+pub(crate) fn steps_per_choice(part: &Part<'_>) -> u64 {
+    let Part { history, kind, ops, .. } = *part;
+    let objects: FxHashSet<_> = ops.iter().map(|&op| object_of(history, kind, op)).collect();
+    let unknown = ops.iter().filter(|&&op| history.outcome(op) == Outcome::Info).count();
+    (part.processes_in(PROCESS_STEP) + (objects.len() + unknown) as u64 / FRONTIER_STEP).max(1)
+}
 
 /// Looks for a view of a component within a number of choices.
 ///

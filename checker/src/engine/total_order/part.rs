@@ -9,7 +9,8 @@ use crate::minimise::total_order::{Oracle, Violation};
 use crate::model::Model;
 use crate::problem::parts::{Parts, merge, split};
 use crate::problem::{Item, Problem, interval};
-use crate::spec::{SpecError, SpecKind, kept};
+use crate::sort;
+use crate::spec::{SpecError, SpecKind, kept, object_of};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// A history that is checked against a model of one order.
@@ -66,6 +67,18 @@ impl<'a> Part<'a> {
     /// Whether an operation may have taken effect by an instant, or not at all. Only the complete search handles such operations.
     pub(crate) fn is_in_doubt(&self) -> bool {
         self.history.has_latest() && self.ops.iter().any(|&op| self.history.is_doubtful(op))
+    }
+
+    /// The operations of each object, the smallest first.
+    pub(crate) fn objects(&self) -> Vec<Vec<OpId>> {
+        let mut objects: FxHashMap<_, Vec<OpId>> = FxHashMap::default();
+        for &op in self.ops {
+            objects.entry(object_of(self.history, self.kind, op)).or_default().push(op);
+        }
+
+        let mut objects: Vec<_> = objects.into_values().collect();
+        sort::by(&mut objects, |a, b| (a.len(), a[0]).cmp(&(b.len(), b[0])));
+        objects
     }
 
     /// How many full groups of this size its processes make.

@@ -94,6 +94,20 @@ impl<'a> Parts<'a> {
 }
 
 impl Registers {
+    /// The certain writes and the reads with known sources. Only the kinds that `is_checked` selects keep a source.
+    pub(crate) fn known_part(&self, is_checked: fn(Kind) -> bool) -> Self {
+        let source = |node: u32| {
+            Some(self.source(node)).filter(|&source| source != UNKNOWN && is_checked(self.kind(node)))
+        };
+        let stays = |&node: &u32| match self.kind(node) {
+            Kind::Read => source(node).is_some(),
+            _ => !self.is_optional(node),
+        };
+
+        let nodes: Vec<u32> = self.nodes().filter(stays).collect();
+        Parts::new(self, self.sources.all()).assuming(&nodes, source)
+    }
+
     /// The same operations, with a known source for each.
     pub(crate) fn with_sources(&self, sources: Vec<u32>) -> Self {
         debug_assert!(!sources.contains(&UNKNOWN));

@@ -333,9 +333,11 @@ fn each_procedure_can_be_left_out() {
         json!({ "replica": "A", "log": [0] }),
     ];
     let logs = (applied.map(|line| format!("{line}\n")).concat(), "client-centric");
+    let access = |at: i64| json!({ "process": at / 300, "f": if at % 2 == 0 { "write" } else { "read" }, "value": at / 2 % 3 });
+    let threads = ((0..600).map(|at| format!("{}\n", access(at))).collect(), "sequential");
 
     let histories = LONG.par_iter().chain(KNOWN_SOURCES).map(generated);
-    histories.chain(named).chain([sums, versions, logs]).for_each(|(text, model)| {
+    histories.chain(named).chain([sums, versions, logs, threads]).for_each(|(text, model)| {
         let (verdict, asked) = judged(&text, model, &[]);
         assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");
         for &name in

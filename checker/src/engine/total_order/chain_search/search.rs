@@ -29,6 +29,7 @@ use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::problem::NONE;
 use crate::spec::Machine;
+use rustc_hash::FxHashMap;
 
 /// A step that was taken, with the data needed to undo it.
 #[derive(Clone, Copy)]
@@ -258,17 +259,13 @@ impl Search<'_> {
             moves.extend(self.step(action)?.into_iter().map(|state| Move { item, class: NONE, state }));
         }
         if let Some(values) = &component.values {
-            let mut wanted = vec![0_u32; values.key_of.len().min(1 << 16)];
-            for chain in 0..component.chains.len() {
-                let head = self.head(chain);
-                if head != NONE
-                    && let Some(count) = wanted.get_mut(values.reads[head as usize] as usize)
-                {
-                    *count += 1;
+            let mut wanted: FxHashMap<u32, u32> = FxHashMap::default();
+            for head in (0..component.chains.len()).map(|chain| self.head(chain)) {
+                if head != NONE && values.reads[head as usize] != NONE {
+                    *wanted.entry(values.reads[head as usize]).or_default() += 1;
                 }
             }
-            let want =
-                |step: &Move| wanted.get(values.writes[step.item as usize] as usize).copied().unwrap_or(0);
+            let want = |step: &Move| wanted.get(&values.writes[step.item as usize]).copied();
             moves[from..optional].sort_by_key(want);
             moves[optional..].sort_by_key(want);
         }
