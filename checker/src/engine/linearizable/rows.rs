@@ -11,14 +11,14 @@ use crate::engine::total_order::answer::{Answer, Clue, of_search};
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
 use crate::engine::total_order::{self, known_reads_from, plain_search};
-use crate::engine::work::{self, Budget, HEURISTIC_STEP, STEP};
+use crate::engine::work::{self, Budget, HEURISTIC_STEP, PROCESS_STEP, STEP};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, try_ask};
 use crate::minimise::total_order::{Oracle, Violation, refute_suffix, with_longest};
 use crate::problem::levels;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
-use crate::spec::Decoder;
+use crate::spec::{Decoder, SpecKind};
 use std::cell::Cell;
 use tribunal_base::sort::Sort;
 
@@ -248,7 +248,11 @@ fn search_a_little(part: &Part<'_>, compiled: &Compiled<'_>, ask: Ask, steps: u6
     let budget = 4 * compiled.problem.events.len() as u64 + steps.min(part.meter.work_left());
     let nothing = |stop| Answer::Open(stop, String::new());
     if ask == Ask::View {
-        let view = compiled.find(budget, part.meter).and_then(|view| view.ok_or(Stop::Budget));
+        // A step looks at all operations in flight. The sweep has failed on this register, so a view is unlikely anyway.
+        let width = if part.kind == SpecKind::Register { compiled.problem.width as u64 } else { 0 };
+        let view = compiled
+            .find(budget / (1 + width / PROCESS_STEP), part.meter)
+            .and_then(|view| view.ok_or(Stop::Budget));
         return (view.map_or_else(nothing, Answer::Order), budget);
     }
     let stuck = || Clue::Stuck { op: None, prefixes: Vec::new(), longest: Vec::new() };

@@ -36,11 +36,18 @@ pub(super) fn by_schedule(part: &Part<'_>, most_open: usize, steps: u64) -> Opti
             return Some(Answer::Conflict(among(all.ops(&all.with_their_sources(all.nodes_of(ops))))));
         }
         Ok(Answer::Order(order)) if is_exact && has_all_reads(history, &all) => Some(order),
-        Ok(Answer::Order(order)) => with_all_reads(part, &order, work),
+        Ok(Answer::Order(order)) => with_all_reads(part, &order, work).or_else(|| by_waiting(part, work)),
         Err(Stop::Budget) => None,
         _ => return None,
     };
     Some(order.map_or(Answer::Open(Stop::Budget, String::new()), Answer::Order))
+}
+
+/// A view from a schedule of all reads. Where nearly all of them name their writes, a local search has too little room to move.
+fn by_waiting(part: &Part<'_>, work: u64) -> Option<Vec<OpId>> {
+    let registers = Registers::with_loose_mismatches(part.history, part.meter).ok()?;
+    let order = schedule::decide(part.history, &registers, &part.meter.with_work(work)).ok()?.order()?;
+    with_all_reads(part, &order, work)
 }
 
 /// Looks for a view of a whole history among the [runs] of its threads.

@@ -27,17 +27,24 @@
 //! # Complexity
 //! Linear where the timeline is nearly right. It gives up after a budget of steps.
 
+mod open;
+
 use crate::engine::total_order::answer::Answer;
 use crate::history::{History, OpId};
 use crate::limits::{Charged, Meter, Stop};
 use crate::problem::reads_from::{Moments, NONE, Registers, Timeline};
+use open::OpenReads;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
 /// The slack is halved whenever the order has advanced by so many steps, so that one late write does not slow down all the rest.
 const STRETCH: u32 = 1 << 11;
 
-/// A legal order, or operations that have none. Every source must be known.
+/// Among so few steps no reader is distant, so the slack needs no bound.
+const FEW: u32 = 64;
+
+/// A legal order, or operations that have none. If some reads are [open], it returns no conflict, and its order must be
+/// replayed.
 ///
 /// # Errors
 /// The limit that was reached, or [`Stop::Budget`].
@@ -50,15 +57,20 @@ pub(crate) fn decide(
     memory.now(registers.len() * Timeline::BYTES)?;
     let timeline = &Timeline::causal(registers, &Moments::new(history, registers).order());
 
+    let open = (!registers.sources.open.is_empty()).then(|| OpenReads::new(history, registers, timeline));
+
     let second_try = &meter.with_work(meter.work_left() / 2);
-    let mut schedule = Schedule::new(timeline, 0);
+    let mut schedule = Schedule::new(timeline, open.as_ref(), if timeline.len() <= FEW { FEW } else { 0 });
     let mut is_complete = schedule.run(meter);
-    if is_complete == Err(Stop::Budget) {
-        schedule = Schedule::new(timeline, timeline.len());
+    if is_complete == Err(Stop::Budget) || is_complete == Ok(false) && open.is_some() {
+        schedule = Schedule::new(timeline, open.as_ref(), timeline.len());
         is_complete = schedule.run(second_try);
     }
     if is_complete? {
         return Ok(Answer::Order(timeline.ops(registers, &schedule.order)));
+    }
+    if open.is_some() {
+        return Err(Stop::Budget);
     }
 
     // Only its readers show that a write of unknown outcome happened.
@@ -80,6 +92,8 @@ enum Wait {
     Source(u32),
     /// For this reader of its key's value.
     Reader(u32),
+    /// For a value that it accepts.
+    Value,
     /// For one of its partners in this nogood.
     Nogood(u32),
     /// For the goal, which it would overtake by more than the slack.
@@ -117,6 +131,7 @@ struct Current {
 
 struct Schedule<'a> {
     timeline: &'a Timeline,
+    open: Option<&'a OpenReads>,
     order: Vec<u32>,
     slots: Vec<Slot>,
     current: Vec<Current>,
@@ -132,7 +147,7 @@ struct Schedule<'a> {
 }
 
 impl<'a> Schedule<'a> {
-    fn new(timeline: &'a Timeline, least_slack: u32) -> Self {
+    fn new(timeline: &'a Timeline, open: Option<&'a OpenReads>, least_slack: u32) -> Self {
         let current = |version| Current { version, reader: timeline.first_reader(version) };
 
         let mut slots: Vec<Slot> = Vec::with_capacity(timeline.steps.len());
@@ -151,6 +166,7 @@ impl<'a> Schedule<'a> {
 
         Self {
             timeline,
+            open,
             order: Vec::with_capacity(timeline.steps.len()),
             slots,
             current: timeline.initial_versions().map(current).collect(),
@@ -177,7 +193,7 @@ impl<'a> Schedule<'a> {
             }
 
             let place = pulled.last().copied().unwrap_or(self.goal);
-            if !self.is_missing(place) {
+            if !self.is_missing(place) || pulled.is_empty() && self.is_optional(place) {
                 self.goal += 1;
                 if self.goal == end_of_stretch {
                     self.slack = self.least_slack.max(self.slack / 2);
@@ -200,7 +216,8 @@ impl<'a> Schedule<'a> {
             for place in pulled.drain(..).chain([self.goal]) {
                 self.slots[place as usize].is_pulled = false;
             }
-            match self.way_out(place) {
+            // An optional write need not happen, so its own deadlock shows nothing.
+            match self.way_out(if self.open.is_some() { self.goal } else { place }) {
                 Ok(ready) => self.place(ready),
                 Err(nogood) if !nogood.pairs.is_empty() => self.learn(nogood),
                 Err(Nogood { below, .. }) if below != NONE => {
@@ -245,6 +262,10 @@ impl<'a> Schedule<'a> {
         if self.is_missing(step.cause) {
             return Some(Wait::Source(step.cause));
         }
+        if !self.accepts(place, self.current[step.key as usize].version) {
+            self.work += open::WORK;
+            return Some(Wait::Value);
+        }
         if !step.kind.writes() {
             return None;
         }
@@ -272,7 +293,7 @@ impl<'a> Schedule<'a> {
         self.current[key].reader = first;
         self.timeline
             .readers_from(first)
-            .find(|&read| read != place && self.is_missing(read))
+            .find(|&read| read != place && self.is_missing(read) && !self.is_optional(read))
             .map(Wait::Reader)
     }
 
@@ -280,10 +301,14 @@ impl<'a> Schedule<'a> {
     fn awaited(&self, place: u32, wait: Wait) -> impl Iterator<Item = u32> {
         let (step, pairs) = match wait {
             Wait::Previous(step) | Wait::Source(step) | Wait::Reader(step) => (Some(step), &[][..]),
+            Wait::Value => (None, &[][..]),
             Wait::Goal => (Some(self.goal), &[][..]),
             Wait::Nogood(nogood) => (None, &self.nogoods[nogood as usize].pairs[..]),
         };
-        step.into_iter().chain(pairs.iter().filter(move |pair| pair.0 == place).map(|pair| pair.1))
+        let writes = if matches!(wait, Wait::Value) { self.candidates(place) } else { Vec::new() };
+        step.into_iter()
+            .chain(writes)
+            .chain(pairs.iter().filter(move |pair| pair.0 == place).map(|pair| pair.1))
     }
 
     #[inline]
@@ -312,6 +337,7 @@ impl<'a> Schedule<'a> {
             match wait {
                 Wait::Previous(_) => {}
                 Wait::Goal => nogood.below = nogood.below.min(self.lead(place)),
+                Wait::Value => self.blame_replacement(place, &mut nogood.pairs),
                 Wait::Source(_) => nogood.steps.push(place),
                 Wait::Reader(read) => {
                     let version = self.timeline.step(read).source;
@@ -350,8 +376,10 @@ impl<'a> Schedule<'a> {
             let (step, slot) = (self.timeline.step(place), &mut self.slots[place as usize]);
             let version = if step.kind.writes() { slot.replaced } else { step.source };
             slot.position = NONE;
-            self.current[step.key as usize] =
-                Current { version, reader: self.timeline.first_reader(version) };
+            if version != NONE {
+                self.current[step.key as usize] =
+                    Current { version, reader: self.timeline.first_reader(version) };
+            }
             self.goal = self.goal.min(place);
         }
     }

@@ -1,6 +1,6 @@
 //! Turns with growing budgets, so that no procedure and no component keeps a cheaper one waiting.
 //!
-//! In a turn, every open component gets the same number of steps: each of its objects alone, and then all together. A view of a
+//! In a turn, every open component gets the same number of steps: for its objects alone, and then for all together. A view of a
 //! component gives a view of each object. So a violated object refutes the component, and is much easier to search. The procedures
 //! for the whole history get as many steps. When only one question is left, it gets whatever the limits allow.
 

@@ -6,12 +6,14 @@ use super::small::{self, table};
 use crate::engine::reads_from::{Question, rows};
 use crate::engine::scope::Scope;
 use crate::engine::total_order::Subject;
+use crate::engine::total_order::answer::Answer;
 use crate::engine::{Options, check, linearizable, sequential};
-use crate::evidence::Certificate;
-use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
+use crate::evidence::{Certificate, Witness};
+use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
 use crate::limits::{Allowance, Limits, Meter, Procedures};
 use crate::model::{Guarantees, Model};
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
+use crate::problem::reads_from::Registers;
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use std::sync::Arc;
@@ -227,6 +229,51 @@ fn short_histories_get_the_verdict_of_the_definitions() {
         }
         assert!(answers[1] >= 20 && (answers[0] >= 20 || name == "thread-runs"), "{name}: {answers:?}");
     }
+}
+
+#[test]
+fn a_step_of_the_schedule_can_wait_for_a_value() {
+    let random = &mut Random(0x5899_65CC_7537_4CC3);
+    let (mut consistent, mut found) = (0, 0);
+
+    for round in 0..cases(100, 3000) {
+        let (values, faults) = ([None, Some(8)][round % 2], [0, 0, 20][round % 3]);
+        let memory = Memory {
+            operations: 30,
+            clients: 3,
+            keys: 2,
+            values,
+            cas: 40,
+            losses: 10,
+            faults,
+            recording: Recording::Logs,
+            ..PLAIN
+        };
+        let history = memory.record(random);
+        let has_result = |&op: &OpId| history.micro(op).value.is_known();
+        let history = &history.subset(&Vec::from_iter(history.ops().filter(has_result)), &[]);
+
+        let meter = &Meter::unlimited().with_work(1 << 16);
+        let registers = Registers::with_loose_mismatches(history, meter).unwrap();
+        let holds = matches!(
+            check_cheaply(history, Model::Sequential, &without(&["schedule"])),
+            Verdict::Consistent(_)
+        );
+        consistent += usize::from(holds);
+
+        match sequential::schedule::decide(history, &registers, meter) {
+            Ok(Answer::Order(order)) => {
+                found += usize::from(verified(
+                    history,
+                    Model::Sequential,
+                    Verdict::Consistent(Witness::View(order)),
+                ));
+            }
+            Ok(_) => assert!(!holds, "{}", show(history)),
+            Err(_) => {}
+        }
+    }
+    assert!(10 * found > 9 * consistent, "{found} of {consistent}");
 }
 
 #[test]

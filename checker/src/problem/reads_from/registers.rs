@@ -7,7 +7,7 @@
 use super::draft::{Draft, Kind, Row};
 use super::sources;
 use super::{Chains, NONE, Sources, UNKNOWN};
-use crate::history::{History, OpId, ProcessId};
+use crate::history::{History, OpId, ProcessId, Value};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use bitvec::vec::BitVec;
@@ -51,7 +51,7 @@ impl Registers {
         meter: &Meter,
     ) -> Result<Self, Stop> {
         let (with_syncs, set_aside) = (model.is_synchronised(), AtomicUsize::new(0));
-        let mut draft = threads::tabulate(history.len(), |at| {
+        let draft = threads::tabulate(history.len(), |at| {
             let op = Some(OpId::from_index(at)).filter(|&op| keep(op))?;
             let row = Row::of(history, op, with_syncs)?;
             if row.is_mismatch && !model.is_one_view() {
@@ -60,6 +60,23 @@ impl Registers {
             }
             Some(row)
         });
+        Ok(Self { set_aside: set_aside.into_inner(), ..Self::of_draft(history, draft, meter)? })
+    }
+
+    /// All operations on registers, where a mismatched cas may read any write to its key. The caller must compare the values. To list
+    /// the other writes for each expected value would take quadratic memory.
+    ///
+    /// # Errors
+    /// The limit that was reached.
+    pub(crate) fn with_loose_mismatches(history: &History, meter: &Meter) -> Result<Self, Stop> {
+        let draft = threads::tabulate(history.len(), |at| {
+            let row = Row::of(history, OpId::from_index(at), false)?;
+            Some(if row.is_mismatch { Row { value: Value::ABSENT, ..row } } else { row })
+        });
+        Self::of_draft(history, draft, meter)
+    }
+
+    fn of_draft(history: &History, mut draft: Vec<Option<Row>>, meter: &Meter) -> Result<Self, Stop> {
         let sources = sources::resolve(history, &mut draft);
         meter.check()?;
 
@@ -73,8 +90,7 @@ impl Registers {
         let (sources, (kind, key)) = threads::join_for(op.len(), || sources.renumber(&op), columns);
 
         let cas = kind.iter().filter(|&&kind| kind == Kind::Cas).count();
-        let (keys, set_aside) = (history.key_count(), set_aside.into_inner());
-        Ok(Self { chains, op, kind, key, unanswered, sources, keys, set_aside, cas })
+        Ok(Self { chains, op, kind, key, unanswered, sources, keys: history.key_count(), set_aside: 0, cas })
     }
 
     /// The number of nodes.

@@ -31,7 +31,7 @@ impl Step {
     }
 }
 
-/// Steps in an order that extends program order. Every source must be known.
+/// Steps in an order that extends program order. A read with several possible sources has none here.
 #[derive(Debug)]
 pub(crate) struct Timeline {
     pub(crate) steps: Vec<Step>,

@@ -56,8 +56,9 @@ pub(super) struct Search<'a> {
     groups: FxHashMap<u64, Group>,
     /// The groups in which a prefix waits.
     queue: BinaryHeap<(Reverse<i64>, u64)>,
-    /// The longest prefix, the operations that it lacks, and the visits until it was found.
+    /// The prefix that lacks the fewest runs, those runs and their operations, and the visits until it was found.
     longest: Prefix,
+    missing_runs: u32,
     pub missing: u32,
     found_after: usize,
     work: usize,
@@ -75,6 +76,7 @@ impl<'a> Search<'a> {
             queue: BinaryHeap::new(),
             longest: Prefix::default(),
             missing: number(logs.len()),
+            missing_runs: u32::MAX,
             found_after: 0,
             work: 0,
         }
@@ -158,14 +160,19 @@ impl<'a> Search<'a> {
 
     fn push(&mut self, prefix: Prefix, next: &[u32]) {
         let (mut cost, mut missing, mut runs_left) = (self.switch_cost * f64::from(prefix.runs), 0, 0_u64);
+        let mut missing_runs = 0;
         for (thread, &node) in next.iter().enumerate() {
             let left = self.logs.ends[thread] - node;
             let rest = self.outlook.rest(thread, left);
             cost += rest.cost;
             missing += left;
+            missing_runs += rest.least_runs;
             runs_left = runs_left.rotate_left(1) ^ scattered(rest.least_runs);
         }
-        if missing < self.missing {
+
+        // One very long run in the wrong place must not count as much progress.
+        if (missing_runs, missing) < (self.missing_runs, self.missing) {
+            self.missing_runs = missing_runs;
             (self.longest, self.missing, self.found_after) = (prefix, missing, self.visits());
         }
 
