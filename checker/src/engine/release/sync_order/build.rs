@@ -76,8 +76,9 @@ struct Next<'a> {
     hoping: BinaryHeap<Reverse<(Moment, usize)>>,
 }
 
-/// When an operation probably took effect. Ties are broken by id.
-type Moment = (i64, OpId);
+/// When an operation probably took effect, and when its hold ended. Of two holds that begin in one tick of a coarse clock, only one
+/// that also ends in it can be the first. Other ties are broken by id.
+type Moment = (i64, i64, OpId);
 
 impl<'a> Next<'a> {
     fn new(
@@ -115,7 +116,8 @@ impl<'a> Next<'a> {
     /// This rank has no forced predecessor left.
     fn push(&mut self, rank: usize) {
         let node = self.syncs.nodes[rank];
-        let moment = (self.moments.of(node), self.registers.op(node));
+        let last = self.syncs.partner(rank).map_or(node, |partner| partner.max(node));
+        let moment = (self.moments.of(node), self.moments.of(last), self.registers.op(node));
         let heap = if self.wished[rank] == 0 { &mut self.ready } else { &mut self.hoping };
         heap.push(Reverse((moment, rank)));
     }
@@ -153,8 +155,33 @@ impl<'a> Next<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::history::{Function, History, HistoryBuilder, Micro, Operation};
     use crate::model::Model;
     use crate::testing::Draft;
+
+    fn ordered(history: &History) -> Vec<u32> {
+        let (scope, meter) = (Scope::new(history, Model::Release), &Meter::unlimited());
+        let registers = &scope.registers(meter).unwrap();
+        let (syncs, moments) = (&Syncs::new(scope, registers), &Moments::new(history, registers));
+
+        let order = order(scope, registers, syncs, moments, &[], &[], meter).unwrap().expect("no deadlock");
+        registers.ops(&order).iter().map(|op| op.0).collect()
+    }
+
+    #[test]
+    fn a_hold_within_one_tick_comes_before_a_longer_one() {
+        use Function::{Acquire, Release};
+
+        let mut builder = HistoryBuilder::new();
+        let name = builder.text("L");
+        for (process, function, tick) in [(0, Acquire, 1), (0, Release, 2), (1, Acquire, 1), (1, Release, 1)]
+        {
+            let micros = [Micro::sync(function, builder.lock(name))];
+            let operation = Operation::new(builder.process_int(process), function, &micros);
+            builder.push(&Operation { start: Some(tick), end: Some(tick), ..operation }).unwrap();
+        }
+        assert_eq!(ordered(&builder.finish().unwrap()), [2, 3, 0, 1]);
+    }
 
     /// The process that called first waited longest; without times that shows in what each did next.
     #[test]
@@ -173,20 +200,6 @@ mod tests {
         ] {
             draft.step(process, step);
         }
-        let history = draft.builder.finish().unwrap();
-        let (scope, meter) = (Scope::new(&history, Model::Release), Meter::unlimited());
-        let registers = scope.registers(&meter).unwrap();
-        let order = order(
-            scope,
-            &registers,
-            &Syncs::new(scope, &registers),
-            &Moments::new(&history, &registers),
-            &[],
-            &[],
-            &meter,
-        );
-        let ops: Vec<u32> =
-            registers.ops(&order.unwrap().expect("no deadlock")).iter().map(|op| op.0).collect();
-        assert_eq!(ops, [0, 4, 2, 6, 1, 8]);
+        assert_eq!(ordered(&draft.builder.finish().unwrap()), [0, 4, 2, 6, 1, 8]);
     }
 }
