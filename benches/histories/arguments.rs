@@ -9,7 +9,7 @@ pub(crate) enum What {
     Scaling,
     Models,
     Stores,
-    Shapes,
+    Census,
     Anomalies,
     Ladder,
     Repeated,
@@ -30,6 +30,8 @@ pub(crate) struct Arguments {
     pub(crate) timeout: Duration,
     /// Threads of each check.
     pub(crate) threads: usize,
+    /// Selects the workloads of the census.
+    pub(crate) seed: u64,
 }
 
 const NAMES: [(&str, What); 11] = [
@@ -37,7 +39,7 @@ const NAMES: [(&str, What); 11] = [
     ("scaling", What::Scaling),
     ("models", What::Models),
     ("stores", What::Stores),
-    ("shapes", What::Shapes),
+    ("census", What::Census),
     ("anomalies", What::Anomalies),
     ("ladder", What::Ladder),
     ("repeated", What::Repeated),
@@ -55,6 +57,7 @@ impl Arguments {
             only: Vec::new(),
             timeout: Duration::ZERO,
             threads: 1,
+            seed: 1,
         };
         arguments.timeout = Duration::from_secs(if arguments.full { 120 } else { 10 });
         let mut args = args.iter();
@@ -65,6 +68,7 @@ impl Arguments {
                 "--only" => arguments.only.push(value()?.clone()),
                 "--timeout" => arguments.timeout = Duration::from_secs(number(value()?)?),
                 "--threads" => arguments.threads = number(value()?)?,
+                "--seed" => arguments.seed = number(value()?)?,
                 name => {
                     let known = NAMES.iter().find(|(known, _)| *known == name);
                     let names = NAMES.map(|(name, _)| name).join(", ");

@@ -1,8 +1,8 @@
 //! The benchmarks: how fast histories are read and checked, how the time grows, and how much memory it takes.
 //!
 //! ```text
-//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [shapes] [anomalies] [ladder] [repeated] [cliffs] [threads] [corpora]
-//!     [--full] [--only TEXT]… [--timeout SECONDS] [--threads N]
+//! cargo bench --bench histories -- [parse] [scaling] [models] [stores] [census] [anomalies] [ladder] [repeated] [cliffs] [threads] [corpora]
+//!     [--full] [--only TEXT]… [--timeout SECONDS] [--threads N] [--seed N]
 //! ```
 //!
 //! Without names, all benchmarks run. `corpora` runs only if `TRIBUNAL_CORPORA` names the folder of the corpora. `--only` keeps
@@ -13,6 +13,7 @@
 mod anomalies;
 mod arguments;
 mod case;
+mod census;
 mod child;
 mod cliffs;
 mod coarse;
@@ -24,7 +25,6 @@ mod parse;
 mod repeated;
 mod scaling;
 mod sessions;
-mod shapes;
 mod skewed;
 mod stores;
 mod table;
@@ -59,7 +59,7 @@ fn main() -> ExitCode {
             What::Scaling => scaling::run(&arguments),
             What::Models => models::run(&arguments),
             What::Stores => stores::run(&arguments),
-            What::Shapes => shapes::run(&arguments),
+            What::Census => good &= census::run(&arguments),
             What::Anomalies => anomalies::run(&arguments),
             What::Ladder => ladder::run(&arguments),
             What::Repeated => repeated::run(&arguments),
