@@ -168,7 +168,11 @@ impl Question<'_> {
     /// the first is the same as on one thread.
     fn side_by_side(self, rows: &[&Row], work: u64) -> Vec<Attempt> {
         let is_unbounded = self.meter.work_left() > u64::MAX / 2 && !self.meter.purpose().is_brief;
-        if !is_unbounded || self.registers.len() <= solver::FEW_NODES || sync::threads() == 1 {
+
+        // The first turn decides most histories, and its later rows would only waste processor time.
+        let length = self.registers.len();
+        let is_hard = length > solver::FEW_NODES && work > self.table.budgets.first_turn.work(length);
+        if !is_unbounded || !is_hard || sync::threads() == 1 {
             return Vec::new();
         }
 

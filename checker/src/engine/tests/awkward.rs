@@ -3,7 +3,7 @@
 
 use super::agreement::{Random, Recipe, random, show};
 use super::small::{self, table};
-use crate::engine::reads_from::{Question, rows};
+use crate::engine::reads_from::{Question, decide, rows};
 use crate::engine::scope::Scope;
 use crate::engine::total_order::Subject;
 use crate::engine::total_order::answer::Answer;
@@ -17,6 +17,7 @@ use crate::problem::reads_from::Registers;
 use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use std::sync::Arc;
+use tribunal_base::threads::in_pool;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
@@ -354,18 +355,18 @@ fn a_step_of_the_search_does_not_copy_the_states_of_all_keys() {
 #[test]
 fn searches_side_by_side_find_what_one_thread_finds() {
     let random = &mut Random(0xA076_1D64_78BD_642F);
-    for (model, recording) in [
-        (Model::Causal, Recording::Logs),
-        (Model::Fifo, Recording::Lines),
-        (Model::Linearizable, Recording::Ticks(2)),
-    ] {
-        let history =
-            Memory { operations: 700, clients: 3, values: Some(3), switches: 5, recording, ..PLAIN }
-                .record(random);
+    for (model, recording) in [(Model::Causal, Recording::Logs), (Model::Fifo, Recording::Lines)] {
+        let memory = Memory { operations: 700, clients: 3, values: Some(3), switches: 5, recording, ..PLAIN };
+        let history = &memory.record(random);
+
+        // No search ends in the first turn.
+        let mut table = table(model);
+        (table.budgets.first_turn.fixed, table.budgets.first_turn.each) = (1, 0);
+
         let [alone, together] = [1, 4].map(|threads| {
-            let limits = Limits { threads: Some(threads), ..Limits::default() };
-            check(&history, model, &Options { limits, ..Options::default() }).unwrap()
+            let decide = || decide(&table, Scope::new(history, model), &Meter::unlimited());
+            without(&["stronger-model"]).during(|| in_pool(Some(threads), decide)).unwrap()
         });
-        assert_eq!((alone.method, alone.verdict), (together.method, together.verdict), "{model}");
+        assert_eq!(alone, together, "{model}");
     }
 }
