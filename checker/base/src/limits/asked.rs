@@ -47,7 +47,11 @@ pub fn try_ask<T, E>(
     name: &'static str,
     procedure: impl FnOnce() -> Result<Option<T>, E>,
 ) -> Result<Option<T>, E> {
-    ask_for_answer(name, || procedure().transpose()).transpose()
+    if is_left_out(name) {
+        Ok(None)
+    } else {
+        search_by(name, |found| matches!(found, Ok(Some(_))), procedure)
+    }
 }
 
 /// Runs a complete search. It comes last, so it cannot be turned off.
