@@ -25,7 +25,8 @@ pub(super) const TABLE: Table = Table {
         Guess("stronger-model",  &[LONG, REPEATED, WHOLE, MAY_HOLD],         rows::stronger),
         // It passes if no order that it tries explains the reads, although none is ruled out.
         Known("sync-order",      &[],                                        sync_order::decide),
-        Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
+        // To order the locks for only some reads can take as long as any search.
+        Turns("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
         Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),

@@ -65,7 +65,7 @@ impl Clauses {
         #[expect(clippy::cast_possible_truncation, reason = "nodes are numbered with 32 bits")]
         let vertex = |node: u32| nodes.partition_point(|&other| other < node) as u32;
         let mut attempt = 0;
-        self.solve();
+        self.solve(meter)?;
         loop {
             meter.check()?;
             let mut wishes: Vec<_> = self.wishes.iter().copied().collect();
@@ -86,7 +86,7 @@ impl Clauses {
                 }
             }
             if attempt < ATTEMPTS {
-                self.solve();
+                self.solve(meter)?;
             } else if !given_up {
                 // The forced edges have a cycle by themselves.
                 return Ok(Vec::new());
@@ -136,9 +136,12 @@ impl Clauses {
     }
 
     /// Chooses turns that satisfy the clauses, as far as possible.
-    fn solve(&mut self) {
+    fn solve(&mut self, meter: &Meter) -> Result<(), Stop> {
         self.all.sort_unstable_by(|a, b| (a.len(), a).cmp(&(b.len(), b)));
+        let literals = self.all.iter().map(Vec::len).sum();
+
         for _ in 0..ATTEMPTS {
+            meter.spend(literals)?;
             self.wishes.clear();
             let mut satisfied = true;
             for clause in &self.all {
@@ -160,9 +163,10 @@ impl Clauses {
                 }
             }
             if satisfied {
-                return;
+                break;
             }
         }
+        Ok(())
     }
 }
 
