@@ -126,11 +126,15 @@ impl Moments {
 /// The recorded moment of each node. Without times, an operation lasts until the next one of its process, in the order of the input.
 fn recorded(history: &History, registers: &Registers) -> Vec<i64> {
     if !history.is_timed() {
-        return threads::tabulate(registers.len(), |node| {
+        let mut moments = threads::tabulate(registers.len(), |node| {
             let is_last = registers.chains.range(registers.chains.of(node as u32)).end as usize == node + 1;
             let (op, next) = (registers.op[node], registers.op[node + usize::from(!is_last)]);
             within(history, op, op.0.into(), next.0.into())
         });
+        if registers.len() > FEW {
+            end_holds_early(history, registers, &mut moments);
+        }
+        return moments;
     }
 
     // An end that includes the clock error may lie after the next operations of its process.
@@ -145,6 +149,21 @@ fn recorded(history: &History, registers: &Registers) -> Vec<i64> {
     // The nodes jump through the history, which is cheaper in one column than in four.
     let by_op = threads::tabulate(history.len(), |op| moment(OpId::from_index(op)));
     threads::tabulate(registers.len(), |node| by_op[registers.op[node].index()])
+}
+
+/// Without times, a release may be logged after the next holder has begun. The last access under the lock cannot, so the hold ends there.
+fn end_holds_early(history: &History, registers: &Registers, moments: &mut [i64]) {
+    for node in registers.nodes().filter(|&node| registers.kind(node) == Kind::Sync) {
+        let previous = registers.chains.previous(node);
+        if previous == NONE || history.function(registers.op(node)) != Function::Release {
+            continue;
+        }
+
+        if registers.kind(previous) != Kind::Sync {
+            moments[previous as usize] = registers.op(previous).0.into();
+        }
+        moments[node as usize] = moments[previous as usize];
+    }
 }
 
 /// A release takes effect at its start. An acquire may have waited long, so it takes effect at its end. Other operations lie in between.
