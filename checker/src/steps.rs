@@ -349,8 +349,9 @@ impl<'a> Scene<'a> {
             .pending
             .iter()
             .all(|&op| model != Model::Linearizable || whole.end(op) > whole.end(self.misfit));
-        let possible = Answers { history: &history, misfit, spec: self.spec, states: &states[behind..] }
-            .possible(&judge);
+        let possible =
+            Answers { history: &history, misfit, model, spec: self.spec, states: &states[behind..] }
+                .possible(&judge);
         let (allowed, possible): (Vec<_>, Vec<_>) =
             possible.filter(|_| is_exact).into_iter().flatten().unzip();
         let possible = (!possible.is_empty()).then_some(possible);

@@ -136,7 +136,7 @@ impl Lines {
             && let Ok(Some(line)) = input.next_line()
         {
             let number = first + line.number - 1;
-            if is_plain && number.is_multiple_of(STRIDE) {
+            if is_plain && (number.is_multiple_of(STRIDE) || number == begins) {
                 self.offsets.lock().ok()?.insert(number, offset + line.offset);
             }
             // Binary formats have rows, not lines.
@@ -153,6 +153,10 @@ fn is_id(name: &str) -> bool {
     matches!(&*name.to_lowercase().replace(['_', '-', ' '], ""), "id" | "requestid" | "traceid")
 }
 
+fn mentions_id(line: &str) -> bool {
+    line.as_bytes().windows(2).any(|two| two.eq_ignore_ascii_case(b"id"))
+}
+
 fn cells(line: &str, separator: u8) -> Vec<String> {
     let reader =
         csv::ReaderBuilder::new().delimiter(separator).has_headers(false).from_reader(line.as_bytes());
@@ -163,7 +167,7 @@ fn cells(line: &str, separator: u8) -> Vec<String> {
 /// The separator and the names of a table's header that has a column of ids.
 fn header(line: &str) -> Option<(u8, Vec<String>)> {
     // Most lines are no header, and making a reader for each would take longer than a check.
-    if !line.as_bytes().windows(2).any(|two| two.eq_ignore_ascii_case(b"id")) {
+    if !mentions_id(line) {
         return None;
     }
 
@@ -172,6 +176,10 @@ fn header(line: &str) -> Option<(u8, Vec<String>)> {
 }
 
 fn ids(line: &str, header: Option<&(u8, Vec<String>)>) -> Ids {
+    if header.is_none() && !mentions_id(line) {
+        return Ids::new();
+    }
+
     let object = serde_json::from_str::<BTreeMap<String, &serde_json::value::RawValue>>(
         line.trim_matches([',', '[', ']', ' ']),
     );

@@ -110,8 +110,6 @@ pub fn smallest(
     if matches!(refutation, Refutation::Clocked { .. }) {
         return Smallest { part: Some(shrunk), ..nothing };
     }
-    let limits = Limits { timeout: meter.left(), ..options.check.limits };
-    let steps = steps(history, model, spec, &shrunk.operations, &Options { limits, ..options.check });
     let is_true = match shrunk.refutation() {
         Some(told) => !hides_a_write(history, &told),
         // A limit has ended the shrinking. What it had reached is violated, and tells more than a larger core.
@@ -119,7 +117,33 @@ pub fn smallest(
             matches!(refutation, Refutation::Core { operations, .. } if shrunk.operations.len() < operations.len())
         }
     };
+    if is_true && rarely_needs_steps(model, spec) {
+        return Smallest { part: Some(shrunk), ..nothing };
+    }
+
+    let limits = Limits { timeout: meter.left(), ..options.check.limits };
+    let steps = steps(history, model, spec, &shrunk.operations, &Options { limits, ..options.check });
     Smallest { part: is_true.then_some(shrunk), steps, ..nothing }
+}
+
+/// Nearly every such violation is proven by a path.
+fn rarely_needs_steps(model: Model, spec: SpecKind) -> bool {
+    (model, spec) == (Model::Sequential, SpecKind::Register)
+}
+
+/// The steps that [`smallest`] has left for the case that there is no path.
+pub(crate) fn postponed_steps(subject: Subject<'_>, smallest: &Smallest) -> Option<Steps> {
+    let Subject { history, model, spec } = subject;
+    if smallest.steps.is_some() || !rarely_needs_steps(model, spec) {
+        return None;
+    }
+    steps(
+        history,
+        model,
+        spec,
+        &smallest.part.as_ref()?.operations,
+        &bounded(subject, &smallest.limits).check,
+    )
 }
 
 /// For some types a sound part keeps every earlier change, or each one that led to the cells of the wrong operation.

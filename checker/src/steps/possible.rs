@@ -3,6 +3,7 @@
 //! Results that no order can give are not tried. If more than a few values remain, nothing is reported.
 
 use crate::history::{Function, History, OpId, Outcome, Value};
+use crate::model::Model;
 use crate::spec::{AnyState, Snapshot, SpecKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
@@ -17,6 +18,7 @@ pub(super) struct Answers<'a> {
     /// The operations on the object up to then, including the wrong one.
     pub(super) history: &'a History,
     pub(super) misfit: OpId,
+    pub(super) model: Model,
     pub(super) spec: SpecKind,
     /// What the object may hold when it takes effect, in one order of the others.
     pub(super) states: &'a [AnyState],
@@ -28,7 +30,7 @@ impl Answers<'_> {
         &self,
         judge: &dyn Fn(&History) -> Option<bool>,
     ) -> Option<Vec<(Snapshot, String)>> {
-        let Self { history, misfit, spec, states } = *self;
+        let Self { history, misfit, spec, states, .. } = *self;
         if history.len() > LONG {
             return None;
         }
@@ -45,13 +47,33 @@ impl Answers<'_> {
             _ => return None,
         };
         let mut found = Vec::new();
-        for value in tried {
+        for value in tried.into_iter().filter(|&value| !self.is_ruled_out(value)) {
             if judge(&history.with_found(misfit, value))? {
                 let result = AnyState::Register(value);
                 found.push((result.snapshot(spec, history), result.contents(spec, history).to_string()));
             }
         }
         (!found.is_empty()).then_some(found)
+    }
+
+    /// Whether a result is wrong without a check, which would be an exhaustive search.
+    fn is_ruled_out(&self, value: Value) -> bool {
+        let Self { history, misfit, model, spec, .. } = *self;
+        if value == history.micro(misfit).value {
+            return true;
+        }
+
+        // Once a register has been written, it holds only written values.
+        let is_earlier_write = |op: OpId| {
+            history.function(op) == Function::Write
+                && history.outcome(op) == Outcome::Ok
+                && history.end(op) < history.start(misfit)
+        };
+        (model, spec) == (Model::Linearizable, SpecKind::Register)
+            && !history.has_levels()
+            && !history.has_leases()
+            && history.ops().any(is_earlier_write)
+            && history.ops().all(|op| history.effect(op).left != Some(value))
     }
 
     /// The values that may be found. The first ones come from the known order.

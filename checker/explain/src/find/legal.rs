@@ -45,8 +45,11 @@ pub(super) fn add(
         let is_affordable = operations.len() == steps.operations.len()
             && (!is_all || tried.len() * operations.len() <= 2 * EFFORT);
         for instead in tried.into_iter().take(if is_affordable { 2 * EFFORT / operations.len() } else { 0 }) {
-            let part =
-                altered(history, (&operations, &pending), wrong, &instead).filter(|_| legal.len() < most);
+            if legal.len() == most {
+                break;
+            }
+
+            let part = altered(history, (&operations, &pending), wrong, &instead);
             let Some(order) = part.and_then(|part| view(witness(subject, &part, claims)?)) else { continue };
 
             let scope = Scope::Prefix(order.iter().map(|op| operations[op.index()]).collect());
@@ -62,8 +65,11 @@ pub(super) fn add(
 
     if let Some(part) = counterexample.filter(|_| legal.is_empty()) {
         for instead in guesses.all() {
-            let own = altered(history, (&part.operations, &part.pending), wrong, &instead)
-                .filter(|_| legal.len() < FEW);
+            if legal.len() == FEW {
+                break;
+            }
+
+            let own = altered(history, (&part.operations, &part.pending), wrong, &instead);
             if own.is_some_and(|own| witness(subject, &own, claims).is_some()) {
                 let claim = Legal {
                     operation: wrong,

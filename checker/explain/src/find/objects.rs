@@ -8,7 +8,7 @@
 use super::path::{self, Proven};
 use super::{Claims, blame, counterexample, legal, order, orders, proof, reasons, row, split, transfers};
 use crate::explanation::{in_time, nearest};
-use crate::minimise::{LONG, Smallest, part_of_steps};
+use crate::minimise::{LONG, Smallest, part_of_steps, postponed_steps};
 use crate::missed;
 use crate::subject::{SHOWN, Subject};
 use tribunal_base::sort::Sort;
@@ -50,6 +50,8 @@ pub(super) fn find(
         return search.beside_path(proven);
     }
 
+    let postponed = postponed_steps(subject, smallest);
+    search.steps = search.steps.or(postponed.as_ref());
     search.about.extend(search.steps.iter().flat_map(|steps| &steps.telling));
     let reason = search.reason();
     let needs_part = || {
