@@ -124,7 +124,7 @@ fn decide_group(
 
     let has_answer = |found: &_| matches!(found, Ok(Answer::Order(_) | Answer::Conflict(_)));
     search_by("search-by-process", has_answer, || {
-        Ok(of_search(timed_chains::interleave(&part, decoder, steps, None)?))
+        Ok(timed_chains::interleave(&part, decoder, steps, None)?.with_clue())
     })
 }
 

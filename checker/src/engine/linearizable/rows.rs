@@ -162,7 +162,7 @@ pub(super) fn chains_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passe
     }
 
     let budget = budget.min(asked.shape.steps_for(Share::Asked));
-    let answer = of_search(timed_chains::interleave(asked.part, asked.decoder, budget, None)?);
+    let answer = timed_chains::interleave(asked.part, asked.decoder, budget, None)?.with_clue();
     let is_open = answer.is_open();
     asked.steps += if is_open { budget } else { asked.part.ops.len() as u64 };
     Ok((!is_open).then_some(answer))

@@ -25,13 +25,13 @@ const ROOM: usize = 1 << 28;
 /// Looks for a view within a number of choices.
 ///
 /// # Errors
-/// If the history does not fit the data type. The inner error is the limit that was reached before the search began.
+/// If the history does not fit the data type.
 pub(crate) fn interleave(
     part: &Part<'_>,
     decoder: &mut Decoder<'_>,
     budget: u64,
     versions: Option<Count>,
-) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
+) -> Result<Answer<DeadEnd>, SpecError> {
     let Part { history, kind, ops, meter, .. } = *part;
     let mut actions = match versions {
         Some(count) => counted(history, kind, count),
@@ -51,9 +51,9 @@ pub(crate) fn interleave(
     }
     let items = ops.len().saturating_mul(order.chains.len());
     let bytes = items * size_of::<u32>();
-    if items > ROOM || meter.charge(bytes).is_err() {
+    if meter.charge(bytes).is_err() || items > ROOM {
         meter.refund(bytes);
-        return Ok(Err(Stop::Memory));
+        return Ok(Answer::not_begun(Stop::Memory));
     }
     order.sort();
     let order = Order::given(chains.len(), component.items.iter().flat_map(|item| order.before(item.op)));
@@ -65,5 +65,5 @@ pub(crate) fn interleave(
     };
     let found = search();
     meter.refund(bytes);
-    Ok(found)
+    Ok(found.unwrap_or_else(Answer::not_begun))
 }

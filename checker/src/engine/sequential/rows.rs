@@ -92,9 +92,9 @@ pub(super) fn chains(asked: &mut Question<'_>, steps: u64) -> Passes {
 
     // Its preparation costs as much as a choice for each operation.
     if cost > 1 && choices < asked.part.ops.len() as u64 {
-        return Ok(Some(Answer::Open(Stop::Budget, "before the search of a view began".into())));
+        return Ok(Some(Answer::not_begun(Stop::Budget).with_clue()));
     }
-    Ok(Some(of_search(chain_search::interleave(&asked.part, choices)?)))
+    Ok(Some(chain_search::interleave(&asked.part, choices)?.with_clue()))
 }
 
 pub(super) fn local(asked: &mut Question<'_>, steps: u64) -> Passes {

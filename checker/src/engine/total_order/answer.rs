@@ -76,9 +76,18 @@ impl<O> Answer<Refutation, O> {
 
 /// The answer of a search that respects the order of each process.
 pub(crate) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
-    outcome
-        .unwrap_or_else(|reason| Answer::Open(reason, "before the search of a view began".into()))
-        .map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
+    outcome.unwrap_or_else(Answer::not_begun).with_clue()
+}
+
+impl Answer<DeadEnd> {
+    /// A limit was reached while such a search was prepared.
+    pub(crate) fn not_begun(reason: Stop) -> Self {
+        Self::Open(reason, "before the search of a view began".into())
+    }
+
+    pub(crate) fn with_clue(self) -> Answer {
+        self.map_conflict(|DeadEnd { op, longest }| Clue::Stuck { op, prefixes: Vec::new(), longest })
+    }
 }
 
 /// The point at which a complete search got stuck.

@@ -15,7 +15,7 @@ use super::saving::Saving;
 use super::saving::traced::Traced;
 use crate::engine::work::{FRONTIER_STEP, PROCESS_STEP};
 use crate::history::Outcome;
-use crate::limits::{Meter, Stop};
+use crate::limits::Meter;
 use crate::problem::transitions::actions;
 use crate::spec::{Machine, SpecError, object_of};
 use problem::Component;
@@ -32,8 +32,8 @@ pub(crate) fn steps_per_choice(part: &Part<'_>) -> u64 {
 /// Looks for a view of a component within a number of choices.
 ///
 /// # Errors
-/// If the history does not fit the data type. The inner error is the limit that was reached before the search began.
-pub(crate) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<DeadEnd>, Stop>, SpecError> {
+/// If the history does not fit the data type.
+pub(crate) fn interleave(part: &Part<'_>, budget: u64) -> Result<Answer<DeadEnd>, SpecError> {
     let Part { history, kind, ops, meter, .. } = *part;
     let mut actions = actions(kind);
     let component = Component::new(history, kind, ops, &mut *actions)?;
@@ -69,5 +69,5 @@ pub(crate) fn interleave(part: &Part<'_>, budget: u64) -> Result<Result<Answer<D
         let budget = (budget, Some(&saving));
         search::search(&component, by_object, observers, &machines, &order, tables, budget)
     };
-    Ok(search())
+    Ok(search().unwrap_or_else(Answer::not_begun))
 }

@@ -147,13 +147,12 @@ fn search_all(
             sync::try_map_with(ops.len(), || Decoder::new(history), look)?.into_iter().enumerate()
         {
             match outcome {
-                Ok(Answer::Order(view)) => views.push(view),
-                Ok(Answer::Conflict(DeadEnd { op: stuck, longest })) => {
+                Answer::Order(view) => views.push(view),
+                Answer::Conflict(DeadEnd { op: stuck, longest }) => {
                     let operations = ops[group].clone();
                     unfit.get_or_insert(Versioned::Unfit { operations, stuck, longest });
                 }
-                Ok(Answer::Open(reason, progress)) => unknown = Some(Unknown { reason, progress }),
-                Err(reason) => unknown = Some(Unknown { reason, progress: String::new() }),
+                Answer::Open(reason, progress) => unknown = Some(Unknown { reason, progress }),
             }
         }
         if views.len() == ops.len() {
