@@ -11,6 +11,7 @@ mod heuristic;
 mod impossible;
 mod judgement;
 mod labelling;
+mod lanes;
 mod linearizable;
 mod monitors;
 mod procedures;
@@ -53,7 +54,7 @@ pub use calls::{check_calls, check_calls_after};
 pub use calls::{check_recording, judge_recording};
 pub use check::{answer, applies, check};
 #[doc(hidden)]
-pub use check::{check_for, resume};
+pub use check::{check_for, resume, resume_for};
 pub use judgement::{CheckError, Judgement, Missing, Options};
 pub use labelling::Labelling;
 #[doc(hidden)]

@@ -3,6 +3,7 @@
 mod allowance;
 mod asked;
 mod guard;
+mod lane;
 mod procedures;
 mod purpose;
 mod saved;
@@ -114,17 +115,27 @@ impl Watch {
     }
 }
 
+/// The memory that tables take.
+#[derive(Default, Debug)]
+struct Bytes {
+    now: AtomicU64,
+    /// Kept only in a lane.
+    peak: AtomicU64,
+}
+
 /// What a check has spent: shared by its threads.
 #[derive(Debug)]
 #[doc(hidden)]
 pub struct Meter {
     watch: Watch,
     memory: u64,
-    spent: Arc<AtomicU64>,
+    spent: Arc<Bytes>,
     /// Set once another thread of the same check has its answer.
     done: Arc<AtomicBool>,
     /// For one of several parts: which part has the answer so far, and which part this is.
     part: Option<(Arc<AtomicUsize>, usize)>,
+    /// The same for a search in a [lane](Self::lane), which may have parts of its own.
+    lane: Option<(Arc<AtomicUsize>, usize)>,
     /// Where long searches save their state.
     saved: Option<Arc<SavedSearches>>,
     /// The work that procedures have [reported](Self::spend), and how much they may do.
@@ -143,6 +154,7 @@ impl Meter {
             spent: Arc::default(),
             done: Arc::default(),
             part: None,
+            lane: None,
             saved: None,
             work: (AtomicU64::new(0), u64::MAX),
             allowance: scope::allowance(),
@@ -165,6 +177,7 @@ impl Meter {
             spent: Arc::clone(&self.spent),
             done: Arc::clone(&self.done),
             part: self.part.clone(),
+            lane: self.lane.clone(),
             saved: self.saved.clone(),
             work: (AtomicU64::new(0), most),
             allowance: self.allowance.clone(),
@@ -239,7 +252,11 @@ impl Meter {
     /// The limit that is reached.
     pub fn check(&self) -> Result<(), Stop> {
         if self.done.load(Ordering::Relaxed)
-            || self.part.as_ref().is_some_and(|(answered, own)| answered.load(Ordering::Relaxed) < *own)
+            || self
+                .part
+                .iter()
+                .chain(&self.lane)
+                .any(|(answered, own)| answered.load(Ordering::Relaxed) < *own)
             || self.allowance.as_ref().is_some_and(|allowance| !allowance.take())
         {
             return Err(Stop::Interrupted);
@@ -279,13 +296,21 @@ impl Meter {
     /// # Errors
     /// If that is over the limit. The bytes stay charged.
     pub fn charge(&self, bytes: usize) -> Result<(), Stop> {
-        let before = self.spent.fetch_add(bytes as u64, Ordering::Relaxed);
-        if before + bytes as u64 > self.memory { Err(Stop::Memory) } else { Ok(()) }
+        if self.add_bytes(bytes as u64) > self.memory { Err(Stop::Memory) } else { Ok(()) }
+    }
+
+    /// Returns the new total. The sum wraps around, so this can also subtract.
+    fn add_bytes(&self, bytes: u64) -> u64 {
+        let total = self.spent.now.fetch_add(bytes, Ordering::Relaxed).wrapping_add(bytes);
+        if self.lane.is_some() {
+            self.spent.peak.fetch_max(total, Ordering::Relaxed);
+        }
+        total
     }
 
     /// Gives bytes back.
     pub fn refund(&self, bytes: usize) {
-        self.spent.fetch_sub(bytes as u64, Ordering::Relaxed);
+        self.spent.now.fetch_sub(bytes as u64, Ordering::Relaxed);
     }
 
     /// Updates the charge for some tables to their current size.
@@ -305,7 +330,7 @@ impl Meter {
     /// Records that some tables have grown or shrunk, without checking the limit.
     #[doc(hidden)]
     pub fn shift(&self, before: u64, now: u64) {
-        self.spent.fetch_add(now.wrapping_sub(before), Ordering::Relaxed);
+        self.add_bytes(now.wrapping_sub(before));
     }
 
     /// Whether more is taken than the limit allows.
@@ -317,7 +342,7 @@ impl Meter {
     /// The bytes taken now.
     #[must_use]
     pub fn spent(&self) -> u64 {
-        self.spent.load(Ordering::Relaxed)
+        self.spent.now.load(Ordering::Relaxed)
     }
 
     /// Tells the other threads of this check to stop: the answer is known.

@@ -76,9 +76,23 @@ pub fn resume(
     options: &Options,
     saved: &Arc<SavedSearches>,
 ) -> Result<Judgement, CheckError> {
+    resume_for(Purpose::FULL, history, model, options, saved)
+}
+
+/// Like [`resume`], with as much evidence as a purpose needs.
+///
+/// # Errors
+/// As [`check`].
+pub fn resume_for(
+    purpose: Purpose,
+    history: &History,
+    model: Model,
+    options: &Options,
+    saved: &Arc<SavedSearches>,
+) -> Result<Judgement, CheckError> {
     let saved = Arc::clone(saved);
     in_time(history, model, options, move |history, options| {
-        decide(history, model, Request { options, purpose: Purpose::FULL, saved: Some(&saved) })
+        decide(history, model, Request { options, purpose, saved: Some(&saved) })
     })
 }
 

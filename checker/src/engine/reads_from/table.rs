@@ -3,15 +3,13 @@
 use super::by_key;
 use crate::engine::finding::Finding;
 use crate::engine::labelling::Labelling;
+use crate::engine::lanes::Lanes;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::engine::work::Budget;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop, applies, is_left_out, search_by, try_ask};
 use crate::problem::reads_from::Registers;
-use crate::sync;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// `None` passes the question on to the next row.
 pub(crate) type Found = Result<Option<Finding>, Stop>;
@@ -126,75 +124,51 @@ impl Question<'_> {
 
     /// Gives each search the same work, and then several times as much. So none of them costs much more than the quickest.
     fn take_turns(self, rows: &[Row]) -> Result<Finding, Stop> {
-        let length = self.registers.len();
         let mut open: Vec<&Row> = rows.iter().filter(|row| matches!(row, Row::Turns(..))).collect();
-        let mut work = self.table.budgets.first_turn.work(length);
+        let mut work = self.table.budgets.first_turn.work(self.registers.len());
 
-        loop {
+        while !open.is_empty() {
             if let Some(finding) = self.take_turn(&mut open, work)? {
-                return Ok(finding);
-            }
-            if open.is_empty() {
-                return self.solve();
-            }
-
-            // The solver fills tables of quadratic size before its first step.
-            if (length as u64).pow(2) <= work
-                && let Some(Some(finding)) = self.within(work, |asked| asked.solve().map(Some))?
-            {
                 return Ok(finding);
             }
             work = work.saturating_mul(self.table.budgets.growth);
         }
+        self.solve()
     }
 
-    /// The finding of the first row that has one. Only the rows that need more work stay open.
+    /// The finding of the first row that has one, or else of the solver. Only the rows that need more work stay open.
     fn take_turn(self, open: &mut Vec<&Row>, work: u64) -> Found {
-        let mut ahead = self.side_by_side(open, work).into_iter();
+        let (rows, length) = (std::mem::take(open), self.registers.len());
+        let search = |number: usize, meter: &Meter| {
+            Question { meter, ..self }.attempt(work, |asked| match rows.get(number) {
+                Some(&&Row::Turns(name, premises, decide)) => asked.ask(name, premises, decide),
+                _ => asked.solve().map(Some),
+            })
+        };
 
-        for row in std::mem::take(open) {
-            // The searches shared the memory, so one that ran out of it is repeated alone.
-            let attempt = ahead.next().filter(|attempt| attempt.found != Err(Stop::Memory));
-            match self.pay_for(attempt.unwrap_or_else(|| self.attempt(work, |asked| asked.ask_row(row))))? {
+        // The solver fills tables of quadratic size before its first step.
+        let searches = rows.len() + usize::from((length as u64).pow(2) <= work);
+        let is_first = work == self.table.budgets.first_turn.work(length);
+        let mut lanes = Lanes::new(self.meter);
+
+        for number in 0..searches {
+            // If only the solver is left, it gets no bound.
+            if number == rows.len() && open.is_empty() {
+                break;
+            }
+
+            // Most histories are decided before any search uses up its budget, and more threads would only waste work on them.
+            if length > solver::FEW_NODES && !(is_first && open.is_empty()) {
+                lanes.run(number..searches, search, |attempt| matches!(attempt.found, Ok(Some(_))));
+            }
+
+            match self.pay_for(lanes.take(number).unwrap_or_else(|| search(number, self.meter)))? {
                 Some(Some(finding)) => return Ok(Some(finding)),
                 Some(None) => {}
-                None => open.push(row),
+                None => open.extend(rows.get(number)),
             }
         }
         Ok(None)
-    }
-
-    /// Runs the rows on all threads, if none of them can change the budget of another. A finding interrupts only the rows after it, so
-    /// the first is the same as on one thread.
-    fn side_by_side(self, rows: &[&Row], work: u64) -> Vec<Attempt> {
-        let is_unbounded = self.meter.work_left() > u64::MAX / 2 && !self.meter.purpose().is_brief;
-
-        // The first turn decides most histories, and its later rows would only waste processor time.
-        let length = self.registers.len();
-        let is_hard = length > solver::FEW_NODES && work > self.table.budgets.first_turn.work(length);
-        if !is_unbounded || !is_hard || sync::threads() == 1 {
-            return Vec::new();
-        }
-
-        let answered = Arc::new(AtomicUsize::new(usize::MAX));
-        sync::map_numbers(rows.len(), |at| {
-            let mut meter = self.meter.of_parts(&answered);
-            meter.begin_part(at);
-
-            let attempt = Question { meter: &meter, ..self }.attempt(work, |asked| {
-                asked.meter.check()?;
-                asked.ask_row(rows[at])
-            });
-            if matches!(attempt.found, Ok(Some(_))) {
-                answered.fetch_min(at, Ordering::Relaxed);
-            }
-            attempt
-        })
-    }
-
-    fn ask_row(self, row: &Row) -> Found {
-        let Row::Turns(name, premises, decide) = *row else { return Ok(None) };
-        self.ask(name, premises, decide)
     }
 
     /// What a search finds with so much work, or `None` if it needs more. One that reaches a bound of its own finds nothing.

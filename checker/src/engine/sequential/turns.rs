@@ -5,14 +5,16 @@
 //! for the whole history get as many steps. When only one question is left, it gets whatever the limits allow.
 
 use super::premises::fits_solver;
-use super::table::{Question, Row};
+use super::table::{Passes, Question, Row};
 use super::{Budgets, FLOOR, WHOLE, refute};
 use crate::engine::judgement::CheckError;
+use crate::engine::lanes::Lanes;
 use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::evidence::Refutation;
 use crate::history::OpId;
-use crate::limits::Stop;
+use crate::limits::{Meter, Stop};
+use crate::spec::SpecKind;
 use crate::sync;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -28,59 +30,112 @@ pub(super) fn run(
 ) -> Result<Answer<Refutation>, CheckError> {
     let mut components: Vec<_> = components.iter().map(|ops| Component::new(Part { ops, ..whole })).collect();
     let mut rows: Vec<&Row> = WHOLE.iter().collect();
-    let mut steps = budgets.full_turn.steps(whole.history.len());
+    let mut turn = Turn { whole, budgets, number: 0, steps: budgets.full_turn.steps(whole.history.len()) };
 
-    for turn in 0_u32.. {
-        let open = components.iter().filter(|component| component.is_open).count();
-        if open == 0 {
-            break;
-        }
-
-        // The first turn decides nearly every short history.
-        if (turn > 0 || whole.history.len() > budgets.few_operations)
-            && let Some(answer) = all_at_once(whole, &mut rows, steps, budgets)?
-        {
+    while components.iter().any(|component| component.is_open) {
+        if let Some(answer) = turn.take(&mut rows, &mut components)? {
             return Ok(answer);
         }
-
-        let is_alone = turn > 0 && open == 1 && rows.is_empty();
-        for component in components.iter_mut().filter(|component| component.is_open) {
-            let is_last = is_alone && (turn > budgets.shared_turns || !fits_solver(&component.part));
-            match component.take_turn(steps, is_last, budgets)? {
-                conflict @ Answer::Conflict(_) => return Ok(conflict),
-                answer => component.answer = answer,
-            }
-        }
-        steps = steps.saturating_mul(budgets.growth);
+        turn = Turn { number: turn.number + 1, steps: turn.steps.saturating_mul(budgets.growth), ..turn };
     }
 
     let answers = components.into_iter().map(|component| component.answer);
     Ok(Answer::of_all(answers).map_order(|views| views.concat()))
 }
 
-/// Asks the rows for the whole history, and keeps those that may have an answer in a longer turn.
-fn all_at_once(
-    whole: Part<'_>,
-    rows: &mut Vec<&Row>,
-    steps: u64,
-    budgets: &Budgets,
-) -> Result<Option<Answer<Refutation>>, CheckError> {
-    for row in std::mem::take(rows) {
-        let mut question = Question::new(whole, Ask::Within(steps), budgets);
-        let is_last = question.steps_for(row.share) >= budgets.longest_shortcut.steps(whole.history.len());
+/// The answer for the whole history, if there is one yet.
+type Decided = Result<Option<Answer<Refutation>>, CheckError>;
 
-        match question.put_to_row(row)? {
-            Some(answer) if answer.is_out_of_budget() && is_last => {}
-            Some(answer) if answer.is_out_of_budget() => rows.push(row),
-            Some(answer) => return Ok(Some(answer.map_conflict(|clue| refute(whole, clue, budgets)))),
-            None => {}
-        }
-    }
-    Ok(None)
+#[derive(Clone, Copy)]
+struct Turn<'a> {
+    whole: Part<'a>,
+    budgets: &'a Budgets,
+    number: u32,
+    steps: u64,
 }
 
+/// What a thread has found ahead of time.
+enum Ahead<'a> {
+    Row(Passes),
+    Components(Decided, Vec<Component<'a>>),
+}
+
+impl<'a> Turn<'a> {
+    /// Asks the rows for the whole history, and then the components. The rows that may have an answer in a longer turn stay open.
+    fn take(self, open: &mut Vec<&Row>, components: &mut Vec<Component<'_>>) -> Decided {
+        let Self { whole, budgets, .. } = self;
+        let is_long = whole.history.len() > budgets.few_operations;
+        let mut lanes = Lanes::new(whole.meter);
+
+        // The first turn decides nearly every short history without the rows.
+        let rows = if self.number > 0 || is_long { std::mem::take(open) } else { Vec::new() };
+        for (number, &row) in rows.iter().enumerate() {
+            // A failure of a user's spec in one search would end all others.
+            if is_long && whole.kind != SpecKind::Custom && (self.number > 0 || !open.is_empty()) {
+                lanes.run(
+                    number..rows.len() + 1,
+                    |number, meter| self.ahead(rows.get(number).copied(), components, meter),
+                    |found| matches!(found, Ahead::Row(Ok(Some(answer))) if !answer.is_open()),
+                );
+            }
+
+            let mut question = self.question();
+            let is_last =
+                question.steps_for(row.share) >= budgets.longest_shortcut.steps(whole.history.len());
+            let found = match lanes.take(number) {
+                Some(Ahead::Row(found)) => found,
+                _ => question.put_to_row(row),
+            };
+            match found? {
+                Some(answer) if answer.is_out_of_budget() && is_last => {}
+                Some(answer) if answer.is_out_of_budget() => open.push(row),
+                Some(answer) => return Ok(Some(answer.map_conflict(|clue| refute(whole, clue, budgets)))),
+                None => {}
+            }
+        }
+
+        let is_alone = self.number > 0
+            && open.is_empty()
+            && components.iter().filter(|component| component.is_open).count() == 1;
+        if !is_alone && let Some(Ahead::Components(decided, after)) = lanes.take(rows.len()) {
+            *components = after;
+            return decided;
+        }
+        self.of_components(components, is_alone)
+    }
+
+    fn question(self) -> Question<'a> {
+        Question::new(self.whole, Ask::Within(self.steps), self.budgets)
+    }
+
+    /// Asks a row, or else a copy of the components.
+    fn ahead<'c>(self, row: Option<&Row>, components: &[Component<'c>], meter: &Meter) -> Ahead<'c> {
+        let turn = Turn { whole: Part { meter, ..self.whole }, ..self };
+        if let Some(row) = row {
+            return Ahead::Row(turn.question().put_to_row(row));
+        }
+
+        let mut components = components.to_vec();
+        Ahead::Components(turn.of_components(&mut components, false), components)
+    }
+
+    fn of_components(self, components: &mut [Component<'_>], is_alone: bool) -> Decided {
+        for component in components.iter_mut().filter(|component| component.is_open) {
+            let part = Part { ops: component.ops, ..self.whole };
+            let is_last = is_alone && (self.number > self.budgets.shared_turns || !fits_solver(&part));
+
+            match component.take_turn(self, is_last)? {
+                conflict @ Answer::Conflict(_) => return Ok(Some(conflict)),
+                answer => component.answer = answer,
+            }
+        }
+        Ok(None)
+    }
+}
+
+#[derive(Clone)]
 struct Component<'a> {
-    part: Part<'a>,
+    ops: &'a [OpId],
     open_objects: Vec<Vec<OpId>>,
     is_new: bool,
     /// Whether a longer turn may decide it.
@@ -91,7 +146,7 @@ struct Component<'a> {
 impl<'a> Component<'a> {
     fn new(part: Part<'a>) -> Self {
         Self {
-            part,
+            ops: part.ops,
             open_objects: part.objects().into_iter().filter(|ops| ops.len() < part.ops.len()).collect(),
             is_new: true,
             is_open: true,
@@ -99,56 +154,45 @@ impl<'a> Component<'a> {
         }
     }
 
-    fn take_turn(
-        &mut self,
-        steps: u64,
-        is_last: bool,
-        budgets: &Budgets,
-    ) -> Result<Answer<Refutation>, CheckError> {
+    fn take_turn(&mut self, turn: Turn<'_>, is_last: bool) -> Result<Answer<Refutation>, CheckError> {
         // The incomplete searches of a full turn may take many times as long as the plain search of few operations.
-        if self.is_new && self.part.ops.len() <= budgets.few_operations {
-            let answer = self.decide(steps.div_ceil(budgets.growth.pow(2)), false, budgets)?;
+        if self.is_new && self.ops.len() <= turn.budgets.few_operations {
+            let steps = turn.steps.div_ceil(turn.budgets.growth.pow(2));
+            let answer = self.decide(Turn { steps, ..turn }, false)?;
             if !answer.is_out_of_budget() {
                 return Ok(answer);
             }
         }
-        self.decide(steps, is_last, budgets)
+        self.decide(turn, is_last)
     }
 
-    fn decide(
-        &mut self,
-        steps: u64,
-        is_last: bool,
-        budgets: &Budgets,
-    ) -> Result<Answer<Refutation>, CheckError> {
+    fn decide(&mut self, turn: Turn<'_>, is_last: bool) -> Result<Answer<Refutation>, CheckError> {
+        let Turn { whole, budgets, steps, .. } = turn;
+        let part = Part { ops: self.ops, ..whole };
+
         // The turn grows with the length of the history, so the objects of a long component share it.
-        let is_long = self.part.ops.len() > budgets.few_operations;
+        let is_long = part.ops.len() > budgets.few_operations;
         let shares =
             if is_long { (self.open_objects.len() as u64).clamp(1, budgets.growth.pow(2)) } else { 1 };
-        if let Some(answer) = each_alone(self.part, &mut self.open_objects, steps / shares, budgets)? {
+        if let Some(answer) = each_alone(part, &mut self.open_objects, steps / shares, budgets)? {
             self.is_open = false;
             return Ok(answer);
         }
 
         let ask = if is_last && self.open_objects.is_empty() { Ask::Verdict } else { Ask::Within(steps) };
-        let mut question = Question::new(self.part, ask, budgets);
+        let mut question = Question::new(part, ask, budgets);
         let mut answer = question.decide()?;
         if std::mem::take(&mut self.is_new) && answer.is_out_of_budget() {
             answer = question.put_to(FLOOR)?.unwrap_or(answer);
         }
 
         self.is_open = answer.is_out_of_budget() && ask.steps(budgets.quick) < u64::MAX;
-        Ok(answer.map_conflict(|clue| refute(self.part, clue, budgets)))
+        Ok(answer.map_conflict(|clue| refute(part, clue, budgets)))
     }
 }
 
 /// Removes the objects that have a view. The first one that is violated, or that a limit ends, has the answer for the component.
-fn each_alone(
-    part: Part<'_>,
-    open: &mut Vec<Vec<OpId>>,
-    steps: u64,
-    budgets: &Budgets,
-) -> Result<Option<Answer<Refutation>>, CheckError> {
+fn each_alone(part: Part<'_>, open: &mut Vec<Vec<OpId>>, steps: u64, budgets: &Budgets) -> Decided {
     let answered = Arc::new(AtomicUsize::new(usize::MAX));
     let room = || part.meter.of_parts(&answered);
 

@@ -7,6 +7,7 @@ use crate::engine::reads_from::{Question, decide, rows};
 use crate::engine::scope::Scope;
 use crate::engine::total_order::Subject;
 use crate::engine::total_order::answer::Answer;
+use crate::engine::work::{Budget, STEP};
 use crate::engine::{Options, check, linearizable, sequential};
 use crate::evidence::{Certificate, Witness};
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Outcome, Value};
@@ -369,4 +370,39 @@ fn searches_side_by_side_find_what_one_thread_finds() {
         });
         assert_eq!(alone, together, "{model}");
     }
+}
+
+#[test]
+fn the_turns_of_sequential_do_not_depend_on_the_threads() {
+    // The first turns are too short for an answer.
+    const BUDGETS: sequential::Budgets = sequential::Budgets {
+        few_operations: 0,
+        full_turn: Budget { fixed: STEP, each: 0 },
+        short_search: Budget { fixed: STEP, each: 0 },
+        ..sequential::BUDGETS
+    };
+
+    let (random, model) = (&mut Random(0x8EBC_6AF0_9C88_C6E3), Model::Sequential);
+    let mut verdicts = [0, 0];
+    for round in 0..cases(20, 200) {
+        let (values, faults) = (Some(4), [0, 50][round % 2]);
+        let memory = Memory {
+            operations: 60,
+            clients: 3,
+            keys: 3,
+            values,
+            faults,
+            recording: Recording::Logs,
+            ..PLAIN
+        };
+        let history = &memory.record(random);
+
+        let [alone, together] = [1, 4].map(|threads| {
+            let subject = Subject { history, kind: SpecKind::Register, model, meter: &Meter::unlimited() };
+            in_pool(Some(threads), || sequential::decide(subject, None, &BUDGETS)).unwrap().0
+        });
+        assert_eq!(alone, together, "{}", show(history));
+        verdicts[usize::from(verified(history, model, together))] += 1;
+    }
+    assert!(!verdicts.contains(&0), "{verdicts:?}");
 }

@@ -17,7 +17,7 @@ use crate::history::{History, OpId};
 use crate::isolation::{
     Anomaly, Bridge, Choice, Isolation, Level, NotTransactions, Proof, Rows, Strength, Violation, counted,
 };
-use crate::limits::Meter;
+use crate::limits::{Meter, Purpose};
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use tribunal_base::sort::Sort;
@@ -67,6 +67,7 @@ pub(super) fn judge(
         rows: &rows,
         level,
         limits,
+        purpose: meter.purpose(),
         choice: rows.choice(None),
         forced: FxHashMap::default(),
     };
@@ -112,6 +113,7 @@ struct Search<'a> {
     level: Level,
     /// What is left of them.
     limits: Limits<'a>,
+    purpose: Purpose,
     choice: Choice,
     /// For some counts: the rows that real time settles. Their reads add no constraint, so the search leaves them out.
     forced: FxHashMap<usize, Vec<Option<bool>>>,
@@ -146,7 +148,7 @@ impl Search<'_> {
                     .zip(forced)
                     .for_each(|(chosen, forced)| *chosen = chosen.or(*forced));
             }
-            return self.verdict().map(Ok);
+            return self.verdict(self.purpose).map(Ok);
         }
     }
 
@@ -211,11 +213,11 @@ impl Search<'_> {
     }
 
     fn holds(&mut self) -> Result<bool, Stop> {
-        Ok(matches!(self.verdict()?, Verdict::Consistent(_)))
+        Ok(matches!(self.verdict(Purpose::VERDICT)?, Verdict::Consistent(_)))
     }
 
     /// The verdict of the history with the reads that are chosen so far.
-    fn verdict(&mut self) -> Result<Verdict, Stop> {
+    fn verdict(&mut self, purpose: Purpose) -> Result<Verdict, Stop> {
         if self.limits.stop.is_some_and(|stop| stop()) {
             return Err(Stop::Interrupted);
         }
@@ -228,7 +230,7 @@ impl Search<'_> {
         if let Some(work) = &mut self.limits.work {
             *work = work.checked_sub(COST * (size.sum::<usize>() as u64 + 64)).ok_or(Stop::Work)?;
         }
-        match Trial::new(all).map_err(|_| Stop::Work)?.judge(self.level, self.limits) {
+        match Trial::new(all).map_err(|_| Stop::Work)?.for_purpose(purpose).judge(self.level, self.limits) {
             Verdict::Unknown(stop) => Err(stop),
             verdict => Ok(verdict),
         }

@@ -88,7 +88,8 @@ fn moved(question: Question<'_>, delta: u64) -> Subject<'_> {
 }
 
 fn verdict(question: Question<'_>, delta: u64) -> Verdict {
-    let subject = Subject { meter: &Meter::start(&question.left()), ..moved(question, delta) };
+    let meter = &Meter::start(&question.left()).for_purpose(question.meter.purpose());
+    let subject = Subject { meter, ..moved(question, delta) };
     linearizable::decide(subject, &BUDGETS).expect("every operation has been decoded").0
 }
 
