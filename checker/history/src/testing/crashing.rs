@@ -247,9 +247,14 @@ fn act(kind: SpecKind, process: i64, now: &mut State, fresh: i64, random: &mut R
     }
 }
 
-/// Two operations with the same function swap their results.
+/// Two operations with the same function swap their results. An acquire has none, so it becomes a release.
 fn exchange(steps: &mut [Step], random: &mut Random) {
     let one = random.below(steps.len() as u64) as usize;
+    if steps[one].did.function == Function::Acquire {
+        steps[one].did = Did::one(Function::Release, 0, None);
+        return;
+    }
+
     let same = |&other: &usize| other != one && steps[other].did.function == steps[one].did.function;
     if let Some(other) = (0..steps.len()).find(same) {
         let (first, last) = steps.split_at_mut(one.max(other));

@@ -48,7 +48,9 @@ fn holds(history: &History, kind: SpecKind, model: Model, seed: u64) -> bool {
 
 /// Checks random histories of a data type, and counts how many satisfy each model.
 fn agree(kind: SpecKind) {
-    let cases = cases::<u64>(250, 250);
+    // A crash rarely changes what a lock allows.
+    let count = if matches!(kind, SpecKind::Mutex | SpecKind::Semaphore) { 1_000 } else { 250 };
+    let cases = cases::<u64>(count, count);
     let judged = (0..cases).into_par_iter().map(|seed| {
         let history = crashing(kind, 2 + seed % 5, seed);
         let holds: Vec<bool> =
