@@ -175,7 +175,7 @@ impl<'a> Cycle<'a> {
     /// The order between two neighbours on a path. A certificate does not repeat its reason.
     fn link(self, from: OpId, to: OpId) -> Edge {
         let history = self.history;
-        let place = |op: OpId| (history.start(op), history.end(op), op);
+        let place = |op: OpId| history.program_rank(op);
         let is_own = history.process(from) == history.process(to)
             && history.outcome(from) == Outcome::Ok
             && place(from) < place(to);

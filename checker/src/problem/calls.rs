@@ -149,8 +149,10 @@ pub(crate) fn program_order(calls: &[Timing]) -> Result<Vec<u32>, CallError> {
             return Err(CallError::EndBeforeStart { call: call as usize, start, end });
         }
     }
-    let end = |call: &Timing| if call.outcome == Outcome::Ok { call.end } else { crate::history::NEVER };
-    sort::by_key(&mut order, |call| end(&calls[call as usize]));
+
+    // As in a history, a timeout must not move behind the next call in its tick.
+    let busy_until = |call: &Timing| if call.outcome == Outcome::Ok { call.end } else { call.start };
+    sort::by_key(&mut order, |call| busy_until(&calls[call as usize]));
     sort::by_key(&mut order, |call| calls[call as usize].start);
     sort::by_key(&mut order, |call| calls[call as usize].process);
     let mut last: Option<u32> = None;

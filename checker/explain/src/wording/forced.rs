@@ -16,7 +16,7 @@ const TOLD: usize = 12;
 
 /// Operations in the given order: `P1 wrote 1, then wrote 2; P2 read 1`.
 fn chain(history: &History, ops: &[OpId]) -> String {
-    let place = |op: OpId| (history.start(op), history.end(op), op);
+    let place = |op: OpId| history.program_rank(op);
     let mut text = String::new();
     for (at, &op) in ops.iter().enumerate() {
         let fact = did(history, op);

@@ -44,7 +44,7 @@ pub(super) fn of(history: &History, logs: &Logs<'_>, breach: &Breach, shown: &[O
 
 /// Moves events behind their causes, but never past another event of their replica.
 fn causes_first(history: &History, mut left: Vec<Event>) -> Vec<Event> {
-    let rank = |op: OpId| (history.start(op), history.end(op), op);
+    let rank = |op: OpId| history.program_rank(op);
     let causes = |a: &Event, b: &Event| match (&a.arrival, &b.arrival) {
         (None, None) => history.process(a.op) == history.process(b.op) && rank(a.op) < rank(b.op),
         (None, Some(_)) => a.op == b.op,

@@ -77,7 +77,7 @@ impl Verifier<'_> {
     /// Whether one process completed `a`, and then began `b`.
     pub(super) fn in_program_order(&self, a: OpId, b: OpId) -> bool {
         let history = &*self.history;
-        let place = |op: OpId| (history.start(op), history.end(op), op);
+        let place = |op: OpId| history.program_rank(op);
         history.process(a) == history.process(b) && history.outcome(a) != Outcome::Info && place(a) < place(b)
     }
 
