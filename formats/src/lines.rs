@@ -37,7 +37,7 @@ pub type Ids = Vec<(String, String)>;
 /// lines.keep(text);
 /// let ops: Vec<_> = history.ops().collect();
 /// assert_eq!(lines.ids(&history, &ops)[&ops[0]], [("request_id".into(), "r-7".into())]);
-/// # Ok::<(), tribunal_formats::ReadError>(())
+/// # Ok::<(), tribunal_formats::FormatError>(())
 /// ```
 #[derive(Default, Debug)]
 pub struct Lines {

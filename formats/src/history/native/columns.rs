@@ -18,7 +18,7 @@
 //! table.push(&mut heading, 1, &[Cell::Int(0), Cell::Text("write"), Cell::Int(7), Cell::Int(1), Cell::Int(4)]);
 //! table.push(&mut heading, 2, &[Cell::Int(1), Cell::Text("read"), Cell::Missing, Cell::Int(2), Cell::Int(3)]);
 //! assert_eq!(table.finish(&heading).history?.len(), 2);
-//! # Ok::<(), tribunal_formats::ReadError>(())
+//! # Ok::<(), tribunal_formats::FormatError>(())
 //! ```
 
 mod passes;

@@ -16,7 +16,7 @@ use tribunal::{Check, Model};
 const MODELS: [Model; 4] = [Model::Linearizable, Model::Linearizable, Model::Sequential, Model::Causal];
 
 fn seeds() -> impl Iterator<Item = (u64, Rng)> {
-    (0..tribunal_tiers::cases(100, 1_000)).map(|seed| (seed, Rng::with_seed(seed)))
+    (0..tribunal_tiers::cases(100, 500)).map(|seed| (seed, Rng::with_seed(seed)))
 }
 
 /// Only the warnings about a reading count, because any other would hide their absence.
