@@ -202,7 +202,7 @@ fn first_event(head: &[u8]) -> Result<bool, Stop> {
 }
 
 /// The members of the first JSON object, as far as the head contains them.
-fn first_members(head: &[u8]) -> Vec<Cell<'_>> {
+pub(crate) fn first_members(head: &[u8]) -> Vec<Cell<'_>> {
     let body = head.strip_prefix(b"[").map_or(head, skip_blank);
     let whole =
         std::str::from_utf8(body).map_or_else(|error| &body[..error.valid_up_to()], |text| text.as_bytes());
@@ -254,7 +254,7 @@ fn is_native(head: &[u8], _: &str) -> bool {
         || lines(head).any(|line| line.starts_with(b"{") && is_line(&first_members(line)))
 }
 
-fn is_line(members: &[Cell<'_>]) -> bool {
+pub(crate) fn is_line(members: &[Cell<'_>]) -> bool {
     let has = |wanted| member(members, wanted).is_some();
     let own = |name| members.iter().any(|cell| cell.name == name);
     let beside = matches!(member(members, Member::Event), Some(Token::Text("crash" | "annotation")));

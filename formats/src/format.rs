@@ -1,7 +1,7 @@
 //! The formats by name, and the options of reading.
 
 use crate::error::FormatError;
-use crate::mapping::{Mapping, declares};
+use crate::mapping::{Mapping, REQUEST, declares};
 use crate::survey::Survey;
 use std::fmt;
 use std::num::NonZero;
@@ -178,6 +178,12 @@ impl Format {
         }
     }
 
+    /// Whether its records have named fields, so that a mapping applies.
+    pub(crate) fn has_records(self) -> bool {
+        use Format::{JepsenEdn, JepsenJson, JepsenLog, Kv, Native, Porcupine, Table};
+        matches!(self, Native | Table | Porcupine | JepsenEdn | JepsenJson | JepsenLog | Kv)
+    }
+
     /// Whether histories can be written in this format.
     #[must_use]
     pub fn can_write(self) -> bool {
@@ -308,11 +314,11 @@ impl ReadOptions {
         Self { initial, ..self }
     }
 
-    /// Adds `overlap = true` to the mapping.
+    /// Adds `overlap = true` to the mapping, unless it joins retries, which overlap other calls by themselves.
     #[doc(hidden)]
     #[must_use]
     pub fn with_overlap(mut self) -> Self {
-        self.mapping.overlap = true;
+        self.mapping.overlap |= !self.joins_retries();
         self
     }
 
@@ -320,6 +326,23 @@ impl ReadOptions {
     #[doc(hidden)]
     pub fn allows_overlap(&self) -> bool {
         self.mapping.overlap
+    }
+
+    /// The name of an entry of the mapping that a stream cannot follow.
+    #[doc(hidden)]
+    pub fn entry_for_whole_history(&self) -> Option<&'static str> {
+        let entries = [
+            ("overlap", self.allows_overlap()),
+            ("abandoned", self.mapping.abandoned),
+            (REQUEST, self.joins_retries()),
+        ];
+        entries.into_iter().find_map(|(name, is_set)| is_set.then_some(name))
+    }
+
+    /// Whether the mapping names the id of a request. A data type of the user's may have an argument of that name instead.
+    pub(crate) fn joins_retries(&self) -> bool {
+        self.mapping.has_role(REQUEST)
+            && !self.types.iter().any(|(_, definition)| declares(definition, REQUEST))
     }
 
     /// The options of a user who has added the entries of a hint to the mapping. A reading with them leaves no traces.

@@ -31,6 +31,7 @@ mod glance;
 mod header;
 mod history;
 mod input;
+mod inspection;
 mod json;
 mod language;
 mod lines;
@@ -66,6 +67,7 @@ pub use input::{TextStream, decompressed};
 
 #[doc(hidden)]
 pub use assumption::{Alternative, Assumption, AssumptionKind};
+pub use inspection::Inspection;
 #[doc(hidden)]
 pub use lines::{Ids, Lines};
 pub use mapping::Mapping;
@@ -74,12 +76,12 @@ pub use names::returns_value;
 #[doc(hidden)]
 pub use native::{Followed, Follower, Transcript, columns, native_order};
 #[doc(hidden)]
-pub use read::{Join, Reread, is_report, read_counted, read_slice};
+pub use read::{Join, Reread, inspect_unknown, is_report, read_counted, read_slice};
 pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 pub use recording::Recording;
 pub use survey::Term;
-
-pub use usage::Inspection;
+#[doc(hidden)]
+pub use survey::{ReadAs, Shape};
 #[doc(hidden)]
 pub use value::parse_value;
 pub use write::write;

@@ -8,7 +8,8 @@ mod parse;
 mod print;
 mod units;
 
-pub(crate) use hint::{Hint, Warning};
+pub(crate) use hint::{Hint, SEE_INSPECT, Warning};
+pub(crate) use print::{Questions, inline_key, value as toml_value};
 pub(crate) use units::{DayOrder, Units};
 
 use crate::format_error::FormatError;
@@ -61,6 +62,8 @@ pub struct Mapping {
     pub(crate) expects_version: Option<bool>,
     /// The path of a list whose items are the records.
     pub(crate) each: Option<Box<str>>,
+    /// The names of the columns of a table without a header.
+    pub(crate) columns: Vec<Box<str>>,
     /// Records have all fields, with a zero in those that their function does not use.
     pub(crate) zeros: Option<bool>,
     /// A read without a result found nothing. With `false`, its result was not recorded.
@@ -69,6 +72,8 @@ pub struct Mapping {
     pub(crate) truncated: Option<bool>,
     /// A client may have several calls in flight.
     pub(crate) overlap: bool,
+    /// A client may give up a call without a record of that, and make the next.
+    pub(crate) abandoned: bool,
     /// The lock that guards each key, by their names.
     pub(crate) guards: BTreeMap<String, String>,
     /// Nothing is inferred.
@@ -82,7 +87,7 @@ pub struct Mapping {
 pub(crate) struct Place {
     /// The standard name.
     pub(crate) role: Box<str>,
-    /// The field of that name, if it is not [`DURATION`], [`TXN`] or an argument of a data type.
+    /// The field of that name, if it is not [`DURATION`], [`TXN`], [`REQUEST`] or an argument of a data type.
     pub(crate) member: Option<Member>,
     /// A key or a lock consists of all of these that a record has. Any other field is the first that it has.
     pub(crate) paths: Vec<Box<str>>,
@@ -93,6 +98,9 @@ pub(crate) const DURATION: &str = "duration";
 
 /// The role of the field that says which transaction a statement belongs to.
 pub(crate) const TXN: &str = "txn";
+
+/// The role of the id that the attempts of one request share.
+pub(crate) const REQUEST: &str = "request";
 
 /// The functions that begin and end a transaction of statements.
 pub(crate) const MARKERS: [&str; 3] = ["begin", "commit", "abort"];
@@ -149,6 +157,15 @@ pub(crate) struct Effect {
     pub(crate) spec: Option<Box<str>>,
     /// It is no operation.
     pub(crate) drop: bool,
+}
+
+impl Effect {
+    /// Whether it says that the result is data, and no word.
+    pub(crate) fn keeps_result(&self) -> bool {
+        self.take.is_some()
+            || self.columns.is_some()
+            || matches!(self.result, Some(Meaning::Value | Meaning::Previous))
+    }
 }
 
 /// What a result is.
@@ -231,6 +248,7 @@ impl Mapping {
             zeros: hint.zeros.or(self.zeros),
             truncated: hint.truncated.or(self.truncated),
             overlap: self.overlap || hint.overlap,
+            abandoned: self.abandoned || hint.abandoned,
             units: hint.units.or(self.units),
             ..self
         }
@@ -270,6 +288,18 @@ impl Mapping {
         self.rules.iter().flat_map(|rule| &rule.when).any(|(path, _)| is_within(path, name))
     }
 
+    /// The paths that its rules test, or give a role.
+    pub(crate) fn paths_of_rules(&self) -> impl Iterator<Item = &str> {
+        let tested = self.rules.iter().flat_map(|rule| &rule.when).map(|(path, _)| path);
+        let placed = self.rules.iter().flat_map(|rule| &rule.then.fields).flat_map(|place| &place.paths);
+        tested.chain(placed).map(|path| &**path)
+    }
+
+    /// Its `fields`, and those of its rules.
+    pub(crate) fn places(&self) -> impl Iterator<Item = &Place> {
+        self.fields.iter().chain(self.rules.iter().flat_map(|rule| &rule.then.fields))
+    }
+
     /// All paths that it names.
     pub(crate) fn all_paths(&self) -> impl Iterator<Item = &str> {
         let tested = self.rules.iter().flat_map(|rule| &rule.when).map(|(path, _)| path);
@@ -295,6 +325,7 @@ impl Mapping {
         self.each.is_some()
             || self.zeros == Some(true)
             || self.has_role(TXN)
+            || self.has_role(REQUEST)
             || self.functions.values().any(|name| is_marker(name))
             || self.rules.iter().any(splits)
     }

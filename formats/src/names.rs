@@ -199,6 +199,11 @@ pub(crate) fn is_remark(name: &str) -> bool {
     )
 }
 
+/// Whether a remark is the id of a request.
+pub(crate) fn is_request_id(name: &str) -> bool {
+    plain(name) == "requestid"
+}
+
 /// A function as people name it: a function of a data type, or one that is translated to such a function.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Verb {

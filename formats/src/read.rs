@@ -1,13 +1,15 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
+mod envelope;
+mod inspect;
 mod join;
 mod mapped;
 mod parts;
 mod reread;
 mod title;
 
+pub use inspect::{inspect, inspect_unknown};
 pub use join::Join;
-pub use mapped::inspect;
 pub use reread::Reread;
 
 use crate::error::{ErrorKind, FormatError, ReadError};
@@ -178,7 +180,7 @@ fn read_all<'i>(
 }
 
 fn needs_second_reading(parsed: &Parsed, is_asked: bool, options: &ReadOptions) -> bool {
-    let is_by_line = mapped::has_records(parsed.format) && !mapped::needs_records(parsed.format, options);
+    let is_by_line = parsed.format.has_records() && !mapped::needs_records(parsed.format, options);
     // The runner writes only standard words, and inference must not overrule an outcome because of its reason.
     let is_exact = parsed.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);
 
@@ -216,6 +218,15 @@ fn read_input(
         found => found,
     };
     let detected = found.or(options.format).map_or_else(|| detect::detect(&mut input, name), Ok);
+    if let Some(text) = envelope::text(&mut input, &detected, options)?
+        && let Some(envelope) = envelope::open(text, name, options)?
+    {
+        return read_input(envelope.list, mode, name, options, &mut |mut parsed| {
+            parsed.notes.extend_from_slice(&envelope.notes);
+            sink(parsed)
+        });
+    }
+
     let may_have_title = match &detected {
         Ok(format) => matches!(format, Format::Notation | Format::Protocol),
         Err(error) => error.kind == ErrorKind::UnknownFormat,

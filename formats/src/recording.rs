@@ -1,6 +1,6 @@
 //! The results of reading, and the context that every format's reader gets.
 
-use crate::error::{ErrorKind, FormatError, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::mapping::Warning;
 use std::ops::ControlFlow;
@@ -77,6 +77,14 @@ impl Parsed {
                     && (error.line, error.column) > (first.line, first.column) =>
             {
                 false
+            }
+            // The whole history has explained the line at which the first reading stopped, or the field that it lacked.
+            (Err(error), Err(first))
+                if first.kind == ErrorKind::Content && error.kind == ErrorKind::Content =>
+            {
+                let is_found = matches!(first.advice.cause, Some(Cause::Lacks(_)))
+                    && error.advice.cause != first.advice.cause;
+                error.line <= first.line && !is_found
             }
             // The lines were understood, which the first reading did not manage.
             (Err(ReadError { kind: ErrorKind::History(_), .. }), Err(first)) => {

@@ -1,14 +1,17 @@
 //! Where a reading leaves what it has found out about fields and functions, for [`inspect`](crate::inspect).
 
+use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::mapping::Mapping;
+use crate::names::Member;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
+use tribunal_history::history::{Datum, History};
 
 /// A name in a recording, and what it means.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Term {
-    /// The name as it was recorded.
+    /// The name as it was recorded; for a field inside another, its path.
     pub name: String,
     /// Its standard name, or a few words about it.
     pub meaning: String,
@@ -18,6 +21,57 @@ pub struct Term {
     pub line: u64,
     /// Its value there, for a field; that record, for a function.
     pub example: String,
+    /// All values of a field, if they are a few words, codes or flags.
+    #[doc(hidden)]
+    pub words: Vec<Datum>,
+    /// Its meaning follows from its values, or has an alternative.
+    #[doc(hidden)]
+    pub is_assumed: bool,
+}
+
+/// Records that have the same fields and words, and are read alike.
+#[derive(Clone, Debug)]
+pub struct Shape {
+    /// How many there are.
+    pub records: u64,
+    /// The line of the first.
+    pub line: u64,
+    /// Its paths and values, without the clients, times and remarks that all records have.
+    pub example: Vec<(String, Datum)>,
+    /// What has become of it.
+    pub read_as: ReadAs,
+    /// The paths of those values that have no meaning.
+    pub unused: Vec<String>,
+    /// Neither standard words nor the user's mapping say that it means this.
+    pub is_assumed: bool,
+}
+
+/// What has become of a record.
+#[derive(Clone, Debug)]
+pub enum ReadAs {
+    /// The first operation of this history.
+    Operation(History),
+    /// The invocation of this function.
+    Invocation(String),
+    /// A crash, an annotation or the like.
+    NoOperation,
+    /// A statement, an attempt, or an operation on another data type.
+    Elsewhere,
+    /// The mapping drops it.
+    Dropped,
+    /// What is wrong with it.
+    Refused(String),
+}
+
+impl From<ReadError> for ReadAs {
+    fn from(error: ReadError) -> Self {
+        let message = match error.kind {
+            ErrorKind::Content => format!("expected {}", error.expected),
+            ErrorKind::Unexplained => error.found,
+            _ => FormatError { help: None, ..error.into() }.message(),
+        };
+        Self::Refused(message.split("; ").next().unwrap_or_default().into())
+    }
 }
 
 /// What a reading found out about one history.
@@ -26,6 +80,9 @@ pub(crate) struct Found {
     pub(crate) mapping: Mapping,
     pub(crate) fields: Vec<Term>,
     pub(crate) functions: Vec<Term>,
+    pub(crate) shapes: Vec<Shape>,
+    /// The standard fields that its operations need, and lack.
+    pub(crate) missing: Vec<Member>,
 }
 
 /// Collects what a reading finds out, by the names of the histories.
@@ -54,4 +111,19 @@ impl Term {
     /// The meaning of a function that no data type has.
     #[doc(hidden)]
     pub const UNKNOWN: &str = "NOT KNOWN";
+
+    /// The meaning of a field that has none.
+    pub(crate) const UNUSED: &str = "NOT USED";
+
+    pub(crate) fn new(name: &str, line: u64, example: String) -> Self {
+        Self {
+            name: name.into(),
+            meaning: String::new(),
+            records: 0,
+            line,
+            example,
+            words: Vec::new(),
+            is_assumed: false,
+        }
+    }
 }

@@ -79,8 +79,27 @@ impl Pipeline {
 
 /// The feature of a recording that a model cannot take, and the sentence that says so.
 pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, String)> {
+    if history.lacks_clients() && needs_clients(history, model) {
+        let message = format!(
+            "{model} needs the client of each operation, but this history has none; \
+             name that field in a mapping, with fields = {{ process = \"NAME\" }}, or ask for linearizable"
+        );
+        return Some(("no clients", message));
+    }
+
     let of_clocks = clock_error::refusal(history, model).map(|why| ("clock error", why));
     of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?)))
+}
+
+/// Whether a model asks more of the operations of one client than their times do.
+fn needs_clients(history: &History, model: Model) -> bool {
+    match model {
+        Model::Eventual | Model::Regular | Model::Safe => true,
+        Model::PersistentAtomic | Model::TransientAtomic | Model::RecoverableLinearizable => {
+            history.crashes().next().is_some()
+        }
+        _ => !model.needs_times() || history.has_levels(),
+    }
 }
 
 /// Whether the steps of a typed spec gave a result. Its history then has no definition of the data type.

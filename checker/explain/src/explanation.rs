@@ -124,14 +124,16 @@ impl Explanation {
         })
     }
 
-    /// The time of day and the ids of an operation. Like its line, they help to find it in the log.
+    /// The time of day, the ids and the retries of an operation. Like its line, they help to find it in the log.
     pub fn marks(&self, history: &History, op: OpId) -> String {
         let is_written = history.is_timed() && !history.clock().is_integers();
         let time = is_written.then(|| history.time(history.start(op)));
         let time = time.map(|time| format!("at {}", time.rsplit(' ').next().unwrap_or_default()));
         let ids = self.ids.get(&op).into_iter().flatten();
         let ids = ids.map(|(name, id)| format!("{name} {}", crate::text::embed(id, 64)));
-        time.into_iter().chain(ids).collect::<Vec<_>>().join(", ")
+        let retries =
+            history.retries(op).into_iter().map(|place| format!("retried on {}", crate::text::clean(&place)));
+        time.into_iter().chain(ids).chain(retries).collect::<Vec<_>>().join(", ")
     }
 
     /// What an operation did, in a sentence.

@@ -1,5 +1,7 @@
 //! `tribunal inspect`: how histories are understood. Nothing is checked.
 
+mod tables;
+
 use super::Failure;
 use crate::args::{OutputArgs, ReadArgs};
 use crate::console::ownership::Purpose;
@@ -13,18 +15,13 @@ use std::fmt::Write as _;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use tribunal_checker::history::{Clock, Datum, History, Outcome};
+use tribunal_checker::history::{Clock, History, Outcome};
 use tribunal_checker::spec::infer;
 use tribunal_formats::{
-    Alternative, Assumption, AssumptionKind, FormatError, Inspection, ReadOptions, Term, inspect, read_path,
+    Alternative, Assumption, AssumptionKind, ErrorKind, FormatError, Inspection, ReadOptions, inspect,
+    inspect_unknown, read_path,
 };
 use tribunal_pipeline::{coverage, signs};
-
-/// An example is cut after this many characters.
-const EXAMPLE: usize = 100;
-
-/// At most this many fields, and as many functions, are listed.
-const TERMS: usize = 60;
 
 // The arguments of `inspect`.
 #[derive(Args, Debug)]
@@ -49,9 +46,9 @@ pub(crate) struct InspectArgs {
 
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 enum Form {
-    /// The format, data type, clock and outcomes, and each field and function with its meaning
+    /// The format, data type, clock and outcomes, each field with its meaning, and how each shape of record is read
     Human,
-    /// The mapping, with all that was inferred: for tribunal.toml or --mapping
+    /// A mapping with all that was inferred, and a comment for each open question: for tribunal.toml or --mapping
     Toml,
 }
 
@@ -98,7 +95,14 @@ fn read(
 ) -> Result<(), FormatError> {
     let name = input.name();
     let of_bytes = |bytes: io::Result<Vec<u8>>| {
-        inspect(&bytes.map_err(|error| FormatError::io(&name, 0, &error))?, &name, options)
+        let bytes = bytes.map_err(|error| FormatError::io(&name, 0, &error))?;
+        match inspect(&bytes, &name, options) {
+            // A folder may hold other files than histories.
+            Err(error) if error.kind == ErrorKind::UnknownFormat && !matches!(input, Input::Listed(..)) => {
+                Ok(vec![inspect_unknown(&bytes, options, &error).ok_or(error)?])
+            }
+            inspections => inspections,
+        }
     };
     match input {
         Input::Stdin => {
@@ -158,21 +162,16 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
             clean(guess.meaning()).replace('\n', " ")
         );
     }
-    for function in first.functions.iter().filter(|function| function.meaning == Term::UNKNOWN) {
-        let name = Datum::text(&function.name).to_string();
-        _ = writeln!(
-            text,
-            "# Give this function its standard name in [read.functions]: {} = \"NAME\"",
-            clean(&name)
-        );
+    if let Err(error) = &first.recording.history {
+        _ = writeln!(text, "# Not readable yet: {}", clean(&error.to_string()).replace('\n', " "));
     }
-    _ = write!(text, "\n{}", first.mapping.as_ref()?);
+    _ = write!(text, "\n{}", first.draft()?);
     inspections.truncate(1);
     Some(text)
 }
 
 fn describe(
-    Inspection { recording, fields, functions, .. }: &Inspection,
+    Inspection { recording, fields, functions, shapes, .. }: &Inspection,
     read: &ReadArgs,
     text: &mut String,
 ) {
@@ -184,13 +183,16 @@ fn describe(
     for (name, fact) in facts {
         _ = writeln!(text, "  {name:12}{}", clean(&fact));
     }
-    terms("field", fields, text);
-    terms("function", functions, text);
+    tables::fields(fields, text);
+    tables::functions(functions, text);
+    tables::shapes(shapes, text);
 
     let remarks: Vec<Note> = recording
         .notes
         .iter()
         .map(|note| Note::of_text(note))
+        // These count only the lines before an error, and the tables have all.
+        .filter(|note| history.is_some() || !matches!(note, Note::Unused(_)))
         .chain(history.iter().flat_map(self::remarks))
         .collect();
     if !remarks.is_empty() {
@@ -253,28 +255,4 @@ fn clock(history: &History) -> String {
     };
     let first = history.ops().map(|op| history.start(op)).min().unwrap_or(0);
     format!("{form}{unit}, from {} for {}", history.time(first), history.duration(history.length()))
-}
-
-/// A table of names with their meanings.
-fn terms(heading: &str, terms: &[Term], text: &mut String) {
-    if terms.is_empty() {
-        return;
-    }
-    let short = |text: &str| clean(&text.chars().take(EXAMPLE).collect::<String>()).replace('\n', " ");
-    let row = |term: &Term| {
-        let example = format!("line {}: {}", term.line, short(&term.example));
-        [short(&term.name), short(&term.meaning), term.records.to_string(), example]
-    };
-    let mut rows = vec![[heading, "meaning", "records", "example"].map(String::from)];
-    rows.extend(terms.iter().take(TERMS).map(row));
-
-    let [names, meanings] =
-        [0, 1].map(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
-    text.push('\n');
-    for [name, meaning, records, example] in rows {
-        _ = writeln!(text, "  {name:names$}  {meaning:meanings$}  {records:>7}  {example}");
-    }
-    if terms.len() > TERMS {
-        _ = writeln!(text, "  and {} more", terms.len() - TERMS);
-    }
 }

@@ -103,8 +103,11 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
         let what = "events are checked as they come, not in the order of their time: for that, run check --order time";
         return Err(Failure::Usage(what.into()));
     }
-    if args.read.reader().clock_error.is_some() || args.read.reader().parsing.allows_overlap() {
-        return Err(Failure::Usage("--clock-error and `overlap` need the whole history: run check".into()));
+    let reader = args.read.reader();
+    if let Some(name) =
+        reader.clock_error.map(|_| "--clock-error").or(reader.options().entry_for_whole_history())
+    {
+        return Err(Failure::Usage(format!("`{name}` needs the whole history: run check")));
     }
     // Report a model that cannot check streams before anything is read.
     Online::new(args.model, &Options::default()).map_err(|error| Failure::Usage(error.to_string()))?;

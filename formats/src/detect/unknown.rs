@@ -1,7 +1,7 @@
 //! The error for an input that is not a history. It says what the input is, if that is known, and what to give instead.
 
 use crate::error::{ErrorKind, ReadError, found};
-use crate::mapping::{Hint, Mapping};
+use crate::mapping::{Hint, Mapping, SEE_INSPECT};
 use crate::table;
 use tribunal_history::history::Datum;
 
@@ -111,8 +111,9 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> ReadError {
     let found = known.map_or_else(|| found(head), |(_, what, _)| (*what).to_owned());
     let help = known.map_or_else(
         || match extension {
-            _ if table::is_headless(head) => table::HELP.to_owned(),
-            "csv" | "tsv" => table::HELP.to_owned(),
+            _ if table::is_headless(head) => format!("{}; {SEE_INSPECT}", table::HELP),
+"csv" | "tsv" => format!("each row must be one operation or event, with a column for its function, such as read or write; {SEE_INSPECT}"),
+_ if !super::first_members(head).is_empty() => format!("no format fits these fields; {SEE_INSPECT}"),
             _ => "no format fits. Write each operation as a line such as \
              {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
              or name one of `tribunal formats` with --input-format"

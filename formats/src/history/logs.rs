@@ -153,7 +153,7 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     if source.options.mapping.needs_all_records() {
-        let expected = "no each, txn, zeros or spec in a rule, which do not apply to logs";
+        let expected = "no each, txn, request, zeros or spec in a rule, which do not apply to logs";
         let error = ReadError::new(source.name, 0, 0, "a mapping that joins or splits records", expected);
         return Err(error
             .kind(ErrorKind::Unexplained)

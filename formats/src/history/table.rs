@@ -14,7 +14,7 @@
 use crate::error::{Cause, ErrorKind, ReadError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::{Token, typed};
-use crate::mapping::{Mapping, TXN};
+use crate::mapping::{Mapping, Rule, TXN};
 use crate::names::{Member, Verb, nearly};
 use crate::native::{Cell, Rows};
 use crate::recording::{Mode, Sink, Source};
@@ -34,7 +34,7 @@ const ABOVE: usize = 30;
 const CHUNK: usize = 64 << 10;
 
 /// What a table without a header needs.
-pub(crate) const HELP: &str = "name the columns in the first row, such as process,f,key,value,start,end, or translate your own column names with --mapping FILE";
+pub(crate) const HELP: &str = "name the columns in the first row, such as process,f,key,value,start,end, or with `columns` in a mapping";
 
 /// The header of a table.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -53,6 +53,10 @@ pub(crate) fn header(head: &[u8]) -> Option<Header> {
 
 /// Like [`header`], with the names that a mapping gives.
 pub(crate) fn header_by(head: &[u8], mapping: &Mapping) -> Option<Header> {
+    if !mapping.columns.is_empty() {
+        return first_row(head).map(|(separator, _)| Header { separator, offset: 0, above: 0 });
+    }
+
     // Transactions need no function, because their values show what they are.
     let has_steps = head.windows(2).any(|two| two == b"[[");
     let (mut offset, mut above) = (0, 0);
@@ -71,6 +75,27 @@ pub(crate) fn header_by(head: &[u8], mapping: &Mapping) -> Option<Header> {
     None
 }
 
+/// The separator and the cells of the first line, if it has several. Spaces count only if nothing else separates them.
+pub(crate) fn first_row(head: &[u8]) -> Option<(u8, Vec<String>)> {
+    let line = head.split(|&byte| byte == b'\n').find(|line| !line.trim_ascii().is_empty())?;
+    let split = |separator: u8| {
+        let row = ReaderBuilder::new()
+            .delimiter(separator)
+            .has_headers(false)
+            .from_reader(line)
+            .into_records()
+            .next()?
+            .ok()?;
+        (row.len() > 1).then(|| (separator, Vec::from_iter(row.iter().map(|cell| cell.trim().to_owned()))))
+    };
+    SEPARATORS
+        .iter()
+        .rev()
+        .filter_map(|&separator| split(separator))
+        .max_by_key(|(_, cells)| cells.len())
+        .or_else(|| split(b' '))
+}
+
 /// Whether a line is not a row, but was drawn for people: a rule, or the number of rows.
 fn is_drawn(line: &[u8]) -> bool {
     let line = line.trim_ascii();
@@ -80,17 +105,43 @@ fn is_drawn(line: &[u8]) -> bool {
     rule || sum.is_some_and(|sum| sum.iter().all(u8::is_ascii_digit))
 }
 
-/// Whether a text looks like rows of a table that has no header: a cell names a function.
+/// Whether a text looks like rows of a table that has no header: a cell of the first is a number or a function.
 pub(crate) fn is_headless(head: &[u8]) -> bool {
-    let line = head.split(|&byte| byte == b'\n').next().unwrap_or_default();
-    let is_function = |cell: &[u8]| {
-        let cell = std::str::from_utf8(cell).unwrap_or_default().trim().trim_matches('"');
-        !cell.is_empty() && Verb::called(cell).is_some()
+    let is_data = |cell: &String| {
+        cell.parse::<f64>().is_ok() || Verb::called(cell).is_some() && Member::called(cell).is_none()
     };
-    SEPARATORS.iter().any(|&separator| {
-        let cells = || line.split(move |&byte| byte == separator);
-        cells().count() > 2 && cells().any(is_function)
-    })
+    first_row(head)
+        .is_some_and(|(separator, cells)| separator != b' ' && cells.len() > 2 && cells.iter().any(is_data))
+}
+
+/// The standard field that a column is. The function may be one that rules give by its values.
+fn member_of(name: &str, mapping: &Mapping) -> Option<Member> {
+    let gives_function =
+        |rule: &Rule| rule.then.f.is_some() && rule.when.iter().any(|(path, _)| **path == *name);
+    mapping.member_of(name).or(mapping.rules.iter().any(gives_function).then_some(Member::F))
+}
+
+/// The columns of which every row of an operation has one.
+fn telling_columns(names: &[String], mapping: &Mapping) -> Vec<String> {
+    use Member::{Event, F, History, Tribunal, Type, Value};
+    let gives_kind = |name: &str| {
+        mapping.rules.iter().any(|rule| {
+            (rule.then.f.is_some() || rule.then.event.is_some())
+                && rule.when.iter().any(|(path, _)| **path == *name)
+        })
+    };
+    let is_kind =
+        |name: &&String| matches!(mapping.member_of(name), Some(F | Type | Event | History | Tribunal));
+    if names.iter().any(|name| is_kind(&name)) {
+        return names.iter().filter(|name| is_kind(name) || gives_kind(name)).cloned().collect();
+    }
+
+    // The function is in a column of an unknown name, or the value is a list of steps.
+    names
+        .iter()
+        .filter(|name| !name.is_empty() && matches!(mapping.member_of(name), None | Some(Value)))
+        .cloned()
+        .collect()
 }
 
 fn names_members(line: &[u8], separator: u8, mapping: &Mapping, has_steps: bool) -> bool {
@@ -99,7 +150,7 @@ fn names_members(line: &[u8], separator: u8, mapping: &Mapping, has_steps: bool)
     }
     let names = line.split(|&byte| byte == separator).filter_map(|name| std::str::from_utf8(name).ok());
     let members: Vec<Member> =
-        names.filter_map(|name| mapping.member_of(name.trim().trim_matches('"'))).collect();
+        names.filter_map(|name| member_of(name.trim().trim_matches('"'), mapping)).collect();
     members.contains(&Member::F) && members.iter().any(|&member| member != Member::F)
         || has_steps && members.contains(&Member::Process) && members.contains(&Member::Value)
 }
@@ -191,8 +242,9 @@ pub(crate) fn scan(
     let raw = Raw { input, kept: Vec::new(), from: 0, error: None };
     let mut reader =
         ReaderBuilder::new().delimiter(separator).has_headers(false).flexible(true).from_reader(raw);
-    let (mut names, mut record, mut bytes) = (Vec::<String>::new(), ByteRecord::new(), Vec::new());
-    let (mut others, mut kinds, mut numbers) = (0_u64, Vec::new(), Numbers::default());
+    let mut names = Vec::from_iter(mapping.columns.iter().map(ToString::to_string));
+    let (mut record, mut bytes) = (ByteRecord::new(), Vec::new());
+    let (mut others, mut kinds, mut numbers) = (0_u64, telling_columns(&names, mapping), Numbers::default());
     loop {
         let begin = reader.position().clone();
         let there = reader.read_byte_record(&mut record);
@@ -241,18 +293,7 @@ pub(crate) fn scan(
         });
         if is_first {
             names.extend(fields.map(|name| name.trim().to_owned()));
-            let kind = |name: &&String| {
-                use Member::{Event, F, History, Tribunal, Type};
-                matches!(mapping.member_of(name), Some(F | Type | Event | History | Tribunal))
-            };
-            kinds = names.iter().filter(kind).cloned().collect();
-            if kinds.is_empty() {
-                // The function is in a column of an unknown name, or the value is a list of steps.
-                let may_tell = |name: &&String| {
-                    !name.is_empty() && matches!(mapping.member_of(name), None | Some(Member::Value))
-                };
-                kinds.extend(names.iter().filter(may_tell).cloned());
-            }
+            kinds = telling_columns(&names, mapping);
             // Records may show their clients in other ways.
             if !matches!(source.mode, Mode::Together)
                 && !names.iter().any(|name| mapping.member_of(name) == Some(Member::Process))

@@ -2,6 +2,7 @@
 
 use super::{Cell, Fault, Scanner};
 use memchr::memchr2;
+use std::ops::Range;
 
 /// The members of an object.
 pub(crate) fn members(text: &str) -> Result<Vec<Cell<'_>>, Fault> {
@@ -31,6 +32,28 @@ pub(crate) fn scan<'a>(text: &'a str, cells: &mut Vec<Cell<'a>>) -> Result<(), F
         }
     }
     Ok(())
+}
+
+/// Where the items of the list at a path are in an object. Empty if there is no such list.
+pub(crate) fn items(text: &str, path: &str) -> Vec<Range<usize>> {
+    let mut start = 0;
+    for name in path.split('.') {
+        let Some(cell) = members_so_far(&text[start..]).into_iter().find(|cell| cell.name == name) else {
+            return Vec::new();
+        };
+        start += cell.at;
+    }
+
+    let (mut scanner, mut items) = (Scanner::new(&text[start..]), Vec::new());
+    while scanner.take(if items.is_empty() { b'[' } else { b',' }) {
+        scanner.peek();
+        let from = scanner.at();
+        if scanner.token().is_err() {
+            break;
+        }
+        items.push(start + from..start + scanner.at());
+    }
+    items
 }
 
 /// The length of the object at the start of `bytes`, if it is complete. Only brackets and strings are examined.

@@ -7,7 +7,7 @@ mod kind;
 pub use kind::AssumptionKind;
 
 use super::risk::Risk;
-use crate::mapping::{Hint, Mapping, Rule, Warning, is_within};
+use crate::mapping::{Hint, Mapping, Rule, SEE_INSPECT, Warning, is_within};
 use crate::recording::Parsed;
 use crate::roles::Reading;
 use std::collections::BTreeMap;
@@ -141,7 +141,7 @@ impl Assumption {
 
     /// The entries for some other readings, and for the one that was taken.
     pub fn entries<'a>(&'a self, others: impl IntoIterator<Item = &'a Alternative>) -> String {
-        Hint::offer("", others.into_iter().map(|other| &other.hint).chain([&self.taken]))
+        Hint::offer(SEE_INSPECT, others.into_iter().map(|other| &other.hint).chain([&self.taken]))
     }
 
     /// The same with the one that was taken first, for a result that stands.

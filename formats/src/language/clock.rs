@@ -111,6 +111,16 @@ impl Typed {
     }
 }
 
+/// Whether a value is what recorders write as the end of a call that never returned.
+pub(crate) fn is_never(value: &Datum) -> bool {
+    match value {
+        Datum::Int(time) => *time == i64::MAX,
+        Datum::Float(time) => *time >= f64::MAX,
+        Datum::Text(word) => word.trim_start_matches('#').parse() == Ok(f64::INFINITY),
+        _ => false,
+    }
+}
+
 /// Removes the thousands separators from a number as spreadsheets show it: `1,766,206,800.5`. `None` if it is not such a number,
 /// or ends in its only group, which may be a fraction.
 fn ungrouped(text: &str) -> Option<String> {

@@ -40,6 +40,8 @@ impl Complaint<'_> {
             (Self::Error(error), Err(next)) => {
                 !(is_same(next, error)
                     || next.is(Cause::Entry)
+// The response to that call has come after all.
+|| entries.abandoned && next.kind != ErrorKind::Unexplained
                     || places(Member::Process) && is_overlap(next)
                     || places(Member::Result) && next.line <= error.line)
             }
@@ -75,15 +77,27 @@ fn has_suspect_field(history: &History) -> bool {
     Assumption::all(history).iter().any(|assumption| assumption.kind == AssumptionKind::UnusedRefusal)
 }
 
-/// Adds the entry `overlap` to an error about two calls of one client.
+/// Adds the entries `overlap` and `abandoned` to an error about two calls of one client.
 pub(crate) fn offer_overlap(error: &mut ReadError, options: &ReadOptions) {
-    if is_overlap(error) && !options.mapping.overlap {
-        let mapping = Mapping { overlap: true, ..Mapping::default() };
-        *error.advice = Advice {
-            hints: vec![Hint::new("a client may have several calls in flight", mapping)],
-            ..Advice::default()
-        };
+    if !is_overlap(error) || options.mapping.overlap {
+        return;
     }
+
+    let mut hints = vec![Hint::new(
+        "a client may have several calls in flight",
+        Mapping { overlap: true, ..Mapping::default() },
+    )];
+    if matches!(&error.kind, ErrorKind::History(error) if matches!(**error, HistoryError::StillInFlight { .. }))
+    {
+        hints.insert(
+            0,
+            Hint::new(
+                "the client gave up the earlier call",
+                Mapping { abandoned: true, ..Mapping::default() },
+            ),
+        );
+    }
+    *error.advice = Advice { hints, ..Advice::default() };
 }
 
 /// Whether two readings stop for the same reason.

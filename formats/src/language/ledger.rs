@@ -18,7 +18,7 @@ mod fields;
 
 mod variety;
 
-pub(crate) use advice::{Question, question, response_rule};
+pub(crate) use advice::{Question, event_rules, question};
 pub(crate) use failures::Failure;
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
@@ -26,8 +26,8 @@ pub(crate) use fields::{
 
 use crate::assumption::{Assumption, Example};
 use crate::error::{ReadError, shorten};
-use crate::mapping::{TXN, Warning};
-use crate::names::{Member, Verb};
+use crate::mapping::{SEE_INSPECT, TXN, Warning};
+use crate::names::{Member, Verb, is_request_id};
 use crate::recording::Source;
 use crate::roles::Column;
 use crate::words;
@@ -71,6 +71,8 @@ struct Entry {
     class: Class,
     /// The name may get a meaning from the whole history.
     is_word: bool,
+    /// It is a remark that may show retries.
+    is_request_id: bool,
     /// On how many lines it was not used.
     lines: u64,
     /// Set if it may explain a violation.
@@ -96,6 +98,18 @@ impl Entry {
     /// Its example is the first suspect occurrence, or else the first of all.
     fn wants_example(&self, is_suspect: bool) -> bool {
         self.example.is_none() || is_suspect && self.suspicion.is_none()
+    }
+
+    /// What a mapping should ignore. Reads may need other fields of an object of results.
+    fn unused_paths(&self) -> Vec<String> {
+        match &self.example {
+            Some(Example { name, value: Datum::Map(fields), .. })
+                if self.class == Class::Result && !fields.is_empty() =>
+            {
+                fields.iter().map(|(inner, _)| format!("{name}.{inner}")).collect()
+            }
+            _ => vec![self.column.name.to_string()],
+        }
     }
 
     fn suspicion(&self) -> Option<&Suspicion> {
@@ -146,6 +160,10 @@ impl Ledger {
         let Entry { class, is_word, .. } = self.entries[at];
         let Site { op, line, function, succeeded, .. } = record;
         if class == Class::Ignored || class == Class::Error && !succeeded {
+            if self.entries[at].is_request_id && !record.is_followed && changes_state(builder, op) {
+                self.entries[at].column.push(op, value());
+            }
+
             // A read or a delete may fail because nothing was there, which is a result.
             let is_read = builder.outcome(op) == Outcome::Fail
                 && (builder.function(op).returns_value() || Verb::called(function) == Some(Verb::Delete));
@@ -334,6 +352,7 @@ impl Ledger {
             column: Column::new(name),
             class,
             is_word,
+            is_request_id: is_request_id(name) && !source.options.mapping.ignores(name),
             lines: 0,
             suspicion: None,
             suspects: Vec::new(),
@@ -433,8 +452,10 @@ impl Ledger {
             let names: Vec<String> = shown.iter().map(counted).collect();
             let more = others.len() - shown.len();
             let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-            let hint = advice::ignoring(shown.iter().map(|entry| &*entry.column.name));
-            let text = format!("the check does not use {}{more}; {}", names.join(", "), advice::SEE_INSPECT);
+            let mut paths = Vec::from_iter(shown.iter().flat_map(|entry| entry.unused_paths()));
+            paths.dedup();
+            let hint = advice::ignoring(paths.iter().map(String::as_str));
+            let text = format!("the check does not use {}{more}; {}", names.join(", "), SEE_INSPECT);
             warnings.push(Warning::new(text).offering("", [hint]));
         }
         warnings

@@ -117,6 +117,12 @@ pub(crate) fn is_step(name: &str) -> bool {
     step_kind(name.as_bytes()).is_some()
 }
 
+/// Whether it is that of one that changes nothing.
+pub(crate) fn is_reading_step(name: &str) -> bool {
+    use steps::StepKind::{Count, Cursor, Is, Scan};
+    matches!(step_kind(name.as_bytes()), Some(Is(Function::Read) | Scan | Count | Cursor))
+}
+
 impl Words<'_> {
     /// Expands the operation into `micros`. `is_call` means that its results are not known yet, whatever the line says.
     pub(crate) fn spell(

@@ -28,6 +28,7 @@ mod groups;
 
 mod reading;
 mod results;
+mod retries;
 mod settled;
 mod steps;
 mod updates;
@@ -35,6 +36,7 @@ mod updates;
 pub(crate) use column::{Column, Context, Idleness};
 pub(crate) use groups::{join_keys, may_name_objects};
 pub(crate) use reading::{Part, Reading};
+pub(crate) use retries::repeated_id;
 pub(crate) use settled::means_success;
 
 use std::sync::Arc;

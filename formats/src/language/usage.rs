@@ -10,7 +10,7 @@
 //! | step | files |
 //! | --- | --- |
 //! | keep only the data of similar records, and infer from a few of each class | [`repeats`], [`sample`] |
-//! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`] |
+//! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
 //! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
 //! | decide the clock, and convert the times | [`times`] |
 //! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
@@ -44,6 +44,7 @@ mod record;
 mod repeats;
 mod reshape;
 mod results;
+mod retries;
 mod sample;
 mod start;
 mod statements;
@@ -65,22 +66,21 @@ pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
 pub(crate) use packed::Packed;
 pub(crate) use record::{Record, Standard};
+pub(crate) use retries::Retries;
 pub(crate) use sample::{Origin, Sample};
 pub(crate) use start::begin;
 pub(crate) use steps::Interpretation;
-pub use survey::Inspection;
+
 pub(crate) use times::{Converted, convert_alone, has_distant_ends, has_several_units};
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 
-use crate::assumption::AssumptionKind;
 use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::Format;
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
 use crate::mapping::Mapping;
-use crate::names::{Member, Verb};
+use crate::names::Member;
 use crate::recording::Source;
-use crate::survey::Found;
 use field::{Field, Layouts};
 use repeats::{Classes, Repeats};
 use rustc_hash::FxHashMap;
@@ -166,7 +166,7 @@ impl Usage {
     }
 
     /// Gives the records their standard form. `header` is tribunal's header, if the history has one, and `history` its name.
-    /// `initial` are the values that its keys begin with.
+    /// `initial` are the values that its keys begin with. A survey reads its examples with `read_alone`.
     ///
     /// # Errors
     /// If something is unknown and could change a verdict.
@@ -175,20 +175,33 @@ impl Usage {
         source: &Source<'_>,
         (header, initial): (Option<&Header>, Vec<Datum>),
         history: &str,
+        read_alone: survey::ReadAlone<'_>,
     ) -> Result<Interpretation, ReadError> {
         self.rows = self.repeats.restore(self.rows, &..);
         if let Some(path) = &source.options.mapping.each {
-            self.rows = reshape::nested(self.rows, path, &mut self.layouts, source.name)?;
+            self.rows = reshape::nested(self.rows, path, &mut self.layouts, source)?;
         }
         if source.format != Format::Porcupine && !source.options.takes_any_call() {
             variants::flatten(&mut self.rows, &source.options.mapping, &mut self.layouts);
         }
-        Self::standardize(
-            Interpretation::new(self.rows, Arc::default(), source, header, initial),
-            source,
-            header,
-            history,
-        )
+
+        let census =
+            source.options.survey.as_ref().map(|survey| (survey, survey::Census::of(&mut self.rows)));
+        let mut interpretation = Interpretation::new(self.rows, Arc::default(), source, header, initial);
+        let error = interpretation.standardize(source, header).err();
+        if let Some((survey, census)) = census {
+            survey.add(
+                source.name_of(history),
+                survey::found(&census, &interpretation, source, error.as_ref(), read_alone),
+            );
+        }
+
+        let Some(error) = error else { return Ok(interpretation) };
+        let is_lacking = matches!(error.advice.cause, Some(Cause::Lacks(_) | Cause::UnknownFunction));
+        Err(match interpretation.rows.iter().position(|row| is_lacking && row.line == error.line) {
+            Some(at) => offer(error, &interpretation.rows[at], &interpretation.rows[at + 1..]),
+            None => error,
+        })
     }
 
     /// Like [`interpret`](Self::interpret), for the whole records alone. `None` if they are no [`sample`] of all, or have an error.
@@ -196,68 +209,13 @@ impl Usage {
         &self,
         source: &Source<'_>,
         (header, initial): (Option<&Header>, Vec<Datum>),
-        history: &str,
     ) -> Option<(Interpretation, Sample)> {
         let (rows, repeats) = sample::draw(self, source)?;
-        let interpretation = Interpretation::new(rows, repeats, source, header, initial);
+        let mut interpretation = Interpretation::new(rows, repeats, source, header, initial);
 
-        let mut interpretation = Self::standardize(interpretation, source, header, history).ok()?;
+        interpretation.standardize(source, header).ok()?;
         let sample = interpretation.sample()?;
         Some((interpretation, sample))
-    }
-
-    /// Takes all steps, and leaves what they have found in the survey.
-    fn standardize(
-        mut interpretation: Interpretation,
-        source: &Source<'_>,
-        header: Option<&Header>,
-        history: &str,
-    ) -> Result<Interpretation, ReadError> {
-        let fields = source.options.survey.as_ref().map(|_| survey::fields(&interpretation.rows));
-        let done = interpretation.standardize(source, header);
-        if let Some((survey, fields)) = source.options.survey.as_ref().zip(fields) {
-            let mut found = Found::new(
-                interpretation.meanings.mapping().clone(),
-                fields,
-                &interpretation.rows,
-                &interpretation.dropped,
-            );
-            // Written down, a guess would count as the user's word, and could convict a correct run.
-            if interpretation
-                .meanings
-                .assumptions()
-                .iter()
-                .any(|assumption| assumption.kind == AssumptionKind::Version && !assumption.others.is_empty())
-            {
-                let Mapping { spec, expects_version, is_complete, .. } = source.options.mapping.clone();
-                found.mapping = Mapping { spec, expects_version, is_complete, ..found.mapping };
-            }
-            let has_keys = interpretation.rows.iter().any(|row| row.get(Member::Key).is_some());
-            if has_keys
-                && interpretation
-                    .meanings
-                    .mapping()
-                    .functions
-                    .iter()
-                    .any(|(name, to)| **to == *"enqueue" && Verb::overwrites(name))
-            {
-                let Mapping { functions, is_complete, .. } = source.options.mapping.clone();
-                found.mapping = Mapping { functions, is_complete, ..found.mapping };
-            }
-
-            // A script is no part of a mapping, and the types of parts are in its rules.
-            let is_built_in =
-                |spec: &String| spec != SpecKind::Custom.name() && source.options.part.is_none();
-            found.mapping.spec =
-                found.mapping.spec.or_else(|| source.options.spec.clone().filter(is_built_in));
-            survey.add(source.name_of(history), found);
-        }
-        let Err(error) = done else { return Ok(interpretation) };
-        let is_lacking = matches!(error.advice.cause, Some(Cause::Lacks(_) | Cause::UnknownFunction));
-        Err(match interpretation.rows.iter().position(|row| is_lacking && row.line == error.line) {
-            Some(at) => offer(error, &interpretation.rows[at], &interpretation.rows[at + 1..]),
-            None => error,
-        })
     }
 }
 
@@ -268,19 +226,17 @@ impl Usage {
 pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str>) -> Result<(), ReadError> {
     let mapping = &source.options.mapping;
     if mapping.needs_all_records() {
-        let expected = "no each, txn, zeros or spec in a rule, because these need all records";
+        let expected = "no each, txn, request, zeros or spec in a rule, because these need all records";
         let error =
             ReadError::new(source.name, row.line, 0, "a mapping that joins or splits records", expected);
         return Err(error
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));
     }
-    apply::fields(row, mapping);
-    apply::function(row, mapping);
-    if source.options.keyed == Some(true) && named::is_client(row) {
-        keys::split(row, source.name)?;
-    }
-    apply::rules(row, mapping);
+    let mut recorded = apply::Recorded::of(row, mapping);
+    apply::names(row, mapping, &mut recorded);
+    keys::split_for_rules(row, source, |row| apply::rules(row, mapping, recorded))?;
+    results::endless(row);
     if row.is_dropped() {
         return Ok(());
     }

@@ -7,6 +7,9 @@ use tribunal_history::history::units;
 /// Where the entries go.
 const PASTE: &str = "add to [read] in tribunal.toml or --mapping FILE";
 
+/// Every message about the meaning of records says this.
+pub(crate) const SEE_INSPECT: &str = "`tribunal inspect` shows how records are read, and drafts a mapping";
+
 /// Entries of a mapping, and when they are the right ones.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Hint {

@@ -1,6 +1,8 @@
 //! Reads a mapping from TOML. Every error has the position of the entry that is wrong.
 
-use super::{DURATION, DayOrder, Effect, Mapping, Meaning, Place, Rule, TXN, Test, is_built_in, is_function};
+use super::{
+    DURATION, DayOrder, Effect, Mapping, Meaning, Place, REQUEST, Rule, TXN, Test, is_built_in, is_function,
+};
 use crate::format_error::{ErrorKind, FormatError, shorten};
 use crate::json;
 use crate::names::Member;
@@ -14,9 +16,9 @@ use tribunal_history::spec::SpecKind;
 type Item<'a> = Spanned<DeValue<'a>>;
 
 /// The roles of fields that are not stored with an operation under their own name.
-const ROLES: [&str; 5] = [DURATION, TXN, "error", "expected_version", "new_version"];
+const ROLES: [&str; 6] = [DURATION, TXN, REQUEST, "error", "expected_version", "new_version"];
 
-const KEYS: &str = "fields, functions, ignore, rules, each, spec, guards, keyed, zeros, absent, truncated, overlap, units, quoted_numbers, write_version or infer";
+const KEYS: &str = "fields, functions, ignore, rules, each, columns, spec, guards, keyed, zeros, absent, truncated, overlap, abandoned, units, quoted_numbers, write_version or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
 pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
@@ -86,6 +88,8 @@ impl Parser<'_> {
             }
             "truncated" => self.mapping.truncated = Some(self.bool(item)?),
             "overlap" => self.mapping.overlap = self.bool(item)?,
+            "abandoned" => self.mapping.abandoned = self.bool(item)?,
+            "columns" => self.mapping.columns = self.columns(item)?,
             "units" => self.units(item)?,
             "keyed" => self.mapping.keyed = Some(self.bool(item)?),
             "quoted_numbers" => self.mapping.quoted_numbers = Some(self.bool(item)?),
@@ -96,6 +100,14 @@ impl Parser<'_> {
             _ => return Err(self.error(at, &format!("`{}`", shorten(key)), KEYS)),
         }
         Ok(())
+    }
+
+    fn columns(&self, item: &Item<'_>) -> Result<Vec<Box<str>>, FormatError> {
+        let names = self.paths(item)?;
+        if names.len() < 2 || BTreeSet::from_iter(&names).len() < names.len() {
+            return Err(self.wrong(item, "a list with a different name for each column"));
+        }
+        Ok(names)
     }
 
     fn spec(&mut self, item: &Item<'_>) -> Result<Box<str>, FormatError> {
@@ -207,6 +219,10 @@ impl Parser<'_> {
         }
         if then == Effect::default() {
             return Err(self.error(at, "a rule that says nothing", EFFECTS));
+        }
+        if then.fields.iter().any(|place| *place.role == *REQUEST) {
+            let error = self.error(at, "`request` in a rule", "it in the `fields` of all records");
+            self.mapping.unconfirmed.push((REQUEST.into(), error));
         }
         Ok(Rule { when, then })
     }

@@ -4,32 +4,50 @@ use super::{DURATION, Effect, Mapping, Place, Rule, Test, Units};
 use std::fmt::{self, Write as _};
 use tribunal_history::history::{Datum, units};
 
+/// The lines of comments that a draft has in each of its parts.
+#[derive(Default)]
+pub(crate) struct Questions {
+    pub(crate) settings: Vec<String>,
+    pub(crate) fields: Vec<String>,
+    pub(crate) functions: Vec<String>,
+    pub(crate) rules: Vec<String>,
+}
+
 impl fmt::Display for Mapping {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "[read]")?;
-        self.settings().try_for_each(|entry| writeln!(f, "{entry}"))?;
-
-        if !self.fields.is_empty() {
-            writeln!(f, "\n[read.fields]")?;
-        }
-        for place in &self.fields {
-            writeln!(f, "{}", entry_of(place))?;
-        }
-
-        if !self.functions.is_empty() {
-            writeln!(f, "\n[read.functions]")?;
-        }
-        for (recorded, meant) in &self.functions {
-            writeln!(f, "{} = {}", inline_key(recorded), string(meant))?;
-        }
-
-        self.rules
-            .iter()
-            .try_for_each(|rule| writeln!(f, "\n[[read.rules]]\n{}", entries_of(rule).join("\n")))
+        f.write_str(&self.draft(&Questions::default()))
     }
 }
 
 impl Mapping {
+    /// Its text, with each question where its answer belongs.
+    pub(crate) fn draft(&self, questions: &Questions) -> String {
+        let mut lines = vec!["[read]".to_owned()];
+        lines.extend(self.settings().chain(comments(&questions.settings)));
+
+        if !self.fields.is_empty() || !questions.fields.is_empty() {
+            lines.push("\n[read.fields]".into());
+            lines.extend(self.fields.iter().map(entry_of).chain(comments(&questions.fields)));
+        }
+
+        if !self.functions.is_empty() || !questions.functions.is_empty() {
+            lines.push("\n[read.functions]".into());
+            lines.extend(self.function_entries().chain(comments(&questions.functions)));
+        }
+
+        // The user's answers come before the inferred rules.
+        lines.extend(comments(&questions.rules));
+        for rule in &self.rules {
+            lines.push("\n[[read.rules]]".into());
+            lines.extend(entries_of(rule));
+        }
+        lines.join("\n") + "\n"
+    }
+
+    fn function_entries(&self) -> impl Iterator<Item = String> {
+        self.functions.iter().map(|(recorded, meant)| format!("{} = {}", inline_key(recorded), string(meant)))
+    }
+
     /// The entries other than fields, functions and rules.
     fn settings(&self) -> impl Iterator<Item = String> {
         let write_version = self.expects_version.map(|expects| if expects { "expected" } else { "new" });
@@ -39,6 +57,10 @@ impl Mapping {
             ("spec", self.spec.as_deref().map(string)),
             ("guards", (!self.guards.is_empty()).then(|| table(guards))),
             ("each", self.each.as_deref().map(string)),
+            (
+                "columns",
+                (!self.columns.is_empty()).then(|| list(self.columns.iter().map(|name| string(name)))),
+            ),
             ("zeros", self.zeros.map(|zeros| zeros.to_string())),
             (
                 "absent",
@@ -46,6 +68,7 @@ impl Mapping {
             ),
             ("truncated", self.truncated.map(|is_truncated| is_truncated.to_string())),
             ("overlap", self.overlap.then(|| "true".into())),
+            ("abandoned", self.abandoned.then(|| "true".into())),
             ("keyed", self.keyed.map(|keyed| keyed.to_string())),
             ("quoted_numbers", self.quoted_numbers.map(|quoted| quoted.to_string())),
             ("write_version", write_version.map(string)),
@@ -57,9 +80,7 @@ impl Mapping {
 
     /// Its entries as lines of the `[read]` table.
     pub(crate) fn inline(&self) -> String {
-        let function =
-            |(recorded, meant): (&str, &str)| format!("{} = {}", inline_key(recorded), string(meant));
-        let functions = self.functions.iter().map(|(recorded, meant)| function((recorded, meant)));
+        let functions = self.function_entries();
         let rules = self.rules.iter().map(|rule| table(entries_of(rule).into_iter()));
         let entries = [
             (!self.fields.is_empty())
@@ -85,6 +106,13 @@ impl Mapping {
     }
 }
 
+/// Recorded text cannot end a comment.
+fn comments(lines: &[String]) -> impl Iterator<Item = String> {
+    lines.iter().map(|line| {
+        if line.is_empty() { String::new() } else { format!("# {}", line.replace(char::is_control, " ")) }
+    })
+}
+
 fn entry_of(place: &Place) -> String {
     format!("{} = {}", inline_key(&place.role), one_or_list(place.paths.iter().map(|path| string(path))))
 }
@@ -94,7 +122,7 @@ fn table(entries: impl Iterator<Item = String>) -> String {
 }
 
 /// A name as the key of a table.
-fn inline_key(name: &str) -> String {
+pub(crate) fn inline_key(name: &str) -> String {
     let is_bare = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
     if is_bare && !name.is_empty() { name.into() } else { string(name) }
 }
@@ -132,7 +160,7 @@ fn test(test: &Test) -> String {
     }
 }
 
-fn value(value: &Datum) -> String {
+pub(crate) fn value(value: &Datum) -> String {
     match value {
         Datum::Text(text) => string(text),
         Datum::Bool(_) | Datum::Int(_) => value.to_string(),

@@ -9,8 +9,8 @@ use super::{inspect, read_all};
 use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
+use crate::inspection::Inspection;
 use crate::recording::Recording;
-use crate::usage::Inspection;
 use records::Records;
 use std::collections::BTreeSet;
 use std::io::{self, Read};
@@ -114,8 +114,10 @@ impl Join {
             .map_err(|error| self.located_error(error, name))?;
         for inspection in &mut found {
             inspection.recording = self.located(inspection.recording.clone(), name);
-            for term in inspection.fields.iter_mut().chain(&mut inspection.functions) {
-                term.line = self.files.locate(term.line).map_or(0, |place| place.1);
+            let terms =
+                inspection.fields.iter_mut().chain(&mut inspection.functions).map(|term| &mut term.line);
+            for line in terms.chain(inspection.shapes.iter_mut().map(|shape| &mut shape.line)) {
+                *line = self.files.locate(*line).map_or(0, |place| place.1);
             }
         }
         Ok(found)

@@ -1,25 +1,16 @@
 //! Reading with a mapping: which formats it applies to, how it shows the format, and how to see what was inferred.
 
-use super::read_bytes;
 use crate::assumption::is_unused;
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, FormatError, ReadError};
+use crate::error::{ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, SAMPLE};
 use crate::json::object;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::recording::Parsed;
-use crate::survey::Survey;
-use crate::usage::{Inspection, has_several_units};
+use crate::usage::has_several_units;
 use crate::{detect, logs, table};
-use std::sync::Arc;
-
-/// Whether the records of a format have named fields, so that a mapping applies.
-pub(super) fn has_records(format: Format) -> bool {
-    use Format::{JepsenEdn, JepsenJson, JepsenLog, Kv, Native, Porcupine, Table};
-    matches!(format, Native | Table | Porcupine | JepsenEdn | JepsenJson | JepsenLog | Kv)
-}
 
 /// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
 pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
@@ -28,7 +19,7 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
 
     match format {
         _ if options.surveys_names() || options.mapping.converts_times() && !converts_lines => {
-            has_records(format)
+            format.has_records()
         }
         Format::Native | Format::Table
             if options.mapping.needs_all_records() || options.mapping.moves_fields() =>
@@ -37,7 +28,7 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
         }
         Format::Native | Format::Table => options.keyed == Some(true) && !options.mapping.is_complete,
         Format::Porcupine => options.rewrites(),
-        _ => options.is_mapped && has_records(format),
+        _ => options.is_mapped && format.has_records(),
     }
 }
 
@@ -55,7 +46,7 @@ pub(super) fn confirm(options: &ReadOptions) -> Result<(), ReadError> {
 /// that was taken for a queue.
 pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     let (format, mapping) = (recording.format, &options.mapping);
-    let has_fields = has_records(format) || matches!(format, Format::Parquet | Format::Arrow);
+    let has_fields = format.has_records() || matches!(format, Format::Parquet | Format::Arrow);
     let only_ignores = mapping.fields.is_empty() && mapping.functions.is_empty() && mapping.rules.is_empty();
     match format {
         _ if !options.is_mapped || has_fields => {}
@@ -109,7 +100,17 @@ pub(super) fn detect(
             return Ok(Some(Format::Native));
         }
     }
-    if options.mapping.fields.is_empty() {
+    if !options.mapping.columns.is_empty() && options.format.is_none() && !input.is_binary() {
+        // The same mapping may be in force for files of other formats.
+        let head = input.peek(detect::HEAD)?.trim_ascii_start();
+        let Some((separator, cells)) = table::first_row(head).filter(|_| !head.starts_with(b"{")) else {
+            return Ok(None);
+        };
+        let fits =
+            separator != b' ' && cells.len() == options.mapping.columns.len() && !head.starts_with(b"[");
+        return Ok((fits || detect::detect(input, name).is_err()).then_some(Format::Table));
+    }
+    if options.mapping.fields.is_empty() && options.mapping.rules.is_empty() {
         return Ok(None);
     }
     let Some((syntax, has_function)) = first_record(input.peek(detect::HEAD)?, &options.mapping) else {
@@ -124,7 +125,7 @@ pub(super) fn detect(
 }
 
 /// The syntax of the first record, if it has a field that the mapping names, and whether that is its function.
-fn first_record(head: &[u8], mapping: &Mapping) -> Option<(Format, bool)> {
+pub(super) fn first_record(head: &[u8], mapping: &Mapping) -> Option<(Format, bool)> {
     let head = head.trim_ascii_start();
     let body = head.strip_prefix(b"[").or(head.strip_prefix(b"(")).map_or(head, <[u8]>::trim_ascii_start);
     let text = String::from_utf8_lossy(body);
@@ -135,7 +136,14 @@ fn first_record(head: &[u8], mapping: &Mapping) -> Option<(Format, bool)> {
     };
 
     let is_named = |name: &&&str| {
-        mapping.fields.iter().flat_map(|place| &place.paths).any(|path| crate::mapping::is_within(path, name))
+        let rules = mapping.rules.iter().filter(|rule| rule.then.f.is_some());
+        let tested = rules.flat_map(|rule| &rule.when).map(|(path, _)| path);
+        mapping
+            .fields
+            .iter()
+            .flat_map(|place| &place.paths)
+            .chain(tested)
+            .any(|path| crate::mapping::is_within(path, name))
     };
     let mut members = names.iter().filter(is_named).peekable();
     members.peek()?;
@@ -155,45 +163,4 @@ fn keywords(map: &[u8]) -> Vec<&str> {
         }
     }
     names
-}
-
-/// Reads all histories in `bytes` as [`read_bytes`] does, and tells how their fields and functions were understood.
-///
-/// # Errors
-/// As [`read_bytes`].
-///
-/// # Examples
-/// ```
-/// use tribunal_formats::{ReadOptions, inspect};
-///
-/// let found = inspect(br#"{"client":0,"op":"SET","value":1}"#, "a.jsonl", &ReadOptions::new())?;
-/// let mapping = found[0].mapping.as_ref().unwrap().to_string();
-/// assert!(mapping.contains("process = \"client\"") && mapping.contains("SET = \"write\""));
-/// # Ok::<(), tribunal_formats::FormatError>(())
-/// ```
-pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
-    let read = |survey: Survey| {
-        let survey = Arc::new(survey);
-        let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
-        read_bytes(bytes, name, &options).map(|recordings| (recordings, survey))
-    };
-    let (recordings, survey) = read(Survey::default())?;
-    let mut found: Vec<_> = recordings.iter().map(|recording| survey.take(&recording.name)).collect();
-
-    // A history whose lines were enough by themselves has no records yet.
-    if recordings
-        .iter()
-        .zip(&found)
-        .any(|(recording, found)| found.is_none() && has_records(recording.format))
-    {
-        let (_, names) = read(Survey::of_names())?;
-        for (recording, found) in recordings.iter().zip(&mut found) {
-            *found = found.take().or_else(|| names.take(&recording.name));
-        }
-    }
-    Ok(recordings
-        .into_iter()
-        .zip(found)
-        .map(|(recording, found)| Inspection::new(recording, found))
-        .collect())
 }

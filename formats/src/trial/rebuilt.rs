@@ -89,7 +89,7 @@ fn reread(history: &History, mapping: &Mapping, change: &dyn Fn(OpId, &mut Field
     let (mut text, mut ops) =
         (String::with_capacity(written.len()), native::native_order(history).into_iter());
     for line in std::str::from_utf8(&written).ok()?.lines() {
-        if line.starts_with("{\"process\":") {
+        if line.starts_with("{\"process\":") || line.starts_with("{\"f\":") {
             let Datum::Map(mut fields) = json::datum(line).ok()? else { return None };
             change(ops.next()?, &mut fields);
             text.push_str(&Datum::map(fields).to_string());

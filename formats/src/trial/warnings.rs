@@ -2,8 +2,9 @@
 
 use super::rebuilt;
 use crate::assumption::{ALL_LINES, Assumption, Assumptions, Example, Method, is_unused};
+use crate::error::ErrorKind;
 use crate::language::hints::Complaint;
-use crate::mapping::{Hint, Mapping, Warning};
+use crate::mapping::{Hint, Mapping, SEE_INSPECT, Warning};
 use crate::recording::{Parsed, Recording};
 use tribunal_history::history::{History, OpId};
 
@@ -11,13 +12,31 @@ use tribunal_history::history::{History, OpId};
 const SAMPLE: usize = 256;
 
 impl From<Parsed> for Recording {
-    fn from(Parsed { name, format, history, mut notes, warnings }: Parsed) -> Self {
+    fn from(mut parsed: Parsed) -> Self {
+        if let Err(error) = &mut parsed.history
+            && parsed.format.has_records()
+            && matches!(
+                error.kind,
+                ErrorKind::Content | ErrorKind::Call | ErrorKind::Unexplained | ErrorKind::History(_)
+            )
+        {
+            let advice = &mut error.advice.text;
+            advice.extend([if advice.is_empty() { "" } else { "; " }, SEE_INSPECT]);
+        }
+        parsed.inspected()
+    }
+}
+
+impl Parsed {
+    /// The recording for `inspect`, whose errors need not point to it.
+    pub(crate) fn inspected(self) -> Recording {
+        let Self { name, format, history, mut notes, warnings } = self;
         for warning in &warnings {
             notes.push(
                 warning.note(|hint| history.as_ref().is_ok_and(|history| helps(hint, warning, history))),
             );
         }
-        Self { name, format, history: history.map_err(Into::into), notes }
+        Recording { name, format, history: history.map_err(Into::into), notes }
     }
 }
 

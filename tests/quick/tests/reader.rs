@@ -4,5 +4,7 @@ mod assumptions;
 mod bad_input;
 mod cases;
 mod folders;
+mod layouts;
 mod mapping;
+mod retries;
 mod signs;

@@ -1,6 +1,7 @@
 //! Recordings of several machines: the files that a history was joined from, and how far their clocks may differ.
 
 use super::{History, NEVER, OpId, ProcessId};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What a history knows about the machines and clients that recorded it.
@@ -18,6 +19,10 @@ pub(super) struct Machines {
     pub(super) has_lanes: bool,
     /// For each process, the first lane of its client. Empty unless it `has_lanes`.
     pub(super) clients: Arc<[ProcessId]>,
+    /// No record names its client, so each operation has a process of its own.
+    lacks_clients: bool,
+    /// For the line of a request that was sent again: the lines of its later attempts.
+    retries: Option<Arc<BTreeMap<u64, Vec<u64>>>>,
 }
 
 /// The files of a joined history. Its lines are numbered through all of them.
@@ -85,7 +90,10 @@ impl History {
 
     /// The file of an operation, if the history was joined, and its line in its file.
     pub fn origin(&self, op: OpId) -> (Option<&str>, u64) {
-        let line = self.line(op);
+        self.locate(self.line(op))
+    }
+
+    fn locate(&self, line: u64) -> (Option<&str>, u64) {
         self.files()
             .and_then(|files| files.locate(line))
             .map_or((None, line), |(file, line)| (Some(file), line))
@@ -93,11 +101,40 @@ impl History {
 
     /// Where an operation was recorded: `line 7`, or `a.jsonl:7` in a joined history.
     pub fn place(&self, op: OpId) -> Option<String> {
-        match self.origin(op) {
+        self.place_of_line(self.line(op))
+    }
+
+    fn place_of_line(&self, line: u64) -> Option<String> {
+        match self.locate(line) {
             (_, 0) => None,
             (None, line) => Some(format!("line {line}")),
             (Some(file), line) => Some(format!("{file}:{line}")),
         }
+    }
+
+    /// Says on which lines the requests of other lines were sent again.
+    #[must_use]
+    pub fn with_retries(mut self, retries: BTreeMap<u64, Vec<u64>>) -> Self {
+        self.machines.retries = Some(Arc::new(retries));
+        self
+    }
+
+    /// The [places](Self::place) of an operation's later attempts.
+    pub fn retries(&self, op: OpId) -> Vec<String> {
+        let lines = self.machines.retries.as_ref().and_then(|retries| retries.get(&self.line(op)));
+        lines.into_iter().flatten().filter_map(|&line| self.place_of_line(line)).collect()
+    }
+
+    /// Says that its processes were made up, one for each operation.
+    #[must_use]
+    pub fn without_clients(mut self) -> Self {
+        self.machines.lacks_clients = true;
+        self
+    }
+
+    /// Whether the recording names no clients.
+    pub fn lacks_clients(&self) -> bool {
+        self.machines.lacks_clients
     }
 
     /// Takes over the files, the clock error and the lanes of the history that it was made from.

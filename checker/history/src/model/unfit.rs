@@ -6,9 +6,9 @@ use crate::history::OpId;
 /// The model needs times, and the history has none.
 #[doc(hidden)]
 pub fn no_times(model: &Model) -> String {
-    format!(
-        "{model} needs times, but this history has none; record \"start\" and \"end\", or ask for sequential"
-    )
+    // Replicas that never converge are sequentially consistent, so that model cannot stand in for eventual.
+    let instead = if *model == Model::Eventual { "" } else { ", or ask for sequential" };
+    format!("{model} needs times, but this history has none; record \"start\" and \"end\"{instead}")
 }
 
 /// A read of a history with replica logs does not say where it ran.

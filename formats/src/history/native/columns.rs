@@ -145,7 +145,9 @@ impl Heading {
             (column, scratch.found.called.look_up(name).1, ledger::may_matter(name))
         };
         let unused = names.iter().enumerate().filter(is_other).map(other);
-        let (remarks, others) = unused.partition(|other| ledger::is_ignored(&names[other.0]));
+        let (remarks, others) = unused.partition(|other| {
+            ledger::is_ignored(&names[other.0]) && !crate::names::is_request_id(&names[other.0])
+        });
         let header = names.iter().position(|name| name == Field::Tribunal.name());
         Self { names, members, others, remarks, places, plain, mapped: None, header, scratch }
     }

@@ -29,10 +29,10 @@ use crate::event::Form;
 use crate::format::{Format, NilRead};
 use crate::header::Header;
 use crate::ledger::Ledger;
-use crate::mapping::Warning;
+use crate::mapping::{Hint, REQUEST, Warning};
 use crate::order::{Backwards, Clock};
 use crate::recording::{Mode, Source};
-use crate::usage::{Converted, Usage};
+use crate::usage::{Converted, Retries, Usage};
 use rustc_hash::FxHashMap;
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
@@ -110,6 +110,9 @@ pub(super) struct Draft<'s> {
     /// Answers to an acquire that say more than that it was taken.
     fences: u64,
     ids: Ids,
+    retries: Retries,
+    /// Its processes were made up.
+    lacks_clients: bool,
     begun: bool,
     error: Option<ReadError>,
     notes: Vec<String>,
@@ -159,6 +162,8 @@ impl<'s> Draft<'s> {
             appended: Vec::new(),
             fences: 0,
             ids: Ids::default(),
+            retries: Retries::default(),
+            lacks_clients: false,
             begun: !name.is_empty(),
             error: None,
             notes: Vec::new(),
@@ -341,7 +346,15 @@ impl<'s> Draft<'s> {
             && let Some(earlier) = self.ids.note(row.get(Field::Id), row.line)
         {
             let expected = format!("an id of its own (line {earlier} has it)");
-            return Err(row.wrong(Field::Id, expected).help("an operation is recorded once, on one line"));
+            let retry = Hint::field(
+                "it is a retry that the store applies once",
+                REQUEST,
+                row.name(Field::Id, &scratch.found),
+            );
+            return Err(row
+                .wrong(Field::Id, expected)
+                .help("an operation is recorded once, on one line")
+                .hints([retry]));
         }
         self.details(row, op, scratch)?;
         if row.is_json() {

@@ -165,10 +165,18 @@ fn needs_argument(history: &History, op: OpId) -> bool {
 
 fn operation(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError> {
     let function = history.function(op);
-    text.push_str("{\"process\":");
-    value(history, text, history.process_name(history.process(op)));
+    text.push('{');
+    // Made-up processes would count as clients once they were written.
+    if !history.lacks_clients() {
+        text.push_str("\"process\":");
+        value(history, text, history.process_name(history.process(op)));
+        text.push(',');
+    }
+
+    text.push_str("\"f\":");
     if function == Function::Call {
-        for (name, micro) in ["f", "key", "value", "result"].into_iter().zip(history.micros(op)) {
+        value(history, text, history.micro(op).value);
+        for (name, micro) in ["key", "value", "result"].into_iter().zip(history.micros(op).skip(1)) {
             let is_said = if name == "result" {
                 history.outcome(op) == Outcome::Ok
             } else {
@@ -180,7 +188,7 @@ fn operation(history: &History, op: OpId, text: &mut String) -> Result<(), Write
         }
         return rest(history, op, text);
     }
-    _ = write!(text, ",\"f\":\"{}\"", function.name());
+    _ = write!(text, "\"{}\"", function.name());
     match function {
         Function::Txn => transaction(history, op, text),
         Function::Cas => {

@@ -32,8 +32,6 @@ impl Question {
     }
 }
 
-pub(super) const SEE_INSPECT: &str = "`tribunal inspect` shows how fields are read";
-
 /// The error about a field of a record with this function.
 pub(crate) fn question(
     file: &str,
@@ -67,7 +65,7 @@ pub(super) fn unused_column(file: &str, name: &str) -> ReadError {
         &format!("the field {}", Datum::text(name)),
         "only fields with a meaning (--strict)",
     );
-    error.kind(ErrorKind::Unexplained).help(SEE_INSPECT).hints([ignoring([name])])
+    error.kind(ErrorKind::Unexplained).hints([ignoring([name])])
 }
 
 /// The entries that say what a field means.
@@ -137,11 +135,19 @@ fn hints(function: &str, path: &str, value: &Datum, about: Question) -> Vec<Hint
     hints
 }
 
-/// The entry that says that events of this type are responses.
-pub(crate) fn response_rule(kind: &Datum) -> Hint {
-    let when = vec![(Member::Type.name().into(), Test::is(kind.clone()))];
-    let rule = Rule { when, then: Effect { event: Some("ok"), ..Effect::default() } };
-    Hint::rule("it is a response", rule)
+/// The entries for an unknown type of event, the likelier first. `is_busy` means that its process has a call in flight.
+pub(crate) fn event_rules(kind: &Datum, is_busy: bool) -> Vec<Hint> {
+    let hint = |case, event| {
+        let when = vec![(Member::Type.name().into(), Test::is(kind.clone()))];
+        Hint::rule(case, Rule { when, then: Effect { event: Some(event), ..Effect::default() } })
+    };
+
+    let response = hint("it is a response", "ok");
+    if is_busy {
+        vec![response, hint("it is a timeout", "info")]
+    } else {
+        vec![hint("it is an invocation", "invoke"), response]
+    }
 }
 
 /// The entry that says that these fields do not matter.

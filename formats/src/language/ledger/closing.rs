@@ -53,7 +53,7 @@ impl Ledger {
             if !self.has_statements && !history.is_picture() {
                 attached
                     .examples
-                    .extend(entry.example.take().filter(|example| example.op.index() < history.len()));
+                    .extend(entry.example.clone().filter(|example| example.op.index() < history.len()));
             }
         }
 
@@ -78,7 +78,15 @@ impl Ledger {
     }
 
     fn propose(&mut self, context: &Context<'_>) -> Proposals {
+        let mut proposals = Proposals::default();
+        for entry in self.entries.iter_mut().filter(|entry| entry.is_request_id) {
+            entry.column.close();
+            proposals.warnings.extend(roles::repeated_id(&entry.column, context));
+            entry.column.cells.clear();
+        }
+
         let (mut columns, owners) = self.take_columns();
+        proposals.warnings.extend(columns.iter().filter_map(|column| roles::repeated_id(column, context)));
         if !self.versions.cells.is_empty() {
             let mut versions = std::mem::take(&mut self.versions);
             versions.name = context
@@ -91,7 +99,6 @@ impl Ledger {
             columns.push(Arc::new(versions));
         }
 
-        let mut proposals = Proposals::default();
         for (at, entry) in self.entries.iter_mut().enumerate() {
             let own =
                 owners.partition_point(|&owner| owner < at)..owners.partition_point(|&owner| owner <= at);

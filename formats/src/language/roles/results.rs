@@ -4,7 +4,7 @@ use super::column::{Column, Context, is_blank};
 use super::reading::Reading;
 use super::settled::means_success;
 use crate::language::risk::Risk;
-use crate::mapping::{Effect, Meaning, Test};
+use crate::mapping::{Effect, Meaning, Place, Test};
 use crate::names::{self, Member};
 use crate::words::answers::yes_or_no;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -19,7 +19,7 @@ const FEW: usize = 2;
 const MANY: usize = 8;
 
 pub(super) fn readings(column: &Arc<Column>, context: &Context<'_>) -> Vec<Reading> {
-    [value, absence, sum, fence, answer, outcome, mode, permits, until]
+    [value, beside_argument, absence, sum, fence, answer, outcome, mode, permits, until]
         .iter()
         .filter_map(|role| role(column, context))
         .collect()
@@ -89,6 +89,44 @@ fn value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         ..Column::new(&column.name)
     })];
     Some(reading)
+}
+
+/// The result of reads that all seem to return a zero, which is only their empty argument.
+fn beside_argument(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
+    let history = context.history;
+    let is_read = |op: OpId| history.function(op).returns_value() && context.is_ok(op);
+    let zero = context.value(history.ops().find(|&op| is_read(op))?);
+
+    // A store that loses everything returns null or 0 too, so those count only in a field that is not called `value`.
+    let is_renamed = !context.mapping.paths(Member::Value).is_empty();
+    let is_argument = history
+        .values()
+        .get(zero)
+        .is_some_and(|zero| zero == Datum::text("") || is_renamed && is_blank(&zero));
+    let is_always = is_argument && history.ops().all(|op| !is_read(op) || context.value(op) == zero);
+    (is_always && context.mapping.paths(Member::Result).is_empty() && value(column, context).is_none())
+        .then_some(())?;
+
+    let stored: FxHashSet<_> =
+        history.ops().filter(|&op| context.stores(op)).map(|op| context.cell(op)).collect();
+    let mut results = column.set().filter(|&(op, _)| is_read(op)).peekable();
+    results.peek()?;
+    let fits_closely = results.any(|(op, result)| {
+        matches!(result, Datum::Text(_))
+            && history
+                .values()
+                .find(result)
+                .is_some_and(|result| stored.contains(&(context.object(op), result)))
+    });
+
+    let then = Effect { fields: vec![Place::new(Member::Value.name(), &column.name)], ..Effect::default() };
+    let functions = [Function::Read, Function::Dequeue, Function::Pop, Function::Poll];
+    Reading::of_rule(
+        column,
+        ("it is the result", Risk::of_role(fits_closely)),
+        (&column.reads, &functions),
+        (&Test::Present(true), &then),
+    )
 }
 
 /// A flag beside the zero that a read returns where nothing was there.

@@ -1,16 +1,33 @@
 //! Applies a mapping to one record: its fields, then its function, then the rules.
 
+mod conditions;
+
+pub(super) use conditions::Recorded;
+
 use super::field::Name;
 use super::{Field, Record};
 use crate::ledger::says_done;
-use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, Test};
+use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, is_within};
 use crate::names::{self, Member, Verb};
+use conditions::{Tested, tested};
 use tribunal_history::history::{Datum, Function};
+use tribunal_history::spec::{Answer, answers};
+
+/// Applies the `fields` and `functions` of the user's mapping, and keeps what its rules need.
+pub(super) fn names<'m>(row: &mut Record, mapping: &'m Mapping, recorded: &mut Recorded<'m>) {
+    fields(row, mapping);
+    function(row, mapping);
+    recorded.add_roles(row, mapping);
+}
 
 /// Gives fields their standard meaning, and drops the ignored ones that no rule looks at.
 pub(super) fn fields(row: &mut Record, mapping: &Mapping) {
     place_all(row, &mapping.fields);
-    ignore(row, mapping.ignore.iter().filter(|path| !mapping.tests(path)));
+    ignore(row, mapping.ignore.iter().filter(|path| !is_for_rules(path, mapping)));
+}
+
+fn is_for_rules(path: &str, mapping: &Mapping) -> bool {
+    mapping.paths_of_rules().any(|named| is_within(named, path))
 }
 
 fn place_all(row: &mut Record, places: &[Place]) {
@@ -31,11 +48,8 @@ pub(super) fn unmatched(rows: &[Record], mapping: &Mapping) -> Vec<String> {
     let is_standard =
         |row: &Record, path| Member::from_name(path).is_some_and(|member| row.get(member).is_some());
     let is_found = |path| rows.iter().any(|row| has(row, path) || is_standard(row, path));
-    let places = mapping
-        .fields
-        .iter()
-        .chain(mapping.rules.iter().flat_map(|rule| &rule.then.fields))
-        .filter(|place| !rows.is_empty() && !place.paths.iter().any(|path| is_found(path)));
+    let places =
+        mapping.places().filter(|place| !rows.is_empty() && !place.paths.iter().any(|path| is_found(path)));
 
     let note = |place: &Place| {
         format!("no record has {}, where the mapping has the {}", Datum::text(&place.paths[0]), place.role)
@@ -58,13 +72,24 @@ pub(super) fn function(row: &mut Record, mapping: &Mapping) {
 }
 
 /// Applies the rules that match, and drops the ignored fields that they have looked at.
-pub(super) fn rules(row: &mut Record, mapping: &Mapping) {
+pub(super) fn rules<'m>(row: &mut Record, mapping: &'m Mapping, mut recorded: Recorded<'m>) {
     for rule in &mapping.rules {
-        if rule.when.iter().all(|(path, test)| holds(row, tested(row, path, mapping), test)) {
-            follow(row, rule, mapping);
+        if !recorded.matches(row, rule, mapping) {
+            continue;
         }
+
+        // An earlier rule may have used up a field that this one gives a role.
+        for path in rule.then.fields.iter().flat_map(|place| &place.paths) {
+            if let Some(value) = recorded.get(path)
+                && matches!(tested(row, path, mapping), Tested::Missing | Tested::Field(_, Some(_)))
+                && !has(row, path)
+            {
+                row.fields.push(Field::named(path, value.clone(), 0));
+            }
+        }
+        recorded.watch(row, &rule.then, mapping, |row| follow(row, rule, mapping));
     }
-    ignore(row, mapping.ignore.iter().filter(|path| mapping.tests(path)));
+    ignore(row, mapping.ignore.iter().filter(|path| is_for_rules(path, mapping)));
 }
 
 /// The field in which a path begins, and the rest of the path.
@@ -146,6 +171,7 @@ pub(super) fn take(row: &mut Record, path: &str) -> Option<(Datum, usize)> {
 fn open(row: &mut Record, path: &str) {
     if let Some((at, Some(_))) = locate(row, path)
         && matches!(row.fields[at].value, Datum::Map(_) | Datum::List(_))
+        && !(row.fields[at].is_placed && row.fields[at].member == Some(Member::Result))
     {
         (row.fields[at].member, row.fields[at].is_placed) = (None, true);
     }
@@ -159,11 +185,7 @@ fn assign(row: &mut Record, place: &Place, path: &str) -> bool {
         Some((at, None)) => at,
         Some(_) => {
             let Some((value, at)) = take(row, path) else { return false };
-            row.fields.push(Field {
-                name: Name::Other(path.into()),
-                member: None,
-                ..Field::new(Member::Value, value, at)
-            });
+            row.fields.push(Field::named(path, value, at));
             row.fields.len() - 1
         }
     };
@@ -208,68 +230,6 @@ fn ignore<'p>(row: &mut Record, paths: impl Iterator<Item = &'p Box<str>>) {
         if !locate(row, path).is_some_and(is_used) {
             take(row, path);
         }
-    }
-}
-
-/// What a rule looks at.
-#[derive(Clone, Copy)]
-enum Tested<'p> {
-    /// The function, under any of its names.
-    Function,
-    /// The outcome, or the field that has it.
-    Outcome,
-    Field(usize, Option<&'p str>),
-    Missing,
-}
-
-/// A rule names a field as it was recorded, or by its standard name.
-fn tested<'p>(row: &Record, path: &'p str, mapping: &Mapping) -> Tested<'p> {
-    let by_role = || {
-        let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
-        let member = Member::from_name(first);
-        let at = row.fields.iter().position(|said| said.member.is_some() && said.member == member);
-        let renamed = mapping
-            .fields
-            .iter()
-            .find(|place| place.member.is_none() && place.paths.iter().any(|of| **of == *path));
-        at.map(|at| (at, rest)).or_else(|| Some((locate(row, &renamed?.role)?.0, None)))
-    };
-    // Where a rule has read `"rejected":false` as a yes, the next one must not find `"rejected":true`.
-    let by_name = || locate(row, path).filter(|&(at, _)| row.fields[at].recorded.is_none());
-    match (path, || by_name().or_else(by_role)) {
-        ("f", _) => Tested::Function,
-        ("outcome", _) => Tested::Outcome,
-        (_, find) => match find() {
-            Some((at, None)) if row.fields[at].member == Some(Member::F) => Tested::Function,
-            Some((at, rest)) => Tested::Field(at, rest),
-            None => Tested::Missing,
-        },
-    }
-}
-
-fn holds(row: &Record, tested: Tested<'_>, test: &Test) -> bool {
-    let accepts = |name: &str| test.accepts(Some(&Datum::text(name)));
-    match tested {
-        Tested::Function => {
-            test.accepts(row.get(Member::F))
-                || row.called.as_ref().is_some_and(|called| test.accepts(Some(called)))
-                || row.called.is_none()
-                    && row
-                        .verb()
-                        .is_some_and(|verb| Some(verb.name()) != row.function() && accepts(verb.name()))
-        }
-        Tested::Outcome => {
-            row.outcome().is_some_and(|outcome| accepts(outcome.name()))
-                || row.get(Member::Outcome).is_some_and(|said| test.accepts(Some(said)))
-        }
-        Tested::Field(at, rest) => {
-            let (value, member) = (inside(&row.fields[at].value, rest), row.fields[at].member);
-            // Jepsen's errors are lists that begin with a keyword.
-            let in_list = matches!((value, test), (Some(Datum::List(items)), Test::OneOf(_))
-                if member.is_none() && items.iter().any(|item| test.accepts(Some(item))));
-            test.accepts(value) || in_list
-        }
-        Tested::Missing => test.accepts(None),
     }
 }
 
@@ -387,9 +347,7 @@ fn use_up(row: &mut Record, tested: Tested<'_>, then: &Effect) -> Option<(Name, 
     let (reads, locks) =
         (function.is_some_and(Function::returns_value), function.is_some_and(Function::is_sync));
     let is_response = matches!(row.event(), Some(Some(_)));
-    let keeps_result = then.take.is_some()
-        || then.columns.is_some()
-        || matches!(then.result, Some(Meaning::Value | Meaning::Previous));
+    let keeps_result = then.keeps_result();
     let explains = then.outcome.is_some() || then.ok.is_some() || then.result.is_some() && !keeps_result;
 
     let said = &row.fields[at];
@@ -404,6 +362,13 @@ fn use_up(row: &mut Record, tested: Tested<'_>, then: &Effect) -> Option<(Name, 
         None => true,
         Some(Member::Outcome) => {
             explains && !matches!(&said.value, Datum::Text(word) if names::outcome(word).is_some())
+        }
+        // A cas needs its yes or no, whatever becomes of the value that it returned.
+        Some(Member::Ok)
+            if matches!(said.value, Datum::Bool(_))
+                && function.is_some_and(|function| answers(function).contains(&Answer::Done)) =>
+        {
+            then.outcome.is_some() || then.ok.is_some()
         }
         Some(Member::Ok) => explains,
         Some(Member::Result) => explains && !keeps_result && (!reads || rest.is_some()),

@@ -1,7 +1,6 @@
 //! Finds the clients if some or all lines do not name one.
 
-use super::Nameless;
-use super::Record;
+use super::{Nameless, Record, overlap, statements};
 use crate::names::{Member, Verb};
 use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -27,6 +26,37 @@ pub(super) fn of_operations(rows: &mut [Record], notes: &mut Vec<String>) {
         row.set(Member::Process, Datum::Int(number));
     }
     notes.push("no line says which client called: each operation is one of its own".into());
+}
+
+/// Gives each operation a process of its own, if none names a client, and times or the ids of events make up for that.
+/// Locks and statements belong to their clients, so they need them.
+pub(super) fn make_up(rows: &mut [Record]) -> bool {
+    let can_do_without = |row: &Record| {
+        let is_ordered = if row.event().is_some() {
+            overlap::id(row).is_some()
+        } else {
+            row.some(Member::Start).is_some()
+        };
+        row.get(Member::Process).is_none()
+            && is_ordered
+            && row.function().and_then(statements::marker).is_none()
+            && statements::id(row).is_none()
+            && !is_on_lock(row)
+    };
+    let mut operations = rows.iter().filter(|row| row.is_operation()).peekable();
+    if operations.peek().is_none() || !operations.all(can_do_without) {
+        return false;
+    }
+
+    for (number, row) in (0..).zip(rows.iter_mut().filter(|row| row.is_operation())) {
+        let of_event = row.event().and_then(|_| overlap::id(row).cloned());
+        row.set(Member::Process, of_event.unwrap_or(Datum::Int(number)));
+    }
+    true
+}
+
+pub(super) fn is_on_lock(row: &Record) -> bool {
+    row.verb().is_some_and(|verb| verb.function().is_sync())
 }
 
 /// Gives each of Jepsen's invocations a process of its own, if no event names one.

@@ -26,6 +26,11 @@ pub(super) struct Field {
 }
 
 impl Field {
+    /// A field without a meaning.
+    pub(super) fn named(name: &str, value: Datum, at: usize) -> Self {
+        Self { name: Name::Other(name.into()), member: None, ..Self::new(Member::Value, value, at) }
+    }
+
     /// A member under tribunal's name.
     pub(super) fn new(member: Member, value: Datum, at: usize) -> Self {
         Self {

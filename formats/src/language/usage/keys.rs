@@ -76,6 +76,23 @@ fn shown(row: &Record) -> Evidence {
     }
 }
 
+/// Applies `keyed = true` and the `rules` to a record. They see its key, unless only they can say whether it needs one.
+pub(super) fn split_for_rules(
+    row: &mut Record,
+    source: &Source<'_>,
+    rules: impl FnOnce(&mut Record),
+) -> Result<(), ReadError> {
+    let is_keyed = source.options.keyed == Some(true);
+    let is_split = is_keyed && row.function().is_some() && split(row, source.name).is_ok();
+    rules(row);
+
+    if is_keyed && !is_split && super::named::is_client(row) && !row.is_dropped() {
+        split(row, source.name)
+    } else {
+        Ok(())
+    }
+}
+
 /// Takes the key out of the value of a record.
 ///
 /// # Errors

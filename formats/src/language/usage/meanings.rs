@@ -3,7 +3,8 @@
 //! Its fields are private, so nothing is added to it except by an [`Assumption`]. A step of inference gets the records to look at,
 //! and not to change. Under `infer = false`, no such step runs.
 
-use super::{Record, apply};
+use super::Record;
+use super::apply::{self, Recorded};
 use crate::assumption::Assumption;
 use crate::error::ReadError;
 use crate::format::ReadOptions;
@@ -14,8 +15,8 @@ pub(crate) struct Meanings {
     mapping: Mapping,
     assumptions: Vec<Assumption>,
     infers: bool,
-    /// Inferred entries that a user's rule would switch off, so that a hint with a rule must repeat them.
-    prerequisites: Mapping,
+    /// Records are marked if an assumption is about them.
+    is_surveyed: bool,
 }
 
 impl Meanings {
@@ -24,7 +25,7 @@ impl Meanings {
         let mut mapping = Mapping { keyed: options.keyed, ..options.mapping.clone() };
         mapping.is_complete |= is_exact;
         let infers = !mapping.is_complete && !options.surveys_names() && !options.takes_any_call();
-        Self { mapping, assumptions: Vec::new(), infers, prerequisites: Mapping::default() }
+        Self { mapping, assumptions: Vec::new(), infers, is_surveyed: options.survey.is_some() }
     }
 
     pub(crate) fn mapping(&self) -> &Mapping {
@@ -64,36 +65,29 @@ impl Meanings {
         Ok(())
     }
 
-    /// The same, for a step that runs only if the user has no rules.
-    pub(super) fn infer_without_rules(
-        &mut self,
-        rows: &mut [Record],
-        step: impl FnOnce(&[Record]) -> Option<Assumption>,
-    ) {
-        if self.infers
-            && self.mapping.rules.is_empty()
-            && let Some(assumption) = step(rows)
-        {
-            self.prerequisites.fields.extend_from_slice(&assumption.taken.mapping.fields);
-            self.assume(rows, assumption);
-        }
-    }
-
     /// Applies an assumption to the records, and lists it.
     pub(super) fn assume(&mut self, rows: &mut [Record], assumption: Assumption) {
         let entries = &assumption.taken.mapping;
+        if self.is_surveyed {
+            let others = assumption.others.iter().flat_map(|other| &other.hint.mapping.rules);
+            for rule in entries.rules.iter().chain(others) {
+                rows.iter_mut()
+                    .for_each(|row| row.is_assumed |= Recorded::default().matches(row, rule, entries));
+            }
+        }
+
         if !assumption.is_default && entries.rewrites() {
             for row in rows {
                 apply::fields(row, entries);
                 apply::function(row, entries);
-                apply::rules(row, entries);
+                apply::rules(row, entries, Recorded::default());
             }
         }
         self.list(assumption);
     }
 
     /// Lists an assumption that the scanner, the clock or the vocabulary of a data type applies.
-    pub(super) fn list(&mut self, mut assumption: Assumption) {
+    pub(super) fn list(&mut self, assumption: Assumption) {
         if assumption.taken.mapping == Mapping::default()
             && assumption.note.is_none()
             && assumption.warning.is_none()
@@ -104,10 +98,6 @@ impl Meanings {
             self.mapping = std::mem::take(&mut self.mapping).with(assumption.taken.mapping.clone());
         }
 
-        let hints = assumption.others.iter_mut().map(|other| &mut other.hint).chain([&mut assumption.taken]);
-        for hint in hints.filter(|hint| !hint.mapping.rules.is_empty()) {
-            hint.mapping.fields.extend_from_slice(&self.prerequisites.fields);
-        }
         self.assumptions.push(assumption);
     }
 }

@@ -1,7 +1,7 @@
 //! Standard fields that records lack, because they have them under unknown names. The values show which field is meant.
 
 use super::field::Field;
-use super::{Record, candidates, functions, variants};
+use super::{Record, answers, candidates, functions, variants};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
 use crate::error::{Cause, ErrorKind, ReadError};
@@ -10,7 +10,7 @@ use crate::mapping::{Effect, Hint, Mapping, Place, Rule, TXN, Test};
 use crate::names::{self, Member, Verb};
 use crate::words::may_be_key;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal_history::history::{Datum, Function};
+use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Finds the function and the type of event, if no record has them: the only field whose values are such words.
 pub(super) fn infer(rows: &[Record]) -> Vec<Assumption> {
@@ -112,6 +112,11 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
             wanted("outcome", &is_outcome);
         }
         () => {}
+    }
+    if is_about_end && let Some(end) = [row].into_iter().chain(later).find_map(|row| row.field(Member::End)) {
+        let test = row.get(Member::End).cloned().map_or(Test::Present(false), Test::is);
+        let rule = Rule { when: vec![((*end.name).into(), test)], then: answers::outcome(Outcome::Info) };
+        offers.push(Hint::rule("such a call got no response", rule));
     }
     if matches!(function, Some(Function::Write | Function::Put)) && lacks(Member::Value) {
         let delete = |field: &Field| {

@@ -2,9 +2,9 @@
 //!
 //! A response belongs to the open call with its `id`, or without one to the call with its function, key and argument.
 
-use super::Record;
 use super::apply::key_name;
 use super::zeros::reads;
+use super::{Op, Record};
 use crate::error::{ErrorKind, ReadError};
 use crate::names::{self, Member};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -13,62 +13,96 @@ use tribunal_history::history::{Datum, lane_name};
 
 #[derive(Default)]
 struct Client {
-    /// The calls in flight by their ids, each with its lane.
-    open: FxHashMap<Option<Datum>, Vec<(usize, usize)>>,
     free: BTreeSet<usize>,
     lanes: usize,
 }
 
+/// The operations of a list of events.
+///
 /// # Errors
 /// If a response fits several calls, or none.
-pub(super) fn assign_lanes(rows: &mut [Record], file: &str) -> Result<(), ReadError> {
-    let mut clients: FxHashMap<Datum, Client> = FxHashMap::default();
-    let calls = rows.iter().filter(|row| row.event() == Some(None));
-    let ids: FxHashSet<&Datum> = calls.filter_map(id).collect();
-    let has_ids = rows.iter().filter_map(id).all(|id| ids.contains(id));
+pub(super) fn pairs(rows: &[Record], file: &str) -> Result<Vec<Op>, ReadError> {
+    let ids: FxHashSet<&Datum> = rows.iter().filter(|row| row.event() == Some(None)).filter_map(id).collect();
+    let mut responses =
+        rows.iter().filter(|row| matches!(row.event(), Some(Some(_)))).filter_map(id).peekable();
+    let has_ids = responses.peek().is_some() && responses.all(|id| ids.contains(id));
 
-    for at in 0..rows.len() {
-        let row = &rows[at];
+    // For each client, the places of its calls in flight by their ids.
+    let mut clients: FxHashMap<&Datum, FxHashMap<Option<&Datum>, Vec<usize>>> = FxHashMap::default();
+    let mut ops = Vec::new();
+    for (at, row) in rows.iter().enumerate() {
         let (Some(event), Some(process)) = (row.event(), row.get(Member::Process)) else { continue };
-        let client = clients.entry(process.clone()).or_default();
-        let id = id(row).filter(|_| has_ids).cloned();
+        let (client, id) = (clients.entry(process).or_default(), id(row).filter(|_| has_ids));
 
-        let lane = if event.is_none() {
-            let lane = client.free.pop_first().unwrap_or(client.lanes);
-            client.lanes = client.lanes.max(lane + 1);
-            client.open.entry(id).or_default().push((at, lane));
-            lane
-        } else if client.free.len() < client.lanes {
-            let open = client.open.entry(id).or_default();
-            let (_, lane) = open.swap_remove(answered(row, open, rows).ok_or_else(|| unclear(row, file))?);
-            client.free.insert(lane);
-            lane
-        } else {
-            continue;
-        };
-
-        if lane > 0 {
-            let name = Datum::text(&lane_name(&key_name(process), lane));
-            rows[at].set(Member::Process, name);
+        if event.is_none() {
+            client.entry(id).or_default().push(at);
+        } else if !client.is_empty() {
+            let open = client.entry(id).or_default();
+            let call = open.remove(answered(row, open, rows).ok_or_else(|| unclear(row, file))?);
+            ops.push(Op { call, answer: Some(at) });
+            if open.is_empty() {
+                client.remove(&id);
+            }
         }
     }
-    Ok(())
+
+    let unanswered = clients.into_values().flat_map(|client| client.into_values().flatten());
+    ops.extend(unanswered.map(|call| Op { call, answer: None }));
+    Ok(ops)
 }
 
-fn id(row: &Record) -> Option<&Datum> {
-    let of_request = || row.open_fields().find(|said| names::plain(&said.name) == "requestid");
-    row.field(Member::Id).or_else(of_request).map(|said| &said.value)
+/// Moves both events of each operation to the first free lane of its client. An `abandoned` call keeps no lane busy.
+pub(super) fn assign_lanes(rows: &mut [Record], ops: &[Op], abandoned: bool) {
+    let mut events = vec![None; rows.len()];
+    for &op in ops {
+        op.answer.into_iter().chain([op.call]).for_each(|at| events[at] = Some(op));
+    }
+
+    let mut clients: FxHashMap<Datum, Client> = FxHashMap::default();
+    let mut lanes = vec![0; rows.len()];
+    for (at, row) in rows.iter_mut().enumerate() {
+        let (Some(op), Some(process)) = (events[at], row.get(Member::Process)) else { continue };
+        let client = clients.entry(process.clone()).or_default();
+
+        if at == op.call {
+            lanes[at] = client.free.pop_first().unwrap_or(client.lanes);
+            client.lanes = client.lanes.max(lanes[at] + 1);
+        }
+        let lane = lanes[op.call];
+        if op.answer.map_or(abandoned, |answer| answer == at) {
+            client.free.insert(lane);
+        }
+
+        if lane > 0 {
+            row.set(Member::Process, Datum::text(&lane_name(&key_name(process), lane)));
+        }
+    }
 }
 
-/// The place of the only open call that a response fits.
-fn answered(response: &Record, open: &[(usize, usize)], rows: &[Record]) -> Option<usize> {
+/// What both events of an operation have in common.
+pub(super) fn id(row: &Record) -> Option<&Datum> {
+    let of_request = || row.open_fields().find(|field| names::is_request_id(&field.name));
+    row.field(Member::Id).or_else(of_request).map(|field| &field.value).or_else(|| request(row))
+}
+
+fn request(row: &Record) -> Option<&Datum> {
+    row.attempt.as_ref()?.id.as_ref()
+}
+
+/// The place of the only open call that a response fits. Any attempt of one request is as good as another.
+fn answered(response: &Record, open: &[usize], rows: &[Record]) -> Option<usize> {
     let fits = |call: &Record| {
-        let repeats = |member| response.some(member).is_none_or(|said| call.get(member) == Some(said));
-        [Member::F, Member::Key, Member::Lock].into_iter().all(repeats)
+        let repeats = |member| response.some(member).is_none_or(|value| call.get(member) == Some(value));
+        (repeats(Member::F) || call.called.is_some() && call.recorded() == response.recorded())
+            && repeats(Member::Key)
+            && repeats(Member::Lock)
             && (reads(call) || repeats(Member::Value))
     };
-    let mut fitting = (0..open.len()).filter(|&at| open.len() == 1 || fits(&rows[open[at].0]));
-    fitting.next().filter(|_| fitting.next().is_none())
+
+    let mut fitting = (0..open.len()).filter(|&at| open.len() == 1 || fits(&rows[open[at]]));
+    let first = fitting.next()?;
+    let own = request(&rows[open[first]]);
+    fitting.all(|other| own.is_some() && request(&rows[open[other]]) == own).then_some(first)
 }
 
 fn unclear(response: &Record, file: &str) -> ReadError {

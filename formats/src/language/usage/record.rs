@@ -24,6 +24,23 @@ pub(crate) struct Record {
     pub(super) is_decided: bool,
     /// What rules said about the record as a whole. Few records have that.
     pub(super) fate: Option<Box<Fate>>,
+    /// Set if the mapping joins retries.
+    pub(super) attempt: Option<Box<Attempt>>,
+    /// In a survey: its place among the scanned records, and whether an assumption is about it.
+    pub(super) number: Option<u32>,
+    pub(super) is_assumed: bool,
+}
+
+/// Which request a record belongs to.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Attempt {
+    pub(super) id: Option<Datum>,
+    /// Its process, before that became a lane.
+    pub(super) client: Option<Datum>,
+    /// Its place in a batch.
+    pub(super) item: usize,
+    /// What an update asked for, before its result made a cas or a read of it.
+    pub(super) arguments: Option<Vec<Option<Datum>>>,
 }
 
 /// What becomes of a record.
@@ -63,6 +80,9 @@ impl Record {
             meaning: None,
             is_decided: false,
             fate: None,
+            attempt: None,
+            number: None,
+            is_assumed: false,
         }
     }
 

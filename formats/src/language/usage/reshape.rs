@@ -3,7 +3,9 @@
 use super::field::{Field, Layouts};
 use super::{Op, Record, apply, pairs};
 use crate::error::{Cause, ErrorKind, ReadError};
+use crate::json::object;
 use crate::names::{Member, Verb};
+use crate::recording::Source;
 use tribunal_history::history::{Datum, Function};
 
 /// An error about an entry of the mapping that these records do not fit.
@@ -25,39 +27,58 @@ pub(super) fn nested(
     rows: Vec<Record>,
     path: &str,
     layouts: &mut Layouts,
-    file: &str,
+    source: &Source<'_>,
 ) -> Result<Vec<Record>, ReadError> {
+    let (file, mapping) = (source.name, &source.options.mapping);
     if !rows.is_empty() && !rows.iter().any(|row| apply::has(row, path)) {
         return Err(misfit(file, 0, "no record with that field", &each_entry(path), "a list of operations"));
     }
 
     let mut all = Vec::with_capacity(rows.len());
     for mut row in rows {
-        let (items, at) = match apply::take(&mut row, path) {
+        let items = match apply::take(&mut row, path) {
             None => {
                 all.push(row);
                 continue;
             }
-            Some((Datum::List(items), at)) => (items, at),
+            Some((Datum::List(items), _)) => items,
             // Go writes an empty list as null.
             Some((Datum::Null, _)) => continue,
             Some((other, _)) => {
                 return Err(misfit(file, row.line, &format!("`{other}`"), &each_entry(path), "a list"));
             }
         };
-        // Each item would copy the text of the whole list.
-        row.text = row.text.chars().take(SHOWN).collect::<String>().into();
+        // Each item would copy the text of the whole list, and any other list.
+        let text = std::mem::take(&mut row.text);
+        let head: String = text.chars().take(SHOWN).collect();
+        row.fields.retain(|field| {
+            !mapping.ignores(&field.name)
+                || mapping.tests(&field.name)
+                || !matches!(field.value, Datum::List(_))
+        });
 
+        // Only JSON shows where its items are.
+        let mut spans = object::items(&text, path).into_iter();
+        let (mut line, mut start) = (row.line, 0);
         for item in items {
+            let mut own_text = &*head;
+            if let Some(span) = spans.next() {
+                line += text[start..span.start].matches('\n').count() as u64;
+                start = span.start;
+                own_text = &text[span];
+            }
+            let cells = object::members_so_far(own_text);
+
             let own = if let Datum::Map(fields) = item { fields } else { vec![(path.into(), item)] };
             let inherited = row.fields.iter().filter(|said| own.iter().all(|field| *field.0 != *said.name));
             let names = own.iter().map(|field| &*field.0).chain(inherited.clone().map(|said| &*said.name));
             let mut said = layouts.members(names);
             let inherited: Vec<Datum> = inherited.map(|said| said.value.clone()).collect();
             for (said, value) in said.iter_mut().zip(own.into_iter().map(|field| field.1).chain(inherited)) {
-                (said.value, said.at) = (value, at.min(row.text.len()));
+                let cell = cells.iter().find(|cell| *cell.name == *said.name);
+                (said.value, said.at) = (value, cell.map_or(0, |cell| cell.at));
             }
-            all.push(Record::new(row.line, row.offset, &row.text, said));
+            all.push(Record::new(line, row.offset + start as u64, own_text, said));
         }
     }
     Ok(all)
@@ -126,6 +147,7 @@ pub(super) fn batches(rows: &mut Vec<Record>, file: &str, notes: &mut Vec<String
             one.fields[at].value = item;
             if place > 0 {
                 one.leave_out(Member::Id);
+                one.attempt.iter_mut().for_each(|attempt| attempt.item = place);
                 if needs_processes {
                     beside_its_process(&mut one, place);
                 }

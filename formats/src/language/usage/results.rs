@@ -10,6 +10,7 @@
 
 use super::zeros::is_zero;
 use super::{Op, Record};
+use crate::clock::is_never;
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -124,6 +125,22 @@ pub(super) fn settle_alone(row: &mut Record, spec: Option<&str>) -> bool {
         _ => settle(std::slice::from_mut(row), &[Op { call: 0, answer: Some(0) }], spec, &mut Vec::new()),
     }
     true
+}
+
+/// Makes the outcome of a call unknown if it ends at infinity, unless the record names one.
+pub(super) fn endless(row: &mut Record) {
+    if !row.get(Member::End).is_some_and(is_never) {
+        return;
+    }
+
+    row.leave_out(Member::End);
+    if !matches!(row.get(Member::Outcome), Some(Datum::Text(word)) if names::outcome(word).is_some())
+        && !row.is_impossible()
+    {
+        row.leave_out(Member::Ok);
+        row.set_outcome(Outcome::Info.name());
+        row.is_decided = true;
+    }
 }
 
 /// Leaves the outcome of each record in one field. An outcome in words that no rule explains is left over.

@@ -1,18 +1,21 @@
 //! The order of the steps that give records their standard form.
 
+mod given;
+
 use super::meanings::Meanings;
 use super::repeats::Repeats;
+use super::retries::{self, Retries};
 use super::sample::{self, Sample};
 use super::{
-    Op, Record, answers, appends, apply, balances, calls, clients, failures, flags, frames, functions, keys,
-    members, missing, named, overlap, pairs, reshape, results, start, statements, times, values, vectors,
-    workloads, zeros,
+    Op, Record, answers, appends, balances, calls, clients, failures, flags, functions, keys, members, named,
+    pairs, reshape, results, start, statements, times, values, vectors, workloads, zeros,
 };
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::Format;
 use crate::header::Header;
-use crate::mapping::{Hint, TXN, Warning};
+use crate::language::count;
+use crate::mapping::{Hint, REQUEST, TXN, Warning};
 use crate::names::{self, Member, Verb};
 use crate::recording::Source;
 
@@ -40,6 +43,9 @@ pub(crate) struct Interpretation {
 
     /// Its transactions were made of statements.
     pub(crate) has_statements: bool,
+    pub(crate) retries: Retries,
+    /// Its processes are made up.
+    pub(crate) lacks_clients: bool,
     /// The records that the mapping drops.
     pub(super) dropped: Vec<Record>,
     /// The values that keys begin with, as far as the header and the options say.
@@ -72,6 +78,8 @@ impl Interpretation {
             meanings: Meanings::new(source.options, header.is_some_and(|header| header.is_of_run)),
             converted: None,
             has_statements: false,
+            retries: Retries::default(),
+            lacks_clients: false,
             dropped: Vec::new(),
             initial,
             is_sample: repeats.count() > 0,
@@ -107,6 +115,16 @@ impl Interpretation {
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
         self.infer_fields(&arguments, source);
+        self.rows.iter_mut().for_each(results::endless);
+
+        // The other formats have conventions for that, and a user's data type may look at the process.
+        let is_plain = own.is_empty() && !source.options.takes_any_call();
+        let is_named = source.options.mapping.places().any(|place| place.member == Some(Member::Process));
+        if is_plain && !is_named && source.format != Format::Porcupine && !source.is_jepsen() {
+            self.lacks_clients = clients::make_up(&mut self.rows);
+            self.is_sample &= !self.lacks_clients;
+        }
+
         let records =
             times::Records { rows: &mut self.rows, repeats: &self.repeats, intervals: &mut self.intervals };
         self.converted = times::convert(records, &mut self.meanings, source.name, &mut self.notes)?;
@@ -117,8 +135,16 @@ impl Interpretation {
         let writes_say_ok = self.meanings.mapping().zeros.is_none() && failures::writes_say_ok(&self.rows);
         self.rows.iter_mut().for_each(|row| failures::mark(row, source, writes_say_ok));
         self.is_sample = self.is_sample && sample::fits_type(&self.rows, &ops, spec);
-        let is_plain = own.is_empty() && !source.options.takes_any_call();
         if is_plain && self.of_statements(source, header.is_some(), spec)? {
+            if source.options.joins_retries() {
+                return Err(reshape::misfit(
+                    source.name,
+                    0,
+                    "statements",
+                    REQUEST,
+                    "each transaction on one record",
+                ));
+            }
             return Ok(());
         }
 
@@ -147,70 +173,43 @@ impl Interpretation {
         if source.is_jepsen() {
             self.of_jepsen(spec);
         }
+        if source.options.joins_retries() {
+            self.join_retries(source)?;
+        }
+        if self.lacks_clients {
+            self.confirm_clients(source);
+        }
         Ok(())
     }
 
-    /// Applies the user's mapping.
-    fn apply_given(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
-        let given = &source.options.mapping;
-        let txn = given.fields.iter().find(|place| *place.role == *TXN && !self.rows.is_empty());
-        if let Some(place) = txn
-            .filter(|place| !self.rows.iter().any(|row| place.paths.iter().any(|path| apply::has(row, path))))
+    /// Joins the attempts of each request.
+    fn join_retries(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+        retries::note_arguments(&mut self.rows, source.options.definition(self.kind.as_deref()));
+        self.retries = retries::join(&mut self.rows, source)?;
+
+        if self.retries.count > 0 {
+            self.notes
+                .push(format!("joined the attempts of {}", count(self.retries.count, "retried request")));
+        }
+        if let Some(line) = self.retries.unplaced {
+            self.warnings.push(Warning::new(format!(
+"the request of line {line} counts as unanswered, because its client made other calls before the retry; \
+                 record \"start\" and \"end\" to check that it took effect"
+)));
+        }
+        Ok(())
+    }
+
+    /// Takes made-up processes back if the data type has turned out to need the real ones. The reader then asks for them.
+    fn confirm_clients(&mut self, source: &Source<'_>) {
+        let definition = source.options.definition(self.kind.as_deref());
+        if definition.is_some_and(|definition| definition.asks_process)
+            || self.rows.iter().any(clients::is_on_lock)
         {
-            let entry = format!("txn = {}", Datum::text(&place.paths[0]));
-            return Err(reshape::misfit(
-                source.name,
-                0,
-                "no record with that field",
-                &entry,
-                "the id of a transaction",
-            ));
+            self.rows.iter_mut().for_each(|row| row.leave_out(Member::Process));
+        } else {
+            self.notes.push("no field names the client, so each operation has a process of its own".into());
         }
-        self.notes.extend(apply::unmatched(&self.rows, given));
-        for row in &mut self.rows {
-            apply::fields(row, given);
-            apply::function(row, given);
-            if row.get(Member::F).is_none() && keys::has_steps(row) {
-                row.rename(Function::Txn.name());
-            }
-        }
-        if self.meanings.infers() {
-            values::release_labels(&mut self.rows);
-            self.meanings.infer(&mut self.rows, |rows, _| missing::infer(rows));
-            self.rows.iter_mut().for_each(|row| apply::function(row, given));
-        }
-        if source.options.types.is_empty() {
-            self.meanings.infer_without_rules(&mut self.rows, values::arguments_in_value);
-            self.meanings
-                .infer_without_rules(&mut self.rows, |rows| values::status_in_result(rows, &self.initial));
-        }
-        frames::restore(&mut self.rows, source.format, &mut self.notes);
-        clients::set_aside(&mut self.rows);
-        if given.overlap {
-            overlap::assign_lanes(&mut self.rows, source.name)?;
-        }
-
-        if !given.rules.is_empty() {
-            let ops = pairs(&self.rows);
-            calls::share_functions(&mut self.rows, &ops);
-        }
-        if self.meanings.mapping().keyed == Some(true) {
-            self.split_keys(source)?;
-        }
-        self.rows.iter_mut().for_each(|row| apply::rules(row, given));
-
-        self.dropped = reshape::dropped(&mut self.rows);
-        if !self.dropped.is_empty() {
-            let plural = if self.dropped.len() == 1 { "" } else { "s" };
-            self.notes.push(format!("the mapping drops {} record{plural}", self.dropped.len()));
-        }
-        if let Some(part) = &source.options.part {
-            reshape::keep_part(&mut self.rows, part.spec.as_deref());
-        }
-        if self.rows.iter_mut().map(reshape::instant).filter(|&is_one| is_one).count() > 0 {
-            self.notes.push(reshape::INSTANTS.into());
-        }
-        reshape::batches(&mut self.rows, source.name, &mut self.notes)
     }
 
     fn infer_fields(&mut self, arguments: &[&str], source: &Source<'_>) {
@@ -246,10 +245,6 @@ impl Interpretation {
         }
         self.is_sample &= !members::from_zero(&mut self.rows, &mut self.notes);
         start::newest_last(&mut self.rows, &mut self.notes);
-    }
-
-    fn split_keys(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
-        self.rows.iter_mut().try_for_each(|row| keys::split(row, source.name))
     }
 
     /// Makes transactions of rows of statements. Returns whether the records are transactions now, and need no further steps.
@@ -330,7 +325,7 @@ impl Interpretation {
             && let Some(keyed) = keys::infer(&self.rows, source)?
         {
             self.meanings.list(keyed);
-            self.split_keys(source)?;
+            self.rows.iter_mut().try_for_each(|row| keys::split(row, source.name))?;
         }
         let accounts = balances::accounts(&self.rows);
         if !accounts.is_empty() {
@@ -387,6 +382,7 @@ impl Interpretation {
         if self.meanings.mapping().quoted_numbers == Some(true) {
             results::unquote(&mut self.rows);
         }
+        retries::note_arguments(&mut self.rows, None);
         results::settle(&mut self.rows, ops, spec, &mut self.notes);
         Ok(())
     }

@@ -1,149 +1,204 @@
-//! How the fields and functions of a history were understood, for people who want to see it.
+//! How the fields, functions and records of a history were understood, for people who want to see it.
 
-use super::Record;
+mod census;
+mod shapes;
+
+pub(super) use census::Census;
+
+use super::zeros::reads;
+use super::{Interpretation, Record, keys};
+use crate::assumption::AssumptionKind;
+use crate::error::ReadError;
 use crate::ledger;
-use crate::mapping::{Mapping, TXN};
+use crate::mapping::{Mapping, TXN, is_within};
 use crate::names::{Member, Verb};
-use crate::recording::Recording;
+use crate::recording::Source;
 use crate::survey::{Found, Term};
 use crate::words::is_error;
 use std::collections::{BTreeMap, BTreeSet};
+use tribunal_history::history::{Datum, Function, History, Outcome};
+use tribunal_history::spec::SpecKind;
 
 /// The meaning of a function whose records the mapping drops.
 const DROPPED: &str = "dropped";
 
-/// How a history was read.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Inspection {
-    /// The history, or its error, as any other reading gives it.
-    pub recording: Recording,
-    /// The mapping that was given, with all that was inferred. `None` if the format has no named fields.
-    pub mapping: Option<Mapping>,
-    /// The fields of its records.
-    pub fields: Vec<Term>,
-    /// The functions of its operations.
-    pub functions: Vec<Term>,
-}
+/// Makes a history of some standard records, as a data type.
+pub(crate) type ReadAlone<'a> = &'a dyn Fn(&[Record], Option<&str>) -> Result<History, ReadError>;
 
-impl Inspection {
-    pub(crate) fn new(recording: Recording, found: Option<Found>) -> Self {
-        match found {
-            Some(Found { mapping, fields, functions }) => {
-                Self { recording, mapping: Some(mapping), fields, functions }
-            }
-            None => Self { recording, mapping: None, fields: Vec::new(), functions: Vec::new() },
-        }
+/// What has become of the records of a census. `error` is the one at which the steps have stopped.
+pub(super) fn found(
+    census: &Census,
+    done: &Interpretation,
+    source: &Source<'_>,
+    error: Option<&ReadError>,
+    read: ReadAlone<'_>,
+) -> Found {
+    let fields = fields(census, done);
+    let shapes = shapes::of(census, &fields, done, error, read);
+
+    // A field that is inside another follows it.
+    let mut order = Vec::from_iter(0..fields.len());
+    order.sort_by_cached_key(|&at| census.lineage(at));
+    let fields = order.into_iter().map(|at| fields[at].clone()).collect();
+    Found {
+        mapping: mapping(done, source),
+        fields,
+        functions: functions(done),
+        shapes,
+        missing: missing(done),
     }
 }
 
-impl From<Recording> for Inspection {
-    fn from(recording: Recording) -> Self {
-        Self::new(recording, None)
+/// The mapping that gives the same history without inference.
+fn mapping(done: &Interpretation, source: &Source<'_>) -> Mapping {
+    let given = source.options.mapping.clone();
+    let mut mapping = Mapping { is_complete: true, ..done.meanings.mapping().clone() };
+
+    // Written down, a guess would count as the user's word, and could convict a correct run.
+    let mut assumptions = done.meanings.assumptions().iter();
+    if assumptions
+        .any(|assumption| assumption.kind == AssumptionKind::Version && !assumption.others.is_empty())
+    {
+        mapping = Mapping {
+            spec: given.spec,
+            expects_version: given.expects_version,
+            is_complete: given.is_complete,
+            ..mapping
+        };
     }
+    let has_keys = done.rows.iter().any(|row| row.get(Member::Key).is_some());
+    if has_keys && mapping.functions.iter().any(|(name, to)| **to == *"enqueue" && Verb::overwrites(name)) {
+        mapping = Mapping { functions: given.functions, is_complete: given.is_complete, ..mapping };
+    }
+
+    // A script is no part of a mapping, and the types of parts are in its rules.
+    let is_built_in = |spec: &String| spec != SpecKind::Custom.name() && source.options.part.is_none();
+    mapping.spec = mapping.spec.or_else(|| source.options.spec.clone().filter(is_built_in));
+    mapping
 }
 
-/// Counts a name, and keeps the order in which names first appear.
-#[derive(Default)]
-struct Terms {
-    terms: Vec<Term>,
-    by_name: BTreeMap<String, usize>,
-}
-
-impl Terms {
-    fn count(&mut self, name: &str, row: &Record, example: impl FnOnce() -> String) -> usize {
-        let at = self.by_name.get(name).copied().unwrap_or_else(|| {
-            self.by_name.insert(name.into(), self.terms.len());
-            self.terms.push(Term {
-                name: name.into(),
-                meaning: String::new(),
-                records: 0,
-                line: row.line,
-                example: example(),
-            });
-            self.terms.len() - 1
+fn functions(done: &Interpretation) -> Vec<Term> {
+    let mut found: BTreeMap<String, (usize, Term, BTreeSet<&str>)> = BTreeMap::new();
+    for row in done.rows.iter().chain(&done.dropped).filter(|row| !matches!(row.event(), Some(Some(_)))) {
+        let Some(name) = row.called.as_ref().or(row.get(Member::F)) else { continue };
+        let (name, place) = (row.recorded().map_or_else(|| name.to_string(), str::to_owned), found.len());
+        let (_, term, meanings) = found.entry(name).or_insert_with_key(|name| {
+            (place, Term::new(name, row.line, row.text.trim().into()), BTreeSet::new())
         });
-        self.terms[at].records += row.weight;
-        at
+
+        term.records += 1;
+        meanings.insert(match row.function() {
+            _ if row.is_dropped() => DROPPED,
+            _ if keys::has_steps(row) => Function::Txn.name(),
+            Some(name) if done.meanings.mapping().spec.is_some() || Verb::called(name).is_some() => name,
+            _ => Term::UNKNOWN,
+        });
     }
+
+    let mut found = Vec::from_iter(found.into_values());
+    found.sort_by_key(|&(place, ..)| place);
+    found
+        .into_iter()
+        .map(|(_, term, meanings)| Term { meaning: Vec::from_iter(meanings).join(" or "), ..term })
+        .collect()
 }
 
-/// The fields of records as they were scanned.
-pub(super) fn fields(rows: &[Record]) -> Vec<Term> {
-    let mut fields = Terms::default();
-    for row in rows {
-        row.fields.iter().for_each(|field| _ = fields.count(&field.name, row, || field.value.to_string()));
-    }
-    fields.terms
-}
+/// The fields in the order of the census.
+fn fields(census: &Census, done: &Interpretation) -> Vec<Term> {
+    let mapping = done.meanings.mapping();
+    let [left, in_dropped] = [&done.rows, &done.dropped].map(|rows| census.left_over(rows));
+    let names: BTreeMap<&str, Member> =
+        done.rows.iter().flat_map(|row| &row.fields).fold(BTreeMap::new(), |mut names, field| {
+            names.extend(field.member.map(|member| (&*field.name, member)));
+            names
+        });
+    let guesses =
+        done.meanings.assumptions().iter().filter(|guess| guess.note.is_some() || !guess.others.is_empty());
+    let guessed =
+        Vec::from_iter(guesses.flat_map(|guess| &guess.taken.mapping.fields).flat_map(|place| &place.paths));
 
-impl Found {
-    /// `rows` are the records after the mapping was applied.
-    pub(super) fn new(
-        mut mapping: Mapping,
-        mut fields: Vec<Term>,
-        rows: &[Record],
-        dropped: &[Record],
-    ) -> Self {
-        let mut functions = Terms::default();
-        let mut meant: BTreeMap<usize, BTreeSet<&str>> = BTreeMap::new();
-        for row in rows.iter().chain(dropped).filter(|row| !matches!(row.event(), Some(Some(_)))) {
-            let Some(name) = row.called.as_ref().or(row.get(Member::F)) else { continue };
-            let name = row.recorded().map_or_else(|| name.to_string(), str::to_owned);
-            let at = functions.count(&name, row, || row.text.trim().into());
-            meant.entry(at).or_default().extend(if row.is_dropped() {
-                Some(DROPPED)
-            } else if super::keys::has_steps(row) {
-                Some("txn")
-            } else {
-                row.function()
-            });
-        }
-        for (at, names) in meant {
-            let is_known = mapping.spec.is_some()
-                || names.iter().all(|&name| name == DROPPED || Verb::called(name).is_some());
-            functions.terms[at].meaning =
-                if is_known { Vec::from_iter(names).join(" or ") } else { Term::UNKNOWN.into() };
+    let mut terms: Vec<Term> = Vec::new();
+    for (at, path) in census.paths.iter().enumerate() {
+        let name = &*path.term.name;
+        let places = mapping.places().filter(|place| place.paths.iter().any(|path| **path == *name));
+        let mut roles: BTreeSet<&str> = places.map(|place| &*place.role).collect();
+        if roles.is_empty() && !mapping.ignores(name) {
+            let is_standard = !left.contains(&at)
+                && !path.has_fields()
+                && (Member::from_name(name).is_some() || name == TXN);
+            roles.extend(names.get(name).map(|member| member.name()).or(is_standard.then_some(name)));
         }
 
-        let left = rows.iter().flat_map(|row| &row.fields).filter(|field| field.member.is_none());
-        let left: BTreeSet<&str> = left.map(|field| &*field.name).collect();
-        let in_dropped: BTreeSet<&str> =
-            dropped.iter().flat_map(Record::open_fields).map(|field| &*field.name).collect();
-        for field in &mut fields {
-            let is_left = left.contains(&*field.name);
-            field.meaning = match !is_left && in_dropped.contains(&*field.name) {
-                true => "in dropped records".into(),
-                false => meaning(&field.name, &mapping, is_left),
-            };
+        let mut meanings = Vec::from_iter(roles);
+        if mapping.tests(name) && !matches!(name, "f" | "outcome") {
+            meanings.push("see the rules");
         }
-        mapping.is_complete = true;
-        Self { mapping, fields, functions: functions.terms }
-    }
-}
-
-fn meaning(name: &str, mapping: &Mapping, is_left: bool) -> String {
-    let mut meanings = Vec::new();
-    for place in mapping.fields.iter().chain(mapping.rules.iter().flat_map(|rule| &rule.then.fields)) {
-        for rest in place.paths.iter().filter_map(|path| path.strip_prefix(name)) {
-            match rest {
-                "" => meanings.push(place.role.to_string()),
-                _ if rest.starts_with('.') => meanings.push(format!("{rest} is {}", place.role)),
-                _ => {}
+        let parent = path.parent.map(|parent| &terms[parent]);
+        let meaning = match parent {
+            _ if !meanings.is_empty() => meanings.join(", "),
+            _ if mapping.ignore.iter().any(|ignored| is_within(name, ignored))
+                || ledger::is_ignored(name) =>
+            {
+                "ignored".into()
             }
-        }
+            _ if name.rsplit('.').next().is_some_and(is_error) => "error".into(),
+            Some(parent) if matches!(&*parent.meaning, "ignored" | "error") => parent.meaning.clone(),
+            _ if path.has_fields() => "see its fields".into(),
+            _ if left.contains(&at) => Term::UNUSED.into(),
+            _ if in_dropped.contains(&at) => "in dropped records".into(),
+            Some(parent) => format!("part of {}", parent.name),
+            None => "read by the data type".into(),
+        };
+
+        let words = if path.has_only_words() { path.term.words.clone() } else { Vec::new() };
+        terms.push(Term {
+            meaning,
+            words,
+            is_assumed: guessed.iter().any(|path| ***path == *name),
+            ..path.term.clone()
+        });
     }
-    if meanings.is_empty() && !is_left && !mapping.ignores(name) {
-        meanings.extend((Member::from_name(name).is_some() || name == TXN).then(|| name.into()));
-    }
-    if mapping.tests(name) && !matches!(name, "f" | "outcome") {
-        meanings.push("see the rules".into());
-    }
-    match meanings.is_empty() {
-        false => meanings.join(", "),
-        true if mapping.ignores(name) || ledger::is_ignored(name) => "ignored".into(),
-        true if is_error(name) => "error".into(),
-        true if is_left => "NOT USED".into(),
-        true => "read by the data type".into(),
-    }
+    terms
+}
+
+/// The standard fields that no record has, of those that would need them.
+fn missing(done: &Interpretation) -> Vec<Member> {
+    use Member::{End, F, Key, Lock, New, Old, Process, Result, Start, Type, Value};
+    let lack = |concerns: &dyn Fn(&Record) -> bool, members: &[Member]| {
+        let mut rows = done.rows.iter().filter(|row| concerns(row)).peekable();
+        rows.peek().is_some() && rows.all(|row| members.iter().all(|&member| row.get(member).is_none()))
+    };
+    let is_unknown = |row: &Record| done.kind.is_none() && row.verb().is_none() && row.get(Type).is_none();
+    let is_cas =
+        |row: &Record| row.recorded().and_then(Verb::called).or(row.verb()) == Some(Verb::Is(Function::Cas));
+    let stores = |row: &Record| {
+        row.verb().is_some_and(|verb| verb != Verb::Delete && !verb.function().is_sync() && !reads(row))
+    };
+    let is_pair = |row: &Record| matches!(row.get(Value), Some(Datum::List(_)));
+
+    let answers = [
+        (Process, done.lacks_clients || lack(&|_| true, &[Process])),
+        (F, lack(&|_| true, &[F])),
+        (Key, lack(&|row| !keys::has_steps(row), &[Key, Lock])),
+        (Value, lack(&|row| stores(row) || is_unknown(row), &[Value, New])),
+        (Result, lack(&|row| reads(row) || is_unknown(row), &[Value, Result])),
+        (
+            Old,
+            lack(
+                &|row| is_cas(row) && !reads(row) && !is_pair(row) && !matches!(row.event(), Some(Some(_))),
+                &[Old],
+            ),
+        ),
+        (New, lack(&|row| is_cas(row) && !reads(row), &[Value, New])),
+        (
+            Member::Ok,
+            lack(
+                &|row| is_cas(row) && row.event().is_none() && row.outcome() == Some(Outcome::Ok),
+                &[Member::Ok],
+            ),
+        ),
+        (Start, lack(&|_| true, &[Start, Type])),
+        (End, lack(&|_| true, &[End, Type])),
+    ];
+    answers.into_iter().filter_map(|(member, is_missing)| is_missing.then_some(member)).collect()
 }

@@ -13,7 +13,7 @@ use super::{Field, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::risk::Risk;
 use crate::ledger::says_done;
-use crate::mapping::{Hint, Mapping};
+use crate::mapping::{Hint, Mapping, is_within};
 use crate::names::{self, Member};
 use crate::words::answers::{status, tells};
 use crate::words::may_be_key;
@@ -41,40 +41,81 @@ pub(super) fn release_labels(rows: &mut [Record]) {
 }
 
 /// Takes the field for the value as an object of arguments, if it is one.
-pub(super) fn arguments_in_value(rows: &[Record]) -> Option<Assumption> {
-    let update = rows.iter().find(|row| row.verb().is_some() && !reads(row))?;
-    let Field { name, value: Datum::Map(members), is_placed: false, .. } = update.field(Member::Value)?
-    else {
-        return None;
+pub(super) fn arguments_in_value(rows: &[Record], known: &Mapping) -> Option<Assumption> {
+    // The user's mapping may have taken another argument out of it, or one of these two.
+    let is_object = |field: &&Field| {
+        let is_opened = field.is_placed && field.member.is_none();
+        matches!(field.value, Datum::Map(_))
+            && if is_opened {
+                Member::called(&field.name) == Some(Member::Value)
+            } else {
+                !field.is_placed && field.member == Some(Member::Value)
+            }
     };
-    let inner = || members.iter().map(|member| &*member.0);
-    let key = inner().find(|name| Member::called(name) == Some(Member::Key) || may_be_key(name))?;
-    let value = inner().find(|name| Member::called(name) == Some(Member::Value))?;
+    let updates = || rows.iter().filter(|row| row.function().is_some() && !reads(row));
+    let name = &updates().find_map(|row| row.fields.iter().find(is_object))?.name;
+
+    let inner = || {
+        updates()
+            .filter_map(|row| if let Datum::Map(members) = row.named(name)? { Some(members) } else { None })
+            .flatten()
+            .map(|(name, _)| &**name)
+    };
+    let is_given = |member| {
+        known
+            .places()
+            .any(|place| place.member == Some(member) && place.paths.iter().any(|path| is_within(path, name)))
+    };
+    let key = inner()
+        .find(|name| Member::called(name) == Some(Member::Key) || may_be_key(name))
+        .filter(|_| !is_given(Member::Key));
+    let value =
+        inner().find(|name| Member::called(name) == Some(Member::Value)).filter(|_| !is_given(Member::Value));
 
     // A stored document would come back whole.
-    let is_key_alone =
-        |asked: &Datum| matches!(asked, Datum::Map(members) if members.len() == 1 && *members[0].0 == *key);
+    let is_key_alone = |asked: &Datum| matches!(asked, Datum::Map(members) if members.len() == 1 && Some(&*members[0].0) == key);
     let mut asked = rows.iter().filter(|row| reads(row)).filter_map(|row| row.named(name)).peekable();
-    (asked.peek().is_some()
-        && asked.all(is_key_alone)
-        && rows.iter().all(|row| row.get(Member::Key).is_none()))
-    .then_some(())?;
+    let has_key = is_given(Member::Key)
+        || asked.peek().is_some() && rows.iter().all(|row| row.get(Member::Key).is_none());
+    let has_value = is_given(Member::Value) || value.is_some() && known.paths(Member::Value).is_empty();
+    (has_key && has_value && asked.all(is_key_alone) && key.or(value).is_some()).then_some(())?;
 
     let note = format!("{} was read as the key and the value", Datum::text(name));
     let mut mapping = Mapping::default();
-    mapping.add_field(Member::Key.name(), &format!("{}.{key}", &**name));
-    mapping.add_field(Member::Value.name(), &format!("{}.{value}", &**name));
+    for (member, inner) in [(Member::Key, key), (Member::Value, value)] {
+        inner.into_iter().for_each(|inner| mapping.add_field(member.name(), &format!("{}.{inner}", &**name)));
+    }
 
     let mut names = rows.iter().flat_map(Record::fields).map(|field| field.1);
-    if let Some(other) = names.find(|&other| other != &**name && Member::called(other) == Some(Member::Value))
+    if value.is_some()
+        && let Some(other) =
+            names.find(|&other| other != &**name && Member::called(other) == Some(Member::Value))
     {
         mapping.add_field(Member::Value.name(), other);
     }
     Some(Assumption::new(AssumptionKind::Layout, mapping).noted(note))
 }
 
+/// Keeps an object as the result, if the mapping takes only a flag or the like out of it.
+pub(super) fn rest_of_result(rows: &[Record], known: &Mapping) -> Option<Assumption> {
+    let is_opened = |field: &&Field| {
+        field.is_placed && field.member.is_none() && Member::called(&field.name) == Some(Member::Result)
+    };
+    let mut lacking = rows.iter().filter(|row| reads(row) && row.get(Member::Value).is_none());
+    let name = &lacking.find_map(|row| row.fields.iter().find(is_opened))?.name;
+
+    let is_given = known.places().any(|place| {
+        place.member == Some(Member::Result)
+            || place.member == Some(Member::Value) && place.paths.iter().any(|path| is_within(path, name))
+    });
+    if is_given || known.ignores(name) {
+        return None;
+    }
+    Some(Assumption::new(AssumptionKind::Layout, Hint::field("", Member::Result.name(), name).mapping))
+}
+
 /// Takes the field for results as the status, if it is one.
-pub(super) fn status_in_result(rows: &[Record], initial: &[Datum]) -> Option<Assumption> {
+pub(super) fn status_in_result(rows: &[Record], known: &Mapping, initial: &[Datum]) -> Option<Assumption> {
     let results = || rows.iter().filter_map(|row| Some((row, row.field(Member::Result)?)));
     let is_success =
         |value: &Datum| ![Datum::Null, Datum::text("")].contains(value) && says_done("status", value);
@@ -83,6 +124,15 @@ pub(super) fn status_in_result(rows: &[Record], initial: &[Datum]) -> Option<Ass
     let is_update = |row: &Record| row.verb().is_some() && !reads(row);
     let (_, Field { name, value: success, .. }) =
         results().find(|(row, field)| is_update(row) && is_success(&field.value))?;
+    let is_result_by_rule = known.rules.iter().any(|rule| {
+        rule.when.iter().any(|(path, _)| {
+            if **path == **name { rule.then.keeps_result() } else { **path == *Member::Result.name() }
+        })
+    });
+    if is_result_by_rule {
+        return None;
+    }
+
     // A number or a boolean may well be what was read, unless that is in another field.
     let is_on_reads = results().any(|(row, field)| {
         let has_value = row.get(Member::Value).is_some();

@@ -1,5 +1,6 @@
 //! Writes the objects, maps and rows of several files as JSON Lines, and remembers where each was.
 
+use super::super::envelope;
 use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
@@ -67,7 +68,16 @@ impl<'o> Records<'o> {
     pub(super) fn add(&mut self, input: &mut Input<'_>, name: &str, process: &str) -> Result<(), ReadError> {
         let options = self.options;
         let format = super::super::mapped::detect(input, name, options)?.or(options.format);
-        let format = format.map_or_else(|| detect::detect(input, name), Ok)?;
+        let detected = format.map_or_else(|| detect::detect(input, name), Ok);
+        if let Some(text) = envelope::text(input, &detected, options)?
+            && let Some(mut envelope) = envelope::open(text, name, options)?
+        {
+            envelope.notes.retain(|note| !self.notes.contains(note));
+            self.notes.append(&mut envelope.notes);
+            return self.add(&mut envelope.list, name, process);
+        }
+
+        let format = detected?;
         let is_porcupine = format == Format::Porcupine;
 
         self.format.get_or_insert(format);

@@ -8,7 +8,7 @@ use super::locks::Holds;
 use super::obligations::Obligations;
 use rustc_hash::FxHashMap;
 use tribunal_base::csr::Csr;
-use tribunal_base::sort;
+
 use tribunal_checker::history::{History, KeyId, NEVER, OperationLevel, ProcessId, Value};
 use tribunal_checker::model::clocks::HappenedBefore;
 use tribunal_checker::model::{Guarantees, Model};
@@ -76,7 +76,7 @@ struct Past {
 impl<'a> Order<'a> {
     fn new(history: &'a History, window: &[Access], obligations: Obligations) -> Self {
         let mut accesses = window.to_vec();
-        sort::by(&mut accesses, |a, b| (a.process, a.start, a.end).cmp(&(b.process, b.start, b.end)));
+        accesses.sort_by_cached_key(|access| (access.process, history.program_rank(access.op)));
 
         let (mut objects, mut positions) = (Vec::new(), FxHashMap::default());
         for read in accesses.iter().filter(|access| access.role.sees_update()) {

@@ -37,7 +37,8 @@ pub struct Definition {
     /// A state, for people: each thing in it.
     pub(crate) picture: fn(&Table) -> Vec<String>,
     /// It matters which process calls.
-    pub(super) asks_process: bool,
+    #[doc(hidden)]
+    pub asks_process: bool,
     /// The part of the object that a call works on, such as a field; null for all of it. Calls on different parts must commute.
     pub(super) part: for<'a> fn(&Call, &'a Invocation) -> Cow<'a, Datum>,
     /// For a state that is a map from parts to their values: whether a call that names no part may touch this one.

@@ -27,7 +27,7 @@ impl Draft<'_> {
             Token::Text("ok") => Some(Outcome::Ok),
             Token::Text("fail") => Some(Outcome::Fail),
             Token::Text("info") => Some(Outcome::Info),
-            other => called(other).ok_or_else(|| unknown_type(row))?,
+            other => called(other).ok_or_else(|| self.unknown_type(row))?,
         };
         self.style(row, Style::Events)?;
         let time = self.position;
@@ -79,6 +79,14 @@ impl Draft<'_> {
         Ok(())
     }
 
+    #[cold]
+    fn unknown_type(&mut self, row: &Row<'_>) -> ReadError {
+        let is_busy =
+            process(row, &mut self.builder).is_ok_and(|process| self.builder.in_flight(process).is_some());
+        let error = row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\"");
+        error.hints(ledger::event_rules(&row.datum(Field::Type), is_busy))
+    }
+
     /// An event of a client that a scanner of Jepsen's formats has parsed. Returns its operation.
     pub(in crate::history::native) fn scanned(
         &mut self,
@@ -127,6 +135,19 @@ impl Draft<'_> {
             let error = row.wrong(Field::F, "no drain in a history that is checked as it comes");
             return Err(error.help("record each value that it takes out as a dequeue of its own"));
         }
+        if self.source.options.mapping.abandoned && self.builder.in_flight(process).is_some() {
+            let timeout = Response {
+                process,
+                function: None,
+                outcome: Outcome::Info,
+                answer: None,
+                values: &[],
+                time,
+                line: row.line,
+            };
+            self.builder.respond(&timeout).map_err(|error| refused(row, error))?;
+        }
+
         let op = self.builder.invoke(&operation).map_err(|error| refused(row, error))?;
         spelled.record(op, &scratch.micros, &mut self.builder);
         Ok(op)
@@ -374,12 +395,6 @@ fn is_keyed(value: Token<'_>) -> bool {
     let mut elements = value.array();
     let mut next = || elements.as_mut().and_then(|elements| elements.element().ok().flatten());
     matches!((next(), next(), next()), (Some(_), Some(Token::Null), None))
-}
-
-#[cold]
-fn unknown_type(row: &Row<'_>) -> ReadError {
-    let error = row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\"");
-    error.hints([ledger::response_rule(&row.datum(Field::Type))])
 }
 
 #[cold]

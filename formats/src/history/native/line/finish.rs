@@ -111,7 +111,17 @@ impl Draft<'_> {
         }
         self.notes.extend(order::drains(&mut builder, options));
 
-        let history = self.source.finish(builder)?;
+        if self.retries.overlap {
+            builder.allow_overlap();
+        }
+        let mut history = self.source.finish(builder)?;
+        if !self.retries.lines.is_empty() {
+            history = history.with_retries(std::mem::take(&mut self.retries.lines));
+        }
+        if self.lacks_clients {
+            history = history.without_clients();
+        }
+
         self.ledger.assumptions.extend(order::assumed_unit(&history, lateness));
         let history = if is_ordered { history } else { history.without_times() };
         let is_excerpt = self.header.as_ref().is_some_and(|header| header.is_excerpt)

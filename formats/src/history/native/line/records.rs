@@ -3,12 +3,15 @@
 
 use super::super::row::{Cell, Row};
 use super::{Draft, Scratch};
+use crate::error::ReadError;
+use crate::header::Header;
 use crate::json::Token;
 use crate::json::object::members;
 use crate::mapping::Mapping;
+use crate::recording::{Mode, Source};
 use crate::usage::{self, Interpretation, Record, Usage};
 use std::fmt::Write;
-use tribunal_history::history::{Datum, OpId};
+use tribunal_history::history::{Datum, History, OpId};
 
 impl Draft<'_> {
     /// Whether the next line becomes a record. A header before all others does not.
@@ -113,10 +116,7 @@ impl Draft<'_> {
     /// the text and the hints of an error.
     fn interpret_sample(&mut self, records: &Usage, initial: Vec<Datum>) -> Option<Interpretation> {
         let (mut interpretation, sample) =
-            records.interpret_sample(&self.source, (self.header.as_ref(), initial), &self.name)?;
-        if self.source.options.surveys_names() {
-            return Some(interpretation);
-        }
+            records.interpret_sample(&self.source, (self.header.as_ref(), initial))?;
 
         // Only a header has been processed so far.
         let mut trial = Self {
@@ -136,7 +136,10 @@ impl Draft<'_> {
     }
 
     fn interpret_all(&mut self, records: Usage, initial: Vec<Datum>) -> Option<Interpretation> {
-        let interpretation = records.interpret(&self.source, (self.header.as_ref(), initial), &self.name);
+        let interpretation =
+            records.interpret(&self.source, (self.header.as_ref(), initial), &self.name, &|rows, spec| {
+                self.read_alone(rows, spec)
+            });
         let mut interpretation = interpretation.map_err(|error| self.reject(error)).ok()?;
         if self.source.options.surveys_names() {
             return Some(interpretation);
@@ -156,10 +159,30 @@ impl Draft<'_> {
         Some(interpretation)
     }
 
+    /// The history of a few standard records, as a data type.
+    fn read_alone(&self, rows: &[Record], spec: Option<&str>) -> Result<History, ReadError> {
+        let source = Source { mode: Mode::Alone, ..self.source };
+        let mut draft =
+            Self { alone: None, is_sorted: true, ..Self::within(source, "", self.builder.clone()) };
+        draft.header = self.header.clone().map(|header| Header { orders: Vec::new(), ..header });
+        if let Some(spec) = spec {
+            draft.header.get_or_insert_default().spec = Some(spec.into());
+        }
+
+        let (mut scratch, mut json) = (Scratch::default(), String::new());
+        for row in rows {
+            draft.take_record(row, &mut scratch, &mut json);
+            draft.error.take().map_or(Ok(()), Err)?;
+        }
+        draft.into_recording().history
+    }
+
     /// Takes over what inference has found out about the history as a whole.
     fn take_findings(&mut self, interpretation: &mut Interpretation) {
         self.notes.append(&mut interpretation.notes);
         self.converted = interpretation.converted;
+        self.retries = std::mem::take(&mut interpretation.retries);
+        self.lacks_clients = interpretation.lacks_clients;
         self.warnings.append(&mut interpretation.warnings);
         self.ledger.assumptions = interpretation.meanings.assumptions().to_vec();
         self.ledger.has_statements = interpretation.has_statements;

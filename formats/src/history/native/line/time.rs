@@ -2,7 +2,7 @@
 
 use super::super::row::{Field, Row};
 use super::Draft;
-use crate::clock::{Timed, Typed, Unit};
+use crate::clock::{Timed, Typed, Unit, is_never};
 use crate::error::{ErrorKind, ReadError};
 use crate::json::Token;
 use crate::mapping::Mapping;
@@ -53,6 +53,7 @@ impl Draft<'_> {
                     .kind(ErrorKind::Unexplained)
                     .help("set `dates` or `midnight` in the `units` of a mapping"))
             }
+            None if field == Field::End && token.datum().is_ok_and(|end| is_never(&end)) => Ok(None),
             _ => Err(Self::out_of_range(row, field)),
         }
     }

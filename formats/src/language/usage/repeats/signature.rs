@@ -187,7 +187,7 @@ impl Role {
         match (self, value) {
             (Self::Word, _) | (Self::Value(_), Token::Int(0 | 1)) => None,
             (Self::Time, _) => match time(value)? {
-                Typed::Whole(whole) => (whole >= 0).then_some(Sort::Integer),
+                Typed::Whole(whole) => (0..i64::MAX).contains(&whole).then_some(Sort::Integer),
                 Typed::Fraction(..) => Some(Sort::Fraction),
                 Typed::Date(_) | Typed::Local(_) => Some(Sort::Date),
             },

@@ -69,6 +69,7 @@ impl Merger<'_> {
         let (first, last) = first.zip(last).expect("a transaction has a statement");
         let Record { line, offset, text, .. } = &self.rows[first.call];
         let mut record = Record::new(*line, *offset, text, Vec::new());
+        record.number = self.rows[first.call].number;
         self.other_fields(transaction, &sources, &mut record);
         record.fields.iter_mut().for_each(|said| said.at = 0);
         if let Some(failure) = transaction.end.and_then(|end| self.rows[end.answer?].failure()) {

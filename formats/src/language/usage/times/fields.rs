@@ -1,7 +1,7 @@
 //! Infers which fields are times and durations. Records from several sources may have different names for one of them.
 
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::clock::Typed;
+use crate::clock::{Typed, is_never};
 use crate::mapping::{DURATION, Mapping};
 use crate::names::Member;
 use crate::usage::Record;
@@ -18,8 +18,9 @@ pub(in crate::language::usage) fn instants(
     takes_all: bool,
 ) -> Assumption {
     let has_events = operations(rows).any(|row| row.get(Member::Type).is_some());
-    let is_time =
-        |value: &Datum| matches!(value, Datum::Null | Datum::Float(_)) || Typed::of(value).is_some();
+    let is_time = |value: &Datum| {
+        matches!(value, Datum::Null | Datum::Float(_)) || Typed::of(value).is_some() || is_never(value)
+    };
     let mut mapping = Mapping::default();
 
     for name in open_names(rows, arguments).filter(|name| takes_all || clock(name).is_some()) {

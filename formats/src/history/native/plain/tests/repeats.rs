@@ -4,7 +4,7 @@ use super::LONG_WAY;
 use crate::json::object::members;
 use crate::recording::{Mode, Source};
 use crate::usage::Usage;
-use crate::{Assumption, Format, Mapping, ReadOptions, inspect};
+use crate::{Assumption, Format, Mapping, ReadOptions, read_bytes};
 use proptest::prelude::*;
 use proptest::sample::select;
 
@@ -83,10 +83,10 @@ fn table(records: &[Record]) -> String {
 /// All that a reading finds.
 fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     LONG_WAY.set(holds_all);
-    let found = inspect(text.as_bytes(), "a", options).unwrap().remove(0);
+    let found = read_bytes(text.as_bytes(), "a", options).unwrap().remove(0);
     LONG_WAY.set(false);
 
-    let assumptions = found.recording.history.as_ref().map(Assumption::all);
+    let assumptions = found.history.as_ref().map(Assumption::all);
     format!("{assumptions:?} {found:?}")
 }
 
@@ -106,7 +106,7 @@ fn usual_logs_are_inferred_from_few_records() {
         }
 
         let (interpretation, _) =
-            usage.interpret_sample(&source, (None, Vec::new()), "").expect("a sample is enough");
+            usage.interpret_sample(&source, (None, Vec::new())).expect("a sample is enough");
         assert!(interpretation.rows.len() < OPERATIONS / 3, "{times:?}: {}", interpretation.rows.len());
     }
 }

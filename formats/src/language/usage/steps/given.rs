@@ -1,0 +1,126 @@
+//! The first step: the user's mapping, with the inference that its rules need in order to find their records.
+
+use super::super::apply::{self, Recorded};
+use super::super::{
+    Op, Record, calls, clients, frames, keys, missing, overlap, pairs, reshape, retries, values,
+};
+use super::Interpretation;
+use crate::error::ReadError;
+use crate::language::count;
+use crate::mapping::{Mapping, REQUEST, TXN};
+use crate::names::Member;
+use crate::recording::Source;
+use tribunal_history::history::{Datum, Function};
+
+impl Interpretation {
+    pub(super) fn apply_given(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+        self.confirm_ids(source)?;
+        self.notes.extend(apply::unmatched(&self.rows, &source.options.mapping));
+
+        // The id of a request is no field of its operation.
+        let mut given = source.options.mapping.clone();
+        let request = given
+            .fields
+            .extract_if(.., |place| *place.role == *REQUEST && source.options.joins_retries())
+            .next();
+        let given = &given;
+
+        let mut recorded = Vec::from_iter(self.rows.iter().map(|row| Recorded::of(row, given)));
+        for (row, recorded) in self.rows.iter_mut().zip(&mut recorded) {
+            request.iter().for_each(|place| retries::take_id(row, place, given));
+            apply::names(row, given, recorded);
+            if row.get(Member::F).is_none() && keys::has_steps(row) {
+                row.rename(Function::Txn.name());
+            }
+        }
+        self.infer_layout(source);
+
+        let ops = self.operations(given, &recorded, source)?;
+        if !given.rules.is_empty() {
+            calls::share_functions(&mut self.rows, &ops);
+        }
+        for (row, recorded) in self.rows.iter_mut().zip(recorded) {
+            keys::split_for_rules(row, source, |row| apply::rules(row, given, recorded))?;
+            retries::note_client(row);
+        }
+        if given.overlap {
+            overlap::assign_lanes(&mut self.rows, &ops, given.abandoned);
+        }
+        self.reshape(source)
+    }
+
+    /// A misspelt id would leave the records apart in silence.
+    fn confirm_ids(&self, source: &Source<'_>) -> Result<(), ReadError> {
+        for place in &source.options.mapping.fields {
+            let expected = match &*place.role {
+                TXN => "the id of a transaction",
+                REQUEST if source.options.joins_retries() => "the id of a request",
+                _ => continue,
+            };
+
+            let is_found = self.rows.iter().any(|row| place.paths.iter().any(|path| apply::has(row, path)));
+            if !is_found && !self.rows.is_empty() {
+                let entry = format!("{} = {}", place.role, Datum::text(&place.paths[0]));
+                return Err(reshape::misfit(source.name, 0, "no record with that field", &entry, expected));
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds the standard fields that only their values show.
+    fn infer_layout(&mut self, source: &Source<'_>) {
+        let Self { rows, meanings, initial, notes, .. } = self;
+        if meanings.infers() {
+            values::release_labels(rows);
+            meanings.infer(rows, |rows, _| missing::infer(rows));
+            rows.iter_mut().for_each(|row| apply::function(row, &source.options.mapping));
+        }
+        if source.options.types.is_empty() {
+            meanings.infer(rows, values::arguments_in_value);
+            meanings.infer(rows, values::rest_of_result);
+            meanings.infer(rows, |rows, known| values::status_in_result(rows, known, initial));
+        }
+
+        frames::restore(rows, source.format, notes);
+        clients::set_aside(rows);
+    }
+
+    /// Pairs the events. A rule for a response may test the function of its invocation, and yet only rules may say what a response is.
+    /// So copies of the records get the rules first.
+    fn operations<'m>(
+        &self,
+        given: &'m Mapping,
+        recorded: &[Recorded<'m>],
+        source: &Source<'_>,
+    ) -> Result<Vec<Op>, ReadError> {
+        let pair =
+            |rows: &[Record]| if given.overlap { overlap::pairs(rows, source.name) } else { Ok(pairs(rows)) };
+        let gives_types = given.rules.iter().any(|rule| rule.then.event.is_some());
+        if !gives_types && self.rows.iter().all(|row| row.get(Member::Type).is_none()) {
+            return Ok(Vec::new());
+        }
+        if !gives_types && !given.overlap || given.rules.is_empty() && source.options.keyed != Some(true) {
+            return pair(&self.rows);
+        }
+
+        let mut copies = self.rows.clone();
+        for (copy, recorded) in copies.iter_mut().zip(recorded) {
+            keys::split_for_rules(copy, source, |copy| apply::rules(copy, given, recorded.clone()))?;
+        }
+        pair(&copies)
+    }
+
+    fn reshape(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+        self.dropped = reshape::dropped(&mut self.rows);
+        if !self.dropped.is_empty() {
+            self.notes.push(format!("the mapping drops {}", count(self.dropped.len() as u64, "record")));
+        }
+        if let Some(part) = &source.options.part {
+            reshape::keep_part(&mut self.rows, part.spec.as_deref());
+        }
+        if self.rows.iter_mut().map(reshape::instant).filter(|&is_one| is_one).count() > 0 {
+            self.notes.push(reshape::INSTANTS.into());
+        }
+        reshape::batches(&mut self.rows, source.name, &mut self.notes)
+    }
+}

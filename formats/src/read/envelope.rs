@@ -1,0 +1,119 @@
+//! A file that is one JSON object, with the list of its records somewhere inside. That list is read as if it stood alone.
+
+use super::mapped;
+use crate::error::{ErrorKind, ReadError};
+use crate::format::{Format, ReadOptions};
+use crate::input::{Input, LIMIT};
+use crate::json::{Token, object};
+use crate::mapping::{Mapping, Warning};
+use crate::names::Member;
+use crate::{detect, porcupine};
+use tribunal_history::history::Datum;
+
+pub(super) struct Envelope<'t> {
+    /// It stands at the beginning of the list, and ends with it.
+    pub(super) list: Input<'t>,
+    pub(super) notes: Vec<String>,
+}
+
+/// A field of the object, or of one inside it.
+pub(super) struct Leaf<'t> {
+    pub(super) path: String,
+    name: &'t str,
+    start: usize,
+    /// Its text, if it is a list of objects.
+    pub(super) objects: Option<&'t str>,
+}
+
+/// The text of an input, if it is one object that is no record itself.
+pub(super) fn text<'t>(
+    input: &'t mut Input<'_>,
+    detected: &Result<Format, ReadError>,
+    options: &ReadOptions,
+) -> Result<Option<&'t str>, ReadError> {
+    let may_be_one = match detected {
+        Ok(format) => matches!(format, Format::Native | Format::JepsenJson | Format::Porcupine),
+        Err(error) => error.kind == ErrorKind::UnknownFormat,
+    };
+    let head = input.peek(detect::HEAD)?.trim_ascii();
+    if !may_be_one
+        || options.mapping.each.is_some()
+        || !head.starts_with(b"{")
+        || object::extent(head).is_some_and(|length| length < head.len())
+    {
+        return Ok(None);
+    }
+
+    let is_record = detect::first_members(head)
+        .iter()
+        .any(|cell| matches!(options.mapping.member_of(cell.name), Some(Member::Tribunal | Member::F)));
+    if is_record || porcupine::picture::is_picture(head) {
+        return Ok(None);
+    }
+    let all = input.peek(LIMIT)?.trim_ascii_end();
+    Ok(std::str::from_utf8(all).ok().filter(|_| object::extent(all) == Some(all.len())))
+}
+
+/// `None` unless the object has exactly one list of records, and they inherit no client or key from it, as they do with `each`.
+pub(super) fn open<'t>(
+    text: &'t str,
+    name: &'t str,
+    options: &ReadOptions,
+) -> Result<Option<Envelope<'t>>, ReadError> {
+    let mapping = &options.mapping;
+    let leaves = leaves(text, 0, "").into_iter().filter(|leaf| !mapping.ignores(&leaf.path));
+    let (lists, others): (Vec<_>, Vec<_>) =
+        leaves.partition(|leaf| leaf.objects.is_some_and(|list| are_records(list, mapping)));
+    let [Leaf { path, start, objects: Some(records), .. }] = &lists[..] else { return Ok(None) };
+
+    let own = detect::first_members(records.as_bytes());
+    let is_inherited = |leaf: &Leaf<'_>| {
+        let member = mapping.member_of(&leaf.path);
+        matches!(member, Some(Member::Process | Member::Key))
+            && own.iter().all(|cell| mapping.member_of(cell.name) != member)
+    };
+    // Another list may hold operations too, and a header may have the initial value.
+    let doubtful = others.iter().find(|leaf| {
+        leaf.objects.is_some() || Member::called(leaf.name).is_some_and(|member| member >= Member::Spec)
+    });
+    if others.iter().any(is_inherited) || options.is_strict && doubtful.is_some() {
+        return Ok(None);
+    }
+
+    let mut notes = vec![format!("read the list {}, and nothing around it", Datum::text(path))];
+    if let Some(other) = doubtful {
+        let other = Datum::text(&other.path);
+        let text = format!(
+            "the check does not use {other} beside the list of operations; if it does not matter, add ignore = [{other}] to a mapping"
+        );
+        notes.push(Warning::new(text).note(|_| true));
+    }
+
+    let mut list = Input::new(&text.as_bytes()[..start + records.len()], name)?;
+    let before = list.peek(*start)?.len();
+    list.consume(before);
+    Ok(Some(Envelope { list, notes }))
+}
+
+/// The fields of the object that begins at `start`. The scanner limits its depth.
+pub(super) fn leaves<'t>(text: &'t str, start: usize, parent: &str) -> Vec<Leaf<'t>> {
+    let mut found = Vec::new();
+    for cell in object::members(&text[start..]).unwrap_or_default() {
+        let (path, start) = (format!("{parent}{}", cell.name), start + cell.at);
+        let raw = if let Token::Raw(raw) = cell.value { raw } else { "" };
+        if raw.starts_with('{') {
+            found.extend(leaves(text, start, &format!("{path}.")));
+        }
+
+        let has_objects = raw.strip_prefix('[').is_some_and(|items| items.trim_start().starts_with('{'));
+        found.push(Leaf { path, name: cell.name, start, objects: has_objects.then_some(raw) });
+    }
+    found
+}
+
+fn are_records(list: &str, mapping: &Mapping) -> bool {
+    let first = detect::first_members(list.as_bytes());
+    detect::is_line(&first)
+        || porcupine::is_operation(&first)
+        || mapped::first_record(list.as_bytes(), mapping).is_some_and(|(_, has_function)| has_function)
+}

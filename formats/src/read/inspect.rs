@@ -1,0 +1,86 @@
+//! Reading in order to see how records are understood.
+
+use super::{envelope, read_behind};
+use crate::error::{FormatError, ReadError};
+use crate::format::{Format, ReadOptions};
+use crate::input::{Input, LIMIT};
+use crate::inspection::Inspection;
+use crate::json::object;
+use crate::survey::Survey;
+use crate::{detect, table};
+use std::sync::Arc;
+
+/// Reads all histories in `bytes` as [`read_bytes`](crate::read_bytes) does, and tells how their fields and functions were understood.
+///
+/// # Errors
+/// As [`read_bytes`](crate::read_bytes).
+///
+/// # Examples
+/// ```
+/// use tribunal_formats::{ReadOptions, inspect};
+///
+/// let found = inspect(br#"{"client":0,"op":"SET","value":1}"#, "a.jsonl", &ReadOptions::new())?;
+/// let mapping = found[0].mapping.as_ref().unwrap().to_string();
+/// assert!(mapping.contains("process = \"client\"") && mapping.contains("SET = \"write\""));
+/// # Ok::<(), tribunal_formats::FormatError>(())
+/// ```
+pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+    let read = |survey: Survey| -> Result<_, ReadError> {
+        let survey = Arc::new(survey);
+        let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
+        Ok((read_behind(0, bytes, name, &options)?, survey))
+    };
+    let (recordings, survey) = read(Survey::default())?;
+
+    let (mut inspections, mut names) = (Vec::new(), None);
+    for parsed in recordings {
+        let mut found = survey.take(&parsed.name);
+
+        // A history whose lines were enough by themselves has no records yet.
+        if found.is_none() && parsed.format.has_records() {
+            if names.is_none() {
+                names = Some(read(Survey::of_names())?.1);
+            }
+            found = names.as_ref().and_then(|names| names.take(&parsed.name));
+        }
+        inspections.push(Inspection::new(parsed.inspected(), found, &options.mapping));
+    }
+    Ok(inspections)
+}
+
+/// Like [`inspect`], for records in JSON, EDN or a table whose names show no format. `error` says that, and stays their error.
+#[doc(hidden)]
+pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError) -> Option<Inspection> {
+    let mut input = Input::new(bytes, &error.file).ok()?;
+    let text = input.peek(LIMIT).ok()?.utf8_chunks().next()?.valid().trim();
+    let (mut mapping, mut has_header) = (options.mapping.clone(), false);
+
+    let format = if text.trim_start_matches(['[', '(', ' ', '\n']).starts_with("{:") {
+        Format::JepsenEdn
+    } else if !detect::first_members(text.as_bytes()).is_empty() {
+        let lists = Vec::from_iter(
+            envelope::leaves(text, 0, "").into_iter().filter_map(|leaf| Some((leaf.path, leaf.objects?))),
+        );
+        let is_alone = object::extent(text.as_bytes()) == Some(text.len());
+        if let [(path, list)] = &lists[..]
+            && (is_alone || detect::is_line(&detect::first_members(list.as_bytes())))
+        {
+            mapping.each = Some(path.as_str().into());
+        }
+        Format::Native
+    } else {
+        let (_, cells) = table::first_row(text.as_bytes()).filter(|&(separator, _)| separator != b' ')?;
+        has_header = !table::is_headless(text.as_bytes());
+        let name = |(cell, number)| if has_header { cell } else { format!("column{number}") };
+        mapping.columns = cells.into_iter().zip(1..).map(name).map(Into::into).collect();
+        Format::Table
+    };
+
+    let mut inspection =
+        inspect(bytes, &error.file, &options.clone().format(format).mapping(mapping)).ok()?.pop()?;
+    if has_header {
+        inspection.mapping.as_mut()?.columns.clear();
+    }
+    inspection.recording.history = Err(error.clone());
+    Some(inspection).filter(|inspection| !inspection.fields.is_empty())
+}
