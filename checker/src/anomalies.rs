@@ -117,6 +117,8 @@ fn obstacle(history: &History, anomalies: &Anomalies, kind: AnomalyKind) -> Opti
         Some("no read has a value that names one write")
     } else if kind == Stale && !history.is_timed() {
         Some("the history has no times")
+    } else if kind != Stale && history.lacks_clients() {
+        Some("the history has no clients")
     } else {
         // Lanes would hide what a client has done in its other lanes.
         let needs_sessions = kind != Stale || history.clock_error() > 0;

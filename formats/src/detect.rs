@@ -170,8 +170,11 @@ fn is_kv(head: &[u8], _: &str) -> bool {
 /// Maps of EDN that are events, one after the other or in a list.
 fn is_edn(head: &[u8], extension: &str) -> bool {
     let edn = matches!(head, [b'{' | b'[' | b'(' | b'#' | b';', ..]);
-    edn && (objects::edn::are_operations(head)
-        || first_event(head).unwrap_or(extension == "edn" || head.starts_with(b";")))
+    let is_table =
+        head.starts_with(b";") && extension != "edn" && table::is_headless(head) && table::has_rows(head);
+    edn && !is_table
+        && (objects::edn::are_operations(head)
+            || first_event(head).unwrap_or(extension == "edn" || head.starts_with(b";")))
 }
 
 /// Whether the first map is an event, if there is one.
@@ -251,7 +254,8 @@ fn is_jepsen_json(head: &[u8], extension: &str) -> bool {
 fn is_native(head: &[u8], _: &str) -> bool {
     let objects = matches!(head, [b'{' | b'[', ..]);
     (objects && is_line(&first_members(head)))
-        || lines(head).any(|line| line.starts_with(b"{") && is_line(&first_members(line)))
+        || unknown::lists(head).is_empty()
+            && lines(head).any(|line| line.starts_with(b"{") && is_line(&first_members(line)))
 }
 
 pub(crate) fn is_line(members: &[Cell<'_>]) -> bool {

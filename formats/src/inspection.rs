@@ -121,7 +121,13 @@ impl Inspection {
             }
         };
 
-        lines.extend([String::new(), format!("What does {name} say? It is {}.", words.join(" or "))]);
+        lines.extend([
+            String::new(),
+            format!(
+                "{name} is {}. If that says how a call went, write a rule for each value:",
+                words.join(" or ")
+            ),
+        ]);
         lines.extend(["[[read.rules]]".into(), format!("when = {{ {name} = {last} }}"), effect.into()]);
     }
 }

@@ -1,6 +1,6 @@
 //! Where a reading leaves what it has found out about fields and functions, for [`inspect`](crate::inspect).
 
-use crate::error::{ErrorKind, FormatError, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError, ReadError};
 use crate::mapping::Mapping;
 use crate::names::Member;
 use std::collections::BTreeMap;
@@ -66,6 +66,9 @@ pub enum ReadAs {
 impl From<ReadError> for ReadAs {
     fn from(error: ReadError) -> Self {
         let message = match error.kind {
+            ErrorKind::History(_) if error.is(Cause::Lacks(Member::End.name())) => {
+                "expected an end, or the outcome info".into()
+            }
             ErrorKind::Content => format!("expected {}", error.expected),
             ErrorKind::Unexplained => error.found,
             _ => FormatError { help: None, ..error.into() }.message(),

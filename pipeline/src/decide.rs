@@ -82,7 +82,7 @@ pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, 
     if history.lacks_clients() && needs_clients(history, model) {
         let message = format!(
             "{model} needs the client of each operation, but this history has none; \
-             name that field in a mapping, with fields = {{ process = \"NAME\" }}, or ask for linearizable"
+             ask for linearizable, or find that field with `tribunal inspect` and add fields = {{ process = \"NAME\" }} to a mapping"
         );
         return Some(("no clients", message));
     }

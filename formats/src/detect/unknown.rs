@@ -109,19 +109,25 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> ReadError {
     }
     let known = KNOWN.iter().find(|(is, ..)| is(head));
     let found = known.map_or_else(|| found(head), |(_, what, _)| (*what).to_owned());
-    let help = known.map_or_else(
-        || match extension {
-            _ if table::is_headless(head) => format!("{}; {SEE_INSPECT}", table::HELP),
-"csv" | "tsv" => format!("each row must be one operation or event, with a column for its function, such as read or write; {SEE_INSPECT}"),
-_ if !super::first_members(head).is_empty() => format!("no format fits these fields; {SEE_INSPECT}"),
-            _ => "no format fits. Write each operation as a line such as \
-             {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
-             or name one of `tribunal formats` with --input-format"
-                .to_owned(),
-        },
-        |(.., help)| (*help).to_owned(),
-    );
+    let help = known.map_or_else(|| advice(extension, head), |(.., help)| (*help).to_owned());
     ReadError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).help(help)
+}
+
+/// For an input that is none of the known other things.
+fn advice(extension: &str, head: &[u8]) -> String {
+    let fault = if !super::first_members(head).is_empty() {
+        "no format fits these fields"
+    } else if table::is_headless(head) {
+        table::HELP
+    } else if matches!(extension, "csv" | "tsv") || table::has_rows(head) {
+        "these columns do not show one operation in each row, with a function such as read or write"
+    } else {
+        return "no format fits. Write each operation as a line such as \
+                {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
+                or name one of `tribunal formats` with --input-format"
+            .into();
+    };
+    format!("{fault}; {SEE_INSPECT}")
 }
 
 /// For operations that are wrapped in something else: what the wrapper is, and how to extract them.
@@ -135,27 +141,32 @@ fn wrapped(file: &str, head: &[u8]) -> Option<ReadError> {
         return Some(error("lines of JSON with something in front").help(help));
     }
 
-    let text = head.utf8_chunks().next()?.valid();
-    let members = crate::json::object::members_so_far(text);
-    let lists = members.iter().filter(|cell| {
-        let rest = text.as_bytes().get(cell.at..).unwrap_or_default();
-        rest.starts_with(b"[") && super::is_line(&super::first_members(rest))
-    });
-
-    match lists.map(|list| list.name).collect::<Vec<_>>()[..] {
+    match lists(head)[..] {
         [] => None,
         [name] => {
             let hint = Hint::new("these are all", Mapping { each: Some(name.into()), ..Mapping::default() });
-            Some(error("an object with the operations in it").hints([hint]))
+            Some(error("an object with the operations in it").help(SEE_INSPECT).hints([hint]))
         }
         // The entry `each` takes one list, and would leave the others unchecked.
         ref names => {
             let items: Vec<String> = names.iter().map(|name| format!(".{}[]", Datum::text(name))).collect();
             let filter = items.join(", ").replace('\'', r"'\''");
-            let help = format!("write the operations of one run as one list: jq -c '{filter}' FILE");
+            let help = format!(
+                "`ignore` all but one in a mapping, or write the operations of one run as one list: jq -c '{filter}' FILE"
+            );
             Some(error("an object with several lists of operations").help(help))
         }
     }
+}
+
+/// The fields of the first object that are lists of operations.
+pub(super) fn lists(head: &[u8]) -> Vec<&str> {
+    let text = head.utf8_chunks().next().map_or("", |chunk| chunk.valid());
+    let lists = crate::json::object::members_so_far(text).into_iter().filter(|cell| {
+        let rest = text.as_bytes().get(cell.at..).unwrap_or_default();
+        rest.starts_with(b"[") && super::is_line(&super::first_members(rest))
+    });
+    lists.map(|list| list.name).collect()
 }
 
 /// The text from its first letter on, after brackets, blanks and quotes.

@@ -114,6 +114,14 @@ pub(crate) fn is_headless(head: &[u8]) -> bool {
         .is_some_and(|(separator, cells)| separator != b' ' && cells.len() > 2 && cells.iter().any(is_data))
 }
 
+/// Whether the first two lines have the same number of cells.
+pub(crate) fn has_rows(head: &[u8]) -> bool {
+    let width =
+        |line| first_row(line).filter(|&(separator, _)| separator != b' ').map(|(_, cells)| cells.len());
+    let mut widths = head.split(|&byte| byte == b'\n').map(width);
+    widths.next().flatten().is_some_and(|first| widths.next().flatten() == Some(first))
+}
+
 /// The standard field that a column is. The function may be one that rules give by its values.
 fn member_of(name: &str, mapping: &Mapping) -> Option<Member> {
     let gives_function =

@@ -275,19 +275,20 @@ pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str
     Ok(())
 }
 
-/// The operations: each answer belongs to the last call of its process.
+/// The operations: each answer belongs to the last call of its process, or else of its id.
 fn pairs(rows: &[Record]) -> Vec<Op> {
     let (mut ops, mut open) = (Vec::new(), FxHashMap::default());
     for (at, row) in rows.iter().enumerate().filter(|(_, row)| row.is_operation()) {
+        let caller = || row.get(Member::Process).or_else(|| overlap::id(row));
         match row.event() {
             None if row.get(Member::Type).is_some() => {}
             None => ops.push(Op { call: at, answer: Some(at) }),
             Some(None) => {
-                open.insert(row.get(Member::Process), ops.len());
+                open.insert(caller(), ops.len());
                 ops.push(Op { call: at, answer: None });
             }
             Some(Some(_)) => {
-                if let Some(op) = open.remove(&row.get(Member::Process)) {
+                if let Some(op) = open.remove(&caller()) {
                     ops[op].answer = Some(at);
                 }
             }

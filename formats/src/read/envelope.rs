@@ -44,10 +44,10 @@ pub(super) fn text<'t>(
         return Ok(None);
     }
 
-    let is_record = detect::first_members(head)
+    let has_function = detect::first_members(head)
         .iter()
         .any(|cell| matches!(options.mapping.member_of(cell.name), Some(Member::Tribunal | Member::F)));
-    if is_record || porcupine::picture::is_picture(head) {
+    if has_function || porcupine::picture::is_picture(head) {
         return Ok(None);
     }
     let all = input.peek(LIMIT)?.trim_ascii_end();
@@ -111,9 +111,20 @@ pub(super) fn leaves<'t>(text: &'t str, start: usize, parent: &str) -> Vec<Leaf<
     found
 }
 
+/// Whether one of the first items of a list is an operation or an event.
 fn are_records(list: &str, mapping: &Mapping) -> bool {
-    let first = detect::first_members(list.as_bytes());
-    detect::is_line(&first)
-        || porcupine::is_operation(&first)
-        || mapped::first_record(list.as_bytes(), mapping).is_some_and(|(_, has_function)| has_function)
+    const FIRST: usize = 200;
+    let Some(mut items) = Token::Raw(list).array() else { return false };
+    std::iter::from_fn(|| items.element().ok()?)
+        .take(FIRST)
+        .any(|item| matches!(item, Token::Raw(item) if is_record(item, mapping)))
+}
+
+fn is_record(item: &str, mapping: &Mapping) -> bool {
+    let fields = object::members_so_far(item);
+    detect::is_line(&fields)
+        || porcupine::is_operation(&fields)
+        || mapped::first_record(item.as_bytes(), mapping).is_some_and(|(_, has_function)| {
+            has_function || mapping.rules.iter().any(|rule| rule.then.f.is_some())
+        })
 }

@@ -69,8 +69,12 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
         }
         Format::Native
     } else {
-        let (_, cells) = table::first_row(text.as_bytes()).filter(|&(separator, _)| separator != b' ')?;
+        let (_, cells) = table::first_row(text.as_bytes())?;
         has_header = !table::is_headless(text.as_bytes());
+        if has_header && !table::has_rows(text.as_bytes()) {
+            return None;
+        }
+
         let name = |(cell, number)| if has_header { cell } else { format!("column{number}") };
         mapping.columns = cells.into_iter().zip(1..).map(name).map(Into::into).collect();
         Format::Table
@@ -81,6 +85,6 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
     if has_header {
         inspection.mapping.as_mut()?.columns.clear();
     }
-    inspection.recording.history = Err(error.clone());
+    inspection.recording.history = Err(error.clone().help("it needs a mapping, which --format toml drafts"));
     Some(inspection).filter(|inspection| !inspection.fields.is_empty())
 }

@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
-/// Runs a command line. It must be understood, and print the `shown` lines in their order.
+/// Runs a command line. It must print the `shown` lines in their order, and no error but theirs.
 fn run(folder: &Path, command: &str, shown: &str) -> Result<(), String> {
     let program = Path::new(env!("CARGO_BIN_EXE_tribunal")).parent().unwrap().display();
     let path = format!("{program}:{}", std::env::var("PATH").unwrap_or_default());
@@ -25,6 +25,7 @@ fn run(folder: &Path, command: &str, shown: &str) -> Result<(), String> {
     {
         Some(line) => Err(format!("`{command}` does not print `{line}`:\n{out}")),
         None if matches!(ran.status.code(), Some(0 | 1 | 4)) => Ok(()),
+        None if ran.status.code() == Some(2) && shown.contains("error: ") => Ok(()),
         None => Err(format!("`{command}` fails:\n{out}")),
     }
 }

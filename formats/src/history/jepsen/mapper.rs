@@ -234,6 +234,10 @@ impl<'a> Mapper<'a> {
         let process =
             client.process.is_none().then(|| self.nameless.process(client.kind == Kind::Invoke, function));
 
+        if process.is_some() && event.unknown_fields().any(|(name, _)| name == "id") {
+            self.source.ask_for_all_records();
+        }
+
         let has_pair = || event.node(Name::Value).is_some_and(|value| event.tape().pair(value).is_some());
         let is_mismatch = self.rules.failed_cas_is_mismatch
             && (function, client.kind) == (Function::Cas, Kind::Fail)

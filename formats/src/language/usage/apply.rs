@@ -9,8 +9,9 @@ use super::{Field, Record};
 use crate::ledger::says_done;
 use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, is_within};
 use crate::names::{self, Member, Verb};
+use crate::words::fields::{Word, word};
 use conditions::{Tested, tested};
-use tribunal_history::history::{Datum, Function};
+use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::{Answer, answers};
 
 /// Applies the `fields` and `functions` of the user's mapping, and keeps what its rules need.
@@ -73,6 +74,11 @@ pub(super) fn function(row: &mut Record, mapping: &Mapping) {
 
 /// Applies the rules that match, and drops the ignored fields that they have looked at.
 pub(super) fn rules<'m>(row: &mut Record, mapping: &'m Mapping, mut recorded: Recorded<'m>) {
+    // Results are not for invocations, wherever the rule stands that makes this record one.
+    let typing =
+        mapping.rules.iter().find(|rule| rule.then.event.is_some() && recorded.matches(row, rule, mapping));
+    let is_invocation = typing.is_some_and(|rule| rule.then.event == Some("invoke"));
+
     for rule in &mapping.rules {
         if !recorded.matches(row, rule, mapping) {
             continue;
@@ -87,7 +93,7 @@ pub(super) fn rules<'m>(row: &mut Record, mapping: &'m Mapping, mut recorded: Re
                 row.fields.push(Field::named(path, value.clone(), 0));
             }
         }
-        recorded.watch(row, &rule.then, mapping, |row| follow(row, rule, mapping));
+        recorded.watch(row, &rule.then, mapping, |row| follow(row, rule, mapping, is_invocation));
     }
     ignore(row, mapping.ignore.iter().filter(|path| is_for_rules(path, mapping)));
 }
@@ -234,7 +240,7 @@ fn ignore<'p>(row: &mut Record, paths: impl Iterator<Item = &'p Box<str>>) {
 }
 
 /// Does what a rule says.
-fn follow(row: &mut Record, Rule { when, then }: &Rule, mapping: &Mapping) {
+fn follow(row: &mut Record, Rule { when, then }: &Rule, mapping: &Mapping, is_invocation: bool) {
     let mut used = None;
     let is_placed =
         |path: &str| then.fields.iter().flat_map(|place| &place.paths).any(|placed| **placed == *path);
@@ -262,8 +268,12 @@ fn follow(row: &mut Record, Rule { when, then }: &Rule, mapping: &Mapping) {
         row.leave_out(Member::Value);
     }
     then.f.iter().for_each(|function| row.rename(function));
-    then.event.iter().for_each(|event| row.set(Member::Type, Datum::text(event)));
-    if row.event() == Some(None) {
+    if let Some(event) = then.event {
+        // A response keeps the outcome that an earlier rule has given it.
+        let decided = row.outcome().filter(|_| row.is_decided && event == "ok");
+        row.set(Member::Type, Datum::text(decided.map_or(event, Outcome::name)));
+    }
+    if row.event().map_or(is_invocation, |outcome| outcome.is_none()) {
         return;
     }
     if let Some(outcome) = then.outcome.filter(|_| !row.is_decided) {
@@ -351,7 +361,15 @@ fn use_up(row: &mut Record, tested: Tested<'_>, then: &Effect) -> Option<(Name, 
     let explains = then.outcome.is_some() || then.ok.is_some() || then.result.is_some() && !keeps_result;
 
     let said = &row.fields[at];
+    let is_answer = matches!(said.value, Datum::Bool(_))
+        && function.is_some_and(|function| answers(function).contains(&Answer::Done))
+        && said
+            .member
+            .map_or_else(|| matches!(word(&said.name), Some(Word::Done(_))), |member| member == Member::Ok);
     let is_used_up = match said.member {
+        // A cas needs its yes or no, whatever becomes of the value that it returned.
+        _ if is_answer => then.outcome.is_some() || then.ok.is_some(),
+        None if then.ok.is_some() && matches!(said.value, Datum::Bool(_)) => true,
         None if then.result == Some(Meaning::Previous)
             && rest.is_none()
             && row.get(Member::Result).is_none() =>
@@ -363,13 +381,7 @@ fn use_up(row: &mut Record, tested: Tested<'_>, then: &Effect) -> Option<(Name, 
         Some(Member::Outcome) => {
             explains && !matches!(&said.value, Datum::Text(word) if names::outcome(word).is_some())
         }
-        // A cas needs its yes or no, whatever becomes of the value that it returned.
-        Some(Member::Ok)
-            if matches!(said.value, Datum::Bool(_))
-                && function.is_some_and(|function| answers(function).contains(&Answer::Done)) =>
-        {
-            then.outcome.is_some() || then.ok.is_some()
-        }
+
         Some(Member::Ok) => explains,
         Some(Member::Result) => explains && !keeps_result && (!reads || rest.is_some()),
         Some(Member::Value) => {

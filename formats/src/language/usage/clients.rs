@@ -48,6 +48,10 @@ pub(super) fn make_up(rows: &mut [Record]) -> bool {
         return false;
     }
 
+    if rows.iter().any(|row| row.event().is_some()) && !overlap::share_ids(rows) {
+        return false;
+    }
+
     for (number, row) in (0..).zip(rows.iter_mut().filter(|row| row.is_operation())) {
         let of_event = row.event().and_then(|_| overlap::id(row).cloned());
         row.set(Member::Process, of_event.unwrap_or(Datum::Int(number)));

@@ -22,16 +22,14 @@ struct Client {
 /// # Errors
 /// If a response fits several calls, or none.
 pub(super) fn pairs(rows: &[Record], file: &str) -> Result<Vec<Op>, ReadError> {
-    let ids: FxHashSet<&Datum> = rows.iter().filter(|row| row.event() == Some(None)).filter_map(id).collect();
-    let mut responses =
-        rows.iter().filter(|row| matches!(row.event(), Some(Some(_)))).filter_map(id).peekable();
-    let has_ids = responses.peek().is_some() && responses.all(|id| ids.contains(id));
+    let has_ids = share_ids(rows);
 
     // For each client, the places of its calls in flight by their ids.
-    let mut clients: FxHashMap<&Datum, FxHashMap<Option<&Datum>, Vec<usize>>> = FxHashMap::default();
+    let mut clients: FxHashMap<Option<&Datum>, FxHashMap<Option<&Datum>, Vec<usize>>> = FxHashMap::default();
     let mut ops = Vec::new();
     for (at, row) in rows.iter().enumerate() {
-        let (Some(event), Some(process)) = (row.event(), row.get(Member::Process)) else { continue };
+        let process = row.get(Member::Process);
+        let Some(event) = row.event().filter(|_| process.is_some() || has_ids) else { continue };
         let (client, id) = (clients.entry(process).or_default(), id(row).filter(|_| has_ids));
 
         if event.is_none() {
@@ -77,6 +75,14 @@ pub(super) fn assign_lanes(rows: &mut [Record], ops: &[Op], abandoned: bool) {
             row.set(Member::Process, Datum::text(&lane_name(&key_name(process), lane)));
         }
     }
+}
+
+/// Whether responses have the ids of invocations. Some logs number their lines instead.
+pub(super) fn share_ids(rows: &[Record]) -> bool {
+    let ids: FxHashSet<&Datum> = rows.iter().filter(|row| row.event() == Some(None)).filter_map(id).collect();
+    let mut responses =
+        rows.iter().filter(|row| matches!(row.event(), Some(Some(_)))).filter_map(id).peekable();
+    responses.peek().is_some() && responses.all(|id| ids.contains(id))
 }
 
 /// What both events of an operation have in common.

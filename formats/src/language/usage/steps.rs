@@ -117,10 +117,10 @@ impl Interpretation {
         self.infer_fields(&arguments, source);
         self.rows.iter_mut().for_each(results::endless);
 
-        // The other formats have conventions for that, and a user's data type may look at the process.
+        // Porcupine has its own convention, and a user's data type may look at the process.
         let is_plain = own.is_empty() && !source.options.takes_any_call();
         let is_named = source.options.mapping.places().any(|place| place.member == Some(Member::Process));
-        if is_plain && !is_named && source.format != Format::Porcupine && !source.is_jepsen() {
+        if is_plain && !is_named && source.format != Format::Porcupine {
             self.lacks_clients = clients::make_up(&mut self.rows);
             self.is_sample &= !self.lacks_clients;
         }
@@ -453,6 +453,11 @@ impl Interpretation {
             clients::set_aside_others(&mut self.rows);
         }
         for row in self.rows.iter_mut().filter(|row| row.get(Member::Type).is_some()) {
+            if self.lacks_clients || self.meanings.mapping().overlap {
+                // It has paired the events.
+                row.leave_out(Member::Id);
+            }
+
             // Tests add any fields to their events, also with the names that whole operations use.
             for field in row.fields.iter_mut().filter(|field| !field.is_placed) {
                 let is_name = matches!(field.value, Datum::Int(_) | Datum::Text(_));

@@ -101,7 +101,10 @@ pub(super) fn rest_of_result(rows: &[Record], known: &Mapping) -> Option<Assumpt
     let is_opened = |field: &&Field| {
         field.is_placed && field.member.is_none() && Member::called(&field.name) == Some(Member::Result)
     };
-    let mut lacking = rows.iter().filter(|row| reads(row) && row.get(Member::Value).is_none());
+    // A response may leave its function to its invocation.
+    let mut lacking = rows
+        .iter()
+        .filter(|row| (reads(row) || row.function().is_none()) && row.get(Member::Value).is_none());
     let name = &lacking.find_map(|row| row.fields.iter().find(is_opened))?.name;
 
     let is_given = known.places().any(|place| {

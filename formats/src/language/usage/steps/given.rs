@@ -88,7 +88,7 @@ impl Interpretation {
     /// Pairs the events. A rule for a response may test the function of its invocation, and yet only rules may say what a response is.
     /// So copies of the records get the rules first.
     fn operations<'m>(
-        &self,
+        &mut self,
         given: &'m Mapping,
         recorded: &[Recorded<'m>],
         source: &Source<'_>,
@@ -99,7 +99,10 @@ impl Interpretation {
         if !gives_types && self.rows.iter().all(|row| row.get(Member::Type).is_none()) {
             return Ok(Vec::new());
         }
-        if !gives_types && !given.overlap || given.rules.is_empty() && source.options.keyed != Some(true) {
+        let gives_functions = given.rules.iter().any(|rule| rule.then.f.is_some());
+        if !gives_types && !gives_functions && !given.overlap
+            || given.rules.is_empty() && source.options.keyed != Some(true)
+        {
             return pair(&self.rows);
         }
 
@@ -107,7 +110,16 @@ impl Interpretation {
         for (copy, recorded) in copies.iter_mut().zip(recorded) {
             keys::split_for_rules(copy, source, |copy| apply::rules(copy, given, recorded.clone()))?;
         }
-        pair(&copies)
+
+        let ops = pair(&copies)?;
+        for &Op { call, answer } in &ops {
+            if let (Some(answer), Some(function)) = (answer, copies[call].function())
+                && self.rows[call].get(Member::F).or(copies[answer].get(Member::F)).is_none()
+            {
+                self.rows[answer].rename(function);
+            }
+        }
+        Ok(ops)
     }
 
     fn reshape(&mut self, source: &Source<'_>) -> Result<(), ReadError> {

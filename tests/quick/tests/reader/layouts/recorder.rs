@@ -74,7 +74,9 @@ impl Recorder {
         recorder.functions(is_usual);
         recorder.rename();
 
+        // Only a function that the record does not have must be given before a rule tests it.
         recorder.rng.shuffle(&mut recorder.entries);
+        recorder.entries.sort_by_key(|entry| !matches!(entry, Entry::Rule(rule) if rule.contains("tag =")));
         recorder
     }
 
@@ -205,13 +207,19 @@ impl Recorder {
     }
 
     fn functions(&mut self, is_usual: bool) {
+        let are_tags = !is_usual && self.rng.u8(..4) == 0;
         let are_known = is_usual || self.rng.bool();
         for (function, known, own) in
             [("write", "SET", "STOW"), ("read", "GET", "LOOK"), ("cas", "CAS", "TRADE")]
         {
             let word = if are_known { known } else { own };
-            self.replace("f", &json!(function), Some(("f", json!(word))));
-            self.line(format!("functions.{word} = {function:?}"));
+            if are_tags {
+                self.replace("f", &json!(function), Some(("tag", json!(word))));
+                self.rule(&format!("tag = {word:?}"), &format!("f = {function:?}"));
+            } else {
+                self.replace("f", &json!(function), Some(("f", json!(word))));
+                self.line(format!("functions.{word} = {function:?}"));
+            }
         }
     }
 

@@ -16,7 +16,11 @@ fn rename(record: &mut Record, name: &str) {
 fn each_hint_gets_past_its_error_and_one_finds_the_stale_read() {
     let twists: [fn(&mut Record); 6] = [
         |record| rename(record, "value"),
-        |record| rename(record, "process"),
+        |record| {
+            // With times, it would need no client.
+            rename(record, "process");
+            record.retain(|name, _| !["start", "end"].contains(&&**name));
+        },
         |record| record["f"] = json!(if record["f"] == "put" { "stow".repeat(20) } else { "get".into() }),
         |record| record["f"] = if record["f"] == "put" { json!(7) } else { json!("get") },
         |record| record.extend((record["f"] == "get").then(|| ("status".into(), json!("served")))),
@@ -37,13 +41,15 @@ fn each_hint_gets_past_its_error_and_one_finds_the_stale_read() {
         }
 
         let form = random.pick(&TABLES[..2]);
-        let checked = check(&records, form, "", &[]);
+        let options: &[&str] = if at == 1 { &["--model=sequential"] } else { &[] };
+        let checked = check(&records, form, "", options);
         let followed: Vec<_> =
-            checked.entries().iter().map(|entry| check(&records, form, entry, &[])).collect();
+            checked.entries().iter().map(|entry| check(&records, form, entry, options)).collect();
         let context = format!("{checked:?}\n{followed:?}\n{}", text(&records, form));
 
         assert!(followed.iter().all(|next| next.message != checked.message), "{context}");
-        assert!(followed.iter().any(|next| next.code == 1), "{context}");
+        // Without times, a stale read of another client is allowed.
+        assert!(followed.iter().any(|next| next.code == 1 || at == 1 && next.code == 0), "{context}");
         assert!(at > 0 || followed.iter().all(|next| next.code == 1), "{context}");
     }
 }
@@ -114,7 +120,7 @@ fn no_hint_leaves_a_list_of_operations_unchecked() {
     }
 
     let one = json!({"during": stale}).to_string();
-    assert!(said(&run(&one, "", &["check"])).contains("each = \"during\""));
+    assert_eq!(run(&one, "", &["check"]).code, 1);
     assert_eq!(run(&one, "[read]\neach = \"during\"", &["check"]).code, 1);
 }
 
