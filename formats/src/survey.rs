@@ -69,6 +69,7 @@ impl From<ReadError> for ReadAs {
             ErrorKind::History(_) if error.is(Cause::Lacks(Member::End.name())) => {
                 "expected an end, or the outcome info".into()
             }
+            ErrorKind::Content if error.is(Cause::Lacks(Member::F.name())) => "expected a function".into(),
             ErrorKind::Content => format!("expected {}", error.expected),
             ErrorKind::Unexplained => error.found,
             _ => FormatError { help: None, ..error.into() }.message(),

@@ -7,7 +7,7 @@ use crate::input::{Input, LIMIT};
 use crate::json::{Token, object};
 use crate::mapping::{Mapping, Warning};
 use crate::names::Member;
-use crate::{detect, porcupine};
+use crate::{detect, porcupine, usage};
 use tribunal_history::history::Datum;
 
 pub(super) struct Envelope<'t> {
@@ -20,7 +20,7 @@ pub(super) struct Envelope<'t> {
 pub(super) struct Leaf<'t> {
     pub(super) path: String,
     name: &'t str,
-    start: usize,
+    pub(super) start: usize,
     /// Its text, if it is a list of objects.
     pub(super) objects: Option<&'t str>,
 }
@@ -44,9 +44,15 @@ pub(super) fn text<'t>(
         return Ok(None);
     }
 
-    let has_function = detect::first_members(head)
-        .iter()
-        .any(|cell| matches!(options.mapping.member_of(cell.name), Some(Member::Tribunal | Member::F)));
+    let has_function =
+        detect::first_members(head).iter().any(|cell| match options.mapping.member_of(cell.name) {
+            // A run may have a `command` or a `method` too.
+            Some(Member::F) => {
+                cell.name == Member::F.name()
+                    || matches!(cell.value, Token::Text(name) if usage::is_function(name))
+            }
+            member => member == Some(Member::Tribunal),
+        });
     if has_function || porcupine::picture::is_picture(head) {
         return Ok(None);
     }

@@ -1,6 +1,7 @@
 //! Reading in order to see how records are understood.
 
-use super::{envelope, read_behind};
+use super::envelope::{self, Leaf};
+use super::read_behind;
 use crate::error::{FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, LIMIT};
@@ -8,6 +9,7 @@ use crate::inspection::Inspection;
 use crate::json::object;
 use crate::survey::Survey;
 use crate::{detect, table};
+use std::borrow::Cow;
 use std::sync::Arc;
 
 /// Reads all histories in `bytes` as [`read_bytes`](crate::read_bytes) does, and tells how their fields and functions were understood.
@@ -52,20 +54,23 @@ pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<In
 #[doc(hidden)]
 pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError) -> Option<Inspection> {
     let mut input = Input::new(bytes, &error.file).ok()?;
-    let text = input.peek(LIMIT).ok()?.utf8_chunks().next()?.valid().trim();
+    let whole = input.peek(LIMIT).ok()?.utf8_chunks().next()?.valid().trim_end();
+    let (text, mut records) = (whole.trim_start(), Cow::Borrowed(bytes));
     let (mut mapping, mut has_header) = (options.mapping.clone(), false);
 
     let format = if text.trim_start_matches(['[', '(', ' ', '\n']).starts_with("{:") {
         Format::JepsenEdn
     } else if !detect::first_members(text.as_bytes()).is_empty() {
-        let lists = Vec::from_iter(
-            envelope::leaves(text, 0, "").into_iter().filter_map(|leaf| Some((leaf.path, leaf.objects?))),
-        );
-        let is_alone = object::extent(text.as_bytes()) == Some(text.len());
-        if let [(path, list)] = &lists[..]
-            && (is_alone || detect::is_line(&detect::first_members(list.as_bytes())))
-        {
-            mapping.each = Some(path.as_str().into());
+        let mut lists = envelope::leaves(whole, 0, "");
+        lists.retain(|leaf| leaf.objects.is_some());
+        if let [Leaf { path, start, objects: Some(list), .. }] = &lists[..] {
+            if detect::is_line(&detect::first_members(list.as_bytes())) {
+                mapping.each = Some(path.as_str().into());
+            } else if object::extent(whole.as_bytes()) == Some(whole.len()) {
+                // Once a mapping names their function, the list is read by itself.
+                let lines = whole[..*start].matches('\n');
+                records = String::from_iter(lines.chain([*list])).into_bytes().into();
+            }
         }
         Format::Native
     } else {
@@ -81,7 +86,7 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
     };
 
     let mut inspection =
-        inspect(bytes, &error.file, &options.clone().format(format).mapping(mapping)).ok()?.pop()?;
+        inspect(&records, &error.file, &options.clone().format(format).mapping(mapping)).ok()?.pop()?;
     if has_header {
         inspection.mapping.as_mut()?.columns.clear();
     }

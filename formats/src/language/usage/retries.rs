@@ -7,7 +7,7 @@ use super::record::Attempt;
 use super::{Op, Record, apply, keys, overlap, pairs};
 use crate::clock::Typed;
 use crate::error::{Cause, ErrorKind, ReadError, shorten};
-use crate::mapping::{Mapping, Place};
+use crate::mapping::{Mapping, Place, Warning};
 use crate::names::Member;
 use crate::recording::Source;
 use rustc_hash::FxHashMap;
@@ -24,7 +24,21 @@ pub(crate) struct Retries {
     /// Some client made another call between two attempts, so it has several in flight.
     pub(crate) overlap: bool,
     /// The line of such a request in a history without times, where only an unknown outcome leaves its place open.
-    pub(super) unplaced: Option<u64>,
+    unplaced: Option<u64>,
+    /// The lines of two attempts that seem to be of one client under two names.
+    renamed: Option<[u64; 2]>,
+}
+
+impl Retries {
+    pub(super) fn warnings(&self) -> impl Iterator<Item = Warning> {
+        let unplaced = self.unplaced.map(|line| format!(
+"the request of line {line} counts as unanswered, because its client made other calls before the retry; \
+                 record \"start\" and \"end\" to check that it took effect"));
+        let renamed = self.renamed.map(|[first, second]| format!(
+"line {second} repeats the request of line {first} as another process, and was not joined with it; \
+                 let a client keep its name after a timeout"));
+        unplaced.into_iter().chain(renamed).map(Warning::new)
+    }
 }
 
 /// Takes the id out of a record, unless one of the `other` entries needs that field too.
@@ -97,10 +111,11 @@ struct Try {
 /// # Errors
 /// If the attempts of a request differ in what they ask for, or in a successful result.
 pub(super) fn join(rows: &mut Vec<Record>, source: &Source<'_>) -> Result<Retries, ReadError> {
-    let mut retries = Retries::default();
+    let requests = requests(rows);
+    let mut retries = Retries { renamed: renamed(rows, &requests), ..Retries::default() };
     let (mut ops, mut is_dropped) = (Vec::new(), vec![false; rows.len()]);
 
-    for attempts in requests(rows) {
+    for attempts in requests {
         if let [only] = attempts[..] {
             ops.push(only.op);
             continue;
@@ -159,6 +174,32 @@ fn requests(rows: &[Record]) -> Vec<Vec<Try>> {
         *turn += 1;
     }
     requests
+}
+
+/// Many recorders go on as a new process after a timeout. Its first call then repeats the last one of the old process.
+fn renamed(rows: &[Record], requests: &[Vec<Try>]) -> Option<[u64; 2]> {
+    let last: FxHashMap<_, _> =
+        requests.iter().map(|attempts| (client(&rows[attempts[0].op.call]), attempts[0].turn)).collect();
+
+    let mut unanswered = FxHashMap::default();
+    for attempts in requests {
+        let (Try { op, outcome, turn }, call) = (attempts[0], &rows[attempts[0].op.call]);
+        let Some(request) =
+            id(rows, op).zip(call.attempt.as_ref().and_then(|attempt| attempt.arguments.as_ref()))
+        else {
+            continue;
+        };
+
+        if turn == 0
+            && let Some(&earlier) = unanswered.get(&request)
+        {
+            return Some([earlier, call.line]);
+        }
+        if outcome == Outcome::Info && attempts.len() == 1 && last[&client(call)] == turn {
+            unanswered.insert(request, call.line);
+        }
+    }
+    None
 }
 
 fn confirm_same(rows: &[Record], attempts: &[Try], file: &str) -> Result<(), ReadError> {

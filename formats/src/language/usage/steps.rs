@@ -191,12 +191,7 @@ impl Interpretation {
             self.notes
                 .push(format!("joined the attempts of {}", count(self.retries.count, "retried request")));
         }
-        if let Some(line) = self.retries.unplaced {
-            self.warnings.push(Warning::new(format!(
-"the request of line {line} counts as unanswered, because its client made other calls before the retry; \
-                 record \"start\" and \"end\" to check that it took effect"
-)));
-        }
+        self.warnings.extend(self.retries.warnings());
         Ok(())
     }
 

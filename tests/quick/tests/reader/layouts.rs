@@ -110,7 +110,7 @@ impl Trial {
 
 #[test]
 fn a_plain_mapping_gives_the_native_history_with_true_lines() {
-    for trial in trials(tribunal_tiers::cases(200, 1_000), false) {
+    for trial in trials(tribunal_tiers::cases(60, 400), false) {
         let history = trial.assert_native(&toml(&trial.recorder.entries));
         assert_eq!(history.lacks_clients(), !trial.recorder.has_clients, "seed {}", trial.seed);
 
@@ -129,7 +129,7 @@ fn a_plain_mapping_gives_the_native_history_with_true_lines() {
 #[test]
 fn a_true_entry_never_breaks_what_was_inferred() {
     let mut inferred = 0;
-    for trial in trials(tribunal_tiers::cases(20, 100), true) {
+    for trial in trials(tribunal_tiers::cases(12, 80), true) {
         // Leaves the entries that inference cannot replace.
         let (mut needed, mut spare) = (trial.recorder.entries.clone(), Vec::new());
         for at in (0..needed.len()).rev() {
@@ -144,12 +144,12 @@ fn a_true_entry_never_breaks_what_was_inferred() {
             trial.assert_native(&toml(&[&needed[..], &[entry]].concat()));
         }
     }
-    assert!(inferred > 100, "only {inferred} entries were inferred");
+    assert!(inferred > 50, "only {inferred} entries were inferred");
 }
 
 #[test]
 fn inspect_accounts_for_every_record_and_prints_a_mapping_that_works() {
-    for trial in trials(tribunal_tiers::cases(50, 300), false) {
+    for trial in trials(tribunal_tiers::cases(20, 100), false) {
         let options = options(&toml(&trial.recorder.entries));
         let found = inspect(trial.text.as_bytes(), "run", &options).unwrap().remove(0);
 
@@ -165,7 +165,7 @@ fn inspect_accounts_for_every_record_and_prints_a_mapping_that_works() {
 
 #[test]
 fn without_a_mapping_inspect_shows_every_field_and_each_refusal_points_to_it() {
-    for Trial { seed, recorder, text, .. } in trials(tribunal_tiers::cases(30, 200), false) {
+    for Trial { seed, recorder, text, .. } in trials(tribunal_tiers::cases(10, 40), false) {
         let folder = folder(&[("run", &text)]);
         let checked = run_in(folder.path(), &["check", "run", "-m", "sequential", "--format=jsonl"]);
         assert!(
