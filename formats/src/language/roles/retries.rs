@@ -38,7 +38,7 @@ pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Warn
 
         match last.insert((client, id), op) {
             Some(earlier) if arguments(history, earlier) == arguments(history, op) => {
-                repeats.push((earlier, op))
+                repeats.push((earlier, op));
             }
             Some(_) if !is_of_request => return None,
             _ => {}

@@ -8,12 +8,12 @@ use super::{Op, Record, apply, keys, overlap, pairs};
 use crate::clock::Typed;
 use crate::error::{Cause, ErrorKind, ReadError, shorten};
 use crate::mapping::{Mapping, Place, Warning};
-use crate::names::Member;
+use crate::names::{Member, Verb};
 use crate::recording::Source;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function, Outcome};
-use tribunal_history::spec::named::Definition;
+use tribunal_history::spec::named::{Call, Definition};
 
 /// What has become of the requests that were sent again.
 #[derive(Default, Debug)]
@@ -70,9 +70,9 @@ pub(super) fn note_arguments(rows: &mut [Record], definition: Option<&Definition
 
 /// `None` for a read.
 fn arguments(row: &Record, definition: Option<&Definition>) -> Option<Vec<Option<Datum>>> {
-    let function = row.verb().map(|verb| verb.function()).filter(|_| definition.is_none());
+    let function = row.verb().map(Verb::function).filter(|_| definition.is_none());
     let call = definition.zip(row.function()).and_then(|(definition, name)| definition.call(name));
-    if call.is_some_and(|call| call.looks())
+    if call.is_some_and(Call::looks)
         || matches!(function, Some(Function::Read | Function::Contains | Function::Keys | Function::Echo))
     {
         return None;

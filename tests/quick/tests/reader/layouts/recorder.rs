@@ -94,9 +94,10 @@ impl Recorder {
     }
 
     fn replace(&mut self, name: &str, old: &Value, new: Option<(&str, Value)>) {
+        let new = new.map(|(name, value)| (name.to_owned(), value));
         for record in self.records.iter_mut().filter(|record| record.get(name) == Some(old)) {
             record.remove(name);
-            record.extend(new.clone().map(|(name, value)| (name.into(), value)));
+            record.extend(new.clone());
         }
     }
 
