@@ -23,6 +23,8 @@ use std::sync::Arc;
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 
+const NO_CLIENTS: &str = "no field names the client, so each operation has a process of its own; if each file is one client, pass --join";
+
 /// The records of a history, and what was found out about them.
 pub(crate) struct Interpretation {
     pub(crate) rows: Vec<Record>,
@@ -203,7 +205,7 @@ impl Interpretation {
         {
             self.rows.iter_mut().for_each(|row| row.leave_out(Member::Process));
         } else {
-            self.notes.push("no field names the client, so each operation has a process of its own".into());
+            self.notes.push(NO_CLIENTS.into());
         }
     }
 
