@@ -125,7 +125,9 @@ static HISTORIES: LazyLock<Patterns> = LazyLock::new(|| {
 /// A mapping to which nobody has added a comment or another table.
 static MAPPINGS: LazyLock<Patterns> = LazyLock::new(|| {
     let entry = format!(r##"({STRING}|[^#"\[\n])({STRING}|[^#"\n])*"##);
-    Patterns::of(&[&format!(r"# How tribunal reads .*\n(#.*\n)*((\[\[?read[.\]][^#\n]*|{entry})?\n)*$")])
+    Patterns::of(&[&format!(
+        r"# How tribunal reads .*\n(#.*\n)*((\[\[?read[.\]][^#\n]*|#\? .*|{entry})?\n)*$"
+    )])
 });
 
 /// Makes sure that nothing of the user's is lost if `path` is replaced. Empty files, pipes and devices hold nothing.

@@ -106,10 +106,10 @@ impl Mapping {
     }
 }
 
-/// Recorded text cannot end a comment.
+/// The mark tells our comments from a user's. Recorded text cannot end one.
 fn comments(lines: &[String]) -> impl Iterator<Item = String> {
     lines.iter().map(|line| {
-        if line.is_empty() { String::new() } else { format!("# {}", line.replace(char::is_control, " ")) }
+        if line.is_empty() { String::new() } else { format!("#? {}", line.replace(char::is_control, " ")) }
     })
 }
 

@@ -160,6 +160,14 @@ fn a_mapping_that_a_user_has_extended_is_not_replaced() {
 }
 
 #[test]
+fn a_draft_with_questions_is_replaced() {
+    let folder = folder(&[("odd", r#"{"process":0,"f":"write","value":1,"rack":"left"}"#)]);
+    for _ in 0..2 {
+        assert_eq!(run_in(folder.path(), &["inspect", "--format=toml", "odd", "-o", "draft"]).code, 0);
+    }
+}
+
+#[test]
 fn a_report_replaces_no_history_or_mapping() {
     let folder = folder(&[("good", CONSISTENT)]);
     run_in(folder.path(), &["convert", "good", "-o", "history"]);

@@ -86,7 +86,7 @@ pub(super) fn split_for_rules(
     let is_split = is_keyed && row.function().is_some() && split(row, source.name).is_ok();
     rules(row);
 
-    if is_keyed && !is_split && super::named::is_client(row) && !row.is_dropped() {
+    if is_keyed && !is_split && row.is_of_client() && !row.is_dropped() {
         split(row, source.name)
     } else {
         Ok(())

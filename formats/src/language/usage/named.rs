@@ -27,7 +27,7 @@ mod versions;
 
 pub(super) use deletes::have_results as deletes_have_results;
 pub(crate) use types::nearer;
-pub(super) use types::{claim_members, is_client, near, own_types};
+pub(super) use types::{claim_members, near, own_types};
 
 use super::meanings::Meanings;
 use super::{Op, Record, answers, flags, functions};
@@ -72,7 +72,7 @@ pub(super) fn settle(
         Some("set") => &[SpecKind::OrderedSet],
         Some(_) => named.as_slice(),
     };
-    let ops: Vec<Op> = ops.iter().copied().filter(|op| types::is_client(&rows[op.call])).collect();
+    let ops: Vec<Op> = ops.iter().copied().filter(|op| rows[op.call].is_of_client()).collect();
     let mut words = types::words(ops.iter().map(|op| &rows[op.call]));
     if let Some(kind) = named.and_then(Type::built_in).filter(|kind| !kind.has_all(&words)) {
         kind.replace_aliases(rows, &words);

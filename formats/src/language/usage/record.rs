@@ -175,6 +175,10 @@ impl Record {
         self.get(Member::F).is_some() || self.get(Member::Type).is_some()
     }
 
+    pub(super) fn is_of_client(&self) -> bool {
+        !matches!(self.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis")
+    }
+
     /// For a call or an answer: `None` for a call, otherwise the outcome.
     pub(super) fn event(&self) -> Option<Option<Outcome>> {
         match self.get(Member::Type)? {

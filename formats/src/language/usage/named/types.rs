@@ -77,10 +77,6 @@ impl fmt::Display for Type<'_> {
     }
 }
 
-pub(in crate::language::usage) fn is_client(row: &Record) -> bool {
-    !matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *"nemesis")
-}
-
 /// The functions of these calls, in lower case and without separators.
 pub(super) fn words<'a>(calls: impl Iterator<Item = &'a Record>) -> BTreeSet<String> {
     let spelled: FxHashSet<&str> = calls.map(|row| row.function().unwrap_or_default()).collect();
@@ -134,7 +130,7 @@ pub(crate) fn nearer(error: ReadError, near: Option<&ReadError>) -> ReadError {
 }
 
 fn is_call(row: &Record) -> bool {
-    row.is_operation() && row.event().is_none_or(|answer| answer.is_none()) && is_client(row)
+    row.is_operation() && row.event().is_none_or(|answer| answer.is_none()) && row.is_of_client()
 }
 
 /// Reserves the members that are arguments of these types, such as `id` or `account`, so that they mean nothing else. Returns

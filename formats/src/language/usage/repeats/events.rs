@@ -3,7 +3,7 @@
 
 use super::{EXAMPLES, Entry, Hole, Model, Repeats};
 use crate::names::Member;
-use crate::usage::{Record, named};
+use crate::usage::Record;
 use rustc_hash::FxHashMap;
 
 impl Repeats {
@@ -58,7 +58,7 @@ impl Repeats {
     /// The places of the invocations and their responses. `None` unless those of each client alternate, and an invocation comes first.
     fn operations(&self, rows: &[Record]) -> Option<Vec<(u32, Option<u32>)>> {
         (rows.iter().find(|row| row.get(Member::Type).is_some())?.event() == Some(None)).then_some(())?;
-        let events: Vec<_> = rows.iter().map(|row| row.event().filter(|_| named::is_client(row))).collect();
+        let events: Vec<_> = rows.iter().map(|row| row.event().filter(|_| row.is_of_client())).collect();
         let (mut operations, mut open) = (Vec::new(), FxHashMap::default());
 
         for (at, entry) in (0..).zip(&self.entries) {
