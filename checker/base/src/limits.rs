@@ -6,6 +6,7 @@ mod guard;
 mod lane;
 mod procedures;
 mod purpose;
+mod race;
 mod saved;
 mod scope;
 
@@ -32,7 +33,7 @@ pub use scope::{Here, ask, ask_at, ask_for, within};
 
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 /// What a check may spend. The default is no limit.
@@ -132,10 +133,9 @@ pub struct Meter {
     spent: Arc<Bytes>,
     /// Set once another thread of the same check has its answer.
     done: Arc<AtomicBool>,
-    /// For one of several parts: which part has the answer so far, and which part this is.
-    part: Option<(Arc<AtomicUsize>, usize)>,
-    /// The same for a search in a [lane](Self::lane), which may have parts of its own.
-    lane: Option<(Arc<AtomicUsize>, usize)>,
+    /// Its place in each [race](Self::race) that it is in.
+    ranks: Vec<race::Rank>,
+    is_lane: bool,
     /// Where long searches save their state.
     saved: Option<Arc<SavedSearches>>,
     /// The work that procedures have [reported](Self::spend), and how much they may do.
@@ -153,19 +153,13 @@ impl Meter {
             memory: limits.memory.unwrap_or(u64::MAX),
             spent: Arc::default(),
             done: Arc::default(),
-            part: None,
-            lane: None,
+            ranks: Vec::new(),
+            is_lane: false,
             saved: None,
             work: (AtomicU64::new(0), u64::MAX),
             allowance: scope::allowance(),
             purpose: Purpose::FULL,
         }
-    }
-
-    /// The same limits for one thread that works on [parts](Self::begin_part). `answered` is the lowest part that has the answer.
-    #[doc(hidden)]
-    pub fn of_parts(&self, answered: &Arc<AtomicUsize>) -> Self {
-        Self { part: Some((Arc::clone(answered), 0)), ..self.with_work(u64::MAX) }
     }
 
     /// The same limits for a procedure that may do only so much work. A unit is about one look at a state.
@@ -176,8 +170,8 @@ impl Meter {
             memory: self.memory,
             spent: Arc::clone(&self.spent),
             done: Arc::clone(&self.done),
-            part: self.part.clone(),
-            lane: self.lane.clone(),
+            ranks: self.ranks.clone(),
+            is_lane: self.is_lane,
             saved: self.saved.clone(),
             work: (AtomicU64::new(0), most),
             allowance: self.allowance.clone(),
@@ -205,14 +199,6 @@ impl Meter {
     #[doc(hidden)]
     pub fn work_left(&self) -> u64 {
         self.work.1.saturating_sub(self.worked())
-    }
-
-    /// Continues with the part of that number. It is also interrupted once a part with a lower number has the answer.
-    #[doc(hidden)]
-    pub fn begin_part(&mut self, number: usize) {
-        if let Some((_, own)) = &mut self.part {
-            *own = number;
-        }
     }
 
     /// The same meter for a check with another purpose.
@@ -252,11 +238,7 @@ impl Meter {
     /// The limit that is reached.
     pub fn check(&self) -> Result<(), Stop> {
         if self.done.load(Ordering::Relaxed)
-            || self
-                .part
-                .iter()
-                .chain(&self.lane)
-                .any(|(answered, own)| answered.load(Ordering::Relaxed) < *own)
+            || self.ranks.iter().any(race::Rank::has_lost)
             || self.allowance.as_ref().is_some_and(|allowance| !allowance.take())
         {
             return Err(Stop::Interrupted);
@@ -302,7 +284,7 @@ impl Meter {
     /// Returns the new total. The sum wraps around, so this can also subtract.
     fn add_bytes(&self, bytes: u64) -> u64 {
         let total = self.spent.now.fetch_add(bytes, Ordering::Relaxed).wrapping_add(bytes);
-        if self.lane.is_some() {
+        if self.is_lane {
             self.spent.peak.fetch_max(total, Ordering::Relaxed);
         }
         total
@@ -385,33 +367,5 @@ impl<'a> Charged<'a> {
 impl Drop for Charged<'_> {
     fn drop(&mut self) {
         self.meter.refund(self.bytes);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_part_ends_once_one_before_it_has_the_answer() {
-        let (meter, answered) = (Meter::unlimited(), Arc::new(AtomicUsize::new(usize::MAX)));
-        let begin = |number| {
-            let mut part = meter.of_parts(&answered);
-            part.begin_part(number);
-            part
-        };
-        let parts: Vec<Meter> = (0..3).map(begin).collect();
-        assert!(parts.iter().all(|part| part.check().is_ok()));
-        answered.store(1, Ordering::Relaxed);
-        let checks: Vec<_> = parts.iter().map(Meter::check).collect();
-        assert_eq!(
-            checks,
-            [Ok(()), Ok(()), Err(Stop::Interrupted)],
-            "what is before it could be violated, too"
-        );
-        assert!(parts[0].charge(7).is_ok());
-        assert_eq!(meter.spent(), 7, "parts have one memory");
-        meter.finish();
-        assert!(parts.iter().all(|part| part.check().is_err()));
     }
 }

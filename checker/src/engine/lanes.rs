@@ -5,8 +5,6 @@
 
 use crate::limits::Meter;
 use std::ops::Range;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_base::threads;
 
 /// The results of the searches that have run ahead, by their numbers.
@@ -32,22 +30,16 @@ impl<'a, T: Send> Lanes<'a, T> {
             return;
         }
 
-        let answered = Arc::new(AtomicUsize::new(usize::MAX));
-        self.ended = threads::map_numbers(numbers.end, |number| {
-            if number < numbers.start || answered.load(Ordering::Relaxed) < number {
-                return None;
-            }
-
-            let lane = meter.lane(number, &answered, shares);
-            let found = search(number, &lane);
-            if decides(&found) {
-                answered.fetch_min(number, Ordering::Relaxed);
-            }
-            Some((found, lane))
-        });
-
-        // The later searches may have been interrupted.
-        self.ended.truncate(answered.load(Ordering::Relaxed).saturating_add(1));
+        let in_lane = |(): &mut (), number, meter: &Meter| {
+            let lane = meter.lane(shares);
+            numbers.contains(&number).then(|| (search(number, &lane), lane))
+        };
+        self.ended = meter.race(
+            numbers.end,
+            || (),
+            in_lane,
+            |ended| matches!(ended, Some((found, _)) if decides(found)),
+        );
     }
 
     /// The result of a search. `None` means that the caller must run it.
@@ -75,10 +67,12 @@ mod tests {
         let has_begun = std::sync::Barrier::new(3);
         let search = |number, meter: &Meter| {
             has_begun.wait();
-            let part = meter.of_parts(&Arc::new(AtomicUsize::new(usize::MAX)));
-            while number == 2 && part.check().is_ok() {
-                std::thread::yield_now();
-            }
+            let wait = |(): &mut (), _, part: &Meter| {
+                while number == 2 && part.check().is_ok() {
+                    std::thread::yield_now();
+                }
+            };
+            meter.race(1, || (), wait, |()| false);
             number == 1
         };
         assert_eq!(results(&Meter::unlimited(), search), [Some(false), Some(true), None]);

@@ -2,26 +2,25 @@
 
 use super::Meter;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::Ordering;
 
 #[doc(hidden)]
 impl Meter {
     /// Whether searches may run in lanes. With a bounded budget, the work of one would change what another gets.
     pub fn allows_lanes(&self) -> bool {
-        self.lane.is_none()
+        !self.is_lane
             && !self.purpose.is_brief
             && self.work_left() > u64::MAX / 2
             && self.allowance.as_ref().is_none_or(|allowance| allowance.left() > i64::MAX / 2)
     }
 
-    /// The meter of a search that has one of so many `shares` of the free memory to itself. It is interrupted once `answered` is below
-    /// its `number`.
+    /// The meter of a search that has one of so many `shares` of the free memory to itself.
     #[must_use]
-    pub fn lane(&self, number: usize, answered: &Arc<AtomicUsize>, shares: usize) -> Self {
+    pub fn lane(&self, shares: usize) -> Self {
         Self {
             memory: self.free_memory() / shares as u64,
             spent: Arc::default(),
-            lane: Some((Arc::clone(answered), number)),
+            is_lane: true,
             ..self.with_work(u64::MAX)
         }
     }

@@ -31,10 +31,8 @@ use crate::minimise::total_order::with_all_sources;
 use crate::model::Model;
 use crate::problem::levels;
 use crate::problem::parts::Parts;
+use crate::sort;
 use crate::spec::{Decoder, MultiRegister, Object, RecordedSpec, SpecKind};
-use crate::{sort, sync};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// An answer with its evidence, and its method for the report.
 type Judged<Order = Vec<OpId>> = (Answer<Refutation, Order>, &'static str);
@@ -121,7 +119,7 @@ fn method(judged: &[Judged]) -> &'static str {
     }
 }
 
-/// Gives each open part its turn. Those after a violated one are cut short, so the first is found whichever thread is faster.
+/// Gives each open part its turn. The answers end with the first violated one.
 fn round(
     subject: Subject<'_>,
     parts: &Parts,
@@ -130,26 +128,16 @@ fn round(
     turn: Turn,
     budgets: &Budgets,
 ) -> Result<Vec<Judged>, CheckError> {
-    let violated = Arc::new(AtomicUsize::new(usize::MAX));
-    let room = || (Decoder::new(subject.history), subject.meter.of_parts(&violated));
-
-    sync::try_map_with(open.len(), room, |(decoder, meter): &mut (Decoder<'_>, Meter), at| {
-        if violated.load(Ordering::Relaxed) < at {
-            return Ok(WAITING);
-        }
-
-        meter.begin_part(at);
+    let take_turn = |decoder: &mut Decoder<'_>, at: usize, meter: &Meter| {
         let part = Subject { meter, ..subject }.part(parts.get(open[at]), &parts.after, &budgets.pace);
-        let found = match registers.and_then(|registers| Register::of(&part, registers)) {
-            Some(register) => register.decide(part.subject(), turn, budgets)?,
-            None => decide(&part, decoder, turn, budgets)?,
-        };
-
-        if matches!(found.0, Answer::Conflict(_)) {
-            violated.fetch_min(at, Ordering::Relaxed);
+        match registers.and_then(|registers| Register::of(&part, registers)) {
+            Some(register) => register.decide(part.subject(), turn, budgets),
+            None => decide(&part, decoder, turn, budgets),
         }
-        Ok(found)
-    })
+    };
+
+    let decides = |found: &Result<Judged, _>| matches!(found, Ok((Answer::Conflict(_), _)) | Err(_));
+    subject.meter.race(open.len(), || Decoder::new(subject.history), take_turn, decides).into_iter().collect()
 }
 
 /// Decides a part, and refutes it if it is violated.

@@ -15,9 +15,6 @@ use crate::evidence::Refutation;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::spec::SpecKind;
-use crate::sync;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// A view of everything, or the refutation of the first violated component.
 ///
@@ -193,28 +190,30 @@ impl<'a> Component<'a> {
 
 /// Removes the objects that have a view. The first one that is violated, or that a limit ends, has the answer for the component.
 fn each_alone(part: Part<'_>, open: &mut Vec<Vec<OpId>>, steps: u64, budgets: &Budgets) -> Decided {
-    let answered = Arc::new(AtomicUsize::new(usize::MAX));
-    let room = || part.meter.of_parts(&answered);
+    let decide = |(): &mut (), at: usize, meter: &Meter| {
+        Question::new(Part { ops: &open[at], meter, ..part }, Ask::Within(steps), budgets).decide()
+    };
+    let answers = part.meter.race(
+        open.len(),
+        || (),
+        decide,
+        |found| {
+            !found
+                .as_ref()
+                .is_ok_and(|answer| matches!(answer, Answer::Order(_)) || answer.is_out_of_budget())
+        },
+    );
 
-    let stay_open = sync::try_map_with(open.len(), room, |meter, at| {
-        meter.begin_part(at);
-        match Question::new(Part { ops: &open[at], meter, ..part }, Ask::Within(steps), budgets).decide() {
-            Ok(Answer::Order(_)) => Ok(false),
-            Ok(answer) if answer.is_out_of_budget() => Ok(true),
-            found => {
-                answered.fetch_min(at, Ordering::Relaxed);
-                Err((at, found))
+    for (ops, answer) in std::mem::take(open).into_iter().zip(answers) {
+        match answer? {
+            Answer::Order(_) => {}
+            answer if answer.is_out_of_budget() => open.push(ops),
+            answer => {
+                return Ok(Some(
+                    answer.map_conflict(|clue| refute(Part { ops: &ops, ..part }, clue, budgets)),
+                ));
             }
         }
-    });
-
-    match stay_open {
-        Ok(stay) => {
-            *open = open.drain(..).zip(stay).filter_map(|(ops, stays)| stays.then_some(ops)).collect();
-            Ok(None)
-        }
-        Err((at, found)) => {
-            Ok(Some(found?.map_conflict(|clue| refute(Part { ops: &open[at], ..part }, clue, budgets))))
-        }
     }
+    Ok(None)
 }
