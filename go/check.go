@@ -26,7 +26,7 @@ type TB interface {
 
 // Check fails the test if the history is not linearizable, and says why. It also fails if there is no verdict: if the history is
 // empty or cannot be read, if no result in it could have been wrong, or if the check ran out of time. Neither
-// tribunal.toml nor the option --unknown makes an unknown verdict pass.
+// tribunal.toml nor the option --unknown makes an unknown verdict pass. A pass with a warning goes to standard error.
 //
 // The history is a Recorder, the result of Operations, or a bytes.Reader of a file in any format that the program reads.
 //
@@ -50,11 +50,20 @@ func Check(t TB, history io.WriterTo, options ...string) {
 	}
 	var report bytes.Buffer
 	check.Stdout, check.Stderr = &report, &report
-	if err := run(check, t); err != nil {
+	err = run(check, t)
+	if recorder, ok := history.(*Recorder); ok {
+		recorder.warn(&report)
+	}
+	if err != nil {
 		t.Errorf("%s\n%v; the history is in %s\ncheck it again: %s", &report, err, file, check)
 		return
 	}
+
 	t.Logf("%s", &report)
+	if strings.Contains(report.String(), "warning: ") {
+		// The log of a test that passes is shown only with -v.
+		fmt.Fprintf(os.Stderr, "tribunal: %s: %s", t.Name(), &report)
+	}
 	os.Remove(file)
 }
 

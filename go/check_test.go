@@ -142,3 +142,26 @@ func TestMissingProgram(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckPrintsTheWarningsOfAPass(t *testing.T) {
+	needProgram(t)
+	var recorder tribunal.Recorder
+	eve := recorder.Session("eve")
+	overtaken := eve.Call("write", "x", 1)
+	eve.Call("read", "x").Returns(nil, nil)
+	overtaken.Done(nil)
+
+	file, err := os.Create(t.TempDir() + "/stderr")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
+	os.Stderr = file
+	tribunal.Check(t, &recorder)
+
+	printed, _ := os.ReadFile(file.Name())
+	if !bytes.Contains(printed, []byte("[untested]")) || !bytes.Contains(printed, []byte(`"eve" overlap`)) {
+		t.Errorf("printed: %s", printed)
+	}
+}

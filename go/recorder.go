@@ -34,6 +34,8 @@ type Recorder struct {
 	processes int
 	sessions  map[string]*Client
 	err       error
+	// A session whose response came after its next call had begun, in JSON.
+	overlapped string
 }
 
 // Client returns a new client. A client does one thing at a time, so each goroutine takes its own.
@@ -105,6 +107,15 @@ func (r *Recorder) keep(err error) {
 	}
 }
 
+// warn writes what the history itself does not show.
+func (r *Recorder) warn(w io.Writer) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if r.overlapped != "" {
+		fmt.Fprintf(w, "  warning: calls of the session %s overlap, so a response was ignored; give each goroutine its own session\n", r.overlapped)
+	}
+}
+
 // A Client makes one call at a time.
 type Client struct {
 	recorder *Recorder
@@ -152,7 +163,7 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 	r.keep(asked.err)
 	if c.name != "" && c.last != nil && c.last.outcome == "" {
 		// The calls of one process must not overlap.
-		c.last.outcome = "info"
+		c.last.outcome, c.last.isOvertaken = "info", true
 		r.stream("info", c.last, now())
 	}
 
@@ -198,6 +209,8 @@ type Call struct {
 	start, end int64
 	// What the history calls the outcome; empty until the call ends.
 	outcome string
+	// Whether the next call of its session has ended it.
+	isOvertaken bool
 }
 
 // Done ends a call that returns nothing but an error. If err is not nil, nobody knows whether the call took effect, unless
@@ -234,6 +247,9 @@ func (c *Call) finish(end int64, result any, err error) {
 
 	r.lock.Lock()
 	defer r.lock.Unlock()
+	if c.isOvertaken && outcome == "ok" {
+		r.overlapped = c.process
+	}
 	if c.outcome != "" {
 		return
 	}

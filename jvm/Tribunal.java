@@ -80,7 +80,7 @@ public final class Tribunal {
      *
      * <p>The options are those of {@code tribunal check}: {@code check(recorder, "--model", "sequential", "--timeout", "30s")}.
      * The history of a check that fails stays in a file, which the message names. The file is in the directory
-     * {@code TRIBUNAL_REPORT_DIR}, else in the one for temporary files.
+     * {@code TRIBUNAL_REPORT_DIR}, else in the one for temporary files. A pass with a warning is printed to standard error.
      *
      * @throws AssertionError if the model is violated, and also if there is no verdict: the check ran out of time, the history
      *     is empty or cannot be read, no result could have been wrong, or the program is missing
@@ -154,6 +154,9 @@ public final class Tribunal {
     private static void require(Result result) {
         if (result.verdict != Verdict.CONSISTENT) {
             throw new AssertionError(result.report);
+        }
+        if (result.report.contains("warning: ")) {
+            System.err.println(result.report);
         }
     }
 

@@ -1,4 +1,6 @@
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.ConnectException;
@@ -45,6 +47,7 @@ class TribunalTest {
         tests.put("only a session keeps its order across a timeout", TribunalTest::session);
         tests.put("a name is one process", TribunalTest::sessionNames);
         tests.put("a refused call had no effect", TribunalTest::refused);
+        tests.put("a pass prints its warnings", TribunalTest::warnings);
         tests.put("a call may end in another thread", TribunalTest::asynchronous);
         tests.put("a client does one thing at a time", TribunalTest::oneThing);
         tests.put("values are written as JSON", TribunalTest::values);
@@ -66,6 +69,22 @@ class TribunalTest {
             missingProgram();
             System.out.println("ok: a missing program is told");
         }
+    }
+
+    static void warnings() {
+        var recorder = new Recorder();
+        recorder.start("write", "x", 1).fail();
+        recorder.call("read", "x", () -> null);
+
+        var printed = new ByteArrayOutputStream();
+        PrintStream stderr = System.err;
+        System.setErr(new PrintStream(printed));
+        try {
+            Tribunal.check(recorder);
+        } finally {
+            System.setErr(stderr);
+        }
+        contains(printed.toString(), "[untested]");
     }
 
     /** Threads on a real concurrent map. Each value is written once. */

@@ -166,6 +166,15 @@ def test_a_stream_outlives_the_process(tmp_path):
     recorder.close()
 
 
+def test_a_clock_that_steps_back_does_not_reorder_a_client():
+    recorder = tribunal.Recorder(clock=iter([40, 50, 7, 8]).__next__)
+    with recorder.call("write", "x", 1):
+        pass
+    with pytest.warns(RuntimeWarning, match="steps back"), recorder.call("read", "x") as call:
+        call.returns(None)
+    assert recorder.check("read-your-writes").verdict == "violated"
+
+
 TEST = """
 import pytest
 
@@ -193,6 +202,12 @@ def test_one_after_the_other(recorder):
 def test_without_real_time(recorder):
     test_good(recorder)
 
+@pytest.mark.filterwarnings("error")
+@pytest.mark.tribunal("causal")
+def test_untested(recorder):
+    with recorder.call("read", "x") as call:
+        call.returns(None)
+
 def test_vacuous(recorder):
     with recorder.client().call("write", "x", 1), recorder.client().call("write", "x", 2):
         pass
@@ -210,10 +225,11 @@ def test_the_fixture_judges_at_the_end(pytester, monkeypatch, tmp_path):
     monkeypatch.setenv("TRIBUNAL_REPORT_DIR", str(tmp_path))
     pytester.makepyfile(TEST)
     result = pytester.runpytest_subprocess("-p", "no:cacheprovider")
-    result.assert_outcomes(passed=2, failed=5)
+    result.assert_outcomes(passed=3, failed=5)
     result.stdout.fnmatch_lines(["*VIOLATED*", "*check it again: tribunal check -m linearizable *"])
     text = result.stdout.str()
     assert "nothing was concurrent" in text
+    assert "RuntimeWarning: [untested]" in text
     saved = sorted(tmp_path.glob("*.jsonl"))
     assert len(saved) == 5
     stale = next(path for path in saved if path.name.startswith("test_stale"))

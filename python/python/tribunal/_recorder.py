@@ -6,6 +6,7 @@ import asyncio
 import json
 import threading
 import time
+import warnings
 import weakref
 from collections.abc import Callable, Mapping
 from types import TracebackType
@@ -150,6 +151,7 @@ class Client:
         self._name = name
         self._process: Union[int, str, None] = name
         self._running: Optional[Call] = None
+        self._latest: Optional[int] = None
 
     def call(self, f: str, key: Any = None, value: Any = _NOTHING, **members: Any) -> Call:
         """Record a call: ``with client.call("write", "x", 1): …``, also ``async with``.
@@ -162,6 +164,15 @@ class Client:
         if value is not _NOTHING:
             operation["value"] = _as_it_is(value)
         return Call(self._recorder, self, operation)
+
+    def _now(self) -> int:
+        """Read the clock. A history orders a client's calls by their times, so these must not go back."""
+        now = self._recorder._clock()
+        if self._latest is None or now >= self._latest:
+            self._latest = now
+        else:
+            warnings.warn("the clock steps back, and is taken to stand still", RuntimeWarning, stacklevel=3)
+        return self._latest
 
     def _begin(self, call: Call) -> Union[int, str]:
         if self._running is not None:
@@ -229,10 +240,10 @@ class Call:
         self._process = self._client._begin(self)
         recorder = self._recorder
         if recorder._stream is not None:
-            recorder._write(self._event("invoke", recorder._clock()))
+            recorder._write(self._event("invoke", self._client._now()))
         recorder._calls.append(self)
         # As late as possible, because the code before it is not part of the call.
-        self._start = recorder._clock()
+        self._start = self._client._now()
         return self
 
     def __exit__(
@@ -241,7 +252,7 @@ class Call:
         error: Optional[BaseException],
         traceback: Optional[TracebackType],
     ) -> None:
-        end = self._recorder._clock()
+        end = self._client._now()
         if self._outcome is None:
             fails = kind is not None and issubclass(kind, self._recorder._fails)
             self._outcome = "ok" if kind is None else "fail" if fails else "info"

@@ -16,6 +16,7 @@ import itertools
 import os
 import re
 import tempfile
+import warnings
 from collections.abc import Generator
 from pathlib import Path
 from typing import Any, Optional
@@ -27,6 +28,7 @@ from tribunal._errors import TribunalError
 from tribunal._history import History
 from tribunal._options import Options
 from tribunal._recorder import Recorder
+from tribunal._results import Result
 
 _RECORDER = pytest.StashKey[Recorder]()
 _NUMBERS = itertools.count()
@@ -96,8 +98,21 @@ def _judge(item: pytest.Item, recorder: Recorder) -> Optional[str]:
             "(overlapping=False lets it pass)"
         )
     else:
+        _warn(item, result)
         return None
     return f"{text}\n{_again(item, recorder, options)}"
+
+
+def _warn(item: pytest.Item, result: Result) -> None:
+    """Put the warnings of a pass into pytest's summary. Only ``deny_warnings`` makes them fail the test."""
+    file, line, _ = item.location
+    with warnings.catch_warnings():
+        warnings.simplefilter("always")
+        for warning in result.get("warnings", ()):
+            # Without an overlap, only a test that has asked for none gets here.
+            if not warning.get("allowed") and warning["name"] != "no-overlap":
+                text = f"[{warning['name']}] {warning['message']}"
+                warnings.warn_explicit(text, RuntimeWarning, file, (line or 0) + 1)
 
 
 def overlaps(history: History) -> bool:
