@@ -241,7 +241,16 @@ impl Words<'_> {
                 )),
                 _ => Ok(Some(result)),
             },
-            Function::Txn if matches!(event.tape().token(result), Token::List(..)) => Ok(Some(result)),
+            Function::Txn if matches!(event.tape().token(result), Token::List(..)) => {
+                // The result replaces the request, so a write that it leaves out would be lost.
+                let count = |steps| event.tape().items(steps).count();
+                match value.filter(|&value| is_steps(event.tape(), event.bytes, value)) {
+                    Some(request) if count(result) < count(request) => {
+                        Err(Fault::new(Name::Result, "all steps of the txn, including its writes"))
+                    }
+                    _ => Ok(Some(result)),
+                }
+            }
             _ => Ok(value),
         }
     }
