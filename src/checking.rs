@@ -86,7 +86,8 @@ impl Check {
         self
     }
 
-    /// Names the lock that guards each key under [`Model::Entry`], as in `guards([("x", "L1"), ("y", "L2")])`.
+    /// Names the lock that guards each key under [`Model::Entry`], as in `guards([("x", "L1"), ("y", "L2")])`. The keys of
+    /// typed calls go by their `Debug` form, without quotes. A guard that matches nothing gives a warning.
     pub fn guards(mut self, guards: impl IntoIterator<Item = (impl ToString, impl ToString)>) -> Self {
         let names = guards.into_iter().map(|(key, lock)| (key.to_string(), lock.to_string()));
         self.pipeline.reader.guards.extend(names);
@@ -299,7 +300,7 @@ impl Check {
         recording.has_sparse_versions = *has_sparse_versions;
 
         let (report, _) = entry::on_own_thread(recording.calls.len(), || {
-            in_pool(limits.threads, || entry::report(pipeline.clone(), &mut recording, context, limits))
+            in_pool(limits.threads, || entry::report(pipeline.clone(), &mut recording, context, 1, limits))
         });
         Report::new(vec![report], pipeline.explains_passes)
     }

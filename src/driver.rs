@@ -8,6 +8,7 @@
 mod admission;
 mod checking;
 mod crew;
+mod doubts;
 mod erased;
 mod executor;
 mod exploring;
@@ -50,6 +51,7 @@ use threads::Threads;
 /// A scenario has a few operations for each of two or three threads, and some before and after them. Each scenario runs hundreds of
 /// times on new objects, and each run is checked. The driver prints the first failure at once, shrinks its scenario, and panics with
 /// the smallest one, its code, and the path of its history. Set `TRIBUNAL_SEED` to run the same scenarios again.
+/// A pass prints a warning if no run could have failed.
 ///
 /// # Calls that wait
 /// A spec says which calls block, and when ([`SequentialSpec::can_wait`]). Calls that have not returned at the end of a run are right

@@ -34,6 +34,7 @@
 //! `quorum` quorum configurations. No async runtime is needed, and any will do. It needs Rust 1.88 or later; raising that minimum is a
 //! minor version.
 
+mod announce;
 mod check;
 mod checking;
 mod driver;
@@ -49,7 +50,7 @@ pub use tribunal_formats as formats;
 
 pub use checker::history::{History, HistoryBuilder};
 pub use checker::model::Model;
-/// The engine's bare verdict. The results of a [`Report`] have a [`report::Verdict`].
+/// The engine's bare verdict. The results of a [`Report`] have a [`report::Verdict`]: import that one for `assert_eq!`.
 ///
 pub use checker::verdict::Verdict;
 pub use checking::Check;

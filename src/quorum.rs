@@ -62,7 +62,6 @@ impl QuorumReport {
     }
 
     /// The verdict, and each rule with its counterexample and fixes.
-    #[must_use]
     pub fn judgement(&self) -> &Judgement {
         &self.0.judgement
     }

@@ -8,11 +8,12 @@ pub use tribunal_report::{
     Uncounted, WarningKind,
 };
 
+use crate::announce::warn;
 use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::fmt;
 use tribunal_pipeline::{HistoryReport, carried_by_default};
-use tribunal_report::{Joiner, Look, Renderer, ReportFormat, Tally};
+use tribunal_report::{Joiner, Look, Record, Renderer, ReportFormat, Tally};
 
 /// The results of a [`Check`](crate::Check).
 ///
@@ -61,13 +62,25 @@ impl Report {
         self.tally.exit(false) as u8
     }
 
-    /// Asserts that the exit code is 0.
+    /// Asserts that the exit code is 0, and prints the warnings that are not [allowed](crate::Check::allow) to standard error.
+    ///
+    /// A history that proves nothing fails too, so a property test would shrink each failure to one. There, assert that
+    /// [`exit_code`](Self::exit_code) is 0 or 4.
     ///
     /// # Panics
-    /// Otherwise, with the text of the report.
+    /// If it is not 0, with the text of the report.
     #[track_caller]
     pub fn assert_ok(&self) {
         assert!(self.exit_code() == 0, "{self}");
+
+        for ModelResult { outcome, .. } in self.results() {
+            let mut record = Record::of(outcome);
+            record.list_warnings(&outcome.allowed);
+
+            for warning in record.warnings.iter().filter(|warning| !warning.allowed) {
+                warn(&format!("warning: {warning}"));
+            }
+        }
     }
 
     fn render(&self, format: ReportFormat) -> String {

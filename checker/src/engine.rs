@@ -51,7 +51,7 @@ pub use crate::problem::contains::Lattice;
 pub use crate::problem::crashes::{Crashed, crashed};
 pub use calls::{check_calls, check_calls_after};
 #[doc(hidden)]
-pub use calls::{check_recording, judge_recording};
+pub use calls::{check_recording, confirm_by_step, judge_recording};
 pub use check::{answer, applies, check};
 #[doc(hidden)]
 pub use check::{check_for, resume, resume_for};

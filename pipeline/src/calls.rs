@@ -6,23 +6,28 @@
 mod telling;
 
 use crate::decide::is_by_steps;
-use crate::pipeline::{Case, Detail, Pipeline};
+use crate::pipeline::{Case, Detail, Pipeline, Question};
+use crate::qualify::guards;
 use crate::qualify::substance::proves_nothing;
 use crate::read::{DataType, Reader};
 use crate::report::HistoryReport;
 use crate::supervisor::{Guard, Supervisor, Task};
 use crate::{caught, error};
+use rustc_hash::FxHashMap;
 use std::any::Any;
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::engine::{CallError, CheckError, Judgement, Recording, Translation, judge_recording};
-use tribunal_checker::history::History;
-use tribunal_checker::limits::{Limits, Purpose, Stop};
+use tribunal_checker::engine::{
+    CallError, CheckError, Judgement, Recording, Translation, confirm_by_step, judge_recording,
+};
+use tribunal_checker::history::{Function, History, MicroOp};
+use tribunal_checker::limits::{Limits, Meter, Purpose, Stop};
+use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 use tribunal_explain::make::{explain_calls, in_own_words, outline};
-use tribunal_report::{Answer, Outcome};
+use tribunal_report::{Answer, Note, Outcome, WarningKind};
 
 /// The name of the history in its report.
 const NAME: &str = "calls";
@@ -38,10 +43,12 @@ pub struct CallFacts {
 
 impl Pipeline {
     /// The report of typed calls, with the `notes` of their recorder. A panic of their spec is passed on.
+    /// [`CallFacts::telling`] counts at least up to `enough_telling`.
     pub fn calls(
         mut self,
         recording: &Recording<'_>,
-        notes: &[String],
+        notes: &[Note],
+        enough_telling: usize,
         limits: &Limits,
     ) -> (HistoryReport, CallFacts) {
         let (translation, history, kind) = match read(recording) {
@@ -52,6 +59,7 @@ impl Pipeline {
             }
         };
         let option = unknown_to_steps(&self.reader);
+        self.reader.guards = guards::as_recorded(&self.reader.guards, &history);
         let history = self.reader.adapt(history);
         self.reader.spec.get_or_insert(DataType::BuiltIn(kind));
         self.counts_anomalies &= !recording.is_encoded_as_registers();
@@ -61,16 +69,24 @@ impl Pipeline {
             translation,
             limits,
             option,
+            enough_telling,
+            doubts: RefCell::default(),
+            fault: RefCell::default(),
             facts: RefCell::default(),
             panic: RefCell::default(),
         };
         let outcomes =
-            caught(|| self.outcomes(Case { name: NAME, history: &history, notes, supervisor: &typed }));
+            caught(|| self.outcomes(Case { name: NAME, history: &history, notes: &[], supervisor: &typed }));
         if let Some(panic) = typed.panic.take() {
             resume_unwind(panic);
         }
 
+        // A profile would only say that some models do not apply.
+        let fault = typed.fault.take().filter(|_| matches!(self.question, Question::Profile { .. }));
+        let outcomes = fault.map_or(outcomes, Err);
+
         let mut outcomes = outcomes.unwrap_or_else(|fault| self.unchecked(NAME, &error(fault)));
+        typed.add_notes(&mut outcomes, notes, &history);
         if self.detail != Detail::Verdicts {
             outcomes.iter_mut().for_each(|outcome| explain(outcome, recording, &history));
         }
@@ -89,6 +105,22 @@ fn read(recording: &Recording<'_>) -> Result<(Translation, History, SpecKind), C
     Ok((translation, history, kind))
 }
 
+/// The warning about a response that repeats a read of its request without a value.
+fn unanswered_read(recording: &Recording<'_>, history: &History) -> Option<Note> {
+    if !history.has(Function::Txn) {
+        return None;
+    }
+
+    let is_unanswered = |step: MicroOp| step.function == Function::Read && !step.value.is_known();
+    let op = history
+        .ops()
+        .find(|&op| recording.calls[op.index()].ret.is_some() && history.micros(op).any(is_unanswered))?;
+    Some(Note::Unused(format!(
+        "a read of call {op} ({}) has no result, so it was not checked; record it with `Step::saw`",
+        recording.describe(op.index())
+    )))
+}
+
 /// An option that changes the history, so that a verdict of the steps would ignore it.
 fn unknown_to_steps(reader: &Reader) -> Option<&'static str> {
     let options = [
@@ -104,7 +136,7 @@ fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) 
 
     outcome.explanation = if is_by_steps(outcome, history) {
         let refuted = outcome.standing.and_then(|standing| standing.because).unwrap_or(outcome.model);
-        Some(explain_calls(recording, history, refuted, refutation))
+        Some(explain_calls(recording, history, recording.model_of_steps(refuted), refutation))
     } else {
         outcome.explanation.take().map(|explanation| in_own_words(recording, history, explanation))
     };
@@ -116,6 +148,11 @@ struct Typed<'r, 'a> {
     translation: Translation,
     limits: &'r Limits,
     option: Option<&'static str>,
+    enough_telling: usize,
+    /// The warning about the spec, for each model that has one.
+    doubts: RefCell<FxHashMap<Model, Note>>,
+    /// What is wrong with the spec.
+    fault: RefCell<Option<String>>,
     facts: RefCell<CallFacts>,
     /// The stages would take it for a fault of ours.
     panic: RefCell<Option<Box<dyn Any + Send>>>,
@@ -134,20 +171,45 @@ impl Supervisor for Typed<'_, '_> {
 
         judged.map_err(|error| match self.facts.borrow_mut().error.insert(error) {
             CallError::Check(error) => error.clone(),
-            error @ CallError::Spec { .. } => CheckError::Definition(error.to_string()),
+            error @ CallError::Spec { .. } => {
+                self.fault.replace(Some(error.to_string()));
+                CheckError::Definition(error.to_string())
+            }
             error => CheckError::NotDeclared(error.to_string()),
         })
     }
 }
 
 impl Typed<'_, '_> {
+    /// Gives each result the notes of the recorder, and each pass the doubts about it.
+    fn add_notes(&self, outcomes: &mut [Outcome], of_recorder: &[Note], history: &History) {
+        let unanswered = unanswered_read(self.recording, history);
+
+        for outcome in outcomes {
+            outcome.notes.splice(..0, of_recorder.iter().cloned());
+            if matches!(outcome.answer, Answer::Consistent(_)) {
+                let source = outcome.standing.and_then(|standing| standing.because).unwrap_or(outcome.model);
+                outcome.notes.extend(self.doubts.borrow().get(&source.on(history)).cloned());
+                outcome.notes.extend(unanswered.clone());
+            }
+        }
+    }
+
     fn judge(&self, task: &Task<'_>) -> Result<Judgement, CallError> {
         let Self { recording, translation, limits, .. } = self;
 
         let wants_witness = task.purpose.wants_witness || recording.replays_witness(task.model);
         let purpose = Purpose { wants_witness, ..task.purpose };
         let on_history = |limits| Task { purpose, ..*task }.run(limits);
+        let meter = Meter::start(limits);
         let mut judgement = judge_recording(recording, translation, task.model, limits, &on_history)?;
+
+        // The steps know nothing of an option that has changed the history.
+        if self.option.is_none()
+            && let Some(doubt) = confirm_by_step(recording, &mut judgement, &meter.rest_of(limits))?
+        {
+            self.doubts.borrow_mut().insert(task.model, Note::Warning(WarningKind::SpecDeclaration, doubt));
+        }
 
         let is_by_steps = judgement.spec == SpecKind::Custom;
         if let Some(option) = self.option.filter(|_| is_by_steps) {
@@ -161,7 +223,7 @@ impl Typed<'_, '_> {
         let facts = &mut *self.facts.borrow_mut();
         match &judgement.verdict {
             Verdict::Consistent(Witness::View(view)) if is_by_steps => {
-                facts.telling = Some(telling::by_steps(recording, view));
+                facts.telling = Some(telling::by_steps(recording, view, self.enough_telling));
                 let has_reads = matches!(translation, Ok(Some((_, kind))) if !proves_nothing(task.history, Some(*kind), task.model));
                 judgement.vacuous = facts.telling == Some(0) && !has_reads;
             }

@@ -3,7 +3,7 @@
 #[cfg(feature = "formats")]
 pub(crate) mod assumptions;
 pub mod coverage;
-mod guards;
+pub(crate) mod guards;
 pub(crate) mod reads;
 pub(crate) mod stream;
 pub mod substance;

@@ -9,6 +9,7 @@ use crate::bounds::meant;
 use crate::decide::is_by_steps;
 use crate::explain::note_fault;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
+use crate::qualify::guards;
 use crate::{caught, remarks};
 use tribunal_checker::history::Files;
 use tribunal_checker::limits::Allowance;
@@ -40,6 +41,7 @@ impl Pipeline {
             }
         }
 
+        guards::warn_of_unmatched(&mut outcomes, case.history, &self.reader.guards);
         self.measure(&mut outcomes, case);
 
         #[cfg(feature = "formats")]

@@ -174,6 +174,7 @@ impl Check {
 
 /// The checks of one system and what follows from them.
 #[derive(Clone, Debug, PartialEq)]
+#[must_use = "the system may be unsafe: look at `verdict`"]
 pub struct Judgement {
     /// Unsafe if any check is broken, else undecided if any is undecided, else safe.
     pub verdict: Verdict,
@@ -183,7 +184,6 @@ pub struct Judgement {
 
 impl Judgement {
     /// The verdict that follows from checks.
-    #[must_use]
     pub fn of(checks: Vec<Check>) -> Self {
         let verdict = if checks.iter().any(|check| check.exact == Ok(false)) {
             Verdict::Unsafe

@@ -54,6 +54,12 @@ kinds! {
     PartialOrder = "partial-order",
         "Calls in flight, or the clock error, left a part of a client's own order untested.",
         "Give each client one call at a time, or leave out `--clock-error`.";
+    OpenCalls = "open-calls",
+        "Calls of a Rust test had no outcome when it took the history, so their results were not checked.",
+        "Wait for all clients before `finish`, or record the timeouts.";
+    SpecDeclaration = "spec-declaration",
+        "The step of a Rust spec contradicts its partition or reads, or has not confirmed a pass of its registers.",
+        "Correct or remove the declaration that the warning names.";
     IncompleteRun = "incomplete-run",
         "The run that recorded the history did not reach its end.",
         "Record it again.";

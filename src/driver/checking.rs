@@ -1,5 +1,6 @@
 //! Runs one scenario many times, and checks each run.
 
+use super::doubts::Doubts;
 use super::executor::{Executor, Job, MayWait, Run, Stop, Timed};
 use super::orders::{self, Finishes};
 use super::scenario::Scenario;
@@ -8,7 +9,7 @@ use crate::checker::engine::{CallFeatures, with_recording};
 use crate::harness::finding::Finding;
 use crate::{Call, CallError, Failure, Model, SequentialSpec, Trial};
 use rustc_hash::FxHashMap;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::time::Duration;
 
 /// The configurations for each step after which the plain search leaves a run to the engine.
@@ -49,6 +50,7 @@ pub(super) struct Checker<'a, S: SequentialSpec> {
     pub(super) executor: &'a dyn Executor<S::Op, S::Ret>,
     /// The sum over all batches so far.
     pub(super) left_behind: Cell<usize>,
+    pub(super) doubts: RefCell<Doubts>,
 }
 
 /// For the results of a run, the orders that have explained them.
@@ -121,6 +123,9 @@ impl<S: SequentialSpec> Checker<'_, S> {
         let find =
             || orders::find(self.spec, scenario, run, true, CONFIGURATIONS_EACH * run.len(), &mut |_| true);
         if let Some(Ok(Some(order))) = is_implied.then(find) {
+            if known.is_empty() && !self.doubts.borrow().is_tested {
+                self.look_for_doubts(scenario, run);
+            }
             known.push(order);
         } else {
             self.check_results(scenario, run)?;
@@ -139,8 +144,19 @@ impl<S: SequentialSpec> Checker<'_, S> {
     fn check_results(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Result<(), Finding> {
         let calls = waiting::calls(scenario, run);
         with_recording(self.spec, &calls, &CallFeatures::default(), |recording| {
-            self.trial.examine_run(recording, self.model)
+            self.trial
+                .examine_run(recording, self.model)
+                .map(|outcome| self.doubts.borrow_mut().add(&outcome))
         })
+    }
+
+    /// Asks the pipeline only for its warnings, because the step has accepted the run.
+    fn look_for_doubts(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) {
+        if let Err(Finding { failure: Failure::Malformed(CallError::Spec { message }), .. }) =
+            self.check_results(scenario, run)
+        {
+            self.doubts.borrow_mut().add_contradiction(message);
+        }
     }
 
     fn check_waiting(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Result<(), Failure> {

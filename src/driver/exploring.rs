@@ -10,9 +10,10 @@ use super::orders::{Finishes, can_finish};
 use super::report;
 use super::scenario::{Phase, Scenario, describe};
 use super::shrinking::{Limit, Shrinker};
+use crate::announce::announce;
 use crate::checker::engine::Erased;
 use crate::{Failure, SequentialSpec};
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -48,9 +49,22 @@ pub(super) fn test(
 ) -> Result<(), Failure> {
     let Settings { model, trial, only, once, .. } = driver;
     let seed = driver.chosen_seed()?;
-    let checker = Checker { spec, model: *model, trial, executor, left_behind: Cell::new(0) };
-    Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud }
-        .run()
+    let checker = Checker {
+        spec,
+        model: *model,
+        trial,
+        executor,
+        left_behind: Cell::new(0),
+        doubts: RefCell::default(),
+    };
+    let test =
+        Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud };
+    test.run()?;
+
+    if is_loud {
+        test.checker.doubts.take().warnings().for_each(|warning| announce(&warning.labelled()));
+    }
+    Ok(())
 }
 
 impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {
@@ -155,11 +169,11 @@ impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {
         if self.is_loud {
             let first = self.failure(&failed, "");
             let size = failed.scenario.steps.len();
-            report::announce(&format!("{first}\n  shrinking {size} operations{limit}"));
+            announce(&format!("{first}\n  shrinking {size} operations{limit}"));
         }
         let progress = |size, time: Duration| {
             if self.is_loud {
-                report::announce(&format!("shrinking: {size} left after {:.1} s", time.as_secs_f64()));
+                announce(&format!("shrinking: {size} left after {:.1} s", time.as_secs_f64()));
             }
         };
 

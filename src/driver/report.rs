@@ -12,7 +12,6 @@ use crate::spec::{
 use crate::{Call, Failure, SequentialSpec, Trial};
 use serde_json::Value;
 use std::any::Any;
-use std::io::Write as _;
 
 /// The variable that holds the seed of a run to repeat.
 pub(super) const SEED: &str = "TRIBUNAL_SEED";
@@ -38,13 +37,6 @@ pub(super) fn add(mut failure: Failure, paragraph: &str) -> Failure {
         *message = format!("{}\n\n{paragraph}", message.trim_end());
     }
     failure
-}
-
-/// Prints at once. The test harness would hold back what `eprintln!` prints until the test ends.
-pub(super) fn announce(text: &str) {
-    let thread = std::thread::current();
-    let text = format!("tribunal: {}: {}\n", thread.name().unwrap_or("driver"), text.trim_end());
-    _ = std::io::stderr().write_all(text.as_bytes());
 }
 
 /// Saves the history of a failure. Returns the lines that say where.

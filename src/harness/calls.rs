@@ -88,8 +88,9 @@ impl<S: SequentialSpec> Calls<S> {
     #[must_use]
     pub fn with_crashes(mut self, mut crashes: Vec<CallCrash>) -> Self {
         crashes.sort_by_rank_of(|crash| crash.time);
-        if !crashes.is_empty() {
+        if crashes != self.crashes() {
             self.context.features.places.clear();
+            self.context.features.clock.clear();
         }
         self.context.features.crashes = crashes;
         self
@@ -157,13 +158,16 @@ impl<S: SequentialSpec> Clone for Calls<S> {
 impl<S: SequentialSpec> PartialEq for Calls<S> {
     /// Compares everything that was recorded, except the time at which a call without an answer was given up.
     fn eq(&self, other: &Self) -> bool {
-        let is_same = |(a, b): (&Call<_, _>, &Call<_, _>)| {
-            let end = if a.outcome == Outcome::Info { a.end } else { b.end };
+        let is_same = |(index, (a, b)): (usize, (&Call<_, _>, &Call<_, _>))| {
+            let [a_start, a_end] = self.context.times(index, [a.start, a.end]);
+            let [b_start, b_end] = other.context.times(index, [b.start, b.end]);
+
             self.context.process(a.process) == other.context.process(b.process)
-                && *a == Call { process: a.process, end, ..b.clone() }
+                && (&a.op, &a.ret, a.outcome, a_start) == (&b.op, &b.ret, b.outcome, b_start)
+                && (a.outcome == Outcome::Info || a_end == b_end)
         };
         self.calls.len() == other.calls.len()
-            && self.calls.iter().zip(&other.calls).all(is_same)
+            && self.calls.iter().zip(&other.calls).enumerate().all(is_same)
             && self.context.is_like(&other.context)
     }
 }

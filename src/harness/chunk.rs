@@ -5,7 +5,7 @@
 //! order (two `OnceLock`s: the call and its answer). A full chunk is followed by one that is twice as large. A reader walks over
 //! the slots up to the first empty one. Nothing is ever moved.
 
-use super::context::Detail;
+use super::clock::Stamp;
 use crate::checker::history::OperationLevel;
 use crate::{Call, Outcome, SequentialSpec};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -18,14 +18,14 @@ const LARGEST: usize = 4096;
 pub(super) struct Invoked<S: SequentialSpec> {
     pub(super) process: u64,
     pub(super) op: S::Op,
-    pub(super) start: i64,
+    pub(super) start: Stamp,
 }
 
 /// The outcome of a call.
 pub(super) struct Answered<S: SequentialSpec> {
     pub(super) outcome: Outcome,
     pub(super) ret: Option<S::Ret>,
-    pub(super) end: i64,
+    pub(super) end: Stamp,
     /// The position in the order, as the system reports it.
     pub(super) version: Option<i64>,
     /// The requested consistency level.
@@ -36,6 +36,16 @@ pub(super) struct Answered<S: SequentialSpec> {
 pub(super) struct Slot<S: SequentialSpec> {
     pub(super) invoked: OnceLock<Invoked<S>>,
     pub(super) answered: OnceLock<Answered<S>>,
+}
+
+/// What is known of a copied call, without its types.
+pub(super) struct Copied {
+    pub(super) start: Stamp,
+    /// `None` if it was still in flight.
+    pub(super) end: Option<Stamp>,
+    pub(super) outcome: Outcome,
+    pub(super) version: Option<i64>,
+    pub(super) level: OperationLevel,
 }
 
 type Chunk<S> = Arc<[Slot<S>]>;
@@ -57,24 +67,31 @@ impl<S: SequentialSpec> Lane<S> {
         &self,
         cut: i64,
         calls: &mut Vec<Call<S::Op, S::Ret>>,
-        details: &mut Vec<Detail>,
+        details: &mut Vec<Copied>,
     ) {
         for index in 0.. {
             let Some(chunk) = self.chunk(index) else { return };
             for slot in &*chunk {
                 let (process, op, start) = match slot.invoked.get() {
-                    Some(call) if call.start < cut => (call.process, call.op.clone(), call.start),
+                    Some(call) if call.start.time < cut => (call.process, call.op.clone(), call.start),
                     _ => return,
                 };
 
                 let (ret, outcome, end, version, level) = match slot.answered.get() {
-                    Some(&Answered { outcome, ref ret, end, version, level }) if end < cut => {
-                        (ret.clone(), outcome, end, version, level)
+                    Some(&Answered { outcome, ref ret, end, version, level }) if end.time < cut => {
+                        (ret.clone(), outcome, Some(end), version, level)
                     }
-                    _ => (None, Outcome::Info, start, None, OperationLevel::Linearizable),
+                    _ => (None, Outcome::Info, None, None, OperationLevel::Linearizable),
                 };
-                calls.push(Call { process, op, ret, outcome, start, end });
-                details.push((start, version, level));
+                calls.push(Call {
+                    process,
+                    op,
+                    ret,
+                    outcome,
+                    start: start.time,
+                    end: end.unwrap_or(start).time,
+                });
+                details.push(Copied { start, end, outcome, version, level });
             }
         }
     }

@@ -17,14 +17,27 @@ use std::time::Instant;
 /// assert_eq!((simulated.now(), logical.now()), (0, 0));
 /// ```
 pub trait Clock: Send + Sync {
-    /// The current time, in nanoseconds since any moment, or in any other unit. It may stand still and even go back, because the
-    /// recorder turns the times into a strict order.
+    /// The current time, in nanoseconds since any moment, or in any other unit. It counts as standing still while it is
+    /// negative, or behind a time that it has shown.
+    ///
+    /// The recorder moves equal times apart in its calls, so that they keep their order. Reports, saved files and lengths of time
+    /// use the clock's own times. With a clock that always shows 0, they count events.
     fn now(&self) -> i64;
+
+    /// Whether it is the system's clock, in nanoseconds.
+    #[doc(hidden)]
+    fn is_system_clock(&self) -> bool {
+        false
+    }
 }
 
 impl Clock for Instant {
     fn now(&self) -> i64 {
         i64::try_from(self.elapsed().as_nanos()).unwrap_or(i64::MAX)
+    }
+
+    fn is_system_clock(&self) -> bool {
+        true
     }
 }
 
@@ -36,6 +49,15 @@ impl<F: Fn() -> i64 + Send + Sync> Clock for F {
 
 /// The latest time that a history can hold. It leaves room for the events that follow.
 const LATEST: i64 = i64::MAX / 2;
+
+/// When an event happened.
+#[derive(Clone, Copy)]
+pub(super) struct Stamp {
+    /// No other event has this one.
+    pub(super) time: i64,
+    /// What the clock showed. `time` runs ahead of it while events are more frequent than ticks.
+    pub(super) shown: i64,
+}
 
 /// Gives every event a unique time: the clock's time, or the previous time plus one if the clock has not advanced.
 ///
@@ -51,11 +73,15 @@ impl Strict {
         Self { clock: Box::new(clock), last: AtomicI64::new(-1) }
     }
 
-    pub(super) fn next(&self) -> i64 {
-        let now = self.clock.now().min(LATEST);
+    pub(super) fn is_system_clock(&self) -> bool {
+        self.clock.is_system_clock()
+    }
+
+    pub(super) fn next(&self) -> Stamp {
+        let now = self.clock.now().clamp(0, LATEST);
         let after = |last: i64| now.max(last + 1);
         let update = self.last.fetch_update(Ordering::AcqRel, Ordering::Acquire, |last| Some(after(last)));
-        after(update.unwrap_or_else(|last| last))
+        Stamp { time: after(update.unwrap_or_else(|last| last)), shown: now }
     }
 }
 
@@ -69,9 +95,9 @@ mod tests {
         let jumping = AtomicI64::new(0);
         let clock =
             Strict::new(move || [5, 5, 3, i64::MAX, -9][jumping.fetch_add(1, Ordering::Relaxed) as usize]);
-        let times: Vec<i64> = (0..5).map(|_| clock.next()).collect();
+        let times: Vec<i64> = (0..5).map(|_| clock.next().time).collect();
         assert_eq!(times, [5, 6, 7, LATEST, LATEST + 1]);
-        assert_eq!(Strict::new(|| i64::MIN).next(), 0, "files hold no times before 0");
+        assert_eq!(Strict::new(|| i64::MIN).next().time, 0, "files hold no times before 0");
     }
 
     #[test]
@@ -80,7 +106,7 @@ mod tests {
         let threads: Vec<_> = (0..4)
             .map(|_| {
                 let clock = Arc::clone(&clock);
-                std::thread::spawn(move || (0..1000).map(|_| clock.next()).collect::<Vec<_>>())
+                std::thread::spawn(move || (0..1000).map(|_| clock.next().time).collect::<Vec<_>>())
             })
             .collect();
         let mut all: Vec<i64> = threads.into_iter().flat_map(|thread| thread.join().unwrap()).collect();

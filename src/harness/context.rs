@@ -13,6 +13,8 @@ pub(crate) struct Context {
     pub(crate) features: CallFeatures,
     pub(crate) annotations: Vec<Annotation>,
     pub(crate) warnings: Vec<String>,
+    /// How many calls had no outcome when they were taken from their recorder.
+    pub(super) open_calls: usize,
 }
 
 /// The start of a call, its version and its level.
@@ -33,16 +35,23 @@ impl Context {
         self.features.levels = if is_weak { levels } else { Vec::new() };
     }
 
-    /// Orders the start and the end of each call among all such events. Each is given as its time, and a number that breaks ties.
+    /// Orders the start and the end of each call, and then of each crash, among all such events. Each is given as its time, and
+    /// a number that breaks ties.
     pub(super) fn set_places(&mut self, events: &[[(i64, usize); 2]]) {
         let events = events.as_flattened();
         let mut order = Vec::from_iter(0..events.len());
         order.sort_by_rank_of(|&event| events[event]);
 
+        self.features.clock = order.iter().map(|&event| events[event].0).collect();
         self.features.places = vec![[0; 2]; events.len() / 2];
         for (place, event) in order.into_iter().enumerate() {
             self.features.places[event / 2][event % 2] = place;
         }
+    }
+
+    /// What the clock showed at the start and the end of a call, or of a crash after them, which has these `own` times.
+    pub(super) fn times(&self, index: usize, own: [i64; 2]) -> [i64; 2] {
+        self.features.places.get(index).map_or(own, |places| places.map(|place| self.features.clock[place]))
     }
 
     pub(super) fn version(&self, call: usize) -> Option<i64> {
@@ -58,18 +67,21 @@ impl Context {
         self.features.names.get(&process).map_or_else(|| process.into(), |name| name.as_str().into())
     }
 
+    /// The time and the process of each crash, as a file has them.
+    pub(super) fn crashes(&self) -> Vec<(i64, Option<Value>)> {
+        let CallFeatures { crashes, places, .. } = &self.features;
+        let numbered = (places.len().saturating_sub(crashes.len())..).zip(crashes);
+        numbered
+            .map(|(index, crash)| {
+                (self.times(index, [crash.time; 2])[0], crash.process.map(|own| self.process(own)))
+            })
+            .collect()
+    }
+
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        let crashes = |of: &Self| {
-            Vec::from_iter(
-                of.features
-                    .crashes
-                    .iter()
-                    .map(|crash| (crash.time, crash.process.map(|own| of.process(own)))),
-            )
-        };
         (&self.features.versions, &self.features.levels) == (&other.features.versions, &other.features.levels)
             && self.annotations == other.annotations
-            && crashes(self) == crashes(other)
+            && self.crashes() == other.crashes()
     }
 }
 

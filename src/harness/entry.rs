@@ -3,23 +3,30 @@
 use super::context::Context;
 use crate::Limits;
 use crate::checker::engine::Recording;
-use crate::report::Note;
+use crate::report::{Note, WarningKind};
 use std::thread;
 use tribunal_base::limits::watched;
 use tribunal_base::threads::on_large_stack;
 use tribunal_pipeline::{CallFacts, HistoryReport, INLINE, Pipeline};
 
+/// Results that could have been wrong are counted at least up to `enough_telling`.
 pub(crate) fn report(
     pipeline: Pipeline,
     recording: &mut Recording<'_>,
     context: &Context,
+    enough_telling: usize,
     limits: &Limits,
 ) -> (HistoryReport, CallFacts) {
     recording.annotations =
         context.annotations.iter().map(|annotation| (annotation.start, annotation.line())).collect();
-    let notes =
-        Vec::from_iter(context.warnings.iter().map(|warning| Note::Unused(warning.clone()).to_string()));
-    pipeline.calls(recording, &notes, limits)
+
+    let mut notes = Vec::from_iter(context.warnings.iter().cloned().map(Note::Unused));
+    if context.open_calls > 0 {
+        let open = tribunal_report::count(context.open_calls, "call");
+        let text = format!("`finish` found {open} still in flight, whose outcome counts as unknown");
+        notes.push(Note::Warning(WarningKind::OpenCalls, text));
+    }
+    pipeline.calls(recording, &notes, enough_telling, limits)
 }
 
 /// Runs the check of so many calls on a large stack.

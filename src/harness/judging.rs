@@ -8,6 +8,7 @@ use super::replay::Evidence;
 use super::statistics::Census;
 use super::trial::{Failure, Passed, Place, Trial};
 use super::{SavedSpec, message};
+use crate::announce::warn;
 use crate::checker::engine::{Recording, require_synchronisation};
 use crate::report::{Note, ProblemKind};
 use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
@@ -61,7 +62,7 @@ impl Trial {
         model: Model,
     ) -> Result<Passed, Finding> {
         on_own_thread(recording.calls.len(), || {
-            let (verdict, outcome, telling) = self.verdict(&mut recording, context, model)?;
+            let (verdict, outcome, telling) = self.verdict(&mut recording, context, model, usize::MAX)?;
             let census = Census { telling, ..Census::of_recording(&recording) };
 
             let mut lacking = self.require.for_model(model).lacking(&census);
@@ -74,17 +75,17 @@ impl Trial {
             if !lacking.is_empty() {
                 return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
             }
-            Ok(Passed { verdict, census, notes: outcome.notes.iter().map(Note::to_string).collect() })
+            Ok(Passed { verdict, census, notes: outcome.notes.iter().map(Note::labelled).collect() })
         })
     }
 
     /// Checks one run of a driver, which need not prove anything by itself.
-    pub(crate) fn examine_run(&self, mut recording: Recording<'_>, model: Model) -> Result<(), Finding> {
-        let (_, outcome, _) = self.verdict(&mut recording, &Context::default(), model)?;
-        outcome
-            .problems
-            .first()
-            .map_or(Ok(()), |pair| Err(Failure::Violated { message: pair.message.clone() }.into()))
+    pub(crate) fn examine_run(&self, mut recording: Recording<'_>, model: Model) -> Result<Outcome, Finding> {
+        let (_, outcome, _) = self.verdict(&mut recording, &Context::default(), model, 1)?;
+        match outcome.problems.first() {
+            Some(pair) => Err(Failure::Violated { message: pair.message.clone() }.into()),
+            None => Ok(outcome),
+        }
     }
 
     /// A verdict that may pass, with its result and the number of telling calls.
@@ -93,6 +94,7 @@ impl Trial {
         recording: &mut Recording<'_>,
         context: &Context,
         model: Model,
+        enough_telling: usize,
     ) -> Result<(Verdict, Outcome, Option<usize>), Finding> {
         let mut pipeline = Pipeline::new(Question::Models(vec![model]));
         pipeline.witnesses_up_to = Some(usize::MAX);
@@ -101,7 +103,7 @@ impl Trial {
         recording.has_sparse_versions = self.sparse_versions;
 
         let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) =
-            report(pipeline, recording, context, &self.limits);
+            report(pipeline, recording, context, enough_telling, &self.limits);
         if let Some(error) = error.or_else(|| require_synchronisation(history.as_ref()?, model).err()) {
             return Err(Failure::Malformed(error).into());
         }
@@ -139,17 +141,23 @@ impl Trial {
         Ok((verdict, outcome, telling))
     }
 
-    /// Checks a history. If the check fails, saves the history and panics. [`assert_consistent!`](crate::assert_consistent) does
-    /// this.
+    /// Checks a history, and prints its warnings. If the check fails, saves the history and panics.
+    /// [`assert_consistent!`](crate::assert_consistent) does this.
     ///
     /// # Panics
     /// If the history does not pass.
     #[track_caller]
     pub fn hold<S: SavedSpec>(&self, calls: &Calls<S>, spec: &S, model: Model, place: &Place) -> Passed {
         match self.examine(calls, spec, model) {
-            Ok(passed) => passed,
+            Ok(passed) => {
+                // Without an overlap, only a test that has asked for none gets here.
+                for note in passed.notes.iter().filter(|&note| *note != Note::NoOverlap.labelled()) {
+                    warn(note);
+                }
+                passed
+            }
             Err(finding) => {
-                let message = Evidence::new(self, place).message(&calls.savable(), &finding);
+                let message = Evidence::new(self, place).message(&calls.compared(), &finding);
                 panic!("{message}")
             }
         }

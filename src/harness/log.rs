@@ -12,7 +12,8 @@ pub type CallId = OpId;
 /// Records the calls of an event loop or a simulator. It borrows nothing, and has no clock.
 ///
 /// Times stay as you give them. Events with the same time count in the order in which you log them. A client keeps its name and
-/// its order across timeouts, and has one call in flight at a time.
+/// its order across timeouts, and has one call in flight at a time. If its clock steps back between two calls, it counts as standing
+/// still, with a warning.
 ///
 /// The first outcome of a call stands. So a response that arrives after [`unknown`](Self::unknown) is ignored, and so is a late
 /// timeout. A second response, or an id that the log has not given out, makes a warning in the report.
@@ -41,10 +42,10 @@ pub struct Log<S: SequentialSpec> {
 #[derive(Clone, Default)]
 struct Events {
     names: Names,
-    /// The time and the number of each call's start and end. A call of unknown outcome has its start twice.
-    stamps: Vec<[(i64, usize); 2]>,
-    outcomes: Vec<Option<Outcome>>,
-    count: usize,
+    /// The calls in the order of their events: each once for its start, and once more if it has a response.
+    order: Vec<usize>,
+    /// Whether each call still lacks an outcome.
+    is_open: Vec<bool>,
     warning: Option<String>,
 }
 
@@ -55,9 +56,9 @@ impl<S: SequentialSpec> Log<S> {
         Self { calls: Vec::new(), events: Events::default() }
     }
 
-    /// Records that the client `who` sends a request. Without an outcome, the call counts as unknown.
+    /// Records that the client `who` sends a request. Without an outcome, the call counts as unknown, with a warning.
     pub fn invoke(&mut self, who: impl fmt::Display, op: S::Op, at: i64) -> CallId {
-        let process = self.events.invoke(who.to_string(), at);
+        let process = self.events.invoke(who.to_string());
         self.calls.push(Call { process, op, ret: None, outcome: Outcome::Info, start: at, end: at });
         CallId::from_index(self.calls.len() - 1)
     }
@@ -80,11 +81,13 @@ impl<S: SequentialSpec> Log<S> {
     /// The calls so far, in the order in which they were invoked.
     #[must_use]
     pub fn finish(&self) -> Calls<S> {
-        Calls { calls: self.calls.clone(), context: self.events.context() }
+        let timing = |call: usize| (self.calls[call].process, [self.calls[call].start, self.calls[call].end]);
+        Calls { calls: self.calls.clone(), context: self.events.context(&timing) }
     }
 
     fn end(&mut self, id: CallId, outcome: Outcome, ret: Option<S::Ret>, at: i64) {
-        if self.events.end(id, outcome, at) {
+        let earlier = self.calls.get(id.index()).map(|call| call.outcome);
+        if self.events.end(id, earlier, outcome, at) {
             let call = &mut self.calls[id.index()];
             (call.outcome, call.ret, call.end) = (outcome, ret, at);
         }
@@ -93,27 +96,23 @@ impl<S: SequentialSpec> Log<S> {
 
 impl Events {
     /// Returns the number of the process.
-    fn invoke(&mut self, who: String, at: i64) -> u64 {
-        self.count += 1;
-        self.stamps.push([(at, self.count); 2]);
-        self.outcomes.push(None);
+    fn invoke(&mut self, who: String) -> u64 {
+        self.order.push(self.is_open.len());
+        self.is_open.push(true);
         self.names.number(who, &|count| count)
     }
 
     /// Returns whether this is the outcome that stands.
-    fn end(&mut self, call: CallId, outcome: Outcome, at: i64) -> bool {
-        let fault = match self.outcomes.get_mut(call.index()) {
-            Some(open @ None) => {
-                *open = Some(outcome);
-                self.count += 1;
-                if outcome != Outcome::Info {
-                    self.stamps[call.index()][1] = (at, self.count);
-                }
+    fn end(&mut self, call: CallId, earlier: Option<Outcome>, outcome: Outcome, at: i64) -> bool {
+        let fault = match earlier {
+            Some(_) if self.is_open[call.index()] => {
+                self.is_open[call.index()] = false;
+                self.order.extend((outcome != Outcome::Info).then_some(call.index()));
                 return true;
             }
             // A timer and a response race in every event loop.
-            Some(Some(first)) if *first == Outcome::Info || outcome == Outcome::Info => return false,
-            Some(Some(_)) => "had ended already",
+            Some(earlier) if earlier == Outcome::Info || outcome == Outcome::Info => return false,
+            Some(_) => "had ended already",
             None => "is not in this log",
         };
         self.warning
@@ -121,10 +120,38 @@ impl Events {
         false
     }
 
-    fn context(&self) -> Context {
+    /// `timing` gives the process, the start and the end of a call.
+    fn context(&self, timing: &dyn Fn(usize) -> (u64, [i64; 2])) -> Context {
         let mut context = Context { warnings: Vec::from_iter(self.warning.clone()), ..Context::default() };
         context.features.names = self.names.by_number();
-        context.set_places(&self.stamps);
+        context.open_calls = self.is_open.iter().filter(|&&is_open| is_open).count();
+
+        let mut stamps: Vec<[(i64, usize); 2]> = Vec::new();
+        let mut latest = vec![i64::MIN; context.features.names.len()];
+        let mut step_back = None;
+
+        for (number, &call) in self.order.iter().enumerate() {
+            let (process, [start, end]) = timing(call);
+            let latest = &mut latest[process as usize];
+
+            if let Some(stamp) = stamps.get_mut(call) {
+                *latest = end.max(*latest);
+                // The check refuses a call that ends before its own start.
+                stamp[1] = (if end < start { end } else { *latest }, number);
+            } else {
+                step_back = step_back.or((start < *latest).then_some((process, *latest, start)));
+                *latest = start.max(*latest);
+                stamps.push([(*latest, number); 2]);
+            }
+        }
+
+        if let Some((process, from, to)) = step_back {
+            let who = context.process(process);
+            context.warnings.push(format!(
+                "the clock of {who} steps back from {from} to {to}, and was taken to stand still"
+            ));
+        }
+        context.set_places(&stamps);
         context
     }
 }

@@ -5,7 +5,8 @@
 /// Write `assert_consistent!(history, spec, model)`, or `assert_consistent!(history, spec, model, trial)` with a
 /// [`Trial`](crate::Trial) for limits and requirements. It returns a [`Passed`](crate::Passed). `history` is an expression of
 /// type [`Calls`](crate::Calls), or a reference to them. Ideally this expression runs the system. With `TRIBUNAL_REPLAY=path` in
-/// the environment it is not evaluated, and the saved history at `path` is checked instead.
+/// the environment it is not evaluated, and the saved history at `path` is checked instead. The warnings of a pass go to
+/// standard error.
 ///
 /// # Panics
 /// If the history violates the model, a limit is reached, or the history proves too little. The message explains the

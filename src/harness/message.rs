@@ -104,14 +104,9 @@ fn list(message: &mut String, recording: &Recording<'_>, history: &History, expl
 }
 
 /// Lists the events around the calls that are shown.
-fn around(
-    message: &mut String,
-    Recording { calls, .. }: &Recording<'_>,
-    annotations: &[Annotation],
-    shown: &[usize],
-) {
-    let start = shown.iter().map(|&at| calls[at].start).min().unwrap_or(0);
-    let end = shown.iter().map(|&at| calls[at].end).max().unwrap_or(i64::MAX);
+fn around(message: &mut String, recording: &Recording<'_>, annotations: &[Annotation], shown: &[usize]) {
+    let start = shown.iter().map(|&at| recording.time(recording.calls[at].start)).min().unwrap_or(0);
+    let end = shown.iter().map(|&at| recording.time(recording.calls[at].end)).max().unwrap_or(i64::MAX);
     for remark in annotations {
         if remark.start <= end && remark.end.is_none_or(|until| until >= start) {
             let until = remark.end.map_or(String::new(), |end| end.to_string());

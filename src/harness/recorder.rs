@@ -1,17 +1,18 @@
 //! The recorder. Each invocation and each answer costs one clock read and one atomic step.
 
 mod during;
+mod surroundings;
 
 pub use during::During;
 
 use super::SavedSpec;
 use super::calls::Calls;
 use super::chunk::{Answered, Invoked, Lane, Writer};
-use super::clock::{Clock, Strict};
-use super::context::{Annotation, Context, Detail, Names};
+use super::clock::{Clock, Stamp, Strict};
+use super::context::Annotation;
 use super::stream::{FileSink, Sink};
 use crate::checker::history::OperationLevel;
-use crate::{CallCrash, Outcome, SequentialSpec};
+use crate::{Outcome, SequentialSpec};
 use serde_json::Value;
 use std::fmt;
 use std::io;
@@ -20,7 +21,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
-use tribunal_base::sort::Sort;
+use surroundings::Surroundings;
 
 /// Records the calls of one test run. Clones record the same run.
 ///
@@ -69,9 +70,7 @@ pub(super) struct Shared<S: SequentialSpec> {
     clock: Strict,
     processes: AtomicU64,
     lanes: Mutex<Vec<Arc<Lane<S>>>>,
-    names: Mutex<Names>,
-    /// It has the annotations and the crashes.
-    context: Mutex<Context>,
+    surroundings: Mutex<Surroundings>,
     /// The time of the last crash of the whole system.
     crashed: AtomicI64,
     sink: Option<Box<dyn Sink<S>>>,
@@ -84,18 +83,18 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 impl<S: SequentialSpec> Shared<S> {
     /// A time later than that of everything recorded so far.
     pub(super) fn now(&self) -> i64 {
-        self.clock.next()
+        self.clock.next().time
     }
 
     fn new_process(&self) -> u64 {
         self.processes.fetch_add(1, Ordering::Relaxed)
     }
 
-    fn crashed(&self, crash: CallCrash, who: Option<&Value>) {
+    fn crashed(&self, stamp: Stamp, process: Option<u64>, who: Option<&Value>) {
         if let Some(sink) = &self.sink {
-            sink.crashed(crash.time, who);
+            sink.crashed(stamp.time, who);
         }
-        locked(&self.context).features.crashes.push(crash);
+        locked(&self.surroundings).crashes.push((stamp, process));
     }
 
     pub(super) fn lane(&self, index: usize) -> Option<Arc<Lane<S>>> {
@@ -115,8 +114,7 @@ impl<S: SequentialSpec> Recorder<S> {
             clock: Strict::new(clock),
             processes: AtomicU64::new(0),
             lanes: Mutex::default(),
-            names: Mutex::default(),
-            context: Mutex::default(),
+            surroundings: Mutex::default(),
             crashed: AtomicI64::new(i64::MIN),
             sink,
         };
@@ -143,7 +141,8 @@ impl<S: SequentialSpec> Recorder<S> {
     #[must_use]
     pub fn session(&self, name: impl fmt::Display) -> Client<S> {
         let name = name.to_string();
-        let process = locked(&self.shared.names).number(name.clone(), &|_| self.shared.new_process());
+        let process =
+            locked(&self.shared.surroundings).names.number(name.clone(), &|_| self.shared.new_process());
         self.handle(process, Some(name), 0)
     }
 
@@ -178,7 +177,7 @@ impl<S: SequentialSpec> Recorder<S> {
         if let Some(sink) = &self.shared.sink {
             sink.annotated(&annotation);
         }
-        locked(&self.shared.context).annotations.push(annotation);
+        locked(&self.shared.surroundings).annotations.push(annotation);
     }
 
     /// Records that the system crashed. Call this when it is dead and **before** it is started again. Calls that had not returned
@@ -186,9 +185,9 @@ impl<S: SequentialSpec> Recorder<S> {
     /// [`StrictLinearizable`](crate::Model::StrictLinearizable) and the models after it. Clients may continue and keep their
     /// numbers. [`Calls::crashes`] has an example.
     pub fn crash(&self) {
-        let time = self.shared.now();
-        self.shared.crashed(CallCrash { time, process: None }, None);
-        self.shared.crashed.store(time, Ordering::Release);
+        let stamp = self.shared.clock.next();
+        self.shared.crashed(stamp, None, None);
+        self.shared.crashed.store(stamp.time, Ordering::Release);
     }
 
     /// Annotates the time from now until the returned guard is dropped.
@@ -196,8 +195,8 @@ impl<S: SequentialSpec> Recorder<S> {
         During { recorder: self.clone(), text: text.into(), start: self.now() }
     }
 
-    /// Returns the history up to now. Calls without an answer so far are of unknown outcome. Clients may continue, but their
-    /// later calls are not in this history.
+    /// Returns the history up to now. Calls without an answer so far are of unknown outcome, and a check warns of them.
+    /// Clients may continue, but their later calls are not in this history.
     ///
     /// # Complexity
     /// O(n log n) for n calls; operations and results are cloned.
@@ -211,8 +210,14 @@ impl<S: SequentialSpec> Recorder<S> {
             lane.copy_before(cut, &mut calls, &mut details);
         }
 
-        let failure = if let Some(sink) = &self.shared.sink { sink.failure() } else { None };
-        Calls::sorted(calls, context_before(cut, &self.shared.context, &self.shared.names, details, failure))
+        let is_system_clock = self.shared.clock.is_system_clock();
+        let context = locked(&self.shared.surroundings).before(cut, details, is_system_clock);
+
+        let mut calls = Calls::sorted(calls, context);
+        if let Some(warning) = self.shared.sink.as_ref().and_then(|sink| sink.difference(&calls)) {
+            calls.context.warnings.push(warning);
+        }
+        calls
     }
 
     pub(super) fn shared(&self) -> Arc<Shared<S>> {
@@ -220,29 +225,12 @@ impl<S: SequentialSpec> Recorder<S> {
     }
 }
 
-fn context_before(
-    cut: i64,
-    context: &Mutex<Context>,
-    names: &Mutex<Names>,
-    details: Vec<Detail>,
-    failure: Option<String>,
-) -> Context {
-    let mut context = locked(context).clone();
-    context.set_details(details);
-    context.annotations.sort_by_rank_of(|annotation| annotation.start);
-    context.warnings.extend(failure);
-
-    context.features.names = locked(names).by_number();
-    context.features.crashes.retain(|crash| crash.time < cut);
-    context.features.crashes.sort_by_rank_of(|crash| crash.time);
-    context
-}
-
 impl<S: SavedSpec + 'static> Recorder<S> {
     /// A recorder that also writes each call and each answer to a file as it happens. The file is JSON Lines in the native
     /// format, with separate lines for calls and answers. If the process is killed, every answered call is in the file.
     ///
     /// A call costs two system calls. Where a write fails, recording goes on in memory, and the history has a warning.
+    /// It also has one if the file will not read back equal: see [`Calls::save`]. In the file, equal times are [moved apart](Clock::now).
     ///
     /// # Errors
     /// If the file cannot be created. An existing file is replaced.
@@ -297,9 +285,9 @@ impl<S: SequentialSpec> Client<S> {
         {
             self.process = process;
         }
-        let call = Invoked { process: self.process, op, start: self.shared.now() };
+        let call = Invoked { process: self.process, op, start: self.shared.clock.next() };
         if let Some(sink) = &self.shared.sink {
-            sink.invoked(&self.who(), &mut self.text, &call.op, call.start);
+            sink.invoked(&self.who(), &mut self.text, &call.op, call.start.time);
         }
         self.writer.invoke(call);
         Pending { client: self, level: OperationLevel::Linearizable, answered: false }
@@ -334,12 +322,12 @@ impl<S: SequentialSpec> Client<S> {
     }
 
     fn answer(&mut self, outcome: Outcome, ret: Option<S::Ret>, version: Option<i64>, level: OperationLevel) {
-        let answer = Answered { outcome, ret, end: self.shared.now(), version, level };
+        let answer = Answered { outcome, ret, end: self.shared.clock.next(), version, level };
         let slot = self.writer.last();
         if let (Some(sink), Some(call)) = (&self.shared.sink, slot.invoked.get()) {
             sink.answered(&self.who(), &mut self.text, &call.op, &answer);
         }
-        let start = slot.invoked.get().map_or(answer.end, |call| call.start);
+        let start = slot.invoked.get().map_or(answer.end, |call| call.start).time;
         _ = slot.answered.set(answer);
         if outcome == Outcome::Info && self.name.is_none() {
             self.given_up = Some((self.process, start));
@@ -395,7 +383,8 @@ impl<S: SequentialSpec> Pending<'_, S> {
 
     /// Records that the call took effect with this result and version. The version is its position among the calls on its object,
     /// as the system reports it: a revision, an offset, a log index. If every call that returned has one, `linearizable` takes
-    /// the order from the versions and does not search. See [`Trial::sparse_versions`](crate::Trial::sparse_versions).
+    /// the order from the versions and does not search. Your own spec must [declare its reads](SequentialSpec::observes).
+    /// See [`Trial::sparse_versions`](crate::Trial::sparse_versions).
     pub fn ok_at(mut self, ret: S::Ret, version: i64) {
         self.answer(Outcome::Ok, Some(ret), Some(version));
     }
@@ -413,8 +402,8 @@ impl<S: SequentialSpec> Pending<'_, S> {
     /// Records that only this call's process crashed, during the call. The effect of the call is unknown, and the process may
     /// come back. The client continues and keeps its number.
     pub fn crash(mut self) {
-        let (time, process) = (self.client.shared.now(), self.client.process);
-        self.client.shared.crashed(CallCrash { time, process: Some(process) }, Some(&self.client.who()));
+        let (stamp, process) = (self.client.shared.clock.next(), self.client.process);
+        self.client.shared.crashed(stamp, Some(process), Some(&self.client.who()));
         self.answer(Outcome::Info, None, None);
         self.client.given_up = None;
         self.client.process = process;

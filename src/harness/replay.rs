@@ -93,6 +93,12 @@ impl<'a> Evidence<'a> {
                 let shown = path.display().to_string();
                 _ = writeln!(message, "  history:   {shown}");
                 _ = writeln!(message, "  reproduce: {REPLAY}={} {}", shell_word(&shown), self.command());
+                message.extend(
+                    calls
+                        .loss
+                        .iter()
+                        .map(|loss| format!("  warning: the replay will differ, because {loss}\n")),
+                );
                 message.extend(violation.map(|violation| save_page(violation, &test(self.place), &path)));
                 if self.directory.1 {
                     let report = path.with_extension("txt");

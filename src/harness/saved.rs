@@ -1,5 +1,6 @@
 //! Files of typed calls.
 
+mod loss;
 mod reader;
 
 use super::SavedSpec;
@@ -7,7 +8,8 @@ use super::calls::Calls;
 use super::context::Context;
 use super::finding::Violation;
 use super::line::{self, Answer, Json};
-use crate::{Call, Outcome};
+use crate::Call;
+use loss::Loss;
 use serde_json::Value;
 use std::any::type_name;
 use std::fmt::Write as _;
@@ -43,12 +45,21 @@ pub enum SavedError {
 /// The test that failed, and the violation that it found.
 type Failed<'a> = (&'a str, Option<&'a Violation>);
 
-/// The header of a file: the specification's type, and the failure.
-pub(super) fn header(spec: &str, failed: Option<Failed<'_>>, versions: bool, levels: bool) -> String {
+/// The header of a file: the specification's type, the failure, and what the file does not keep.
+pub(super) fn header(
+    spec: &str,
+    failed: Option<Failed<'_>>,
+    loss: Option<&Loss>,
+    versions: bool,
+    levels: bool,
+) -> String {
     let mut text = format!("{{\"tribunal\":1,\"rust\":{}", Value::from(spec));
     if let Some((test, violation)) = failed {
         _ = write!(text, ",\"test\":{}", Value::from(test));
         text.extend(violation.map(|violation| format!(",\"violation\":{}", violation.json())));
+    }
+    if let Some(loss @ Loss::Changed { .. }) = loss {
+        _ = write!(text, ",\"lossy\":{}", Value::from(loss.to_string()));
     }
     text.push_str(if versions { ",\"versions\":true" } else { "" });
     text + if levels { ",\"levels\":true}\n" } else { "}\n" }
@@ -65,6 +76,7 @@ pub(super) struct Savable<'a> {
     spec: &'a str,
     calls: Vec<Call<&'a dyn Json, &'a dyn Json>>,
     pub(super) context: &'a Context,
+    pub(super) loss: Option<Loss>,
 }
 
 impl<'a> Savable<'a> {
@@ -78,7 +90,7 @@ impl<'a> Savable<'a> {
             let (op, ret) = (op as &dyn Json, ret.as_ref().map(|ret| ret as &dyn Json));
             calls.push(Call { process, op, ret, outcome, start, end });
         }
-        Self { spec, calls, context }
+        Self { spec, calls, context, loss: None }
     }
 
     pub(super) fn write(&self, out: &mut dyn Write, failed: Option<Failed<'_>>) -> io::Result<()> {
@@ -87,20 +99,20 @@ impl<'a> Savable<'a> {
         let (versions, levels) = (has_events || !features.versions.is_empty(), !features.levels.is_empty());
 
         // A violation names its calls by their positions.
-        let failed =
-            failed.map(|(test, violation)| (test, violation.filter(|_| features.places.is_sorted())));
-        out.write_all(header(self.spec, failed, versions, levels).as_bytes())?;
-        for annotation in annotations {
-            writeln!(out, "{}", annotation.line())?;
-        }
-        for crashed in &features.crashes {
-            let process = crashed.process.map(|process| self.context.process(process));
-            out.write_all(crash(crashed.time, process.as_ref()).as_bytes())?;
-        }
+        let failed = failed.map(|(test, violation)| {
+            (test, violation.filter(|_| features.places.iter().take(self.calls.len()).is_sorted()))
+        });
+        out.write_all(header(self.spec, failed, self.loss.as_ref(), versions, levels).as_bytes())?;
 
         if has_events {
             self.write_events(out)?;
         } else {
+            for annotation in annotations {
+                writeln!(out, "{}", annotation.line())?;
+            }
+            for (time, process) in self.context.crashes() {
+                out.write_all(crash(time, process.as_ref()).as_bytes())?;
+            }
             for (index, call) in self.calls.iter().enumerate() {
                 let process = self.context.process(call.process);
                 let text = line::whole(&process, call.op, call.start, &self.answer(index), versions, levels);
@@ -113,35 +125,57 @@ impl<'a> Savable<'a> {
     /// Only separate lines keep the order of events with equal times.
     fn write_events(&self, out: &mut dyn Write) -> io::Result<()> {
         let places = self.context.features.places.as_flattened();
+        let crashes = self.context.crashes();
+        let mut annotations = self.context.annotations.iter().peekable();
         let mut text = Vec::new();
 
         for event in tribunal_base::sort::sorted(0..places.len(), |event| places[event]) {
-            let (index, call) = (event / 2, &self.calls[event / 2]);
+            let (index, time) = (event / 2, self.context.features.clock[places[event]]);
+            while let Some(annotation) = annotations.next_if(|annotation| annotation.start <= time) {
+                writeln!(out, "{}", annotation.line())?;
+            }
+
+            let Some(call) = self.calls.get(index) else {
+                if event % 2 == 0 {
+                    out.write_all(crash(time, crashes[index - self.calls.len()].1.as_ref()).as_bytes())?;
+                }
+                continue;
+            };
+
             let process = self.context.process(call.process);
             let written = match event % 2 {
-                0 => line::invoked(&mut text, &process, call.op, call.start),
-                _ => line::answered(&mut text, &process, call.op, &self.answer(index)),
+                0 => line::invoked(&mut text, &process, call.op, time),
+                _ => {
+                    line::answered(&mut text, &process, call.op, &Answer { end: time, ..self.answer(index) })
+                }
             };
             written.map_err(io::Error::other)?;
             out.write_all(&text)?;
         }
-        Ok(())
+        annotations.try_for_each(|annotation| writeln!(out, "{}", annotation.line()))
     }
 
     fn answer(&self, call: usize) -> Answer<'a> {
-        let Call { ret, outcome, start, end, .. } = self.calls[call];
-        let end = if outcome == Outcome::Info { start } else { end };
+        let Call { ret, outcome, end, .. } = self.calls[call];
         Answer { outcome, ret, end, version: self.context.version(call), level: self.context.level(call) }
     }
 }
 
 impl<S: SavedSpec> Calls<S> {
-    /// Writes the history as JSON Lines.
+    /// Writes the history as JSON Lines. If a value does not read back equal, as with `serde(skip)` or nested options, the file
+    /// says so, and [`open`](Self::open) gives a [warning](Self::warnings).
     ///
     /// # Errors
-    /// If the file cannot be written, or an operation or a result has no form in JSON.
+    /// If the file cannot be written, or an operation or a result has no form in JSON. Also if `open` could not read the file, as
+    /// with a `u128` in the operation of a built-in spec. [`write_to`](Self::write_to) does not require that.
     pub fn save(&self, path: impl AsRef<Path>) -> io::Result<()> {
-        self.savable().write(&mut io::BufWriter::new(File::create(path)?), None)
+        let calls = self.compared();
+        calls.write(&mut io::BufWriter::new(File::create(path)?), None)?;
+
+        match calls.loss {
+            Some(loss @ Loss::Unreadable(_)) => Err(io::Error::other(loss)),
+            _ => Ok(()),
+        }
     }
 
     /// Writes the history as JSON Lines, as [`save`](Self::save) does: to standard output, say, for `tribunal check -`.
@@ -149,10 +183,15 @@ impl<S: SavedSpec> Calls<S> {
     /// # Errors
     /// If it cannot be written, or an operation or a result has no form in JSON.
     pub fn write_to(&self, out: &mut impl Write) -> io::Result<()> {
-        self.savable().write(out, None)
+        self.compared().write(out, None)
     }
 
-    pub(super) fn savable(&self) -> Savable<'_> {
+    /// The calls, with what their file will not keep.
+    pub(super) fn compared(&self) -> Savable<'_> {
+        Savable { loss: self.loss(), ..self.savable() }
+    }
+
+    fn savable(&self) -> Savable<'_> {
         Savable::new(type_name::<S>(), &self.calls, &self.context)
     }
 
@@ -180,7 +219,7 @@ impl<S: SavedSpec> Calls<S> {
     /// If the file cannot be read, or another line is malformed.
     pub fn open(path: impl AsRef<Path>) -> Result<Self, SavedError> {
         let mut calls = Vec::new();
-        let context = reader::read(path.as_ref(), type_name::<S>(), &mut calls)?;
+        let context = reader::open(path.as_ref(), type_name::<S>(), &mut calls)?;
         Ok(Self::sorted(calls, context))
     }
 }

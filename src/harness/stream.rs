@@ -5,6 +5,7 @@
 //! after the answer has come. A killed process loses nothing that was written. A call that was not written yet had done nothing,
 //! and an answer that was not written yet had not been passed on.
 
+use super::calls::Calls;
 use super::chunk::Answered;
 use super::context::Annotation;
 use super::{SavedSpec, line, saved};
@@ -25,8 +26,8 @@ pub(super) trait Sink<S: SequentialSpec>: Send + Sync {
 
     fn crashed(&self, time: i64, who: Option<&Value>);
 
-    /// The first failure, as a warning.
-    fn failure(&self) -> Option<String>;
+    /// A warning if what it has received does not give these calls back.
+    fn difference(&self, calls: &Calls<S>) -> Option<String>;
 }
 
 /// A file that is appended to.
@@ -43,7 +44,7 @@ impl FileSink {
         let file = OpenOptions::new().append(true).open(path)?;
         let sink = Self { file, name: path.display().to_string(), failure: OnceLock::new() };
         // The first version may come with any answer, and the header has been written by then.
-        (&sink.file).write_all(saved::header(spec, None, true, true).as_bytes())?;
+        (&sink.file).write_all(saved::header(spec, None, None, true, true).as_bytes())?;
         Ok(sink)
     }
 
@@ -69,7 +70,8 @@ impl<S: SavedSpec> Sink<S> for FileSink {
     fn answered(&self, who: &Value, text: &mut Vec<u8>, op: &S::Op, answer: &Answered<S>) {
         let &Answered { outcome, ref ret, end, version, level } = answer;
         let ret = ret.as_ref().map(|ret| ret as &dyn line::Json);
-        let done = line::answered(text, who, op, &line::Answer { outcome, ret, end, version, level });
+        let done =
+            line::answered(text, who, op, &line::Answer { outcome, ret, end: end.time, version, level });
         self.write(done.map(|()| text.as_slice()));
     }
 
@@ -81,7 +83,16 @@ impl<S: SavedSpec> Sink<S> for FileSink {
         self.write(Ok(saved::crash(time, who).as_bytes()));
     }
 
-    fn failure(&self) -> Option<String> {
-        self.failure.get().cloned()
+    fn difference(&self, calls: &Calls<S>) -> Option<String> {
+        if let Some(failure) = self.failure.get() {
+            return Some(failure.clone());
+        }
+
+        let difference = match calls.loss() {
+            Some(loss) => loss.to_string(),
+            None if calls.context.features.clock.is_empty() => return None,
+            None => "its times run ahead of the clock, unlike those that `Calls::save` writes".into(),
+        };
+        Some(format!("a replay of {} may differ, because {difference}", self.name))
     }
 }

@@ -50,7 +50,8 @@ pub struct Passed {
     pub verdict: Verdict,
     /// The counts of the history.
     pub census: Census,
-    /// The warnings and remarks of the report, such as that timeouts have split clients.
+    /// The warnings and remarks of the report, such as that timeouts have split clients. A warning begins with
+    /// `warning: [NAME]`, where the name is that of a [`WarningKind`](crate::report::WarningKind).
     pub notes: Vec<String>,
 }
 

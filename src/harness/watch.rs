@@ -228,16 +228,16 @@ impl<S: SequentialSpec> Reader<S> {
             for slot in &chunk[cursor.slot..] {
                 let Some(call) = slot.invoked.get() else { break 'lane };
                 let Some(answer) = slot.answered.get() else {
-                    in_flight = Some(call.start);
+                    in_flight = Some(call.start.time);
                     break 'lane;
                 };
                 cursor.slot += 1;
                 if answer.outcome != Outcome::Fail {
                     // A call with a level weaker than linearizable may have seen an older state.
                     let is_strong = answer.level == OperationLevel::Linearizable;
-                    let end = (answer.outcome == Outcome::Ok && is_strong).then_some(answer.end);
+                    let end = (answer.outcome == Outcome::Ok && is_strong).then_some(answer.end.time);
                     let ret = answer.ret.clone().filter(|_| is_strong);
-                    read.push((call.start, call.op.clone(), ret, end));
+                    read.push((call.start.time, call.op.clone(), ret, end));
                 }
             }
             (cursor.chunk, cursor.slot) = (cursor.chunk + 1, 0);

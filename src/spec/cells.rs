@@ -242,6 +242,11 @@ where
         ret.is_some() && self.observes(op, ret)
     }
 
+    /// Each step checks its own footprint.
+    fn has_exact_declarations(&self) -> bool {
+        true
+    }
+
     fn explain(&self, state: &Self::State, op: &Op, _: Option<&Ret>) -> Option<String> {
         self.run(&mut self.view(state, op), op).map(|result| format!("it would answer {result:?}"))
     }

@@ -115,14 +115,17 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
     }
 
     /// Declares that the object is a product of independent parts. `key` returns the part that an operation works on, such as a
-    /// map key.
+    /// map key. `None` is a key like any other, so a type with an operation on all parts, such as `len`, has no partition.
+    ///
+    /// The state must still hold all parts. A verdict that the step alone does not give is an error.
     #[must_use]
     pub fn partition_by<K: Hash>(mut self, key: impl Fn(&Op) -> K + Send + Sync + 'static) -> Self {
         self.partition = Some(Box::new(move |op| part(&key(op))));
         self
     }
 
-    /// Which operations leave every state as it is.
+    /// Which operations leave every state as it is. Calls with [versions](crate::Pending::ok_at) need this, because
+    /// each other operation must create a version.
     #[must_use]
     pub fn reads(mut self, reads: impl Fn(&Op) -> bool + Send + Sync + 'static) -> Self {
         self.reads = Some(Box::new(reads));

@@ -201,8 +201,17 @@ where
         matches!(op, RegistersOp::Read { .. }) || ret == Some(&RegistersRet::Cas { ok: false })
     }
 
-    fn is_only_registers(&self, _: &Self::Op, _: Option<&Self::Ret>) -> bool {
+    fn has_exact_declarations(&self) -> bool {
         true
+    }
+
+    fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
+        let (fits, expected) = match op {
+            RegistersOp::Read { .. } => (matches!(ret, RegistersRet::Read { .. }), "`RegistersRet::Read`"),
+            RegistersOp::Write { .. } => (matches!(ret, RegistersRet::Written), "`RegistersRet::Written`"),
+            RegistersOp::Cas { .. } => (matches!(ret, RegistersRet::Cas { .. }), "`RegistersRet::Cas`"),
+        };
+        (!fits).then_some(expected)
     }
 
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {

@@ -165,7 +165,7 @@ impl<K, V> Transaction<K, V> {
         Self { steps: steps.into() }
     }
 
-    /// The answer of the store.
+    /// The response of the store. It must repeat all steps of the request, including its writes.
     pub fn done(steps: impl Into<Vec<Step<K, V>>>) -> TransactionDone<K, V> {
         TransactionDone { steps: steps.into() }
     }
@@ -233,8 +233,13 @@ where
         op.steps.iter().all(|step| matches!(step, Step::Read { .. }))
     }
 
-    fn is_only_registers(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
-        ret.is_none_or(|ret| repeats(&op.steps, &ret.steps))
+    fn has_exact_declarations(&self) -> bool {
+        true
+    }
+
+    fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
+        (!repeats(&op.steps, &ret.steps))
+            .then_some("all steps of the request in their order, with what each read saw")
     }
 
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {

@@ -137,7 +137,7 @@ fn agrees<S: SavedSpec>(
 
             let trial = Trial::new().guards(guards.to_vec()).require(Require::default().overlapping(0));
             match trial.check(&calls, spec, model) {
-                Ok(_) => typed.assert_ok(),
+                Ok(_) => assert_eq!(typed.exit_code(), 0, "{typed}"),
                 Err(Failure::Malformed(_)) if model.is_synchronised() => {}
                 Err(failure) => assert_eq!(
                     matches!(failure, Failure::Violated { .. }),

@@ -4,11 +4,14 @@
 mod first;
 mod killed;
 mod messages;
+mod mistakes;
 mod models;
 mod recording;
 mod replay;
 mod replicated;
+mod times;
 mod vacuous;
+mod warnings;
 
 use std::path::PathBuf;
 

@@ -6,6 +6,7 @@ mod architecture;
 #[cfg(feature = "formats")]
 mod calls;
 mod claims;
+mod declarations;
 #[cfg(all(feature = "proptest", feature = "shuttle"))]
 mod driver;
 mod face;

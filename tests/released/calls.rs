@@ -29,6 +29,7 @@ impl Files<'_> {
         let saved = folder.join(format!("{name}.jsonl"));
         let streamed = folder.join(format!("{name}-streamed.jsonl"));
 
+        // With this clock, every release counts events, so their times can be compared.
         let recorder = match self {
             Self::Write(_) => Recorder::streaming(|| 0, &streamed).expect("a file"),
             Self::Read(_) => Recorder::new(|| 0),

@@ -164,14 +164,16 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// The part of the object that `op` works on, where the object is a product of independent parts (the key of a
-    /// map); `None` = all of it. Histories are then checked part by part where the model is local.
+    /// map); `None` = all of it. Histories are then checked part by part where the model is local. The state must still hold
+    /// all parts.
     fn partition(&self, op: &Self::Op) -> Option<u64> {
         let _ = op;
         None
     }
 
     /// Whether `op` with this result leaves every state as it is, wherever it is legal: a read. The engine places such
-    /// operations as soon as they are legal. Returning `false` only costs time.
+    /// operations as soon as they are legal. Returning `false` only costs time, unless calls have versions: there, every
+    /// other call must create a version.
     fn observes(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
         let _ = (op, ret);
         false
@@ -199,11 +201,17 @@ pub trait SequentialSpec: Send + Sync {
         None
     }
 
-    /// Whether a call on registers says all that its step does. A user's step may check more, such as what a write returns.
+    /// Whether its partition, reads and registers are known to mean what its step does. Those of a user are checked against it.
     #[doc(hidden)]
-    fn is_only_registers(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
-        let _ = (op, ret);
+    fn has_exact_declarations(&self) -> bool {
         false
+    }
+
+    /// What a result of `op` must look like, if `ret` is none in any state.
+    #[doc(hidden)]
+    fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
+        let _ = (op, ret);
+        None
     }
 
     /// About how many bytes a state takes, heap included: for the memory limit.

@@ -5,6 +5,7 @@ use crate::limits::Stop;
 
 /// The answer of a check: yes, no, or not known, each with its evidence.
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[must_use = "the history may violate the model"]
 pub enum Verdict {
     /// The history satisfies the model.
     Consistent(Witness),

@@ -1,23 +1,28 @@
 //! Histories of user-defined types: calls with typed operations and results, checked against a typed specification.
+//!
+//! [`steps`] searches with the help of what the spec declares, and [`confirm`] holds each verdict to the step alone.
 
+mod confirm;
 mod hinted;
+mod replay;
+mod steps;
 mod typed;
+
+pub use confirm::confirm_by_step;
 
 use super::check::check;
 use super::judgement::{CheckError, Judgement, Options};
 use super::total_order::SEARCH;
-use crate::evidence::{Refutation, Witness};
-use crate::history::OpId;
+use crate::evidence::Witness;
 use crate::limits::{Limits, Meter};
 use crate::model::Model;
 use crate::problem::calls::{
-    Attempts, Call, CallCrash, CallError, CallFeatures, CallPlan, Recording, Searched, Translation,
-    program_order, require_synchronisation, timings, with_recording,
+    Call, CallCrash, CallError, CallFeatures, CallPlan, Recording, Translation, require_synchronisation,
+    with_recording,
 };
 use crate::spec::{SequentialSpec, SpecKind};
 use crate::verdict::Verdict;
-use tribunal_base::threads::in_pool;
-use typed::TypedProblem;
+use steps::{Effort, by_steps};
 
 /// Checks calls against a specification and a model. Strict, linearizable and sequential accept any calls. The other models need
 /// a specification that declares them as calls on [registers](SequentialSpec::registers). Without a crash, the crash models mean
@@ -27,7 +32,8 @@ use typed::TypedProblem;
 /// placed, the longest order of calls found before it, and the calls up to it; it is not shrunk.
 ///
 /// # Errors
-/// If a call is malformed, two `ok` calls of one process overlap, or the model is not about the calls' data type.
+/// If a call is malformed, two `ok` calls of one process overlap, the model is not about the calls' data type, or the verdict
+/// rests on a declaration of the spec that contradicts its step.
 ///
 /// # Complexity
 /// That of the engine's search; NP-complete in general. Calls are checked part by part if [`SequentialSpec::partition`] assigns a
@@ -161,12 +167,16 @@ pub fn check_recording(
     limits: &Limits,
 ) -> Result<Verdict, CallError> {
     recording.validate()?;
+    let meter = Meter::start(limits);
+    let confirmed = |mut judgement| {
+        confirm_by_step(recording, &mut judgement, &meter.rest_of(limits)).map(|_| judgement.verdict)
+    };
 
     // Callers rely on the refutations of the search, so registers get one wherever that is cheap.
     if recording.plan(model) != CallPlan::History && recording.spec.registers(&[]).is_some() {
-        let verdict = by_steps(recording, model, limits, Effort::Brief)?;
+        let verdict = by_steps(recording, recording.searched(model), model, limits, Effort::Brief)?;
         if !matches!(verdict, Verdict::Unknown(_)) {
-            return Ok(verdict);
+            return confirmed(Judgement::new(model, SpecKind::Custom, verdict, SEARCH));
         }
     }
 
@@ -181,11 +191,11 @@ pub fn check_recording(
     if let Some((history, _)) = translation.ok().flatten() {
         require_synchronisation(&history, model)?;
     }
-    Ok(judgement.verdict)
+    confirmed(judgement)
 }
 
 /// Checks valid calls. `on_history` checks their translation, and is called only if there is one. The data type of the result is
-/// [`SpecKind::Custom`] if the steps of the spec have decided.
+/// [`SpecKind::Custom`] if the steps of the spec have decided. It relies on what the spec declares: see [`confirm_by_step`].
 ///
 /// # Errors
 /// If the model is not about the calls' data type, or the spec is wrong.
@@ -199,7 +209,7 @@ pub fn judge_recording(
     let meter = Meter::start(limits);
     let on_history = || on_history(meter.rest_of(limits));
     let on_steps = |effort: Effort<'_>| {
-        let verdict = by_steps(recording, model, &meter.rest_of(limits), effort)?;
+        let verdict = by_steps(recording, recording.searched(model), model, &meter.rest_of(limits), effort)?;
         Ok(Judgement::new(model, SpecKind::Custom, verdict, SEARCH))
     };
 
@@ -231,61 +241,4 @@ pub fn judge_recording(
         }
         _ => on_steps(Effort::Full(&[])),
     }
-}
-
-/// How far a search goes.
-#[derive(Clone, Copy)]
-enum Effort<'a> {
-    /// A few steps for each call.
-    Brief,
-    /// To its end, after it has tried this order.
-    Full(&'a [OpId]),
-}
-
-fn by_steps(
-    recording: &Recording<'_>,
-    model: Model,
-    limits: &Limits,
-    effort: Effort<'_>,
-) -> Result<Verdict, CallError> {
-    match recording.searched(model) {
-        Searched::Plain(calls) => search(&recording.spec, &calls, model, limits, effort),
-        Searched::CutOff(calls) => {
-            let attempts = Attempts(&recording.spec);
-            Ok(match search(&attempts, &calls, model, limits, effort)? {
-                Verdict::Consistent(Witness::View(view)) => {
-                    Verdict::Consistent(Witness::View(attempts.happened(&calls, &view)))
-                }
-                verdict => verdict,
-            })
-        }
-        Searched::Clash(clash) => Ok(Verdict::Violated(Refutation::Versions {
-            operations: clash.calls.into_iter().map(OpId::from_index).collect(),
-            revision: -1,
-            text: clash.text.into(),
-        })),
-    }
-}
-
-/// Searches for one order of calls in which crashes play no part any more.
-fn search<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    model: Model,
-    limits: &Limits,
-    effort: Effort<'_>,
-) -> Result<Verdict, CallError> {
-    let (budget, guess) = match effort {
-        Effort::Brief => (typed::brief_budget(calls.len()), &[][..]),
-        Effort::Full(guess) => (u64::MAX, guess),
-    };
-    let model = if model.is_recovery() { Model::Linearizable } else { model };
-    let timings = timings(calls);
-    let problem = TypedProblem { calls: &timings, model, order: &program_order(&timings)?, limits, budget };
-
-    let verdict = match hinted::view(spec, calls, &problem, guess) {
-        Some(view) => Verdict::Consistent(Witness::View(view)),
-        None => in_pool(limits.threads, || typed::decide(spec, calls, &problem)),
-    };
-    spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
 }

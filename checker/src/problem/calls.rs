@@ -10,7 +10,7 @@ mod versioned;
 
 pub use crashes::{Attempt, Attempts, CallCrash, calls_after};
 pub use erased::{Adapter, Erased, Lens};
-pub(crate) use plan::CallPlan;
+pub(crate) use plan::{CallPlan, StepBounds};
 pub use plan::{Searched, Translation};
 pub use recording::{CallFeatures, RecordedCall, Recording, with_recording};
 pub use registers::{register_history, register_history_after, register_kind, require_synchronisation};
@@ -20,6 +20,7 @@ use super::error::CheckError;
 use crate::history::{HistoryError, Outcome};
 use crate::model::Model;
 use crate::sort;
+use std::collections::BTreeMap;
 use thiserror::Error;
 
 /// What one client did and saw.
@@ -137,10 +138,35 @@ pub enum CallError {
         /// How many there are.
         calls: usize,
     },
+    /// A response cannot belong to its request.
+    #[error("the response of call {call} does not fit its request: {message}")]
+    Response {
+        /// The call.
+        call: usize,
+        /// What was recorded, and what was expected.
+        message: String,
+    },
+    /// A session began a call while it waited for a response.
+    #[error(
+        "calls {first} and {second} of the session {name:?} overlap; give each thread or task its own session"
+    )]
+    SharedSession {
+        /// The call that starts first.
+        first: usize,
+        /// The other.
+        second: usize,
+        /// The name of the session.
+        name: String,
+    },
 }
 
 /// The calls that may have taken effect, sorted by process and then in program order.
 pub(crate) fn program_order(calls: &[Timing]) -> Result<Vec<u32>, CallError> {
+    program_order_of_sessions(calls, &BTreeMap::new())
+}
+
+/// The same, where the processes that have `names` may not begin a call of unknown outcome during another call either.
+fn program_order_of_sessions(calls: &[Timing], names: &BTreeMap<u64, String>) -> Result<Vec<u32>, CallError> {
     let mut order: Vec<u32> =
         (0..calls.len() as u32).filter(|&call| calls[call as usize].outcome != Outcome::Fail).collect();
     for &call in &order {
@@ -155,17 +181,26 @@ pub(crate) fn program_order(calls: &[Timing]) -> Result<Vec<u32>, CallError> {
     sort::by_key(&mut order, |call| busy_until(&calls[call as usize]));
     sort::by_key(&mut order, |call| calls[call as usize].start);
     sort::by_key(&mut order, |call| calls[call as usize].process);
+
     let mut last: Option<u32> = None;
-    for &second in order.iter().filter(|&&call| calls[call as usize].outcome == Outcome::Ok) {
+    for &second in &order {
         let of = &calls[second as usize];
         if let Some(first) = last
             && calls[first as usize].process == of.process
             && calls[first as usize].end > of.start
         {
             let (first, second, process) = (first as usize, second as usize, of.process);
-            return Err(CallError::Overlap { first, second, process });
+            match names.get(&process) {
+                Some(name) => return Err(CallError::SharedSession { first, second, name: name.clone() }),
+                None if of.outcome == Outcome::Ok => {
+                    return Err(CallError::Overlap { first, second, process });
+                }
+                None => {}
+            }
         }
-        last = Some(second);
+        if of.outcome == Outcome::Ok {
+            last = Some(second);
+        }
     }
     Ok(order)
 }

@@ -3,8 +3,12 @@
 //! A call is *telling* if the spec refuses its result in some state that the history went through. A write to a register is never
 //! telling, nor is a read if nothing was ever written. A read of a value that comes and goes is telling, and so is an acquire of a
 //! lock that is held at some time.
+//!
+//! No order need put the call into such a state, and a step may assert that it is never there. So its panic counts as a refusal.
 
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::cell::Cell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use tribunal_checker::engine::{Call, Judgement, RecordedCall, Recording};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
@@ -14,25 +18,35 @@ use tribunal_checker::spec::{SequentialSpec, SpecKind};
 /// How many states of each part are tried, and are followed at a time.
 const STATES: usize = 64;
 
-/// Counts along an order that explains the calls.
-pub(super) fn by_steps(recording: &Recording<'_>, view: &[OpId]) -> usize {
+/// Counts along an order that explains the calls, until there are `enough`.
+pub(super) fn by_steps(recording: &Recording<'_>, view: &[OpId], enough: usize) -> usize {
     let parts = recording.parts();
     let mut by_part: FxHashMap<u64, Vec<_>> = FxHashMap::default();
     for op in view {
         by_part.entry(parts[op.index()]).or_default().push(&recording.calls[op.index()]);
     }
-    by_part.values().map(|view| in_part(recording, view)).sum()
+
+    let has_panicked = Cell::new(false);
+    by_part.values().flat_map(|view| in_part(recording, view, &has_panicked)).take(enough).count()
 }
 
-fn in_part<'a>(Recording { spec, .. }: &Recording<'a>, view: &[&RecordedCall<'a>]) -> usize {
+/// The telling calls on one part. Each panic prints a message, so after the first one all calls count without being tried.
+fn in_part<'a>(
+    Recording { spec, .. }: &Recording<'a>,
+    view: &[&RecordedCall<'a>],
+    has_panicked: &Cell<bool>,
+) -> impl Iterator {
     let visited = visited(spec, view);
     let mut known = FxHashMap::default();
 
     let returned = view.iter().filter(|call| call.outcome == Outcome::Ok);
-    let telling = returned.filter(|Call { op, ret, .. }| {
-        *known.entry((op, ret)).or_insert_with(|| spec.is_refused_in(&visited, op, ret.as_ref()))
-    });
-    telling.count()
+    returned.filter(move |Call { op, ret, .. }| {
+        let is_refused =
+            AssertUnwindSafe(|| has_panicked.get() || spec.is_refused_in(&visited, op, ret.as_ref()));
+        *known.entry((op, ret)).or_insert_with(|| {
+            catch_unwind(is_refused).inspect_err(|_| has_panicked.set(true)).unwrap_or(true)
+        })
+    })
 }
 
 /// Some of the states that a view goes through.

@@ -2,19 +2,76 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::{Function, History, KeyId, LockId, Outcome, ProcessId};
+use tribunal_checker::model::Model;
+use tribunal_report::{Kind, Note};
 
 /// A suggestion names at most this many keys.
 const MOST: usize = 32;
 
+type Guards = BTreeMap<String, String>;
+
 pub(super) fn are_missing(history: &History) -> bool {
+    let taken = taken(history);
+    !taken.is_empty() && history.key_count() > 0 && !keys(history).any(|key| is_guarded(history, key, &taken))
+}
+
+/// Warns of a guard whose key or lock is not in the history, if that may be why some key was not checked.
+pub(crate) fn warn_of_unmatched(
+    outcomes: &mut [tribunal_report::Outcome],
+    history: &History,
+    guards: &Guards,
+) {
+    let Some(outcome) = outcomes.iter_mut().find(|outcome| outcome.model == Model::Entry) else { return };
+    if guards.is_empty() || outcome.verdict() != (Kind::Consistent, false) {
+        return;
+    }
+
+    let taken = taken(history);
+    let name = |key| history.values().plain(history.key_name(key));
+    let is_guarded =
+        BTreeMap::from_iter(keys(history).map(|key| (name(key), is_guarded(history, key, &taken))));
+    let Some((unguarded, _)) = is_guarded.iter().find(|(_, is_guarded)| !**is_guarded) else { return };
+
+    let warning = guards.iter().find_map(|(key, lock)| match is_guarded.get(key.as_str()) {
+        Some(true) => None,
+        Some(false) => Some(format!("the guard {key}={lock} has no effect, because nobody acquires {lock}")),
+        None => Some(format!("the guard {key}={lock} matches no key, and the key {unguarded} has no guard")),
+    });
+    let warning = warning.map(Note::Unused).filter(|warning| !outcome.notes.contains(warning));
+    outcome.notes.extend(warning);
+}
+
+/// Guards are named by `Display`, but the keys and locks of typed calls by `Debug`, which quotes characters and some strings.
+pub(crate) fn as_recorded(guards: &Guards, history: &History) -> Guards {
+    if guards.is_empty() {
+        return Guards::new();
+    }
+
+    let locks = (0..history.lock_count()).map(|lock| history.lock_name(LockId::from_index(lock)));
+    let names = keys(history).map(|key| history.key_name(key)).chain(locks);
+    let names = BTreeSet::from_iter(names.map(|name| history.values().plain(name)));
+
+    let recorded = |name: &String| {
+        let as_character = name.parse::<char>().map(|character| format!("{character:?}"));
+        let mut forms = [name.clone(), format!("{name:?}")].into_iter().chain(as_character);
+        forms.find(|form| names.contains(form.as_str())).unwrap_or_else(|| name.clone())
+    };
+    guards.iter().map(|(key, lock)| (recorded(key), recorded(lock))).collect()
+}
+
+fn keys(history: &History) -> impl Iterator<Item = KeyId> {
+    (0..history.key_count()).map(KeyId::from_index)
+}
+
+fn taken(history: &History) -> BTreeSet<LockId> {
     let acquires = history
         .ops()
         .filter(|&op| history.function(op) == Function::Acquire && history.outcome(op) != Outcome::Fail);
-    let taken: BTreeSet<LockId> = acquires.filter_map(|op| history.micro(op).lock()).collect();
+    acquires.filter_map(|op| history.micro(op).lock()).collect()
+}
 
-    let keys = (0..history.key_count()).map(KeyId::from_index);
-    let mut guards = keys.filter_map(|key| history.guard_or_default(key));
-    !taken.is_empty() && history.key_count() > 0 && !guards.any(|guard| taken.contains(&guard))
+fn is_guarded(history: &History, key: KeyId, taken: &BTreeSet<LockId>) -> bool {
+    history.guard_or_default(key).is_some_and(|guard| taken.contains(&guard))
 }
 
 /// The names of keys, each with the lock that was most often the last one taken when the key was used.

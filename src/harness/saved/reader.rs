@@ -41,11 +41,21 @@ impl<Op: Saved, Ret: Saved> Typed for Vec<Call<Op, Ret>> {
     }
 }
 
+/// Like [`read`], for the file at a path.
+pub(super) fn open(path: &Path, spec: &str, calls: &mut dyn Typed) -> Result<Context, SavedError> {
+    let name = path.display().to_string();
+    let file = File::open(path).map_err(|error| SavedError::Io { path: name.clone(), error })?;
+    read(&mut BufReader::new(file), &name, spec, calls)
+}
+
 /// Adds the calls of a file in its order. The context is for the same calls once they are sorted by their starts.
-pub(super) fn read(path: &Path, spec: &str, calls: &mut dyn Typed) -> Result<Context, SavedError> {
-    let path = path.display().to_string();
-    let failed = |error| SavedError::Io { path: path.clone(), error };
-    let mut input = BufReader::new(File::open(&path).map_err(failed)?);
+pub(super) fn read(
+    input: &mut dyn BufRead,
+    path: &str,
+    spec: &str,
+    calls: &mut dyn Typed,
+) -> Result<Context, SavedError> {
+    let failed = |error| SavedError::Io { path: path.into(), error };
     let mut reader = Reader { spec, ..Reader::default() };
 
     let (mut text, mut number) = (Vec::new(), 0);
@@ -70,7 +80,7 @@ pub(super) fn read(path: &Path, spec: &str, calls: &mut dyn Typed) -> Result<Con
             }
             Err(error) => Err(format!("no JSON object: {error}")),
         };
-        what.map_err(|what| SavedError::Line { path: path.clone(), line: number, what })?;
+        what.map_err(|what| SavedError::Line { path: path.into(), line: number, what })?;
     }
     Ok(reader.finish())
 }
@@ -81,8 +91,9 @@ struct Reader<'a> {
     context: Context,
     names: Names,
     details: Vec<Detail>,
-    /// The time and the number of each call's start and end, and the time of each such event.
+    /// The time and the number of each call's start and end, the same for each crash, and the time of each such event.
     stamps: Vec<[(i64, usize); 2]>,
+    crash_stamps: Vec<[(i64, usize); 2]>,
     times: Vec<i64>,
     /// The header declares versions.
     versions: bool,
@@ -174,10 +185,11 @@ impl Reader<'_> {
             Some("crash") => {
                 let process = self.process(line).ok();
                 // Without a time, no model can use it.
-                self.context
-                    .features
-                    .crashes
-                    .extend(time(line, "time").map(|time| CallCrash { time, process }));
+                if let Ok(time) = time(line, "time") {
+                    self.context.features.crashes.push(CallCrash { time, process });
+                    let stamp = self.stamp(time);
+                    self.crash_stamps.push([stamp; 2]);
+                }
             }
             None if !line.contains_key("tribunal") => {
                 return Err("neither an operation (\"f\"), nor a header, nor an event".into());
@@ -185,6 +197,9 @@ impl Reader<'_> {
             _ => {
                 self.versions |= line.get("versions") == Some(&Value::Bool(true));
                 self.levels |= line.get("levels") == Some(&Value::Bool(true));
+
+                let warning = |loss| format!("these are not the calls that were recorded, because {loss}");
+                self.context.warnings.extend(text(line, "lossy").map(warning));
             }
         }
         Ok(())
@@ -200,18 +215,14 @@ impl Reader<'_> {
     }
 
     fn finish(self) -> Context {
-        let Self { mut context, names, details, stamps, times, whole, .. } = self;
+        let Self { mut context, names, details, stamps, crash_stamps, times, whole, .. } = self;
         context.set_details(details);
         context.features.names = names.by_number();
         context.features.crashes.sort_by_rank_of(|crash| crash.time);
 
-        // In the file of a log, the lines order events with equal times.
-        let is_log = !whole
-            && context.features.crashes.is_empty()
-            && context.annotations.is_empty()
-            && times.is_sorted();
-        if is_log && times.windows(2).any(|pair| pair[0] == pair[1]) {
-            context.set_places(&stamps);
+        // In a file of events, the lines order those with equal times.
+        if !whole && times.is_sorted() && times.windows(2).any(|pair| pair[0] == pair[1]) {
+            context.set_places(&[stamps, crash_stamps].concat());
         }
         context
     }

@@ -1,7 +1,7 @@
 use super::*;
 use crate::checker::history::OperationLevel;
 use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use crate::{Recorder, SequentialSpec};
+use crate::{Outcome, Recorder, SequentialSpec};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use tempfile::TempPath;

@@ -4,9 +4,10 @@
 //! Algorithm: sort the calls by their hints, and replay that order. Soundness: the order is accepted only if it is a view of the
 //! model. The replay checks each step: it must be legal, in program order, and for linearizability in real-time order.
 //! Completeness is not a goal: all other cases go to the search. Complexity: O(n log n), and n steps of the specification for
-//! each state that a non-deterministic type may be in (at most [`STATES`] states).
+//! each state that a non-deterministic type may be in.
 
 use super::Call;
+use super::replay::{Replayed, replay};
 use super::typed::TypedProblem;
 use crate::history::{OpId, Outcome};
 use crate::limits::Meter;
@@ -15,9 +16,6 @@ use crate::problem::calls::Timing;
 use crate::spec::SequentialSpec;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
-
-/// How many states are followed at a time.
-const STATES: usize = 64;
 
 /// The order of the hints, if every `ok` call has one and the order is a view. A call of unknown outcome without a hint is assumed
 /// not to have happened. A `guess` replaces the hints, unless it is empty.
@@ -37,7 +35,13 @@ pub(super) fn view<S: SequentialSpec>(
         // An observer comes after the change that it has seen.
         Some((spec.order_hint(op, ret)?, spec.observes(op, ret)))
     };
-    by_hints(problem, &hint, &|view| is_legal(spec, calls, view, &Meter::start(problem.limits)))
+
+    by_hints(problem, &hint).filter(|view| {
+        // A step copies its state, so the parts of the object are followed separately.
+        let parts: Option<Vec<u64>> = calls.iter().map(|call| spec.partition(&call.op)).collect();
+        let meter = Meter::start(problem.limits);
+        replay(spec, calls, view, &parts.unwrap_or_default(), &meter, &mut |_, _| {}) == Replayed::Legal
+    })
 }
 
 /// The places of the calls in an order. An `ok` call that it leaves out, such as an acquire, follows the previous one of its process.
@@ -60,7 +64,6 @@ fn hints_of(
 fn by_hints(
     &TypedProblem { calls, model, order, .. }: &TypedProblem<'_>,
     hint: &dyn Fn(u32) -> Option<(i64, bool)>,
-    is_legal: &dyn Fn(&[u32]) -> bool,
 ) -> Option<Vec<OpId>> {
     if !matches!(model, Model::Linearizable | Model::Sequential) {
         return None;
@@ -76,9 +79,8 @@ fn by_hints(
     }
     hinted.sort_by_rank();
     let view: Vec<u32> = hinted.iter().map(|&(.., call)| call).collect();
-    let kept = in_program_order(calls, order, &view)
-        && (model == Model::Sequential || in_real_time(calls, &view))
-        && is_legal(&view);
+    let kept =
+        in_program_order(calls, order, &view) && (model == Model::Sequential || in_real_time(calls, &view));
     kept.then(|| view.into_iter().map(OpId).collect())
 }
 
@@ -99,35 +101,4 @@ fn in_real_time(calls: &[Timing], view: &[u32]) -> bool {
         latest = latest.max(start);
         outcome != Outcome::Ok || latest <= end
     })
-}
-
-fn is_legal<S: SequentialSpec>(spec: &S, calls: &[Call<S::Op, S::Ret>], view: &[u32], meter: &Meter) -> bool {
-    // A step copies its state, so the parts of the object are followed separately.
-    let has_parts = view.iter().all(|&call| spec.partition(&calls[call as usize].op).is_some());
-    let mut parts: FxHashMap<Option<u64>, Vec<S::State>> = FxHashMap::default();
-    let mut next = Vec::new();
-    for &call in view {
-        let Call { op, ret, outcome, .. } = &calls[call as usize];
-        let ret = ret.as_ref().filter(|_| *outcome == Outcome::Ok);
-        let states =
-            parts.entry(spec.partition(op).filter(|_| has_parts)).or_insert_with(|| vec![spec.initial()]);
-        for state in &*states {
-            let from = next.len();
-            spec.step(state, op, ret, &mut next);
-            let mut at = from;
-            while at < next.len() {
-                if next[..at].contains(&next[at]) {
-                    next.swap_remove(at);
-                } else {
-                    at += 1;
-                }
-            }
-        }
-        states.clear();
-        std::mem::swap(states, &mut next);
-        if states.is_empty() || states.len() > STATES || meter.check().is_err() {
-            return false;
-        }
-    }
-    true
 }

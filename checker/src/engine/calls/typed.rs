@@ -43,6 +43,8 @@ pub(crate) struct TypedProblem<'a> {
     pub limits: &'a Limits,
     /// About how many steps the search of each part may take.
     pub budget: u64,
+    /// The spec's partition and reads are ignored.
+    pub is_bare: bool,
 }
 
 /// Distinct operations with their results.
@@ -71,8 +73,11 @@ pub(crate) fn decide<S: SequentialSpec>(
 
     let meaning = Meaning {
         action,
-        observer: actions.iter().map(|(op, ret)| spec.is_trusted_read(op, ret.as_ref())).collect(),
-        partition: &|call| spec.partition(&calls[call as usize].op),
+        observer: actions
+            .iter()
+            .map(|(op, ret)| !typed.is_bare && spec.is_trusted_read(op, ret.as_ref()))
+            .collect(),
+        partition: &|call| spec.partition(&calls[call as usize].op).filter(|_| !typed.is_bare),
         machine: &|| Ok(Box::new(Interned::new(spec, &actions, &meter)?)),
         cells: &|| spec.cell_machine(&actions),
     };

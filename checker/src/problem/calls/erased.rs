@@ -122,7 +122,8 @@ trait DynSpec<V>: Sync {
     fn order_hint(&self, op: &V, ret: Option<&V>) -> Option<i64>;
     fn explain(&self, state: &State<'_>, op: &V, ret: Option<&V>) -> Option<String>;
     fn registers(&self, calls: &[(&V, Option<&V>)]) -> Option<RegisterCalls>;
-    fn is_only_registers(&self, op: &V, ret: Option<&V>) -> bool;
+    fn has_exact_declarations(&self) -> bool;
+    fn expected_instead(&self, op: &V, ret: &V) -> Option<&'static str>;
     fn state_bytes(&self, state: &State<'_>) -> usize;
     fn is_trusted_read(&self, op: &V, ret: Option<&V>) -> bool;
     fn cell_machine(&self, actions: &[(V, Option<V>)]) -> Option<Box<dyn CellMachine + '_>>;
@@ -171,8 +172,12 @@ impl<S: SequentialSpec, V: Clone + Eq + Send + Sync> DynSpec<V> for Adapter<'_, 
         self.spec.registers(&self.calls(calls))
     }
 
-    fn is_only_registers(&self, op: &V, ret: Option<&V>) -> bool {
-        self.spec.is_only_registers(self.lens.op(op), self.ret(ret))
+    fn has_exact_declarations(&self) -> bool {
+        self.spec.has_exact_declarations()
+    }
+
+    fn expected_instead(&self, op: &V, ret: &V) -> Option<&'static str> {
+        self.spec.expected_instead(self.lens.op(op), self.lens.ret(ret))
     }
 
     fn state_bytes(&self, state: &State<'_>) -> usize {
@@ -269,8 +274,12 @@ impl<'a, V: Clone + Eq + Hash + Debug + Send + Sync> SequentialSpec for Erased<'
         self.0.registers(calls)
     }
 
-    fn is_only_registers(&self, op: &V, ret: Option<&V>) -> bool {
-        self.0.is_only_registers(op, ret)
+    fn has_exact_declarations(&self) -> bool {
+        self.0.has_exact_declarations()
+    }
+
+    fn expected_instead(&self, op: &V, ret: &V) -> Option<&'static str> {
+        self.0.expected_instead(op, ret)
     }
 
     fn state_bytes(&self, state: &State<'a>) -> usize {

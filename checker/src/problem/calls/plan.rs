@@ -5,7 +5,7 @@ use super::recording::{CallFeatures, RecordedCall, Recording, Term};
 use super::registers::register_kind;
 use super::versioned::{VersionClash, settle_named};
 use super::{Call, CallError, built_in, registers};
-use crate::history::{History, Outcome};
+use crate::history::{History, OperationLevel, Outcome};
 use crate::model::Model;
 use crate::spec::{SequentialSpec, SpecKind};
 use std::borrow::Cow;
@@ -25,6 +25,15 @@ pub(crate) enum CallPlan {
     Steps,
     /// The model is not about this data type.
     Refusal,
+}
+
+/// What the steps can say about a model of one total order, where they cannot decide it.
+#[derive(Clone, Copy)]
+pub(crate) struct StepBounds {
+    /// An order of the calls by this model satisfies it, versions aside.
+    pub(crate) model: Model,
+    /// It is violated if the [searched](Recording::searched) calls have no such order.
+    pub(crate) is_necessary: bool,
 }
 
 /// The calls that a search with the steps gets.
@@ -56,8 +65,8 @@ impl<'a> Recording<'a> {
     }
 
     pub(crate) fn plan(&self, model: Model) -> CallPlan {
-        let CallFeatures { crashes, levels, versions, .. } = self.features;
-        let has_versions = model.is_in_real_time() && !versions.is_empty();
+        let CallFeatures { crashes, levels, .. } = self.features;
+        let has_versions = self.is_versioned(model);
         let has_unknown =
             || !crashes.is_empty() || self.calls.iter().any(|call| call.outcome == Outcome::Info);
 
@@ -76,7 +85,7 @@ impl<'a> Recording<'a> {
         } else if has_versions && has_unknown() {
             // A search cannot say which versions the calls of unknown outcome have made.
             CallPlan::History
-        } else if self.calls.iter().all(|call| self.spec.is_only_registers(&call.op, call.ret.as_ref())) {
+        } else if self.spec.has_exact_declarations() {
             CallPlan::HistoryOrSteps
         } else {
             CallPlan::Both
@@ -88,31 +97,102 @@ impl<'a> Recording<'a> {
         matches!(self.spec.built_in(&[]), Some((SpecKind::Register, _)))
     }
 
+    /// `None` if a verdict needs no confirmation by the steps: the spec is ours, or the model has no single order.
+    pub(crate) fn step_bounds(&self, model: Model) -> Option<StepBounds> {
+        if self.spec.has_exact_declarations() || self.spec.built_in(&[]).is_some() {
+            return None;
+        }
+
+        let (model, is_necessary) = match model {
+            Model::BufferedDurableLinearizable => (Model::DurableLinearizable, self.crashes.is_empty()),
+            Model::KAtomic(Some(k)) if k.get() == 1 => (Model::Linearizable, true),
+            // This model goes by the clock, in which events may have equal times.
+            Model::DeltaAtomic(Some(0)) => (Model::Linearizable, false),
+            _ if model == Model::STRICT_SERIALIZABLE => (Model::Linearizable, true),
+            _ if model == Model::STRONG_SESSION_SERIALIZABLE => (Model::Sequential, true),
+            _ if model == Model::SERIALIZABLE => (Model::Sequential, false),
+            _ if model.is_one_view() => (model, true),
+            _ => return None,
+        };
+        Some(StepBounds { model, is_necessary })
+    }
+
+    /// The model by which the steps refute this one.
+    pub fn model_of_steps(&self, model: Model) -> Model {
+        self.step_bounds(model).map_or(model, |bounds| bounds.model)
+    }
+
     /// Whether the steps try the witness of the history, so that it must have one.
     pub fn replays_witness(&self, model: Model) -> bool {
-        self.plan(model) == CallPlan::Both
+        self.step_bounds(model).is_some()
     }
 
     /// The error of a model that needs a history of registers, if there is none.
     pub(crate) fn lacks_registers(&self, model: Model) -> CallError {
-        if self.features.levels.is_empty() { CallError::NotOneView { model } } else { CallError::Levels }
+        let is_translated = |op, ret| self.spec.registers(&[(op, ret)]).is_some();
+        let odd = self
+            .calls
+            .iter()
+            .position(|Call { op, ret, .. }| is_translated(op, None) && !is_translated(op, ret.as_ref()));
+
+        match odd {
+            Some(call) => self.wrong_response(call, "a result that the spec's `registers` accepts"),
+            None if self.features.levels.is_empty() => CallError::NotOneView { model },
+            None => CallError::Levels,
+        }
     }
 
-    /// The calls for a search by a model with one view.
+    /// Whether the order of a model must agree with versions.
+    pub(crate) fn is_versioned(&self, model: Model) -> bool {
+        model.is_in_real_time() && !self.features.versions.is_empty()
+    }
+
+    /// The calls for a search by a model with one view. A search knows no levels, so it is not given the results of weaker calls.
     pub fn searched(&self, model: Model) -> Searched<'_, 'a> {
-        let Self { spec, calls, features: CallFeatures { crashes, versions, names, .. }, .. } = self;
-        if model.is_recovery() && !crashes.is_empty() {
-            return Searched::CutOff(calls_after(spec, calls, crashes, model));
+        let mut calls = Cow::from(&self.calls);
+        for (call, &level) in self.features.levels.iter().enumerate().take(calls.len()) {
+            if level != OperationLevel::Linearizable
+                && model.is_in_real_time()
+                && calls[call].outcome == Outcome::Ok
+            {
+                calls.to_mut()[call] = Call { outcome: Outcome::Info, ret: None, ..self.calls[call] };
+            }
         }
 
-        let has_versions = model.is_in_real_time() && !versions.is_empty();
-        match has_versions
-            .then(|| settle_named(spec, calls, versions, self.has_sparse_versions, names))
-            .flatten()
-        {
+        let calls = match self.after_crashes(calls, model) {
+            Searched::Plain(calls) if self.is_versioned(model) => calls,
+            searched => return searched,
+        };
+        let CallFeatures { versions, names, .. } = self.features;
+        match settle_named(&self.spec, &calls, versions, self.has_sparse_versions, names, &[]) {
             Some(Ok(settled)) => Searched::Plain(settled.into()),
             Some(Err(clash)) => Searched::Clash(clash),
-            None => Searched::Plain(calls.into()),
+            None => Searched::Plain(calls),
         }
+    }
+
+    /// The same, as if no call had a version or a level.
+    pub(crate) fn searched_by_time(&self, model: Model) -> Searched<'_, 'a> {
+        self.after_crashes(Cow::from(&self.calls), model)
+    }
+
+    fn after_crashes<'r>(&self, calls: Cow<'r, [RecordedCall<'a>]>, model: Model) -> Searched<'r, 'a> {
+        if model.is_recovery() && !self.crashes.is_empty() {
+            Searched::CutOff(calls_after(&self.spec, &calls, &self.crashes, model))
+        } else {
+            Searched::Plain(calls)
+        }
+    }
+
+    /// Whether the versions clash, but would not if the marked calls were declared as reads.
+    pub(crate) fn clashes_unless_reads(&self, is_read: &[bool]) -> bool {
+        let CallFeatures { versions, names, .. } = self.features;
+        let settle = |skips, is_read| settle_named(&self.spec, &self.calls, versions, skips, names, is_read);
+        let Some(Err(VersionClash { calls: [a, b], .. })) = settle(self.has_sparse_versions, &[]) else {
+            return false;
+        };
+
+        // A write of the value that was there looks like a read, and its version then like a gap.
+        matches!(settle(self.has_sparse_versions || versions[a] == versions[b], is_read), Some(Ok(_)))
     }
 }

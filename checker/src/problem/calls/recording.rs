@@ -1,7 +1,7 @@
 //! Typed calls without their types, and all that was recorded beside them.
 
 use super::erased::{Adapter, Erased, Lens};
-use super::{Call, CallCrash, CallError, program_order, timings};
+use super::{Call, CallCrash, CallError, program_order_of_sessions, timings};
 use crate::history::{
     EventKind, Function, History, HistoryBuilder, OpId, Operation, OperationLevel, Outcome, ProcessId,
 };
@@ -21,8 +21,12 @@ pub struct CallFeatures {
     pub versions: Vec<Option<i64>>,
     /// The names of the processes that have one.
     pub names: BTreeMap<u64, String>,
-    /// The places of each call's start and end among all these events. They order events with equal times.
+    /// The places of each call's start and end among all events, followed by two for each crash. They order events with equal times.
     pub places: Vec<[usize; 2]>,
+    /// The time at each place. It never decreases.
+    pub clock: Vec<i64>,
+    /// The times are known to be nanoseconds.
+    pub is_in_nanoseconds: bool,
 }
 
 /// The operation or the result of a call, by its index.
@@ -102,8 +106,8 @@ pub struct Recording<'a> {
     pub has_sparse_versions: bool,
     /// The time and the line of each annotation.
     pub annotations: Vec<(i64, String)>,
-    /// The time at each place.
-    clock: Vec<i64>,
+    /// The crashes, on the scale of `calls`.
+    pub(super) crashes: Vec<CallCrash>,
 }
 
 /// Gives `work` the calls without their types.
@@ -126,35 +130,55 @@ pub fn with_recording<S: SequentialSpec, T>(
 
 impl<'a> Recording<'a> {
     fn new(spec: Erased<'a, Term<'a>>, mut calls: Vec<RecordedCall<'a>>, features: &'a CallFeatures) -> Self {
-        let mut clock = vec![0; 2 * features.places.len()];
         for (call, &[start, end]) in calls.iter_mut().zip(&features.places) {
-            clock[start] = call.start;
-            clock[end] = if call.outcome == Outcome::Info { call.start } else { call.end };
             (call.start, call.end) = (start as i64, end as i64);
         }
-        Self { spec, calls, features, has_sparse_versions: false, annotations: Vec::new(), clock }
+
+        let mut crashes = features.crashes.clone();
+        for (crash, &[place, _]) in crashes.iter_mut().zip(features.places.iter().skip(calls.len())) {
+            crash.time = place as i64;
+        }
+        Self { spec, calls, features, has_sparse_versions: false, annotations: Vec::new(), crashes }
     }
 
     /// The recorded time of a call's start or end.
     pub fn time(&self, instant: i64) -> i64 {
-        self.clock.get(instant as usize).copied().unwrap_or(instant)
+        self.features.clock.get(instant as usize).copied().unwrap_or(instant)
     }
 
     /// Finds malformed calls.
     ///
     /// # Errors
-    /// If there are too many, one ends before it starts, or two of one process overlap.
+    /// If there are too many, one ends before it starts, two of one process overlap, or a response does not fit its request.
     pub fn validate(&self) -> Result<(), CallError> {
         if self.calls.len() >= 1 << 31 {
             return Err(CallError::TooLong { calls: self.calls.len() });
         }
 
-        match program_order(&timings(&self.calls)) {
+        for (call, Call { op, ret, .. }) in self.calls.iter().enumerate() {
+            if let Some(expected) = ret.as_ref().and_then(|ret| self.spec.expected_instead(op, ret)) {
+                return Err(self.wrong_response(call, expected));
+            }
+        }
+
+        match program_order_of_sessions(&timings(&self.calls), &self.features.names) {
             Err(CallError::EndBeforeStart { call, start, end }) => {
                 Err(CallError::EndBeforeStart { call, start: self.time(start), end: self.time(end) })
             }
             order => order.map(drop),
         }
+    }
+
+    pub(super) fn wrong_response(&self, call: usize, expected: &str) -> CallError {
+        CallError::Response { call, message: format!("found {}, expected {expected}", self.describe(call)) }
+    }
+
+    /// A call with its client and its result, for messages.
+    pub fn describe(&self, call: usize) -> String {
+        let Call { process, op, ret, .. } = &self.calls[call];
+        let who = self.features.names.get(process).cloned().unwrap_or_else(|| format!("P{process}"));
+        let result = ret.map(|ret| format!(" → {ret:?}")).unwrap_or_default();
+        format!("{who}'s {op:?}{result}")
     }
 
     /// The part of the object that each call works on. There is one part if some call works on all of it.
@@ -192,13 +216,18 @@ impl<'a> Recording<'a> {
     /// # Errors
     /// If the calls are not valid.
     pub fn finish(&self, mut builder: HistoryBuilder) -> Result<History, CallError> {
-        let CallFeatures { crashes, levels, versions, .. } = self.features;
-        self.clock.iter().for_each(|&time| builder.mark_event(Some(time), None));
+        let CallFeatures { levels, versions, clock, is_in_nanoseconds, .. } = self.features;
+        builder.set_time_unit(is_in_nanoseconds.then_some(1));
+        clock.iter().for_each(|&time| builder.mark_event(Some(time), None));
 
         for (time, line) in &self.annotations {
-            builder.push_event(EventKind::Annotation(line.as_str().into()), Some(*time));
+            let instant = match clock.split_last() {
+                Some((_, earlier)) => earlier.partition_point(|earlier| earlier < time) as i64,
+                None => *time,
+            };
+            builder.push_event(EventKind::Annotation(line.as_str().into()), Some(instant));
         }
-        for crash in crashes {
+        for crash in &self.crashes {
             let process = crash.process.map(|process| self.process(&mut builder, process));
             builder.push_event(process.map_or(EventKind::Crash, EventKind::ProcessCrash), Some(crash.time));
         }

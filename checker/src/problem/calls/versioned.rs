@@ -69,22 +69,24 @@ pub fn settle_calls<S: SequentialSpec>(
     versions: &[Option<i64>],
     skips: bool,
 ) -> Option<Result<CallsOf<S>, VersionClash>> {
-    settle_named(spec, calls, versions, skips, &BTreeMap::new())
+    settle_named(spec, calls, versions, skips, &BTreeMap::new(), &[])
 }
 
-/// Like [`settle_calls`], for processes that may have names.
+/// Like [`settle_calls`], for processes that may have names. `is_read` marks further calls that only read.
 pub(super) fn settle_named<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     versions: &[Option<i64>],
     skips: bool,
     names: &BTreeMap<u64, String>,
+    is_read: &[bool],
 ) -> Option<Result<CallsOf<S>, VersionClash>> {
     let has_parts = calls.iter().all(|call| spec.partition(&call.op).is_some());
     let object = |call: usize| spec.partition(&calls[call].op).filter(|_| has_parts).unwrap_or(0);
     let observes = |call: usize| {
         let Call { op, ret, outcome, .. } = &calls[call];
-        spec.observes(op, ret.as_ref().filter(|_| *outcome == Outcome::Ok))
+        is_read.get(call) == Some(&true)
+            || spec.observes(op, ret.as_ref().filter(|_| *outcome == Outcome::Ok))
     };
 
     Some(match settle_timings(&timings(calls), versions, skips, &object, &observes)? {

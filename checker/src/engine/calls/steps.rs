@@ -1,0 +1,77 @@
+//! The verdict of a spec's steps on one order of all calls.
+
+use super::hinted;
+use super::typed::{self, TypedProblem};
+use crate::evidence::{Refutation, Witness};
+use crate::history::OpId;
+use crate::limits::Limits;
+use crate::model::Model;
+use crate::problem::calls::{Attempts, Call, CallError, Recording, Searched, program_order, timings};
+use crate::spec::SequentialSpec;
+use crate::verdict::Verdict;
+use tribunal_base::threads::in_pool;
+
+/// How far a search goes.
+#[derive(Clone, Copy)]
+pub(super) enum Effort<'a> {
+    /// A few steps for each call.
+    Brief,
+    /// To its end, after it has tried this order.
+    Full(&'a [OpId]),
+    /// At most so many steps, without the spec's partition and reads.
+    Bare(u64),
+}
+
+pub(super) fn by_steps<'a>(
+    recording: &Recording<'a>,
+    searched: Searched<'_, 'a>,
+    model: Model,
+    limits: &Limits,
+    effort: Effort<'_>,
+) -> Result<Verdict, CallError> {
+    match searched {
+        Searched::Plain(calls) => search(&recording.spec, &calls, model, limits, effort),
+        Searched::CutOff(calls) => {
+            let attempts = Attempts(&recording.spec);
+            Ok(match search(&attempts, &calls, model, limits, effort)? {
+                Verdict::Consistent(Witness::View(view)) => {
+                    Verdict::Consistent(Witness::View(attempts.happened(&calls, &view)))
+                }
+                verdict => verdict,
+            })
+        }
+        Searched::Clash(clash) => Ok(Verdict::Violated(Refutation::Versions {
+            operations: clash.calls.into_iter().map(OpId::from_index).collect(),
+            revision: -1,
+            text: clash.text.into(),
+        })),
+    }
+}
+
+/// Searches for one order of calls in which crashes play no part any more.
+fn search<S: SequentialSpec>(
+    spec: &S,
+    calls: &[Call<S::Op, S::Ret>],
+    model: Model,
+    limits: &Limits,
+    effort: Effort<'_>,
+) -> Result<Verdict, CallError> {
+    let (budget, guess) = match effort {
+        Effort::Brief => (typed::brief_budget(calls.len()), &[][..]),
+        Effort::Full(guess) => (u64::MAX, guess),
+        Effort::Bare(most) => (most.min(typed::brief_budget(calls.len())), &[][..]),
+    };
+    let is_bare = matches!(effort, Effort::Bare(_));
+
+    let model = if model.is_recovery() { Model::Linearizable } else { model };
+    let timings = timings(calls);
+    let problem =
+        TypedProblem { calls: &timings, model, order: &program_order(&timings)?, limits, budget, is_bare };
+
+    let hinted = if is_bare { None } else { hinted::view(spec, calls, &problem, guess) };
+    let verdict = match hinted {
+        Some(view) => Verdict::Consistent(Witness::View(view)),
+        None => in_pool(limits.threads, || typed::decide(spec, calls, &problem)),
+    };
+    spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
+}

@@ -1,0 +1,39 @@
+//! The warnings of a whole test. One run is too short to prove much, so a lack counts only if all runs have it.
+
+use crate::report::{Note, WarningKind};
+use tribunal_report::Outcome;
+
+#[derive(Default)]
+pub(super) struct Doubts {
+    /// Some run could have failed.
+    pub(super) is_tested: bool,
+    /// Why the last one could not.
+    untested: Option<Note>,
+    of_spec: Option<Note>,
+}
+
+impl Doubts {
+    /// Takes in the result of a run that has passed.
+    pub(super) fn add(&mut self, outcome: &Outcome) {
+        let find = |kind| outcome.notes.iter().find(|note| note.warning_kind() == Some(kind)).cloned();
+        let vacuous =
+            || Note::Warning(WarningKind::Vacuous, "no result of any run could have been wrong".into());
+
+        match find(WarningKind::Untested) {
+            Some(untested) => self.untested = Some(untested),
+            None if outcome.vacuous => _ = self.untested.get_or_insert_with(vacuous),
+            None => self.is_tested = true,
+        }
+        self.of_spec = self.of_spec.take().or_else(|| find(WarningKind::SpecDeclaration));
+    }
+
+    /// Takes in a declaration that refuses a run which the step accepts.
+    pub(super) fn add_contradiction(&mut self, message: String) {
+        self.is_tested = true;
+        self.of_spec = Some(Note::Warning(WarningKind::SpecDeclaration, message));
+    }
+
+    pub(super) fn warnings(self) -> impl Iterator<Item = Note> {
+        self.untested.filter(|_| !self.is_tested).into_iter().chain(self.of_spec)
+    }
+}

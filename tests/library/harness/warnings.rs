@@ -1,0 +1,57 @@
+//! The warnings of a test that passes get past the output capture of `cargo test`.
+
+use super::{child, directory};
+use tribunal::report::WarningKind;
+use tribunal::spec::{Plain, Queue, QueueOp, Registers, RegistersOp, RegistersRet};
+use tribunal::{Check, Driver, Log, Model, Recorder, Scenario, assert_consistent};
+
+#[test]
+#[ignore = "helper: prints warnings"]
+fn passes() {
+    let mut log = Log::<Registers<u8, u8>>::new();
+    log.invoke("eve", RegistersOp::write(0, 1), 0);
+    let read = log.invoke("max", RegistersOp::read(0), 1);
+    log.ok(read, RegistersRet::read(None), 2);
+
+    for _ in 0..2 {
+        Check::new(Model::Causal)
+            .allow(WarningKind::Untested)
+            .calls(&log.finish(), &Registers::new())
+            .assert_ok();
+        assert_consistent!(log.finish(), Registers::new(), Model::Causal);
+    }
+
+    let enqueue = QueueOp::Enqueue { value: 1 };
+    for last in [enqueue, QueueOp::Dequeue] {
+        let driver =
+            Driver::new(Queue::new()).scenarios(1).scenario(Scenario::new().parallel(1, [enqueue, last]));
+        driver.run(|| (), |(), op| (op == QueueOp::Dequeue).then_some(1));
+    }
+}
+
+#[test]
+fn each_assertion_prints_each_warning_once() {
+    let mut captured = std::process::Command::new(std::env::current_exe().unwrap());
+    let ran = captured.args(["--ignored", "--exact", "harness::warnings::passes"]).output().unwrap();
+    assert!(ran.status.success(), "{ran:?}");
+
+    let printed = String::from_utf8_lossy(&ran.stderr);
+    let counts =
+        ["[open-calls]", "[untested]", "[vacuous]", "warnings.rs"].map(|part| printed.matches(part).count());
+    assert_eq!(counts, [2, 1, 1, 3], "{printed}");
+}
+
+#[test]
+#[ignore = "helper: fails on purpose"]
+fn fails_with_a_result_that_json_loses() {
+    let recorder = Recorder::default();
+    recorder.client().invoke(()).ok(Some(()));
+    assert_consistent!(recorder.finish(), Plain::new((), |(), (): &()| None), Model::Linearizable);
+}
+
+#[test]
+fn a_failure_says_that_its_replay_will_differ() {
+    let mut test = child("warnings::fails_with_a_result_that_json_loses");
+    let ran = test.env("TRIBUNAL_REPORT_DIR", directory("lossy")).output().unwrap();
+    assert!(String::from_utf8_lossy(&ran.stderr).contains("the replay will differ"), "{ran:?}");
+}
