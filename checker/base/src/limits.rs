@@ -6,7 +6,6 @@ mod guard;
 mod lane;
 mod procedures;
 mod purpose;
-mod race;
 mod saved;
 mod scope;
 
@@ -33,7 +32,7 @@ pub use scope::{Here, ask, ask_at, ask_for, within};
 
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 /// What a check may spend. The default is no limit.
@@ -124,6 +123,20 @@ struct Bytes {
     peak: AtomicU64,
 }
 
+/// The place of a task in a race.
+#[derive(Clone, Debug)]
+pub(crate) struct Rank {
+    pub(crate) own: usize,
+    /// The lowest number that has decided so far.
+    pub(crate) winner: Arc<AtomicUsize>,
+}
+
+impl Rank {
+    pub(crate) fn has_lost(&self) -> bool {
+        self.winner.load(Ordering::Relaxed) < self.own
+    }
+}
+
 /// What a check has spent: shared by its threads.
 #[derive(Debug)]
 #[doc(hidden)]
@@ -133,8 +146,8 @@ pub struct Meter {
     spent: Arc<Bytes>,
     /// Set once another thread of the same check has its answer.
     done: Arc<AtomicBool>,
-    /// Its place in each [race](Self::race) that it is in.
-    ranks: Vec<race::Rank>,
+    /// Its place in each race that it is in.
+    pub(crate) ranks: Vec<Rank>,
     is_lane: bool,
     /// Where long searches save their state.
     saved: Option<Arc<SavedSearches>>,
@@ -238,7 +251,7 @@ impl Meter {
     /// The limit that is reached.
     pub fn check(&self) -> Result<(), Stop> {
         if self.done.load(Ordering::Relaxed)
-            || self.ranks.iter().any(race::Rank::has_lost)
+            || self.ranks.iter().any(Rank::has_lost)
             || self.allowance.as_ref().is_some_and(|allowance| !allowance.take())
         {
             return Err(Stop::Interrupted);

@@ -7,11 +7,13 @@
 mod columns;
 mod grown;
 mod locks;
+mod race;
 mod share;
 
 pub use columns::{join_for, order_of, tabulate, try_map_for};
 pub use grown::Grown;
 pub use locks::{Mutex, RwLock};
+pub use race::race;
 pub use share::{each, filter, filter_map, find_first, map_numbers, map_with, try_map, try_map_with};
 
 use crate::limits::{Here, apart};

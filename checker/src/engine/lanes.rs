@@ -34,12 +34,8 @@ impl<'a, T: Send> Lanes<'a, T> {
             let lane = meter.lane(shares);
             numbers.contains(&number).then(|| (search(number, &lane), lane))
         };
-        self.ended = meter.race(
-            numbers.end,
-            || (),
-            in_lane,
-            |ended| matches!(ended, Some((found, _)) if decides(found)),
-        );
+        let has_decided = |ended: &Option<_>| matches!(ended, Some((found, _)) if decides(found));
+        self.ended = threads::race(meter, numbers.end, || (), in_lane, has_decided);
     }
 
     /// The result of a search. `None` means that the caller must run it.
@@ -72,7 +68,7 @@ mod tests {
                     std::thread::yield_now();
                 }
             };
-            meter.race(1, || (), wait, |()| false);
+            threads::race(meter, 1, || (), wait, |()| false);
             number == 1
         };
         assert_eq!(results(&Meter::unlimited(), search), [Some(false), Some(true), None]);

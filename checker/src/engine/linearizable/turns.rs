@@ -33,6 +33,7 @@ use crate::problem::levels;
 use crate::problem::parts::Parts;
 use crate::sort;
 use crate::spec::{Decoder, MultiRegister, Object, RecordedSpec, SpecKind};
+use tribunal_base::threads::race;
 
 /// An answer with its evidence, and its method for the report.
 type Judged<Order = Vec<OpId>> = (Answer<Refutation, Order>, &'static str);
@@ -137,7 +138,9 @@ fn round(
     };
 
     let decides = |found: &Result<Judged, _>| matches!(found, Ok((Answer::Conflict(_), _)) | Err(_));
-    subject.meter.race(open.len(), || Decoder::new(subject.history), take_turn, decides).into_iter().collect()
+    race(subject.meter, open.len(), || Decoder::new(subject.history), take_turn, decides)
+        .into_iter()
+        .collect()
 }
 
 /// Decides a part, and refutes it if it is violated.

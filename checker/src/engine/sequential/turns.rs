@@ -15,6 +15,7 @@ use crate::evidence::Refutation;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
 use crate::spec::SpecKind;
+use tribunal_base::threads::race;
 
 /// A view of everything, or the refutation of the first violated component.
 ///
@@ -193,26 +194,16 @@ fn each_alone(part: Part<'_>, open: &mut Vec<Vec<OpId>>, steps: u64, budgets: &B
     let decide = |(): &mut (), at: usize, meter: &Meter| {
         Question::new(Part { ops: &open[at], meter, ..part }, Ask::Within(steps), budgets).decide()
     };
-    let answers = part.meter.race(
-        open.len(),
-        || (),
-        decide,
-        |found| {
-            !found
-                .as_ref()
-                .is_ok_and(|answer| matches!(answer, Answer::Order(_)) || answer.is_out_of_budget())
-        },
-    );
+    let decides =
+        |found: &Result<Answer<_>, _>| !matches!(found, Ok(Answer::Order(_) | Answer::Open(Stop::Budget, _)));
+    let answers = race(part.meter, open.len(), || (), decide, decides);
 
     for (ops, answer) in std::mem::take(open).into_iter().zip(answers) {
+        let object = Part { ops: &ops, ..part };
         match answer? {
             Answer::Order(_) => {}
             answer if answer.is_out_of_budget() => open.push(ops),
-            answer => {
-                return Ok(Some(
-                    answer.map_conflict(|clue| refute(Part { ops: &ops, ..part }, clue, budgets)),
-                ));
-            }
+            answer => return Ok(Some(answer.map_conflict(|clue| refute(object, clue, budgets)))),
         }
     }
     Ok(None)
