@@ -137,7 +137,7 @@ impl Events {
             if let Some(stamp) = stamps.get_mut(call) {
                 *latest = end.max(*latest);
                 // The check refuses a call that ends before its own start.
-                stamp[1] = (if end < start { end } else { *latest }, number);
+                stamp[1] = (if end < start { end } else { end.max(stamp[0].0) }, number);
             } else {
                 step_back = step_back.or((start < *latest).then_some((process, *latest, start)));
                 *latest = start.max(*latest);

@@ -89,6 +89,19 @@ fn a_client_of_a_log_keeps_its_order_whatever_its_clock_does() {
 }
 
 #[test]
+fn a_log_may_get_its_responses_after_all_requests() {
+    let mut log = Log::<Store>::new();
+    let write = log.invoke("eve", RegistersOp::write(0, 2), 10);
+    let read = log.invoke("eve", RegistersOp::read(0), 30);
+    log.ok(write, RegistersRet::Written, 20);
+    log.ok(read, RegistersRet::read(2), 40);
+
+    reports(&Check::new(Model::Linearizable).deny_warnings(), &log.finish())
+        .iter()
+        .for_each(Report::assert_ok);
+}
+
+#[test]
 fn the_system_clock_has_a_unit() {
     let recorder = Recorder::<Store>::default();
     let mut client = recorder.client();

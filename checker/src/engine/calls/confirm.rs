@@ -95,12 +95,21 @@ impl<'r, 'a> Audit<'r, 'a> {
     fn pass_of_steps(&self, order: &[OpId]) -> Result<Option<String>, CallError> {
         let Some(declared) = self.declarations(false) else { return Ok(None) };
         let (whole, wrong_read) = self.replay(order, &self.groups());
-        if whole == Replayed::Legal {
-            return Ok(wrong_read);
+
+        // Even a legal order may be wrong, because a crash sets no deadline for a declared read.
+        if whole == Replayed::Legal && wrong_read.is_none() {
+            return Ok(None);
         }
 
         let cause = wrong_read.or_else(|| self.wrong_partition(order, whole));
-        match self.search_bare(self.recording.searched(self.bounds.model))? {
+        let Self { recording, bounds: StepBounds { model, .. }, .. } = *self;
+        let calls = if recording.is_versioned(model) {
+            recording.searched(model)
+        } else {
+            recording.searched_by_time(model)
+        };
+
+        match self.search_bare(calls)? {
             Verdict::Violated(_) => Err(contradiction(cause, &declared)),
             _ => Ok(cause),
         }

@@ -152,6 +152,17 @@ pub fn calls_after<S: SequentialSpec>(
     crashes: &[CallCrash],
     model: Model,
 ) -> Vec<Call<Attempt<S::Op>, S::Ret>> {
+    attempts(spec, calls, crashes, model, true)
+}
+
+/// Like [`calls_after`]. A read needs no deadline, but gets one unless the caller `trusts_reads`.
+pub(super) fn attempts<S: SequentialSpec>(
+    spec: &S,
+    calls: &[Call<S::Op, S::Ret>],
+    crashes: &[CallCrash],
+    model: Model,
+    trusts_reads: bool,
+) -> Vec<Call<Attempt<S::Op>, S::Ret>> {
     let outline = |call: &Call<S::Op, S::Ret>| Outline {
         process: call.process,
         start: call.start,
@@ -178,7 +189,7 @@ pub fn calls_after<S: SequentialSpec>(
         let call = &mut after[op.index()];
         call.ret = None;
 
-        let Some(deadline) = deadline.filter(|_| !spec.observes(&call.op.op, None)) else {
+        let Some(deadline) = deadline.filter(|_| !trusts_reads || !spec.observes(&call.op.op, None)) else {
             call.outcome = Outcome::Info;
             call.end = call.start;
             continue;

@@ -1,6 +1,6 @@
 //! Whether calls are checked as the history of a built-in type or by the steps of their spec, and in which form.
 
-use super::crashes::{Attempt, calls_after};
+use super::crashes::{Attempt, attempts};
 use super::recording::{CallFeatures, RecordedCall, Recording, Term};
 use super::registers::register_kind;
 use super::versioned::{VersionClash, settle_named};
@@ -159,10 +159,13 @@ impl<'a> Recording<'a> {
             }
         }
 
-        let calls = match self.after_crashes(calls, model) {
-            Searched::Plain(calls) if self.is_versioned(model) => calls,
-            searched => return searched,
-        };
+        if self.has_cut_off_calls(model) {
+            return Searched::CutOff(attempts(&self.spec, &calls, &self.crashes, model, true));
+        }
+        if !self.is_versioned(model) {
+            return Searched::Plain(calls);
+        }
+
         let CallFeatures { versions, names, .. } = self.features;
         match settle_named(&self.spec, &calls, versions, self.has_sparse_versions, names, &[]) {
             Some(Ok(settled)) => Searched::Plain(settled.into()),
@@ -171,17 +174,17 @@ impl<'a> Recording<'a> {
         }
     }
 
-    /// The same, as if no call had a version or a level.
+    /// The same, as if no call had a version or a level, or were declared as a read.
     pub(crate) fn searched_by_time(&self, model: Model) -> Searched<'_, 'a> {
-        self.after_crashes(Cow::from(&self.calls), model)
+        if self.has_cut_off_calls(model) {
+            Searched::CutOff(attempts(&self.spec, &self.calls, &self.crashes, model, false))
+        } else {
+            Searched::Plain(Cow::from(&self.calls))
+        }
     }
 
-    fn after_crashes<'r>(&self, calls: Cow<'r, [RecordedCall<'a>]>, model: Model) -> Searched<'r, 'a> {
-        if model.is_recovery() && !self.crashes.is_empty() {
-            Searched::CutOff(calls_after(&self.spec, &calls, &self.crashes, model))
-        } else {
-            Searched::Plain(calls)
-        }
+    fn has_cut_off_calls(&self, model: Model) -> bool {
+        model.is_recovery() && !self.crashes.is_empty()
     }
 
     /// Whether the versions clash, but would not if the marked calls were declared as reads.
