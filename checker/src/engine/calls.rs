@@ -12,7 +12,6 @@ pub use confirm::confirm_by_step;
 
 use super::check::check;
 use super::judgement::{CheckError, Judgement, Options};
-use super::total_order::SEARCH;
 use crate::evidence::Witness;
 use crate::limits::{Limits, Meter};
 use crate::model::Model;
@@ -20,7 +19,7 @@ use crate::problem::calls::{
     Call, CallCrash, CallError, CallFeatures, CallPlan, Recording, Translation, require_synchronisation,
     with_recording,
 };
-use crate::spec::{SequentialSpec, SpecKind};
+use crate::spec::SequentialSpec;
 use crate::verdict::Verdict;
 use steps::{Effort, by_steps};
 
@@ -174,9 +173,9 @@ pub fn check_recording(
 
     // Callers rely on the refutations of the search, so registers get one wherever that is cheap.
     if recording.plan(model) != CallPlan::History && recording.spec.registers(&[]).is_some() {
-        let verdict = by_steps(recording, recording.searched(model), model, limits, Effort::Brief)?;
-        if !matches!(verdict, Verdict::Unknown(_)) {
-            return confirmed(Judgement::new(model, SpecKind::Custom, verdict, SEARCH));
+        let brief = by_steps(recording, recording.searched(model), model, limits, Effort::Brief)?;
+        if !matches!(brief.verdict, Verdict::Unknown(_)) {
+            return confirmed(brief);
         }
     }
 
@@ -195,7 +194,7 @@ pub fn check_recording(
 }
 
 /// Checks valid calls. `on_history` checks their translation, and is called only if there is one. The data type of the result is
-/// [`SpecKind::Custom`] if the steps of the spec have decided. It relies on what the spec declares: see [`confirm_by_step`].
+/// `Custom` if the steps of the spec have decided. It relies on what the spec declares: see [`confirm_by_step`].
 ///
 /// # Errors
 /// If the model is not about the calls' data type, or the spec is wrong.
@@ -209,8 +208,7 @@ pub fn judge_recording(
     let meter = Meter::start(limits);
     let on_history = || on_history(meter.rest_of(limits));
     let on_steps = |effort: Effort<'_>| {
-        let verdict = by_steps(recording, recording.searched(model), model, &meter.rest_of(limits), effort)?;
-        Ok(Judgement::new(model, SpecKind::Custom, verdict, SEARCH))
+        by_steps(recording, recording.searched(model), model, &meter.rest_of(limits), effort)
     };
 
     match (recording.plan(model), translation) {

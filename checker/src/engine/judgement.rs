@@ -47,6 +47,8 @@ pub struct Judgement {
     /// Those of the notes that callers act on, as data.
     #[doc(hidden)]
     pub remarks: Vec<Remark>,
+    /// The order of typed calls came from no search, and the step of their spec has accepted it part by part.
+    pub(super) is_replayed: bool,
 }
 
 /// How long something was missing that had been there, or should have been.
@@ -97,6 +99,7 @@ impl Judgement {
             spec,
             verdict,
             method,
+            is_replayed: false,
             vacuous: false,
             labelling: None,
             staleness: None,

@@ -47,6 +47,9 @@ pub fn confirm_by_step(
 ) -> Result<Option<String>, CallError> {
     let Some(bounds) = recording.step_bounds(judgement.model) else { return Ok(None) };
     let audit = Audit::new(recording, bounds, limits);
+    if judgement.is_replayed && audit.part_count == 1 && !recording.is_versioned(bounds.model) {
+        return Ok(None);
+    }
 
     let warning = match &judgement.verdict {
         Verdict::Consistent(Witness::View(order)) if judgement.spec == SpecKind::Custom => {
@@ -101,7 +104,7 @@ impl<'r, 'a> Audit<'r, 'a> {
             return Ok(None);
         }
 
-        let cause = wrong_read.or_else(|| self.wrong_partition(order, whole));
+        let cause = self.wrong_partition(order, whole).or(wrong_read);
         let Self { recording, bounds: StepBounds { model, .. }, .. } = *self;
         let calls = if recording.is_versioned(model) {
             recording.searched(model)
@@ -171,7 +174,7 @@ impl<'r, 'a> Audit<'r, 'a> {
         };
 
         let (whole, wrong_read) = self.replay(&order, &[]);
-        let cause = wrong_read.or_else(|| self.wrong_partition(&order, whole));
+        let cause = self.wrong_partition(&order, whole).or(wrong_read);
         if !is_versioned {
             return Err(contradiction(cause, &declared));
         }
@@ -257,6 +260,7 @@ impl<'r, 'a> Audit<'r, 'a> {
 
     fn search(&self, searched: Searched<'_, 'a>, effort: Effort<'_>) -> Result<Verdict, CallError> {
         by_steps(self.recording, searched, self.bounds.model, &self.meter.rest_of(self.limits), effort)
+            .map(|judgement| judgement.verdict)
     }
 
     fn is_declared_read(&self, call: usize) -> bool {

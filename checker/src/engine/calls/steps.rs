@@ -2,12 +2,14 @@
 
 use super::hinted;
 use super::typed::{self, TypedProblem};
+use crate::engine::judgement::Judgement;
+use crate::engine::total_order::SEARCH;
 use crate::evidence::{Refutation, Witness};
 use crate::history::OpId;
 use crate::limits::Limits;
 use crate::model::Model;
 use crate::problem::calls::{Attempts, Call, CallError, Recording, Searched, program_order, timings};
-use crate::spec::SequentialSpec;
+use crate::spec::{SequentialSpec, SpecKind};
 use crate::verdict::Verdict;
 use tribunal_base::threads::in_pool;
 
@@ -28,24 +30,25 @@ pub(super) fn by_steps<'a>(
     model: Model,
     limits: &Limits,
     effort: Effort<'_>,
-) -> Result<Verdict, CallError> {
-    match searched {
-        Searched::Plain(calls) => search(&recording.spec, &calls, model, limits, effort),
+) -> Result<Judgement, CallError> {
+    let verdict = match searched {
+        Searched::Plain(calls) => return search(&recording.spec, &calls, model, limits, effort),
         Searched::CutOff(calls) => {
             let attempts = Attempts(&recording.spec);
-            Ok(match search(&attempts, &calls, model, limits, effort)? {
+            match search(&attempts, &calls, model, limits, effort)?.verdict {
                 Verdict::Consistent(Witness::View(view)) => {
                     Verdict::Consistent(Witness::View(attempts.happened(&calls, &view)))
                 }
                 verdict => verdict,
-            })
+            }
         }
-        Searched::Clash(clash) => Ok(Verdict::Violated(Refutation::Versions {
+        Searched::Clash(clash) => Verdict::Violated(Refutation::Versions {
             operations: clash.calls.into_iter().map(OpId::from_index).collect(),
             revision: -1,
             text: clash.text.into(),
-        })),
-    }
+        }),
+    };
+    Ok(Judgement::new(model, SpecKind::Custom, verdict, SEARCH))
 }
 
 /// Searches for one order of calls in which crashes play no part any more.
@@ -55,7 +58,7 @@ fn search<S: SequentialSpec>(
     model: Model,
     limits: &Limits,
     effort: Effort<'_>,
-) -> Result<Verdict, CallError> {
+) -> Result<Judgement, CallError> {
     let (budget, guess) = match effort {
         Effort::Brief => (typed::brief_budget(calls.len()), &[][..]),
         Effort::Full(guess) => (u64::MAX, guess),
@@ -63,15 +66,24 @@ fn search<S: SequentialSpec>(
     };
     let is_bare = matches!(effort, Effort::Bare(_));
 
-    let model = if model.is_recovery() { Model::Linearizable } else { model };
+    let searched = if model.is_recovery() { Model::Linearizable } else { model };
     let timings = timings(calls);
-    let problem =
-        TypedProblem { calls: &timings, model, order: &program_order(&timings)?, limits, budget, is_bare };
+    let problem = TypedProblem {
+        calls: &timings,
+        model: searched,
+        order: &program_order(&timings)?,
+        limits,
+        budget,
+        is_bare,
+    };
 
     let hinted = if is_bare { None } else { hinted::view(spec, calls, &problem, guess) };
+    let is_replayed = hinted.is_some();
     let verdict = match hinted {
         Some(view) => Verdict::Consistent(Witness::View(view)),
         None => in_pool(limits.threads, || typed::decide(spec, calls, &problem)),
     };
-    spec.fault().map_or(Ok(verdict), |message| Err(CallError::Spec { message }))
+
+    let judgement = Judgement { is_replayed, ..Judgement::new(model, SpecKind::Custom, verdict, SEARCH) };
+    spec.fault().map_or(Ok(judgement), |message| Err(CallError::Spec { message }))
 }
