@@ -85,7 +85,7 @@ impl Inspection {
             ));
         }
 
-        for field in &self.fields {
+        for field in self.fields.iter().filter(|field| !field.words.is_empty()).take(ASKED) {
             self.ask_about_words(field, &mut questions.rules);
         }
         Some(self.mapping.as_ref()?.draft(&questions))

@@ -128,7 +128,12 @@ fn are_records(list: &str, mapping: &Mapping) -> bool {
 
 fn is_record(item: &str, mapping: &Mapping) -> bool {
     let fields = object::members_so_far(item);
-    detect::is_line(&fields)
+    // A list of results names histories and logs, and may lie in a folder beside them.
+    let is_beside = fields.iter().any(|cell| {
+        matches!(Member::from_name(cell.name), Some(Member::History | Member::Log | Member::Tribunal))
+    });
+
+    detect::is_line(&fields) && !is_beside
         || porcupine::is_operation(&fields)
         || mapped::first_record(item.as_bytes(), mapping).is_some_and(|(_, has_function)| {
             has_function || mapping.rules.iter().any(|rule| rule.then.f.is_some())
