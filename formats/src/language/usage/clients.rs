@@ -82,8 +82,7 @@ pub(super) fn set_aside(rows: &mut [Record]) {
         let is_mark = row.get(Member::Process).is_none()
             && row.event() == Some(Some(Outcome::Info))
             && row.function().is_none_or(|name| Verb::called(name).is_none());
-        let is_nemesis = matches!(row.get(Member::Process), Some(Datum::Text(name)) if **name == *NEMESIS);
-        if is_mark || is_nemesis && row.get(Member::Type).is_some() {
+        if is_mark || !row.is_of_client() && row.get(Member::Type).is_some() {
             annotate(row);
         }
     }

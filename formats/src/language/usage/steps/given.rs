@@ -93,6 +93,11 @@ impl Interpretation {
         recorded: &[Recorded<'m>],
         source: &Source<'_>,
     ) -> Result<Vec<Op>, ReadError> {
+        // Only rules and lanes need the pairs.
+        if given.rules.is_empty() && !given.overlap {
+            return Ok(Vec::new());
+        }
+
         let pair =
             |rows: &[Record]| if given.overlap { overlap::pairs(rows, source.name) } else { Ok(pairs(rows)) };
         let gives_types = given.rules.iter().any(|rule| rule.then.event.is_some());
