@@ -87,7 +87,8 @@ fn nothing_is_promised_beyond_the_model() {
     assert_eq!(holds("- -r2 -w2", "nodes = { a = {}, b = {}, c = { data = false } }"), [None; 4]);
 
     let undecided = format!("--shape=hierarchy:3^3 --timeout={}", crate::support::NO_TIME);
-    assert_eq!(holds(&undecided, ""), [None; 4]);
+    assert_eq!(holds(&undecided, ""), [None, Some(false), Some(false), None]);
+    assert_eq!(holds(&undecided.replace("3^3", "3^5"), ""), [None; 4]);
 }
 
 #[test]
