@@ -201,6 +201,22 @@ fn a_figure_that_a_section_cannot_know_is_neither_shown_nor_met() {
 }
 
 #[test]
+fn an_unknown_load_has_the_fields_of_a_known_one() {
+    let require = "--require=max_load=0.9";
+    let (_, known) = super::json(&["-n3", "-r2", "-w2", require], "");
+
+    for (product, settings, _) in sections() {
+        let (_, unknown) = super::json(&["-", require], &json!({product: settings}).to_string());
+
+        for part in ["load", "strategy"] {
+            for field in known["metrics"][part].as_object().unwrap().keys() {
+                assert!(unknown["metrics"][part].get(field).is_some(), "{product}: {part}.{field}");
+            }
+        }
+    }
+}
+
+#[test]
 fn every_format_has_the_assumptions_and_warnings() {
     for (product, settings, _) in sections().into_iter().filter(|&(product, ..)| product != "dynamo") {
         let result = report(product, &settings);
