@@ -231,7 +231,7 @@ fn a_checkpoint_of_another_run_is_refused_by_name() {
     assert_eq!(ran.status.code(), Some(2), "there is nothing to write");
 }
 
-/// The options with which version 0.1.1 wrote `all-options.checkpoint`.
+/// The options with which commit 80a027e4 wrote `all-options.checkpoint`.
 const ALL_OPTIONS: &str = "--model=causal,read-your-writes,k-atomic=2,delta-atomic=5ms,serializable --settle=5 --require-ops=1 \
     --at-most=stale=1%,causal=2,staleness-p99=5ms --spec=register --initial=[1.5,null] --initial-of={\"y\":\"a\"} --guards=x=L \
     --clock-error=1ns --excerpt --nil-read=any --keyed=no --order=time --input-format=jsonl --mapping=mapping.toml --strict \

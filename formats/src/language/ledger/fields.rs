@@ -1,7 +1,6 @@
 //! Which standard fields each function takes, and what the name of any other field suggests that it carries.
 
-use crate::mapping::TXN;
-use crate::mapping::last_part;
+use crate::mapping::{TXN, last_part};
 use crate::names::{self, Member, Verb};
 use crate::words;
 use tribunal_history::history::{Datum, Function, Outcome};
