@@ -44,6 +44,18 @@ pub(crate) enum Status {
     Other,
 }
 
+/// Whether a value could be one of the [words](Term::words) of a field.
+pub(crate) fn may_be_word(value: &Datum) -> bool {
+    // A longer string is a message.
+    const LONGEST: usize = 60;
+
+    match value {
+        Datum::Null | Datum::Bool(_) | Datum::Int(-1..=1 | 100..=599) => true,
+        Datum::Text(text) => text.len() <= LONGEST && !text.contains(|c: char| c.is_ascii_digit()),
+        _ => false,
+    }
+}
+
 /// Records that have the same fields and words, and are read alike.
 #[derive(Clone, Debug)]
 pub struct Shape {

@@ -75,10 +75,10 @@ pub(crate) use times::{Converted, convert_alone, has_distant_ends, has_several_u
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 
 use crate::error::{Cause, ErrorKind, ReadError};
-use crate::format::Format;
+use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
-use crate::mapping::Mapping;
+
 use crate::names::Member;
 use crate::recording::Source;
 use field::{Field, Layouts};
@@ -109,10 +109,12 @@ pub(crate) struct Usage {
 }
 
 impl Usage {
-    /// No records yet, of a history that is read by this mapping.
-    pub(crate) fn new(mapping: &Mapping) -> Self {
+    /// No records yet, of a history that is read with these options.
+    pub(crate) fn new(options: &ReadOptions) -> Self {
         let mut usage = Self::default();
-        usage.layouts.is_exact = mapping.is_complete;
+        usage.layouts.is_exact = options.mapping.is_complete;
+        usage.classes.is_surveyed = options.survey.is_some();
+
         usage
     }
 
@@ -209,12 +211,21 @@ impl Usage {
         &self,
         source: &Source<'_>,
         (header, initial): (Option<&Header>, Vec<Datum>),
+        history: &str,
+        read_alone: survey::ReadAlone<'_>,
     ) -> Option<(Interpretation, Sample)> {
-        let (rows, repeats) = sample::draw(self, source)?;
+        let (mut rows, repeats) = sample::draw(self, source)?;
+        let census = source.options.survey.as_ref().map(|survey| (survey, survey::Census::of(&mut rows)));
+
         let mut interpretation = Interpretation::new(rows, repeats, source, header, initial);
 
         interpretation.standardize(source, header).ok()?;
         let sample = interpretation.sample()?;
+        if let Some((survey, census)) = census {
+            let found = survey::found(&census, &interpretation, source, None, read_alone);
+            survey.add(source.name_of(history), found);
+        }
+
         Some((interpretation, sample))
     }
 }

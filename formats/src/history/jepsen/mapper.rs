@@ -100,7 +100,7 @@ impl<'a> Mapper<'a> {
             backwards: None,
             is_sorted: false,
             told: (is_named || matches!(source.mode, Mode::Together) && source.format != Format::EtcdLog)
-                .then(|| Box::new(Usage::new(&source.options.mapping))),
+                .then(|| Box::new(Usage::new(source.options))),
             micros: Vec::new(),
             values: Vec::new(),
             notes: Vec::new(),

@@ -132,7 +132,7 @@ impl<'s> Draft<'s> {
     pub(super) fn within(source: Source<'s>, name: &str, mut builder: HistoryBuilder) -> Self {
         builder.set_name(name);
         let is_together = matches!(source.mode, Mode::Together);
-        let usage = || Box::new(Usage::new(&source.options.mapping));
+        let usage = || Box::new(Usage::new(source.options));
         Self {
             source,
             name: name.into(),

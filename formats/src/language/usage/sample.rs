@@ -115,8 +115,7 @@ pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, A
     Some((rows, repeats))
 }
 
-/// Whether the format and the options neither join nor split records, and name no data type of the user's. A survey counts the
-/// words of all records.
+/// Whether the format and the options neither join nor split records, and name no data type of the user's.
 fn fits_options(source: &Source<'_>) -> bool {
     let options = source.options;
     matches!(source.format, Format::Native | Format::Table)
@@ -124,7 +123,6 @@ fn fits_options(source: &Source<'_>) -> bool {
         && !options.mapping.moves_fields()
         && options.keyed != Some(true)
         && options.types.is_empty()
-        && options.survey.is_none()
         && !options.takes_any_call()
 }
 

@@ -93,7 +93,7 @@ fn functions(done: &Interpretation) -> Vec<Term> {
             (place, Term::new(name, row.line, row.text.trim().into()), BTreeSet::new())
         });
 
-        term.records += 1;
+        term.records += row.weight;
         meanings.insert(match row.function() {
             _ if row.is_dropped() => Called::Dropped,
             _ if keys::has_steps(row) => Called::Standard(Function::Txn.name()),

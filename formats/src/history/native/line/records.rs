@@ -115,8 +115,16 @@ impl Draft<'_> {
     /// Processes the records by what a sample of them shows. Changes nothing and returns `None` if all are needed, as they are for
     /// the text and the hints of an error.
     fn interpret_sample(&mut self, records: &Usage, initial: Vec<Datum>) -> Option<Interpretation> {
-        let (mut interpretation, sample) =
-            records.interpret_sample(&self.source, (self.header.as_ref(), initial))?;
+        let read_alone = |rows: &[Record], spec: Option<&str>| self.read_alone(rows, spec);
+        let (mut interpretation, sample) = records.interpret_sample(
+            &self.source,
+            (self.header.as_ref(), initial),
+            &self.name,
+            &read_alone,
+        )?;
+        if self.source.options.surveys_names() {
+            return Some(interpretation);
+        }
 
         // Only a header has been processed so far.
         let mut trial = Self {

@@ -8,6 +8,7 @@ use crate::clock::Typed;
 use crate::json::{Cell, Token, python};
 use crate::mapping::{DURATION, Mapping, is_within};
 use crate::names::{self, Member};
+use crate::survey::may_be_word;
 use crate::words::answers::{may_be_error, mentions_error, status, tells};
 use crate::words::fields::{Word, word};
 use rustc_hash::FxHashMap;
@@ -24,6 +25,9 @@ const LITERAL: u8 = 0xfe;
 /// The classes of the records so far.
 #[derive(Default, Debug)]
 pub(in crate::language::usage) struct Classes {
+    /// A survey lists the words of every field, so none of them is data.
+    pub(in crate::language::usage) is_surveyed: bool,
+
     layouts: Vec<Vec<(Box<str>, Role)>>,
     /// The number of examples with each signature, and the place of the last.
     examples: FxHashMap<Box<[u8]>, (usize, usize)>,
@@ -138,6 +142,7 @@ impl Classes {
             let sort = role.sort(own.value).or_else(|| role.pair(own.value, signature));
 
             if let Some(sort) = sort
+                && !(self.is_surveyed && own.value.datum().is_ok_and(|value| may_be_word(&value)))
                 && let Some((kind, start, end)) = spelling(own, text)
             {
                 signature.extend_from_slice(&text[copied..start]);

@@ -1,7 +1,7 @@
 //! The paths and words of records as they were scanned, before any step changes them.
 
 use super::super::Record;
-use crate::survey::Term;
+use crate::survey::{Term, may_be_word};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
 use tribunal_history::history::Datum;
@@ -12,15 +12,14 @@ const WORDS: usize = 12;
 /// An object with more different names is a map of data, and the others are not listed.
 const NAMES: usize = 24;
 
-/// A longer string is a message.
-const LONGEST: usize = 60;
-
 #[derive(Default)]
 pub(in crate::language::usage) struct Census {
     pub(super) paths: Vec<Path>,
     by_name: FxHashMap<Box<str>, usize>,
     /// For each record: its line, and its values with the numbers of their paths.
     pub(super) records: Vec<(u64, Vec<(usize, Datum)>)>,
+    /// For each record: how many it stands for.
+    pub(super) weights: Vec<u64>,
 }
 
 pub(super) struct Path {
@@ -43,14 +42,10 @@ impl Path {
         self.has_few_words() && !self.has_data && !self.has_fields()
     }
 
-    fn add(&mut self, value: &Datum) {
-        let is_word = match value {
-            Datum::Null | Datum::Bool(_) | Datum::Int(-1..=1 | 100..=599) => true,
-            Datum::Text(text) => text.len() <= LONGEST && !text.contains(|c: char| c.is_ascii_digit()),
-            _ => false,
-        };
+    fn add(&mut self, value: &Datum, weight: u64) {
+        let is_word = may_be_word(value);
 
-        self.term.records += 1;
+        self.term.records += weight;
         self.has_data |= !is_word;
         if is_word && self.has_few_words() && !self.term.words.contains(value) {
             self.term.words.push(value.clone());
@@ -66,9 +61,10 @@ impl Census {
             row.number = Some(number);
             let mut values = Vec::with_capacity(row.fields.len());
             for field in &row.fields {
-                census.add(&field.name, None, &field.value, row.line, &mut values);
+                census.add(&field.name, None, &field.value, row, &mut values);
             }
             census.records.push((row.line, values));
+            census.weights.push(row.weight);
         }
         census
     }
@@ -79,7 +75,8 @@ impl Census {
         name: &str,
         parent: Option<usize>,
         value: &Datum,
-        line: u64,
+        row: &Record,
+
         values: &mut Vec<(usize, Datum)>,
     ) {
         let at = self.by_name.get(name).copied().unwrap_or(self.paths.len());
@@ -92,7 +89,7 @@ impl Census {
             }
             self.by_name.insert(name.into(), at);
             self.paths.push(Path {
-                term: Term::new(name, line, value.to_string()),
+                term: Term::new(name, row.line, value.to_string()),
                 parent,
                 names: 0,
                 has_data: false,
@@ -100,15 +97,15 @@ impl Census {
         }
 
         let path = &mut self.paths[at];
-        path.add(value);
+        path.add(value, row.weight);
         if matches!(&*path.term.example, "null" | "\"\"") && !is_empty(value) {
-            (path.term.line, path.term.example) = (line, value.to_string());
+            (path.term.line, path.term.example) = (row.line, value.to_string());
         }
 
         match value {
             Datum::Map(fields) if !fields.is_empty() => {
                 for (inner, value) in fields {
-                    self.add(&format!("{name}.{inner}"), Some(at), value, line, values);
+                    self.add(&format!("{name}.{inner}"), Some(at), value, row, values);
                 }
             }
             _ => values.push((at, value.clone())),

@@ -64,7 +64,7 @@ pub(super) fn of(
         if group == examples.len() {
             examples.push(record);
         }
-        counts[group] += 1;
+        counts[group] += census.weights[record];
     }
 
     // The record of an error is the example of its group, unless others share its line.

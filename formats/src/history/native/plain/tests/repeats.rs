@@ -1,16 +1,20 @@
 //! A log whose repeats are held as data reads like one whose records are all held whole, whatever stands late in it.
 
 use super::LONG_WAY;
+use crate::error::ReadError;
 use crate::json::object::members;
 use crate::recording::{Mode, Source};
 use crate::usage::Usage;
-use crate::{Assumption, Format, Mapping, ReadOptions, read_bytes};
+use crate::{Assumption, Format, Mapping, ReadOptions, inspect, read_bytes};
 use proptest::prelude::*;
 use proptest::sample::select;
+use std::sync::Arc;
 
 type Record = Vec<(&'static str, String)>;
 
 const OPERATIONS: usize = 300;
+/// From here on, a survey takes no number for a status code.
+const ABOVE_CODES: usize = 600;
 
 /// The names of an instant and of a duration or an end.
 const TIMES: [[&str; 2]; 4] =
@@ -41,11 +45,11 @@ fn surprise() -> impl Strategy<Value = Surprise> {
         .prop_map(|(at, recurs, field, value)| Surprise { at, recurs, field, value })
 }
 
-/// Without names for times, it has invocations and responses.
-fn log(times: Option<&[&'static str; 2]>, has_codes: bool) -> Vec<Record> {
+/// Without names for times, it has invocations and responses. Values and times grow with the number of the `first` operation.
+fn log(times: Option<&[&'static str; 2]>, has_codes: bool, first: usize) -> Vec<Record> {
     let mut records = Vec::new();
 
-    for at in 0..OPERATIONS {
+    for at in first..first + OPERATIONS {
         let mut record = vec![
             ("client", (at % 11).to_string()),
             ("method", ["\"PUT\"", "\"GET\""][at % 2].into()),
@@ -80,24 +84,34 @@ fn table(records: &[Record]) -> String {
     Vec::from_iter(names.iter().copied()).join(";") + "\n" + &String::from_iter(records.iter().map(row))
 }
 
-/// All that a reading finds.
+/// All that a reading and an inspection find.
 fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     LONG_WAY.set(holds_all);
     let found = read_bytes(text.as_bytes(), "a", options).unwrap().remove(0);
+    let inspected = inspect(text.as_bytes(), "a", options);
     LONG_WAY.set(false);
 
     let assumptions = found.history.as_ref().map(Assumption::all);
-    format!("{assumptions:?} {found:?}")
+    format!("{assumptions:?} {found:?} {inspected:?}")
 }
 
 #[test]
 fn usual_logs_are_inferred_from_few_records() {
-    let options = ReadOptions::new();
-    let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, &options) };
+    assert_few_records_suffice(&ReadOptions::new(), 0, OPERATIONS / 3);
+}
+
+#[test]
+fn usual_logs_are_surveyed_from_few_records() {
+    let options = ReadOptions { survey: Some(Arc::default()), ..ReadOptions::new() };
+    assert_few_records_suffice(&options, ABOVE_CODES, OPERATIONS * 2 / 3);
+}
+
+fn assert_few_records_suffice(options: &ReadOptions, first: usize, limit: usize) {
+    let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
 
     for times in TIMES.iter().map(Some).chain([None]) {
-        let mut usage = Usage::default();
-        for (line, text) in (1..).zip(log(times, true).iter().map(json)) {
+        let mut usage = Usage::new(options);
+        for (line, text) in (1..).zip(log(times, true, first).iter().map(json)) {
             let cells = members(&text).unwrap();
             if usage.add_repeat((line, 0), &text, &cells).is_none() {
                 let record = usage.record(line, 0, &text, &cells).unwrap();
@@ -105,9 +119,10 @@ fn usual_logs_are_inferred_from_few_records() {
             }
         }
 
-        let (interpretation, _) =
-            usage.interpret_sample(&source, (None, Vec::new())).expect("a sample is enough");
-        assert!(interpretation.rows.len() < OPERATIONS / 3, "{times:?}: {}", interpretation.rows.len());
+        let refusal = || ReadError::new("a", 0, 0, "an example", "none");
+        let sample = usage.interpret_sample(&source, (None, Vec::new()), "", &|_, _| Err(refusal()));
+        let (interpretation, _) = sample.expect("a sample is enough");
+        assert!(interpretation.rows.len() < limit, "{times:?}: {}", interpretation.rows.len());
     }
 }
 
@@ -118,11 +133,12 @@ proptest! {
     fn late_surprises_are_noticed(
         times in 0..=TIMES.len(),
         has_codes in prop::bool::weighted(0.8),
-        is_table: bool,
+        is_table: bool,        first in select(&[0, ABOVE_CODES][..]),
+
         mapping in select(&MAPPINGS[..]),
         surprises in prop::collection::vec(surprise(), 1..3),
     ) {
-        let mut records = log(TIMES.get(times), has_codes);
+        let mut records = log(TIMES.get(times), has_codes, first);
         for Surprise { at, recurs, field, value } in surprises {
             for at in (at..records.len()).step_by(if recurs { 5 } else { usize::MAX }) {
                 records[at].retain(|own| own.0 != field);
