@@ -84,15 +84,42 @@ fn table(records: &[Record]) -> String {
     Vec::from_iter(names.iter().copied()).join(";") + "\n" + &String::from_iter(records.iter().map(row))
 }
 
-/// All that a reading and an inspection find.
+/// All that a reading finds.
 fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     LONG_WAY.set(holds_all);
     let found = read_bytes(text.as_bytes(), "a", options).unwrap().remove(0);
-    let inspected = inspect(text.as_bytes(), "a", options);
+
     LONG_WAY.set(false);
 
     let assumptions = found.history.as_ref().map(Assumption::all);
-    format!("{assumptions:?} {found:?} {inspected:?}")
+    format!("{assumptions:?} {found:?}")
+}
+
+/// All that an inspection finds.
+fn inspected(text: &str, options: &ReadOptions, holds_all: bool) -> String {
+    LONG_WAY.set(holds_all);
+    let found = inspect(text.as_bytes(), "a", options).unwrap();
+    LONG_WAY.set(false);
+
+    format!("{found:?}")
+}
+
+#[test]
+fn a_late_word_is_listed_where_inference_sees_only_data() {
+    for (field, usual, late) in [("key", "\"left\"", "\"right\""), ("bytes", "200", "404")] {
+        let mut records = log(TIMES.last(), true, ABOVE_CODES);
+        for (at, record) in records.iter_mut().enumerate() {
+            record.retain(|own| own.0 != field);
+            record.push((field, if at == OPERATIONS - 1 { late } else { usual }.into()));
+        }
+
+        let text = String::from_iter(records.iter().map(json));
+        let found = inspect(text.as_bytes(), "a", &ReadOptions::new()).unwrap().remove(0);
+        let term = found.fields.iter().find(|term| term.name == field).unwrap();
+
+        assert_eq!(Vec::from_iter(term.words.iter().map(ToString::to_string)), [usual, late]);
+        assert_eq!(term.records, OPERATIONS as u64);
+    }
 }
 
 #[test]
@@ -127,18 +154,18 @@ fn assert_few_records_suffice(options: &ReadOptions, first: usize, limit: usize)
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(16, 500)))]
+    #![proptest_config(ProptestConfig::with_cases(tribunal_tiers::cases(20, 660)))]
 
     #[test]
     fn late_surprises_are_noticed(
         times in 0..=TIMES.len(),
         has_codes in prop::bool::weighted(0.8),
-        is_table: bool,        first in select(&[0, ABOVE_CODES][..]),
+        is_table: bool,        inspects in prop::bool::weighted(0.25),
 
         mapping in select(&MAPPINGS[..]),
         surprises in prop::collection::vec(surprise(), 1..3),
     ) {
-        let mut records = log(TIMES.get(times), has_codes, first);
+        let mut records = log(TIMES.get(times), has_codes, if inspects { ABOVE_CODES } else { 0 });
         for Surprise { at, recurs, field, value } in surprises {
             for at in (at..records.len()).step_by(if recurs { 5 } else { usize::MAX }) {
                 records[at].retain(|own| own.0 != field);
@@ -148,6 +175,7 @@ proptest! {
 
         let text = if is_table { table(&records) } else { records.iter().map(json).collect() };
         let options = ReadOptions::new().mapping(Mapping::from_toml(mapping, "m").unwrap());
-        prop_assert_eq!(read(&text, &options, false), read(&text, &options, true));
+                let findings = if inspects { inspected } else { read };
+        prop_assert_eq!(findings(&text, &options, false), findings(&text, &options, true));
     }
 }
