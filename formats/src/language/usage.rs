@@ -78,7 +78,6 @@ use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
-
 use crate::names::Member;
 use crate::recording::Source;
 use field::{Field, Layouts};
@@ -216,7 +215,6 @@ impl Usage {
     ) -> Option<(Interpretation, Sample)> {
         let (mut rows, repeats) = sample::draw(self, source)?;
         let census = source.options.survey.as_ref().map(|survey| (survey, survey::Census::of(&mut rows)));
-
         let mut interpretation = Interpretation::new(rows, repeats, source, header, initial);
 
         interpretation.standardize(source, header).ok()?;

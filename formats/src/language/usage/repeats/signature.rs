@@ -27,7 +27,6 @@ const LITERAL: u8 = 0xfe;
 pub(in crate::language::usage) struct Classes {
     /// A survey lists the words of every field, so none of them is data.
     pub(in crate::language::usage) is_surveyed: bool,
-
     layouts: Vec<Vec<(Box<str>, Role)>>,
     /// The number of examples with each signature, and the place of the last.
     examples: FxHashMap<Box<[u8]>, (usize, usize)>,

@@ -76,7 +76,6 @@ impl Census {
         parent: Option<usize>,
         value: &Datum,
         row: &Record,
-
         values: &mut Vec<(usize, Datum)>,
     ) {
         let at = self.by_name.get(name).copied().unwrap_or(self.paths.len());

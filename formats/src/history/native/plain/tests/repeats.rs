@@ -13,6 +13,7 @@ use std::sync::Arc;
 type Record = Vec<(&'static str, String)>;
 
 const OPERATIONS: usize = 300;
+
 /// From here on, a survey takes no number for a status code.
 const ABOVE_CODES: usize = 600;
 
@@ -88,7 +89,6 @@ fn table(records: &[Record]) -> String {
 fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     LONG_WAY.set(holds_all);
     let found = read_bytes(text.as_bytes(), "a", options).unwrap().remove(0);
-
     LONG_WAY.set(false);
 
     let assumptions = found.history.as_ref().map(Assumption::all);
@@ -160,8 +160,8 @@ proptest! {
     fn late_surprises_are_noticed(
         times in 0..=TIMES.len(),
         has_codes in prop::bool::weighted(0.8),
-        is_table: bool,        inspects in prop::bool::weighted(0.25),
-
+        is_table: bool,
+        inspects in prop::bool::weighted(0.25),
         mapping in select(&MAPPINGS[..]),
         surprises in prop::collection::vec(surprise(), 1..3),
     ) {
@@ -175,7 +175,7 @@ proptest! {
 
         let text = if is_table { table(&records) } else { records.iter().map(json).collect() };
         let options = ReadOptions::new().mapping(Mapping::from_toml(mapping, "m").unwrap());
-                let findings = if inspects { inspected } else { read };
+        let findings = if inspects { inspected } else { read };
         prop_assert_eq!(findings(&text, &options, false), findings(&text, &options, true));
     }
 }
