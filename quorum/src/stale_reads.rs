@@ -18,6 +18,9 @@ use super::intersect::shrunk_by;
 use super::set::ReplicaSet;
 use super::system::QuorumSystem;
 
+/// A loop takes this many replicas between two looks at the clock. So a small system gets its examples even after a timeout.
+const BATCH: usize = 64;
+
 /// The replicas of one write, and of a read that misses it.
 #[derive(Clone, Debug)]
 pub struct StaleRead {
@@ -58,20 +61,13 @@ pub fn stale_reads(
     let all = ReplicaSet::full(system.replicas().len());
     let readers = disjoint.map_or(&all, |pair| &pair.quorums[0].members);
     let last_first = Vec::from_iter(readers.iter()).into_iter().rev();
-    let read = shrunk_by(system.reads(), readers, in_time(last_first, limits));
+    let read = shrunk_in_time(system.reads(), readers, last_first, limits)?;
 
     let stored = disjoint.map(|pair| pair.quorums[1].members.clone());
-    let inverted = inversion(system, stored.clone().unwrap_or_default(), read.clone(), limits);
+    let inverted = inversion(system, stored.clone().unwrap_or_default(), read.clone(), limits)?;
     let missed = stored.map(|stored| StaleRead { stored, late: ReplicaSet::new(), earlier_read: None, read });
 
-    // If a loop was cut short, its quorum may not be minimal.
-    limits.check()?;
     Ok(missed.into_iter().chain(inverted).collect())
-}
-
-/// The replicas, until time runs out.
-fn in_time(replicas: impl Iterator<Item = usize>, limits: &Limits) -> impl Iterator<Item = usize> {
-    replicas.take_while(|_| limits.check().is_ok())
 }
 
 /// Puts a read of another quorum before `read`, unless that is the only minimal one.
@@ -80,21 +76,36 @@ fn inversion(
     mut stored: ReplicaSet,
     read: ReplicaSet,
     limits: &Limits,
-) -> Option<StaleRead> {
-    let n = system.replicas().len();
-    let all_but = |replica: usize| ReplicaSet::from_iter([replica]).complement(n);
+) -> Result<Option<StaleRead>, Stopped> {
+    let Some(others) = all_but_one_of(system, &read, limits)? else { return Ok(None) };
+    let earlier_read = minimal_quorum(system.reads(), &others, &stored, limits)?;
 
-    let others = in_time(read.iter(), limits).map(all_but).find(|others| system.reads().is_quorum(others))?;
-    let earlier_read = minimal_quorum(system.reads(), &others, &stored, limits);
-
-    if earlier_read.is_disjoint(&stored) {
-        // No minimal quorum contains another.
-        stored.insert(earlier_read.iter().find(|&replica| !read.contains(replica))?);
+    // No minimal quorum contains another, so the earlier read has a replica of its own.
+    if earlier_read.is_disjoint(&stored)
+        && let Some(own) = earlier_read.iter().find(|&replica| !read.contains(replica))
+    {
+        stored.insert(own);
     }
 
-    let write = minimal_quorum(system.writes(), &ReplicaSet::full(n), &stored, limits);
+    let n = system.replicas().len();
+    let write = minimal_quorum(system.writes(), &ReplicaSet::full(n), &stored, limits)?;
     let late = write.intersection(&stored.complement(n));
-    Some(StaleRead { stored, late, earlier_read: Some(earlier_read), read })
+    Ok(Some(StaleRead { stored, late, earlier_read: Some(earlier_read), read }))
+}
+
+/// A read quorum that has all replicas except one member of `read`, if there is such a quorum.
+fn all_but_one_of(
+    system: &QuorumSystem,
+    read: &ReplicaSet,
+    limits: &Limits,
+) -> Result<Option<ReplicaSet>, Stopped> {
+    for replica in in_time(read.iter(), limits) {
+        let others = ReplicaSet::from_iter([replica?]).complement(system.replicas().len());
+        if system.reads().is_quorum(&others) {
+            return Ok(Some(others));
+        }
+    }
+    Ok(None)
 }
 
 /// A minimal quorum within `set`. The `preferred` replicas are the last to be dropped.
@@ -103,7 +114,30 @@ fn minimal_quorum(
     set: &ReplicaSet,
     preferred: &ReplicaSet,
     limits: &Limits,
-) -> ReplicaSet {
+) -> Result<ReplicaSet, Stopped> {
     let others = set.iter().filter(|&replica| !preferred.contains(replica));
-    shrunk_by(formula, set, in_time(others.chain(preferred.iter()), limits))
+    shrunk_in_time(formula, set, others.chain(preferred.iter()), limits)
+}
+
+fn shrunk_in_time(
+    formula: &Formula,
+    set: &ReplicaSet,
+    order: impl Iterator<Item = usize>,
+    limits: &Limits,
+) -> Result<ReplicaSet, Stopped> {
+    in_time(order, limits)
+        .try_fold(set.clone(), |quorum, replica| Ok(shrunk_by(formula, &quorum, [replica?])))
+}
+
+/// The replicas, with an error where time has run out.
+fn in_time(
+    replicas: impl Iterator<Item = usize>,
+    limits: &Limits,
+) -> impl Iterator<Item = Result<usize, Stopped>> {
+    replicas.enumerate().map(|(done, replica)| {
+        if done > 0 && done.is_multiple_of(BATCH) {
+            limits.check()?;
+        }
+        Ok(replica)
+    })
 }

@@ -16,9 +16,6 @@ const GUARANTEES: [Guarantee; 4] = [
     Guarantee { model: Model::Linearizable, write_back: true },
 ];
 
-/// Up to this many replicas, the examples cost a few hundred evaluations of the formulas. They are worth that even after a timeout.
-const FEW_REPLICAS: usize = 64;
-
 const WITNESSES: &str = "it depends on what a read does if only witnesses know of the newest write";
 const UNCONFIRMED: &str = "a fault in tribunal itself, please report it: a counterexample was not confirmed";
 
@@ -28,10 +25,7 @@ pub(super) fn of(system: &QuorumSystem, read_write: &Check, limits: &tribunal_qu
         return unknown(WITNESSES);
     }
 
-    let deadline = limits.deadline.filter(|_| system.replicas().len() > FEW_REPLICAS);
-    let limits = tribunal_quorum::Limits { deadline, ..*limits };
-
-    let examples = match stale_reads(system, read_write.witness.as_ref(), &limits) {
+    let examples = match stale_reads(system, read_write.witness.as_ref(), limits) {
         Ok(examples) => examples,
         Err(stopped) => return unknown(&stopped.to_string()),
     };
