@@ -1,6 +1,7 @@
 //! Where a reading leaves what it has found out about fields and functions, for [`inspect`](crate::inspect).
 
 use crate::error::{Cause, ErrorKind, FormatError, ReadError};
+use crate::json::Token;
 use crate::mapping::Mapping;
 use crate::names::Member;
 use std::collections::BTreeMap;
@@ -46,14 +47,26 @@ pub(crate) enum Status {
 
 /// Whether a value could be one of the [words](Term::words) of a field.
 pub(crate) fn may_be_word(value: &Datum) -> bool {
+    match value {
+        Datum::Null | Datum::Bool(_) | Datum::Int(-1..=1 | 100..=599) => true,
+        Datum::Text(text) => text_may_be_word(text),
+        _ => false,
+    }
+}
+
+/// Like [`may_be_word`], but does not copy a plain string.
+pub(crate) fn token_may_be_word(token: Token<'_>) -> bool {
+    match token {
+        Token::Text(text) => text_may_be_word(text),
+        _ => token.datum().is_ok_and(|value| may_be_word(&value)),
+    }
+}
+
+fn text_may_be_word(text: &str) -> bool {
     // A longer string is a message.
     const LONGEST: usize = 60;
 
-    match value {
-        Datum::Null | Datum::Bool(_) | Datum::Int(-1..=1 | 100..=599) => true,
-        Datum::Text(text) => text.len() <= LONGEST && !text.contains(|c: char| c.is_ascii_digit()),
-        _ => false,
-    }
+    text.len() <= LONGEST && !text.contains(|c: char| c.is_ascii_digit())
 }
 
 /// Records that have the same fields and words, and are read alike.

@@ -8,7 +8,7 @@ use crate::clock::Typed;
 use crate::json::{Cell, Token, python};
 use crate::mapping::{DURATION, Mapping, is_within};
 use crate::names::{self, Member};
-use crate::survey::may_be_word;
+use crate::survey::token_may_be_word;
 use crate::words::answers::{may_be_error, mentions_error, status, tells};
 use crate::words::fields::{Word, word};
 use rustc_hash::FxHashMap;
@@ -141,7 +141,7 @@ impl Classes {
             let sort = role.sort(own.value).or_else(|| role.pair(own.value, signature));
 
             if let Some(sort) = sort
-                && !(self.is_surveyed && own.value.datum().is_ok_and(|value| may_be_word(&value)))
+                && !(self.is_surveyed && token_may_be_word(own.value))
                 && let Some((kind, start, end)) = spelling(own, text)
             {
                 signature.extend_from_slice(&text[copied..start]);

@@ -16,10 +16,16 @@ const NAMES: usize = 24;
 pub(in crate::language::usage) struct Census {
     pub(super) paths: Vec<Path>,
     by_name: FxHashMap<Box<str>, usize>,
-    /// For each record: its line, and its values with the numbers of their paths.
-    pub(super) records: Vec<(u64, Vec<(usize, Datum)>)>,
-    /// For each record: how many it stands for.
-    pub(super) weights: Vec<u64>,
+    pub(super) records: Vec<Scanned>,
+}
+
+/// A record as it was scanned.
+pub(super) struct Scanned {
+    pub(super) line: u64,
+    /// How many records it stands for.
+    pub(super) weight: u64,
+    /// Its values, with the numbers of their paths.
+    pub(super) values: Vec<(usize, Datum)>,
 }
 
 pub(super) struct Path {
@@ -63,8 +69,7 @@ impl Census {
             for field in &row.fields {
                 census.add(&field.name, None, &field.value, row, &mut values);
             }
-            census.records.push((row.line, values));
-            census.weights.push(row.weight);
+            census.records.push(Scanned { line: row.line, weight: row.weight, values });
         }
         census
     }

@@ -4,7 +4,7 @@
 
 use super::super::{Interpretation, Record, pairs};
 use super::ReadAlone;
-use super::census::{Census, is_empty};
+use super::census::{Census, Scanned, is_empty};
 use crate::assumption::{Assumption, AssumptionKind, is_unused};
 use crate::clock::is_never;
 use crate::error::ReadError;
@@ -64,12 +64,12 @@ pub(super) fn of(
         if group == examples.len() {
             examples.push(record);
         }
-        counts[group] += census.weights[record];
+        counts[group] += census.records[record].weight;
     }
 
     // The record of an error is the example of its group, unless others share its line.
-    let mut on_its_line =
-        (0..fates.len()).filter(|&record| error.is_some_and(|error| error.line == census.records[record].0));
+    let mut on_its_line = (0..fates.len())
+        .filter(|&record| error.is_some_and(|error| error.line == census.records[record].line));
     let refused = on_its_line.next().filter(|_| on_its_line.next().is_none());
     refused.into_iter().for_each(|record| examples[groups.of[record]] = record);
 
@@ -84,7 +84,7 @@ pub(super) fn of(
             (None, _) => ReadAs::Elsewhere,
         };
 
-        let (line, values) = &census.records[record];
+        let Scanned { line, values, .. } = &census.records[record];
         let is_open_end =
             |path: usize, value| fields[path].is(Member::End) && (is_empty(value) || is_never(value));
         let shown = Vec::from_iter(
@@ -128,7 +128,7 @@ fn fates<'r>(census: &Census, done: &'r Interpretation) -> Vec<Option<Fate<'r>>>
 
 fn groups(census: &Census, fields: &[Term], fates: &[Option<Fate<'_>>]) -> Groups {
     let is_shown = Vec::from_iter(fields.iter().map(|field| !is_routine(field) || field.is(Member::End)));
-    let mut groups = Groups::by(census.records.iter().zip(fates).map(|((_, values), fate)| {
+    let mut groups = Groups::by(census.records.iter().zip(fates).map(|(Scanned { values, .. }, fate)| {
         let mut layout = Vec::from_iter(
             values.iter().filter(|(path, _)| is_shown[*path]).map(|(path, value)| (*path, is_empty(value))),
         );
@@ -153,11 +153,12 @@ fn groups(census: &Census, fields: &[Term], fates: &[Option<Fate<'_>>]) -> Group
     for path in candidates.into_iter().filter(|&path| !census.paths[path].term.words.is_empty()).take(FIELDS)
     {
         let counted = &census.paths[path];
-        let finer = Groups::by(census.records.iter().zip(&groups.of).map(|((_, values), group)| {
-            let value = values.iter().find(|(own, _)| *own == path).map(|(_, value)| value);
-            let word = value.filter(|value| counted.has_only_words() || stands_out(value));
-            (group, counted.term.words.iter().position(|known| Some(known) == word))
-        }));
+        let finer =
+            Groups::by(census.records.iter().zip(&groups.of).map(|(Scanned { values, .. }, group)| {
+                let value = values.iter().find(|(own, _)| *own == path).map(|(_, value)| value);
+                let word = value.filter(|value| counted.has_only_words() || stands_out(value));
+                (group, counted.term.words.iter().position(|known| Some(known) == word))
+            }));
         if finer.count <= SPLIT.max(groups.count + counted.term.words.len()) {
             groups = finer;
         }

@@ -29,7 +29,7 @@ const VALUES: &str = r##"- null true false 0 1 # -# #.0 #.5 "#" "v#" 404 409 503
     "DELETE" "cas" "create" "commit" "invoke" "nemesis" "2026-03-01T10:00:00Z" [#,1] {"value":#}"##;
 
 const MAPPINGS: [&str; 4] =
-    ["", "", r#"ignore = ["bytes"]"#, r#"rules = [{ when = { value = [252] }, outcome = "info" }]"#];
+    ["", "", r#"ignore = ["bytes"]"#, r#"rules = [{ when = { value = [252, 852] }, outcome = "info" }]"#];
 
 /// A change of one late record, or of every fifth from there on.
 #[derive(Clone, Debug)]
