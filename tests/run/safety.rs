@@ -24,11 +24,7 @@ fn a_signal_heals_cleans_up_and_keeps_the_history() {
         let lab = Lab::new();
         let words = "sqlite:test.db -m serializable --duration 1h --fault-interval 1s";
         let mut command = lab.command(words, &[&FAULT[..], &SERVER].concat());
-        let run = tribunal_tiers::heed_signals(&mut command)
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .unwrap();
+        let run = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
 
         wait_for("the fault", || lab.path().join("broken").exists());
         shell(&format!("kill -{signal} {}", run.id()));

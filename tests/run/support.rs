@@ -76,6 +76,7 @@ impl Lab {
     fn command_with_seed(&self, seed: u64, words: &str, rest: &[&str]) -> Command {
         _ = std::fs::remove_file(self.path().join("history.jsonl"));
         let mut command = self.launcher();
+        tribunal_tiers::heed_signals(&mut command);
         command.current_dir(self.path()).envs(self.variables.iter().copied()).env("LANG", "C.UTF-8");
 
         let mut words: Vec<&str> = words.split_whitespace().collect();
