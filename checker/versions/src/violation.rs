@@ -1,7 +1,7 @@
 //! The violations of a history, as data and in words.
 
 use crate::describe::{operation, place, text, value};
-use crate::history::{Entry, History, Key, Range, Revision};
+use crate::history::{Entry, History, Key, Range, Request, Revision};
 
 /// How an answer differs from what the store held.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -203,15 +203,14 @@ impl Violation {
         );
         match &self.fault {
             Fault::NoRevision => format!("{} was answered without a revision", one(0)),
-            Fault::Ahead { reachable } => match self.operations.is_empty() {
-                true => format!(
-                    "{watcher} was told of revision {revision}, but all writes together reach {reachable}"
-                ),
-                false => format!(
-                    "{} answered revision {revision}, but all writes together reach {reachable}",
-                    one(0)
-                ),
-            },
+            Fault::Ahead { reachable } => {
+                let seen = match self.operations.first().map(|&op| history.operation(op).request) {
+                    None => format!("{watcher} was told of revision {revision}"),
+                    Some(Request::Compact(_)) => format!("{} succeeded", one(0)),
+                    Some(_) => format!("{} answered revision {revision}", one(0)),
+                };
+                format!("{seen}, but all writes together reach {reachable}")
+            }
             Fault::Newer { asked } => {
                 format!("{} was answered at revision {revision}, when there was no revision {asked}", one(0))
             }

@@ -3,7 +3,7 @@
 mod past;
 mod watches;
 
-use crate::refute::facts::{deletes, has_no_maker, listings, makes, place, viewed, writes};
+use crate::refute::facts::{deletes, effects, has_no_maker, listings, makes, place, viewed, writes};
 use crate::{
     Answer, Condition, Entry, Fault, History as Store, Key, Mismatch, Operation, Outcome, Request, Violation,
 };
@@ -32,7 +32,10 @@ fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
             matches!(one.outcome, Outcome::Answered(None, Answer::Range(..) | Answer::Txn(..) | Answer::Done))
                 && !matches!(one.request, Request::Compact(_) | Request::Defragment)
         }
-        Fault::Ahead { reachable } => is_there(&named(0)?) && is_ahead(store, revision, reachable),
+        Fault::Ahead { reachable } => {
+            let one = named(0)?;
+            (is_there(&one) || compacted(&one) == Some(revision)) && is_ahead(store, revision, reachable)
+        }
         Fault::Newer { asked } => {
             let one = named(0)?;
             let is_listed = matches!(one.outcome, Outcome::Answered(_, Answer::Range(..)));
@@ -51,8 +54,9 @@ fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
         }
         Fault::RealTime => {
             let (early, late) = (named(0)?, named(1)?);
-            let rank = |one: &Operation<'_>| Some((place(one)?, !makes(one)));
-            is_there(&early) && early.end < late.call && rank(&late)? < rank(&early)?
+            is_there(&early)
+                && early.end < late.call
+                && (place(&late)? < revision || !makes(&early) && is_needed_for(&late, revision)?)
         }
         Fault::Answer(Mismatch::Shape) => {
             let one = named(0)?;
@@ -73,6 +77,25 @@ fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
         }
         _ => return None,
     })
+}
+
+/// The revision that an operation has compacted.
+fn compacted(one: &Operation<'_>) -> Option<i64> {
+    match (one.request, one.outcome) {
+        (Request::Compact(revision), Outcome::Answered(_, Answer::Done)) => Some(revision),
+        _ => None,
+    }
+}
+
+/// Whether an operation made a revision, or comes before its maker.
+fn is_needed_for(one: &Operation<'_>, revision: i64) -> Option<bool> {
+    let own = place(one)?;
+    if own != revision || makes(one) {
+        return Some(own <= revision);
+    }
+
+    // Whether a put with a lease changed anything, only the search knows.
+    if effects(one).next().is_some() { None } else { Some(false) }
 }
 
 /// Whether all writes together reach no more than `reachable`, and the revision is beyond it.

@@ -6,13 +6,16 @@ use std::collections::BTreeMap;
 use tribunal_versions::claims::of_store;
 use tribunal_versions::{Limits, Verdict, Violation, judge};
 
+/// Rare histories: a compaction of a revision that nobody made, and an event before a put with a lease.
+const RARE_SEEDS: [u64; 2] = [17_041, 42_325];
+
 #[test]
 fn true_violations_pass_and_forged_ones_do_not() {
     let cases = tribunal_tiers::cases(800, 4000);
     // By kind: how many were confirmed, and how many were left open.
     let (mut kinds, mut wrong) = (BTreeMap::<String, [u32; 2]>::new(), BTreeMap::new());
 
-    for seed in 0..cases {
+    for seed in (0..cases).chain(RARE_SEEDS) {
         let random = &mut Random::new(seed);
         let operations = 1 + random.index(8);
         let mut draft = random::draft(random, operations);

@@ -1,8 +1,8 @@
 //! Violations in what a watcher received.
 
-use super::is_ahead;
 use super::past::Past;
-use crate::refute::facts::{Effect, coverage, effects, makes, place};
+use super::{is_ahead, is_needed_for};
+use crate::refute::facts::{Effect, coverage, effects};
 use crate::{Broken, Entry, Event, Fault, History as Store, Response, Violation, Watch};
 
 /// The messages of a watch, each with its events.
@@ -31,8 +31,8 @@ pub(super) fn holds(store: &Store, violation: &Violation, number: usize) -> Opti
         }
         Fault::EarlyEvent => {
             let one = store.operation(named?);
-            (place(&one)?, !makes(&one)) <= (revision, false)
-                && messages.iter().any(|message| tells_from(revision, message) && message.0.time < one.call)
+            messages.iter().any(|message| tells_from(revision, message) && message.0.time < one.call)
+                && is_needed_for(&one, revision)?
         }
         Fault::Event => differs_from_change(store, violation, number)?,
         Fault::Watch(Broken::Progress) if violation.key.is_none() => {
