@@ -1,7 +1,7 @@
 //! The violations of a history, as data and in words.
 
 use crate::describe::{operation, place, text, value};
-use crate::history::{Entry, History, Key, Range, Request, Revision};
+use crate::history::{Answer, Entry, History, Key, Outcome, Range, Request, Revision};
 
 /// How an answer differs from what the store held.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -204,9 +204,12 @@ impl Violation {
         match &self.fault {
             Fault::NoRevision => format!("{} was answered without a revision", one(0)),
             Fault::Ahead { reachable } => {
-                let seen = match self.operations.first().map(|&op| history.operation(op).request) {
+                let named = self.operations.first().map(|&op| history.operation(op));
+                let seen = match named.map(|named| (named.request, named.outcome)) {
                     None => format!("{watcher} was told of revision {revision}"),
-                    Some(Request::Compact(_)) => format!("{} succeeded", one(0)),
+                    Some((Request::Compact(_), Outcome::Answered(_, Answer::Done))) => {
+                        format!("{} succeeded", one(0))
+                    }
                     Some(_) => format!("{} answered revision {revision}", one(0)),
                 };
                 format!("{seen}, but all writes together reach {reachable}")

@@ -8,23 +8,31 @@ use crate::{
     Answer, Condition, Entry, Fault, History as Store, Key, Mismatch, Operation, Outcome, Request, Violation,
 };
 use past::Past;
+use std::collections::BTreeSet;
 
 /// Whether a violation of a store is true.
 #[must_use]
 pub fn holds(store: &Store, violation: &Violation) -> Option<bool> {
+    if by_look_ups(store, violation, &BTreeSet::new())? {
+        return Some(true);
+    }
+
+    // Whoever saw a put with a lease is wrong too if the lease did not exist, so that refutes nothing.
+    let is_refuted = by_look_ups(store, violation, &past::leased_keys(store)) == Some(false);
+
     // Without its answer, an operation may have taken a branch that only the search knows.
     let is_answered = |&op: &usize| matches!(store.operation(op).outcome, Outcome::Answered(..));
-    by_look_ups(store, violation).filter(|&holds| holds || violation.operations.iter().all(is_answered))
+    (is_refuted && violation.operations.iter().all(is_answered)).then_some(false)
 }
 
-fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
+fn by_look_ups(store: &Store, violation: &Violation, doubted: &BTreeSet<Key>) -> Option<bool> {
     let Violation { fault, revision, key, ref operations, watch, .. } = *violation;
     let all = || (0..store.len()).map(|op| store.operation(op));
     let named = |at: usize| Some(store.operation(*operations.get(at)?));
     let is_there = |one: &Operation<'_>| place(one) == Some(revision);
 
     if let Some(watch) = watch {
-        return watches::holds(store, violation, watch);
+        return watches::holds(store, violation, watch, doubted);
     }
     Some(match fault {
         Fault::NoRevision => {
@@ -34,7 +42,7 @@ fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
         }
         Fault::Ahead { reachable } => {
             let one = named(0)?;
-            (is_there(&one) || compacted(&one) == Some(revision)) && is_ahead(store, revision, reachable)
+            vouched(&one) == Some(revision) && is_ahead(store, revision, reachable)
         }
         Fault::Newer { asked } => {
             let one = named(0)?;
@@ -64,26 +72,42 @@ fn by_look_ups(store: &Store, violation: &Violation) -> Option<bool> {
                 && is_misshapen(&one)?
         }
         Fault::Answer(mismatch) => {
-            let (one, past) = (named(0)?, Past::of(store, Some(operations[0])));
+            let one = named(0)?;
+            let past = Past::of(store, Some(operations[0]), doubted);
             // The states between the steps of a write are not looked up.
             if writes(&one) && viewed(&one) != Some(revision) {
                 return None;
             }
             viewed(&one) == Some(revision)
                 && differs(&one, mismatch, &past, revision)?
-                && operations
-                    .get(1)
-                    .is_none_or(|&maker| key.is_some_and(|key| past.left(maker, key, revision)))
+                && match (operations.get(1), key) {
+                    (Some(&maker), Some(key)) => past.left(maker, key, revision)?,
+                    (maker, _) => maker.is_none(),
+                }
         }
         _ => return None,
     })
 }
 
-/// The revision that an operation has compacted.
-fn compacted(one: &Operation<'_>) -> Option<i64> {
+/// A conjunction of facts that may be open. Only a fact that is certainly false refutes it.
+fn all_hold(facts: impl Iterator<Item = Option<bool>>) -> Option<bool> {
+    let mut all = Some(true);
+    for fact in facts {
+        match fact {
+            Some(true) => {}
+            Some(false) => return Some(false),
+            None => all = None,
+        }
+    }
+    all
+}
+
+/// The revision that exists according to an outcome: the one that was compacted, or else the one answered.
+fn vouched(one: &Operation<'_>) -> Option<i64> {
     match (one.request, one.outcome) {
         (Request::Compact(revision), Outcome::Answered(_, Answer::Done)) => Some(revision),
-        _ => None,
+        (_, Outcome::Answered(revision, _) | Outcome::Stored(revision)) => revision,
+        (_, Outcome::Unknown) => None,
     }
 }
 
@@ -185,8 +209,8 @@ fn differs(one: &Operation<'_>, mismatch: Mismatch, past: &Past<'_>, revision: i
             failed == holds
                 && state(key)?.map_or(0, |held| held.modified) == modified
                 && match holds {
-                    true => own.next().is_some() && conditions.iter().all(|one| is_met(one) == Some(true)),
-                    false => own.any(|one| is_met(one) == Some(false)),
+                    true => own.next().is_some() && all_hold(conditions.iter().map(is_met))?,
+                    false => !all_hold(own.map(is_met))?,
                 }
         }
         Mismatch::Deleted { key, told } => {

@@ -40,6 +40,8 @@ pub fn listings<'h>(operation: &Operation<'h>) -> Vec<(Query, &'h [Entry], i64)>
     for (step, done) in run(operation).map_while(|(step, done)| Some((step, done?))) {
         let own = rest.split_off(..done.listed as usize).unwrap_or_default();
         match *step {
+            // By its own answer it changed nothing, so later queries still describe the state before it.
+            Step::Delete(_) if done.deleted < 1 => {}
             Step::Put { key, .. } | Step::Delete(key) => written.push(key),
             Step::Range(query) if written.iter().any(|&key| query.range.has(key)) => {}
             Step::Range(query) => listings.push((query, own, done.count)),

@@ -1,6 +1,6 @@
 //! Changes a history so that usually no correct store explains it. The enumeration decides whether one still does.
 
-use super::random::{Ask, Draft, Random, Reply};
+use super::random::{Ask, Asked, Draft, Random, Reply};
 use tribunal_versions::{Entry, Event};
 
 /// One more, or one less.
@@ -105,5 +105,27 @@ pub(crate) fn plant(random: &mut Random, draft: &mut Draft) {
             Reply::Compacted if matches!(asked.ask, Ask::Compact(_)) => asked.reply = Reply::Done(None),
             _ => {}
         },
+    }
+}
+
+/// Changes one thing in a [`leased_draft`](super::random::leased_draft), mostly late, after some writes.
+pub(crate) fn plant_in_leased(random: &mut Random, draft: &mut Draft) {
+    if random.chance(15) {
+        draft.asked.retain(|asked| !matches!(asked.ask, Ask::Grant(_)));
+        return;
+    }
+
+    let Some(Asked { ask, reply, .. }) = draft.asked.last_mut() else { return };
+    match (ask, reply) {
+        (Ask::Compact(_), reply @ Reply::Future) => *reply = Reply::Done(None),
+        (Ask::Range(..), Reply::Range(_, entries, _)) if !entries.is_empty() && random.chance(50) => {
+            entries.push(entries[0]);
+        }
+        (Ask::Txn(conditions, ..), Reply::Txn(_, failed, ..)) if !conditions.is_empty() => *failed ^= true,
+        (Ask::Txn(..), Reply::Txn(_, _, results, entries)) if !entries.is_empty() => {
+            entries.clear();
+            results.iter_mut().for_each(|result| result.listed = 0);
+        }
+        _ => plant(random, draft),
     }
 }

@@ -120,6 +120,10 @@ struct Store {
 }
 
 impl Store {
+    fn new() -> Self {
+        Self { revision: 1, compacted: -1, past: vec![BTreeMap::new()], ..Self::default() }
+    }
+
     fn list(cells: &BTreeMap<Key, (Entry, i64)>, query: Query) -> (Vec<Entry>, i64) {
         let all: Vec<Entry> =
             cells.values().map(|cell| cell.0).filter(|entry| query.range.has(entry.key)).collect();
@@ -258,7 +262,7 @@ fn steps(random: &mut Random, keys: &[Key], values: &[Value], leases: &[i64]) ->
 /// A history that a working store explains.
 pub(crate) fn draft(random: &mut Random, operations: usize) -> Draft {
     let (keys, values) = names(&mut Builder::new());
-    let mut store = Store { revision: 1, compacted: -1, past: vec![BTreeMap::new()], ..Store::default() };
+    let mut store = Store::new();
     let mut draft = Draft { asked: Vec::new(), watched: Vec::new() };
     // Lease 9 was never granted. Granted leases can be used from some time on.
     let (mut leases, mut revoked, mut known) = (vec![0, 9], Vec::new(), 0);
@@ -317,6 +321,54 @@ pub(crate) fn draft(random: &mut Random, operations: usize) -> Draft {
         draft.watched.push(watch(random, &store, &keys, &made));
     }
     draft
+}
+
+/// The only lease that [`leased_draft`] grants, in its first operation.
+const GRANTED: i64 = 2;
+
+/// A request on two keys, so that most reads meet a key that was put with a lease.
+fn leased_ask(random: &mut Random, keys: &[Key], values: &[Value]) -> Ask {
+    let first = random.index(2);
+    let key = keys[first];
+    let other = keys[1 - first];
+    let lease = [GRANTED, GRANTED, GRANTED + 1][random.index(3)];
+    let leased = Step::Put { key, value: values[random.index(3)], lease };
+    let plain = Step::Put { key: other, value: values[random.index(3)], lease: 0 };
+    let all = Query { range: Range { start: keys[0], end: End::Open }, limit: 0, keys_only: false };
+    let txn = |steps: &[Step]| Ask::Txn(Vec::new(), steps.to_vec(), Vec::new());
+
+    match random.index(12) {
+        0..=2 => txn(&[leased, plain]),
+        3 | 4 => txn(&[leased]),
+        5 => txn(&[Step::Delete(key), Step::Range(all)]),
+        6 => {
+            let conditions = [key, other].map(|key| Condition::Version(key, 1));
+            Ask::Txn(conditions.to_vec(), Vec::new(), Vec::new())
+        }
+        7 => Ask::Compact(1 + random.index(5) as i64),
+        8 => Ask::Range(all, 0),
+        _ => Ask::Range(Query { range: Range { start: key, end: End::Single }, ..all }, 0),
+    }
+}
+
+/// A correct history that is full of what [`draft`] seldom combines: writes that may change nothing, reads of
+/// their keys, and compactions of revisions that nobody made.
+pub(crate) fn leased_draft(random: &mut Random, operations: usize) -> Draft {
+    let (keys, values) = names(&mut Builder::new());
+    let mut store = Store::new();
+    let mut asked = Vec::new();
+    let mut made = Vec::new();
+
+    for place in 0..operations as i64 {
+        let call = 10 * place;
+        let ask = if place == 0 { Ask::Grant(GRANTED) } else { leased_ask(random, &keys, &values) };
+        let reply = store.run(&ask);
+        let is_lost = place > 0 && random.chance(10);
+        made.resize(store.revision as usize + 1, call);
+        asked.push(Asked { call, end: call + 5, ask, reply: if is_lost { Reply::Unknown } else { reply } });
+    }
+    let watched = Vec::from_iter(random.chance(60).then(|| watch(random, &store, &keys[..2], &made)));
+    Draft { asked, watched }
 }
 
 fn watch(random: &mut Random, store: &Store, keys: &[Key], made: &[i64]) -> Watched {

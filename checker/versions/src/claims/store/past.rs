@@ -5,7 +5,7 @@
 //! writes. A key's state is certain if no dark revision since its last change can have touched it unseen.
 
 use crate::refute::facts::{Effect, coverage, effects, listings, makes, place, viewed, writes};
-use crate::{Answer, Condition, Entry, History as Store, Key, Outcome, Range, Request, Step};
+use crate::{Answer, Condition, Entry, History as Store, Key, Outcome, Range, Request, Step, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) struct Past<'a> {
@@ -33,9 +33,25 @@ fn requested(request: Request<'_>) -> impl Iterator<Item = (Key, Step)> {
     })
 }
 
+/// The values that an operation may put at a key.
+fn put_values(request: Request<'_>, key: Key) -> impl Iterator<Item = Value> {
+    requested(request).filter_map(move |(of, step)| match step {
+        Step::Put { value, .. } if of == key => Some(value),
+        _ => None,
+    })
+}
+
+/// The keys that some operation may put with a lease.
+pub(super) fn leased_keys(store: &Store) -> BTreeSet<Key> {
+    (0..store.len())
+        .flat_map(|op| requested(store.operation(op).request))
+        .filter_map(|(key, step)| matches!(step, Step::Put { lease, .. } if lease != 0).then_some(key))
+        .collect()
+}
+
 impl<'a> Past<'a> {
-    /// The answer of `accused` is no evidence.
-    pub(super) fn of(store: &'a Store, accused: Option<usize>) -> Self {
+    /// Neither the answer of `accused` nor what anybody saw of the `doubted` keys is evidence.
+    pub(super) fn of(store: &'a Store, accused: Option<usize>, doubted: &BTreeSet<Key>) -> Self {
         let (mut makers, mut open, mut entries, mut last) = (BTreeMap::new(), BTreeSet::new(), Vec::new(), 1);
         let mut changes: BTreeMap<Key, BTreeMap<i64, Effect>> = BTreeMap::new();
 
@@ -52,13 +68,15 @@ impl<'a> Past<'a> {
 
             let Some(revision) = viewed(&one).filter(|_| Some(op) != accused) else { continue };
             for (_, listed, _) in listings(&one).into_iter().filter(|listing| !listing.0.keys_only) {
-                entries.extend(listed.iter().map(|&entry| (revision, entry)));
+                let trusted = listed.iter().filter(|entry| !doubted.contains(&entry.key));
+                entries.extend(trusted.map(|&entry| (revision, entry)));
             }
         }
 
         let events = (0..store.watch_count()).flat_map(|watch| store.watch(watch).events);
-        let told =
-            events.map(|event| (event.key, event.revision, event.value.map_or(Effect::Delete, Effect::Put)));
+        let told = events
+            .filter(|event| !doubted.contains(&event.key))
+            .map(|event| (event.key, event.revision, event.value.map_or(Effect::Delete, Effect::Put)));
         let listed = entries.iter().map(|(_, entry)| (entry.key, entry.modified, Effect::Put(entry.value)));
         for (key, revision, effect) in told.chain(listed).filter(|seen| open.contains(&seen.0)) {
             let known = changes.entry(key).or_default();
@@ -123,16 +141,29 @@ impl<'a> Past<'a> {
     }
 
     /// Whether an operation left the entry that a key has at a revision.
-    pub(super) fn left(&self, op: usize, key: Key, revision: i64) -> bool {
-        let Some(Some(held)) = self.state(key, revision) else { return false };
-        let puts = |&op: &usize| {
-            let is_it =
-                |(of, step)| of == key && matches!(step, Step::Put { value, .. } if value == held.value);
+    pub(super) fn left(&self, op: usize, key: Key, revision: i64) -> Option<bool> {
+        let Some(state) = self.state(key, revision) else {
             let one = self.store.operation(op);
-            place(&one).is_none_or(|at| at == held.modified) && requested(one.request).any(is_it)
+            let may_have =
+                place(&one).is_none_or(|at| at <= revision) && put_values(one.request, key).next().is_some();
+            return (!may_have).then_some(false);
         };
-        self.maker(held.modified)
-            .map_or_else(|| (0..self.store.len()).filter(puts).eq([op]), |maker| maker == op)
+        let Some(held) = state else { return Some(false) };
+        if let Some(maker) = self.maker(held.modified) {
+            return Some(maker == op);
+        }
+
+        let fits = |op: usize| {
+            let one = self.store.operation(op);
+            place(&one).is_none_or(|at| at == held.modified)
+                && put_values(one.request, key).any(|value| value == held.value)
+        };
+        if !fits(op) {
+            return Some(false);
+        }
+
+        // Only the search can choose among several that fit.
+        (0..self.store.len()).all(|other| other == op || !fits(other)).then_some(true)
     }
 }
 

@@ -3,7 +3,8 @@
 use super::past::Past;
 use super::{is_ahead, is_needed_for};
 use crate::refute::facts::{Effect, coverage, effects};
-use crate::{Broken, Entry, Event, Fault, History as Store, Response, Violation, Watch};
+use crate::{Broken, Entry, Event, Fault, History as Store, Key, Response, Violation, Watch};
+use std::collections::BTreeSet;
 
 /// The messages of a watch, each with its events.
 fn messages<'a>(watch: &Watch<'a>) -> Vec<(Response, &'a [Event])> {
@@ -18,7 +19,12 @@ fn told((response, events): &(Response, &[Event])) -> impl Iterator<Item = i64> 
     events.iter().map(|event| event.revision).chain(response.progress.then_some(response.revision))
 }
 
-pub(super) fn holds(store: &Store, violation: &Violation, number: usize) -> Option<bool> {
+pub(super) fn holds(
+    store: &Store,
+    violation: &Violation,
+    number: usize,
+    doubted: &BTreeSet<Key>,
+) -> Option<bool> {
     let (watch, revision) = (store.watch(number), violation.revision);
     let named = violation.operations.first().copied();
     let tells = |message| told(message).any(|told| told == revision);
@@ -34,7 +40,7 @@ pub(super) fn holds(store: &Store, violation: &Violation, number: usize) -> Opti
             messages.iter().any(|message| tells_from(revision, message) && message.0.time < one.call)
                 && is_needed_for(&one, revision)?
         }
-        Fault::Event => differs_from_change(store, violation, number)?,
+        Fault::Event => differs_from_change(store, violation, number, doubted)?,
         Fault::Watch(Broken::Progress) if violation.key.is_none() => {
             let last = messages.iter().rposition(|(one, _)| one.progress && one.revision == revision)?;
             named.is_none()
@@ -46,15 +52,21 @@ pub(super) fn holds(store: &Store, violation: &Violation, number: usize) -> Opti
 }
 
 /// Whether a watcher got another event than the change that the named operation made, or none.
-fn differs_from_change(store: &Store, violation: &Violation, number: usize) -> Option<bool> {
+fn differs_from_change(
+    store: &Store,
+    violation: &Violation,
+    number: usize,
+    doubted: &BTreeSet<Key>,
+) -> Option<bool> {
     let (watch, revision, key) = (store.watch(number), violation.revision, violation.key?);
-    let past = Past::of(store, None);
+    let past = Past::of(store, None, doubted);
     let maker = past.maker(revision).filter(|maker| violation.operations.first() == Some(maker))?;
     let made =
         effects(&store.operation(maker)).filter(|effect| effect.0 == key).last().map(|effect| effect.1);
 
     let Some(event) = watch.events.iter().find(|event| (event.revision, event.key) == (revision, key)) else {
-        return Some(made? != Effect::Perhaps && is_due(store, violation, number));
+        let is_certain = made? != Effect::Perhaps;
+        return if is_due(store, violation, number) { is_certain.then_some(true) } else { Some(false) };
     };
     if made != Some(Effect::Perhaps) && made != Some(event.value.map_or(Effect::Delete, Effect::Put)) {
         return Some(true);
@@ -69,7 +81,14 @@ fn differs_from_change(store: &Store, violation: &Violation, number: usize) -> O
                 || ![0, told.version].contains(&held.version)
         })
     };
-    Some(tells_created && event.created != before.is_none() || event.previous.is_some_and(is_other))
+    if tells_created && event.created != before.is_none() || event.previous.is_some_and(is_other) {
+        return Some(true);
+    }
+
+    // An event that looks right may still tell of a put whose lease did not exist, or of a wrong version.
+    let is_version_open =
+        event.previous.zip(before).is_some_and(|(told, held)| told.version != 0 && held.version == 0);
+    (made != Some(Effect::Perhaps) && !is_version_open).then_some(false)
 }
 
 /// Whether a watcher must have got a change of the key at the revision.
