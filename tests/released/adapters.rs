@@ -1,9 +1,11 @@
 //! Adapters, SQL scripts and Maelstrom nodes that were written for a release still run.
 
+use crate::deltas::Release;
 use crate::{command, releases};
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Output;
+use tempfile::TempDir;
 
 /// No seed decides how clients interleave, so a run that proves too little is repeated at most this often.
 const ATTEMPTS: usize = 20;
@@ -15,10 +17,10 @@ const PLAIN: Adapter = ("adapter.py", &[]);
 const SHARED: Adapter = ("shared_adapter.py", &["--adapter", "shared"]);
 const SQL: Adapter = ("sql_adapter.py", &["--adapter", "sql", "--dialect", "sqlite"]);
 
-/// The releases that have this program.
-fn releases_with(program: &str) -> Vec<PathBuf> {
-    let found =
-        Vec::from_iter(releases().into_iter().filter(|release| release.join("run").join(program).exists()));
+/// The folders of the releases that have this program.
+fn releases_with(program: &str) -> Vec<TempDir> {
+    let has_program = |release: &&Release| release.file(format!("run/{program}")).is_some();
+    let found = Vec::from_iter(releases().iter().filter(has_program).map(Release::rebuild));
     assert!(!found.is_empty(), "the adapters were found");
     found
 }
@@ -71,13 +73,13 @@ fn assert_exit(
 fn a_released_adapter_runs_every_released_workload() {
     for (adapter, lacking) in [(PLAIN, "scenarios"), (SHARED, "scenarios"), (SQL, "log")] {
         for release in releases_with(adapter.0) {
-            let flags = fs::read_to_string(release.join("flags.txt")).unwrap();
+            let flags = fs::read_to_string(release.path().join("flags.txt")).unwrap();
             let workloads =
                 flags.lines().find_map(|line| line.strip_prefix("run --workload ")).expect("a list");
             for workload in workloads.split(' ').filter(|workload| ![lacking, "watch"].contains(workload)) {
                 let mut options = vec!["--workload", workload];
                 options.extend((workload == "scenarios").then_some("--scenarios=10"));
-                assert_exit(&release, adapter, &options, "correct", 0, None);
+                assert_exit(release.path(), adapter, &options, "correct", 0, None);
             }
         }
     }
@@ -88,7 +90,14 @@ fn a_released_adapter_runs_every_released_workload() {
 fn lost_updates_behind_a_released_adapter_are_found() {
     for adapter in [PLAIN, SHARED] {
         for release in releases_with(adapter.0) {
-            assert_exit(&release, adapter, &["--workload", "set", "--skip-warm-up"], "lossy", 1, Some(0));
+            assert_exit(
+                release.path(),
+                adapter,
+                &["--workload", "set", "--skip-warm-up"],
+                "lossy",
+                1,
+                Some(0),
+            );
         }
     }
 }
@@ -109,7 +118,7 @@ fn released_scripts_keep_their_verdicts() {
     for release in releases_with(SQL.0) {
         for script in ["saved/1.sql", "written.sql"] {
             let [script, adapter] =
-                [script, SQL.0].map(|name| release.join("run").join(name).display().to_string());
+                [script, SQL.0].map(|name| release.path().join("run").join(name).display().to_string());
             let options = ["run", "--replay", &script, "--scenarios=2", "--op-timeout=2m"];
             assert_told_apart(&[&options, SQL.1, &["--", "python3", "-S", &adapter]].concat());
         }
@@ -121,7 +130,7 @@ fn released_scripts_keep_their_verdicts() {
 fn a_released_maelstrom_node_keeps_its_verdicts() {
     let options = "maelstrom test --node-count=2 --concurrency=2n --time-limit=120 --rate=100 --seed=1 --op-timeout=60 --start-timeout=120";
     for release in releases_with("node.py") {
-        let node = release.join("run/node.py").display().to_string();
+        let node = release.path().join("run/node.py").display().to_string();
         assert_told_apart(&Vec::from_iter(options.split(' ').chain(["--bin", &node])));
     }
 }

@@ -1,5 +1,6 @@
 //! Every command, option and listed value of a release is still accepted. It may be hidden, or an alias.
 
+use crate::deltas::Release;
 use crate::{releases, tribunal};
 use rayon::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,8 +38,8 @@ fn command_lines<'a>(command: &'a str, options: &Options<'a>) -> Vec<Vec<&'a str
 #[test]
 #[ignore = "slow: starts the program for each option of each release"]
 fn released_options_are_accepted() {
-    let read = |release: &_| fs::read_to_string(Path::join(release, "flags.txt")).unwrap();
-    let text: String = releases().iter().map(|release| read(release.as_path())).collect();
+    let read = |release: &Release| fs::read_to_string(release.file("flags.txt").unwrap()).unwrap();
+    let text: String = releases().iter().map(read).collect();
 
     let mut commands: BTreeMap<&str, Options<'_>> = BTreeMap::new();
     for line in text.lines() {

@@ -1,34 +1,29 @@
 //! Released means kept: today's code on the files that each release wrote or accepted, and on its command line.
 //!
-//! `tests/released/add COMMIT` makes the folder of a release in `stored/`. Its files are never edited. The crate in `api/` holds the
-//! Rust API.
+//! `tests/released/add COMMIT` makes the folder of a release in `stored/`, with the files that differ from
+//! the release before. They are never edited. The crate in `api/` holds the Rust API.
 
 #[cfg(all(unix, feature = "run"))]
 mod adapters;
 mod calls;
 mod checks;
+mod deltas;
 mod fields;
 mod flags;
 mod forged;
 mod later_calls;
 mod later_checks;
 mod named_calls;
+mod regressions;
 mod runs;
 mod typed_calls;
+mod warnings;
 
 use calls::{Files, Store};
-use std::fs;
-use std::path::{Path, PathBuf};
+use deltas::releases;
+use std::path::Path;
 use std::process::{Command, Output, Stdio};
 use tribunal::{Calls, Model, Trial, assert_consistent};
-
-/// The folder of each release.
-fn releases() -> Vec<PathBuf> {
-    let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/stored");
-    let folders: Vec<PathBuf> = fs::read_dir(stored).unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert!(folders.len() >= 7, "the releases were found");
-    folders
-}
 
 fn command(folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
@@ -44,7 +39,8 @@ fn tribunal(folder: &Path, arguments: &[impl AsRef<std::ffi::OsStr>]) -> Output 
 #[test]
 fn saved_calls_open_whole() {
     for release in releases() {
-        let folder = release.join("calls");
+        let rebuilt = release.rebuild();
+        let folder = rebuilt.path().join("calls");
         calls::hold(Files::Read(&folder));
         if folder.join("transactions.jsonl").exists() {
             later_calls::hold(Files::Read(&folder));
@@ -63,6 +59,7 @@ fn a_program_that_uses_check_gets_the_same_answers() {
     let inputs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/inputs");
     checks::hold(&inputs);
     later_checks::hold(&inputs);
+    warnings::hold(&inputs);
 }
 
 #[test]
@@ -78,13 +75,13 @@ fn saved_calls_are_replayed() {
         let reports = tempfile::tempdir().unwrap();
         let ran = Command::new(std::env::current_exe().unwrap())
             .args(["--ignored", "--exact", "replayed"])
-            .env("TRIBUNAL_REPLAY", release.join("calls/registers.jsonl"))
+            .env("TRIBUNAL_REPLAY", release.file("calls/registers.jsonl").unwrap())
             .env("TRIBUNAL_REPORT_DIR", reports.path())
             .output()
             .unwrap();
 
         // Only the saved calls have this annotation.
         let said = String::from_utf8_lossy(&ran.stdout);
-        assert!(!ran.status.success() && said.contains("partition"), "{}: {said}", release.display());
+        assert!(!ran.status.success() && said.contains("partition"), "{}: {said}", release.name);
     }
 }

@@ -109,21 +109,9 @@ impl Run {
 }
 
 /// The histories on which a release is known to be wrong.
-fn corrected(release: &Path) -> Vec<&'static str> {
+fn corrected(release: &str) -> Vec<&'static str> {
     let rows = include_str!("corrected.txt").lines().filter_map(|line| line.split_once(' '));
-    rows.filter(|(name, _)| release.ends_with(name)).filter_map(|(_, rest)| rest.split(' ').next()).collect()
-}
-
-fn copy(from: &Path, to: &Path) {
-    fs::create_dir_all(to).unwrap();
-    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
-        let target = to.join(entry.file_name());
-        if entry.path().is_dir() {
-            copy(&entry.path(), &target);
-        } else {
-            fs::copy(entry.path(), target).unwrap();
-        }
-    }
+    rows.filter(|(name, _)| *name == release).filter_map(|(_, rest)| rest.split(' ').next()).collect()
 }
 
 #[test]
@@ -131,18 +119,16 @@ fn copy(from: &Path, to: &Path) {
 fn stored_files_mean_what_they_meant() {
     let mut report = String::new();
     for release in releases() {
-        // A run rewrites its checkpoint.
-        let scratch = tempfile::tempdir().unwrap();
-        copy(&release, scratch.path());
+        let scratch = release.rebuild();
 
-        let text = fs::read_to_string(release.join("runs.jsonl")).unwrap();
+        let text = fs::read_to_string(scratch.path().join("runs.jsonl")).unwrap();
         let runs: Vec<Run> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-        assert!(runs.len() > 30, "{} has its runs", release.display());
+        assert!(runs.len() > 30, "{} has its runs", release.name);
 
-        let corrected = corrected(&release);
+        let corrected = corrected(release.name);
         let found: Vec<_> = runs.par_iter().map(|run| run.differences(scratch.path(), &corrected)).collect();
         for (run, differences) in runs.iter().zip(found).filter(|(_, differences)| !differences.is_empty()) {
-            let command = format!("{}: tribunal {}", release.display(), run.arguments.join(" "));
+            let command = format!("{}: tribunal {}", release.name, run.arguments.join(" "));
             report += &format!("{command}\n    {}\n", differences.join("\n    "));
         }
     }

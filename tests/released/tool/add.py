@@ -7,8 +7,12 @@ from pathlib import Path
 
 import anomalies
 import api
+import checkpoints
+import deltas
+import drafts
 import driven
 import mapped
+import named_warnings
 import quorums
 from program import Program
 from release import ROOT, Release
@@ -28,6 +32,16 @@ HARNESS = {
 PROGRAMS = {
     "checks": "src/checking.rs",
     "later_checks": "src/harness/log.rs",
+    "warnings": "report/src/warning.rs",
+}
+
+# The tests of `regressions.rs`, each with the releases that fail it.
+REGRESSIONS = {
+    "a_state_may_hold_one_part": ["7ec78ab1"],
+    "a_violation_costs_a_small_multiple_of_a_pass": ["7ec78ab1"],
+    "a_transaction_result_may_add_steps": ["7ec78ab1"],
+    "a_small_u128_is_saved": ["7ec78ab1"],
+    "a_small_i128_is_saved": ["7ec78ab1"],
 }
 
 
@@ -69,13 +83,27 @@ def confirm_answers(release: Release) -> None:
     modules = [module for module, needed in PROGRAMS.items() if (release.source / needed).exists()]
     called = "".join(f'{module}::hold(".".as_ref());' for module in modules)
 
+    # A release that compiles `later_checks.rs` also has the API that `regressions.rs` uses.
+    if "later_checks" in modules:
+        modules.append("regressions")
+        called += "".join(regression_statement(release, test) for test in REGRESSIONS)
+
     if modules:
         run_program(release, modules, called, INPUTS)
 
 
+def regression_statement(release: Release, test: str) -> str:
+    """Rust code that runs a test. A release with the regression must fail, or else the test misses it."""
+    if release.name not in REGRESSIONS[test]:
+        return f"regressions::{test}();"
+
+    announcement = f'eprintln!("{release.name} is known to fail {test}:");'
+    return f'{announcement} std::panic::catch_unwind(regressions::{test}).expect_err("{test} must fail");'
+
+
 def store(release: Release) -> None:
-    """Writes the release's folder in `stored`."""
-    folder = RELEASED / "stored" / release.name
+    """Writes the release's full folder beside its build, and keeps what is new in `stored`."""
+    folder = release.folder / "stored" / release.name
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
 
@@ -92,12 +120,18 @@ def store(release: Release) -> None:
     if files.program.has("check", "--at-most"):
         anomalies.write(files)
         quorums.write(files)
+    if files.program.has("check", "--deny-warnings"):
+        named_warnings.write(files)
+        drafts.write(files)
+        checkpoints.write(files)
     if "run" in files.program.commands():
         driven.write(files)
     files.save_runs()
 
     flags = Program(release.program, INPUTS / "project").flags()
     (folder / "flags.txt").write_text("".join(f"{line}\n" for line in flags))
+
+    deltas.add(release.name, folder)
 
 
 def main() -> None:

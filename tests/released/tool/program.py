@@ -72,6 +72,8 @@ class Program:
             head = entry.strip().split("\n")[0].split("  ")[0]
             names = re.findall(r"(?:^|, )(--?[\w-]+)", head)
             values = self.models() if "<MODEL>" in head else listed(re.split(r"\n\S", entry)[0])
+            if "--allow" in names:
+                values = self.warnings()
             options.append(Option(names, "<" in head, values))
         return options
 
@@ -79,6 +81,13 @@ class Program:
         """The names of all models. They are too many for the help, so only completions have them."""
         script = self.run("completions", "bash").stdout
         return script.partition("--model)")[2].split('"')[1].split()
+
+    def warnings(self) -> list[str]:
+        """The names of all warnings. Only the error about an unknown name lists them."""
+        error = self.run("check", "--allow", "?").stderr
+        found = re.search(r"the names are (.*)", error)
+        assert found, error
+        return found[1].split(", ")
 
     def values(self, command: str, name: str) -> list[str]:
         """The values that the help lists for an option."""

@@ -28,3 +28,4 @@ include!("releases/ade89551.rs");
 include!("releases/b1e34d2d.rs");
 include!("releases/68887dfc.rs");
 include!("releases/40b8b5e0.rs");
+include!("releases/7ec78ab1.rs");

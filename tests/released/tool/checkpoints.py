@@ -1,0 +1,30 @@
+"""Checkpoints that know their run by an identity, which has the name and the value of each option."""
+
+import shutil
+
+from stored import INPUTS, Store
+
+FOLDER = "checkpoints"
+
+# The options of each checkpoint.
+OPTIONS = {
+    "policy": "--deny-warnings --allow untested,no-overlap --require-ops 2 --unknown warn --strict",
+    "durations": "--model eventual,linearizable --settle 5ms --clock-error 1ms --at-most staleness-max=1s",
+    "numbers": "--model eventual,linearizable --settle 5 --clock-error 1 --at-most stale=50%",
+    "state": '--spec register --initial 0 --initial-of {"x":7} --guards x=L --excerpt',
+    "reading": "--nil-read any --keyed no --order time --input-format csv --mapping project/mapping.toml",
+    "brief": "--quiet --no-explain --certificates none",
+    "detailed": "--all --explain --certificates inline",
+    "entries": f"--config {FOLDER}/entries.toml",
+}
+
+
+def write(store: Store) -> None:
+    """Writes `checkpoints/`."""
+    shutil.copytree(INPUTS / FOLDER, store.folder / FOLDER)
+    for name, options in OPTIONS.items():
+        file = f"{FOLDER}/{name}.checkpoint"
+
+        # The older description of a run cannot express `--allow`, so only the identity can match.
+        store.checkpoint(file, "--allow", "excerpt", *options.split(), f"{FOLDER}/lagging.csv")
+        assert file in store.runs[-1]["arguments"], f"the release refuses {options}"
