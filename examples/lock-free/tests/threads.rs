@@ -1,12 +1,12 @@
 //! The stack under threads: record, check, and see the bug.
 
-use serde::{Deserialize, Serialize};
 use std::sync::Barrier;
+use tribunal::record::Calls;
 use tribunal::spec::Plain;
-use tribunal::{Calls, Failure, Model, Recorder, Require, Trial, assert_consistent};
+use tribunal::{Check, Model, Recorder};
 use tribunal_example_lock_free::Stack;
 
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Op {
     Push(u64),
     Pop,
@@ -56,8 +56,8 @@ fn run() -> Calls<Sequential> {
 
 #[test]
 fn the_stack_is_linearizable() {
-    let require = Require::default().operations(600).ok_share(1.0).telling(100);
-    assert_consistent!(run(), like_a_vector(), Model::Linearizable, Trial::new().require(require));
+    let check = Check::new(Model::Linearizable).require_ops(600).deny_warnings();
+    check.calls(&run(), &like_a_vector()).assert_ok();
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn a_pop_in_two_steps_is_found() {
             scope.spawn(move || client.record(Op::Pop, || stack.pop_in_two_steps(meet)));
         }
     });
-    let failure = Trial::new().judge(&recorder.finish(), &like_a_vector(), Model::Linearizable).unwrap_err();
-    assert!(matches!(failure, Failure::Violated { .. }), "{failure}");
-    assert!(failure.to_string().contains("Pop → Some(3), fits in no order"), "{failure}");
+    let report = Check::new(Model::Linearizable).calls(&recorder.finish(), &like_a_vector());
+    assert_eq!(report.exit_code(), 1, "{report}");
+    assert!(report.to_string().contains("Pop → Some(3), fits in no order"), "{report}");
 }

@@ -2,8 +2,9 @@
 
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngAlgorithm, TestCaseError, TestError, TestRng, TestRunner};
+use tribunal::record::{Call, Calls, Outcome};
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-use tribunal::{Call, Calls, Model, Outcome, Require, Trial};
+use tribunal::{Check, Model};
 use tribunal_example_proptest::{Cache, System};
 
 type Store = Registers<u8, u8>;
@@ -69,10 +70,11 @@ fn runner() -> TestRunner {
 }
 
 fn judge(calls: &Calls<Store>) -> Result<(), TestCaseError> {
-    // Generated programs may be trivial.
-    let trial = Trial::new().require(Require::nothing());
-    let judged = trial.judge(calls, &Store::new(), Model::Linearizable);
-    judged.map(drop).map_err(|failure| TestCaseError::fail(failure.to_string()))
+    let report = Check::new(Model::Linearizable).calls(calls, &Store::new());
+
+    // Code 4 means that the program proves nothing. If that failed, every failure would shrink to an empty program.
+    prop_assert!(matches!(report.exit_code(), 0 | 4), "{}", report);
+    Ok(())
 }
 
 #[test]

@@ -9,8 +9,7 @@ pub use snapshot::chandy_lamport;
 use serde_json::{Value, json};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Barrier, Mutex};
-use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::{Model, Options, Refutation, Verdict};
+use tribunal::{Check, Model};
 
 const PROCESSES: usize = 3;
 const ROUNDS: usize = 20;
@@ -21,16 +20,12 @@ const ROUNDS: usize = 20;
 /// If the log cannot be checked, or has no event that could break the promises.
 #[must_use]
 pub fn violation(log: &[u8], promises: &str) -> Option<String> {
-    let history =
-        read_bytes(log, "log", &ReadOptions::new()).and_then(|mut all| all.remove(0).history).expect("a log");
     let model = Model::from_name(promises).expect("names of promises");
-    let judgement =
-        tribunal::checker::engine::check(&history, model, &Options::default()).expect("they apply");
-    match judgement.verdict {
-        Verdict::Consistent(_) if !judgement.vacuous => None,
-        Verdict::Violated(Refutation::Promise { violation, .. }) => Some(violation.text),
-        other => panic!("no verdict that tells anything: {other:?}"),
-    }
+    let report = Check::new(model).bytes(log);
+    assert!(matches!(report.exit_code(), 0 | 1), "{report}");
+
+    let explanation = report.results().find_map(|result| result.explanation());
+    (report.exit_code() == 1).then(|| explanation.expect("a violation is explained").to_string())
 }
 
 /// A message with its sender, its name and its vector clock.

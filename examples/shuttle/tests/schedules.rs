@@ -4,8 +4,10 @@ use shuttle::scheduler::RandomScheduler;
 use shuttle::{Config, Runner, thread};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use tribunal::record::Calls;
+use tribunal::report::WarningKind;
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-use tribunal::{Calls, Model, Recorder, Require, Trial, assert_consistent};
+use tribunal::{Check, Model, Recorder};
 use tribunal_example_shuttle::{Register, Swap};
 
 type Store = Registers<String, u64>;
@@ -36,8 +38,8 @@ fn under_schedules(schedules: usize, swap: Swap) {
     let runner = Runner::new(RandomScheduler::new_from_seed(7, schedules), Config::default());
     runner.run(move || {
         // Some schedules run one thread after the other. Such a run proves little by itself.
-        let trial = Trial::new().require(Require::nothing().operations(9));
-        assert_consistent!(run(swap), Store::new(), Model::Linearizable, trial);
+        let check = Check::new(Model::Linearizable).require_ops(9).allow(WarningKind::NoOverlap);
+        check.calls(&run(swap), &Store::new()).assert_ok();
     });
 }
 
@@ -51,6 +53,5 @@ fn two_critical_sections_are_not() {
     let failed = catch_unwind(AssertUnwindSafe(|| under_schedules(300, Swap::InTwoSteps)));
     let message = failed.expect_err("the bug is found");
     let message = message.downcast_ref::<String>().expect("a message");
-    assert!(message.contains("the history is not linearizable"), "{message}");
-    assert!(message.contains("reproduce: TRIBUNAL_REPLAY="), "{message}");
+    assert!(message.contains("linearizable: VIOLATED"), "{message}");
 }

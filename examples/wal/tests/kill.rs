@@ -8,10 +8,7 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tribunal::checker::history::EventKind;
-use tribunal::{
-    Function, History, HistoryBuilder, Limits, Micro, Model, Operation, Outcome, SpecKind, Value, Verdict,
-    check,
-};
+use tribunal::{Check, Function, History, HistoryBuilder, Micro, Model, Operation, Outcome, SpecKind, Value};
 use tribunal_example_wal::Commit;
 
 const CLIENTS: i64 = 4;
@@ -194,12 +191,10 @@ fn violation(commit: Commit) -> Option<String> {
 }
 
 fn holds(history: &History, model: Model) -> bool {
-    let limits = Limits { timeout: Some(Duration::from_secs(120)), ..Limits::default() };
-    match check(history, &SpecKind::MultiRegister, model, &limits).expect("it can be judged") {
-        Verdict::Consistent(_) => true,
-        Verdict::Violated(_) => false,
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}"),
-    }
+    let check = Check::new(model).spec(SpecKind::MultiRegister).timeout(Duration::from_secs(120));
+    let report = check.no_explain().history(history);
+    assert!(matches!(report.exit_code(), 0 | 1), "{report}");
+    report.exit_code() == 0
 }
 
 #[test]

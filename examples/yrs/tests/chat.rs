@@ -1,7 +1,8 @@
 //! A chat in four replicas of Yrs, which sync at random.
 
+use tribunal::record::Calls;
 use tribunal::spec::{Step, Transaction, Transactions};
-use tribunal::{Calls, Model, Recorder, Trial};
+use tribunal::{Check, Model, Recorder};
 use yrs::updates::decoder::Decode;
 use yrs::{Array, ArrayRef, Doc, ReadTxn, Transact, Update};
 
@@ -71,10 +72,8 @@ fn record(seed: u64, roam: bool) -> Calls<Lists> {
 fn check(calls: &Calls<Lists>, model: &str) -> Result<(), String> {
     let model: Model = model.parse().unwrap();
     let on_one_line = |report: String| report.split_whitespace().collect::<Vec<_>>().join(" ");
-    Trial::new()
-        .check(calls, &Lists::new(), model)
-        .map(drop)
-        .map_err(|failure| on_one_line(failure.to_string()))
+    let report = Check::new(model).calls(calls, &Lists::new());
+    if report.exit_code() == 0 { Ok(()) } else { Err(on_one_line(report.to_string())) }
 }
 
 #[test]

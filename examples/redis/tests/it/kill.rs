@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
+use tribunal::record::{CallId, Calls};
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-use tribunal::{Calls, Failure, Model, Outcome, Recorder, Require, Trial, assert_consistent};
+use tribunal::{Check, Model, Recorder};
 use tribunal_example_redis::{Client, Disk, Server};
 
 type Store = Registers<String, u64>;
@@ -74,18 +75,20 @@ fn run(disk: Disk, name: &str) -> Calls<Store> {
 #[test]
 #[ignore = "needs redis-server"]
 fn what_was_acknowledged_survives_kill_9() {
-    let require = Require::default().operations(600).ok_share(0.9).keys(16).telling(100);
     let calls = run(Disk::Log, "redis-log");
-    assert!(calls.iter().any(|call| call.outcome == Outcome::Ok));
-    assert_consistent!(calls, Store::new(), Model::Linearizable, Trial::new().require(require));
+    let [succeeded, ..] = calls.outcomes();
+    assert!(10 * succeeded >= 9 * calls.len(), "only {succeeded} of {} calls succeeded", calls.len());
+
+    Check::new(Model::Linearizable).require_ops(600).calls(&calls, &Store::new()).assert_ok();
 }
 
 #[test]
 #[ignore = "needs redis-server"]
 fn a_server_without_a_log_forgets() {
     let calls = run(Disk::Nothing, "redis-nothing");
-    let failure = Trial::new().judge(&calls, &Store::new(), Model::Linearizable).unwrap_err();
-    assert!(matches!(failure, Failure::Violated { .. }), "{failure}");
-    let corrections = ["→ nothing  (should be ", "→ nothing  (expected "];
-    assert!(corrections.iter().any(|words| failure.to_string().contains(words)), "{failure}");
+    let report = Check::new(Model::Linearizable).calls(&calls, &Store::new());
+
+    let explanation = report.results().find_map(|result| result.explanation()).expect("a violation");
+    let found_nothing = |id: &CallId| calls[id.index()].ret == Some(RegistersRet::read(None));
+    assert!(explanation.wrong().iter().any(found_nothing), "{report}");
 }
