@@ -135,12 +135,12 @@ fn a_conversion_without_a_loss_is_made_in_place() {
 
 #[test]
 fn a_recording_is_never_replaced_but_its_copies_are() {
-    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored/68887dfc");
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored");
     let recordings = [
-        "run/register-lossy.jsonl",
-        "run/scenarios.jsonl",
-        "run/node-lossy/history.jsonl",
-        "calls/registers.jsonl",
+        "68887dfc/run/register-lossy.jsonl",
+        "68887dfc/run/scenarios.jsonl",
+        "68887dfc/run/node-lossy/history.jsonl",
+        "3a1aac3f/calls/registers.jsonl",
     ];
     let of_harness = "{\"tribunal\":1}\n{\"type\":\"invoke\",\"process\":0,\"f\":\"read\"}\n".to_owned();
     let recordings = recordings.map(|name| read_to_string(Path::new(stored).join(name)).unwrap());
