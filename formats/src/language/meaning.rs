@@ -119,8 +119,7 @@ pub(crate) fn is_step(name: &str) -> bool {
 
 /// Whether it is that of one that changes nothing.
 pub(crate) fn is_reading_step(name: &str) -> bool {
-    use steps::StepKind::{Count, Cursor, Is, Scan};
-    matches!(step_kind(name.as_bytes()), Some(Is(Function::Read) | Scan | Count | Cursor))
+    step_kind(name.as_bytes()).is_some_and(steps::StepKind::only_reads)
 }
 
 impl Words<'_> {
@@ -251,7 +250,7 @@ impl Words<'_> {
                 // The result replaces the request, so a write that it leaves out would be lost.
                 let count = |steps| event.tape().items(steps).count();
                 match value.filter(|&value| is_steps(event.tape(), event.bytes, value)) {
-                    Some(request) if count(result) < count(request) => {
+                    Some(request) if count(result) < count(request) || self.omits_write(request, result) => {
                         Err(Fault::new(Name::Result, "all steps of the txn, including its writes"))
                     }
                     _ => Ok(Some(result)),

@@ -21,6 +21,12 @@ pub(super) enum StepKind {
     Cursor,
 }
 
+impl StepKind {
+    pub(super) fn only_reads(self) -> bool {
+        matches!(self, Self::Is(Function::Read) | Self::Scan | Self::Count | Self::Cursor)
+    }
+}
+
 pub(super) fn step_kind(name: &[u8]) -> Option<StepKind> {
     Some(match name {
         b"r" | b"read" => StepKind::Is(Function::Read),
@@ -76,6 +82,27 @@ impl Words<'_> {
             micros.push(Micro::new(function, key, value));
         }
         Ok(())
+    }
+
+    /// Whether a result changes some key less often than its request. Added steps may hide that from a count.
+    pub(super) fn omits_write(&self, request: Node, result: Node) -> bool {
+        let mut written = self.written_keys(result);
+        if self.written_keys(request).all(|key| written.any(|other| other == key)) {
+            return false;
+        }
+
+        let count = |steps, key: &Datum| self.written_keys(steps).filter(|other| other == key).count();
+        self.written_keys(request).any(|key| count(result, &key) < count(request, &key))
+    }
+
+    fn written_keys(&self, steps: Node) -> impl Iterator<Item = Datum> {
+        let tape = self.event.tape();
+        tape.items(steps).filter_map(move |step| {
+            let mut parts = tape.items(step);
+            let kind = step_kind(tape.text(self.event.bytes, parts.next()?)?)?;
+            let key = parts.next().filter(|_| !kind.only_reads())?;
+            Some(tape.datum(self.event.bytes, key))
+        })
     }
 
     /// The key that stands for the rows of a scan, or for a key that is read through a cursor. The isolation levels know these
