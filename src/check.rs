@@ -1,10 +1,12 @@
 //! A single entry point to the engine. It takes a history, its specification, a model and limits.
 
+use crate::announce::warn;
 use crate::checker::engine;
+use crate::checker::limits::Meter;
 use crate::{
     Call, CallError, Calls, CheckError, History, Limits, Model, Options, SequentialSpec, SpecKind, Verdict,
-    check_calls,
 };
+use tribunal_report::{Warning, WarningKind};
 
 /// A history that can be checked by specifications of type `S`: [`Calls`] and slices of [`Call`] by their own
 /// [`SequentialSpec`], a [`History`] by a [`SpecKind`] or by [`Options`].
@@ -22,21 +24,46 @@ pub trait Judged<S: ?Sized> {
 impl<S: SequentialSpec> Judged<S> for [Call<S::Op, S::Ret>] {
     type Error = CallError;
 
+    #[track_caller]
     fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
-        check_calls(spec, self, model, limits)
+        let features = engine::CallFeatures::default();
+        announced(engine::with_recording(spec, self, &features, |recording| {
+            verdict(&recording, model, limits)
+        }))
     }
 }
 
 impl<S: SequentialSpec> Judged<S> for Calls<S> {
     type Error = CallError;
 
+    #[track_caller]
     fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
-        self.erased(spec, |recording| verdict(&recording, model, limits))
+        announced(self.erased(spec, |recording| verdict_on_large_stack(&recording, model, limits)))
     }
 }
 
-fn verdict(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
-    tribunal_base::threads::on_large_stack(|| engine::check_recording(recording, model, limits))
+/// A verdict, and the warning about its partition.
+type Doubted = Result<(Verdict, Option<String>), CallError>;
+
+fn verdict(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Doubted {
+    let meter = Meter::start(limits);
+    let verdict = engine::check_recording(recording, model, limits)?;
+    let doubt = engine::doubt_partition(recording, model, &verdict, &meter.rest_of(limits));
+    Ok((verdict, doubt))
+}
+
+fn verdict_on_large_stack(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Doubted {
+    tribunal_base::threads::on_large_stack(|| verdict(recording, model, limits))
+}
+
+/// A bare verdict has no room for a warning, but a wrong partition must not pass in silence.
+#[track_caller]
+fn announced(doubted: Doubted) -> Result<Verdict, CallError> {
+    let (verdict, doubt) = doubted?;
+    if let Some(doubt) = doubt {
+        warn(&Warning::new(WarningKind::SpecDeclaration, doubt));
+    }
+    Ok(verdict)
 }
 
 impl Judged<SpecKind> for History {
@@ -58,8 +85,10 @@ impl Judged<Options> for History {
     }
 }
 
-/// Checks a history by a consistency model, and returns the engine's bare verdict. For the program's answer, which also explains a
-/// violation and refuses a pass that proves nothing, use [`Check`](crate::Check).
+/// Returns the engine's bare verdict on a history. Prefer [`Check`](crate::Check), unless you need only the evidence.
+///
+/// This function explains nothing, and accepts a pass that proves nothing. Its only warning, about a doubtful partition, goes to
+/// standard error.
 ///
 /// Typed calls can be checked against the one-view models (strict, linearizable, sequential). They can be checked against every
 /// other model if their specification says that they are calls on [registers](SequentialSpec::registers), as
@@ -90,27 +119,8 @@ impl Judged<Options> for History {
 /// # Ok::<(), tribunal::CallError>(())
 /// ```
 ///
-/// Registers, queues, sets, locks and the other types of [`SpecKind`] need no specification, and registers are checked by
-/// every model. Build the history with a [`HistoryBuilder`](crate::HistoryBuilder), or read it from a file with `formats` (feature `formats`):
-/// ```
-/// use tribunal::checker::history::{Function, Micro, Operation};
-/// use tribunal::spec::SpecKind;
-/// use tribunal::testing::{Limits, check};
-/// use tribunal::{HistoryBuilder, Model, Verdict};
-///
-/// let mut builder = HistoryBuilder::new();
-/// let (x, one) = (builder.key_text("x"), builder.int(1));
-/// let (writer, reader) = (builder.process_text("writer"), builder.process_text("reader"));
-/// for (process, function, start, end) in [(writer, Function::Write, 0, 9), (reader, Function::Read, 3, 5)] {
-///     let micros = [Micro::new(function, x, one)];
-///     builder.push(&Operation { start: Some(start), end: Some(end), ..Operation::new(process, function, &micros) })?;
-/// }
-/// let verdict = check(&builder.finish()?, &SpecKind::Register, Model::Causal, &Limits::default())?;
-/// assert!(matches!(verdict, Verdict::Consistent(_)));
-/// # Ok::<(), Box<dyn std::error::Error>>(())
-/// ```
-///
 /// [`checker::engine::check`]: crate::checker::engine::check
+#[track_caller]
 pub fn check<S: ?Sized, H: Judged<S> + ?Sized>(
     history: &H,
     spec: &S,

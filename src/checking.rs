@@ -180,6 +180,24 @@ impl Check {
     }
 
     /// Allows the versions of typed [`calls`](Self::calls) to skip numbers, because the system counts more than these calls.
+    ///
+    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) created a version, or saw everything up to it. Each version is
+    /// created by one call. Versions never go back in real time. No version is skipped unless a call of unknown outcome can have
+    /// created it.
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
+    /// use tribunal::{Check, Model, Recorder};
+    ///
+    /// let recorder = Recorder::<Registers<String, u64>>::default();
+    /// let mut client = recorder.client();
+    /// client.invoke(RegistersOp::write("x", 1)).ok_at(RegistersRet::Written, 7);
+    /// client.invoke(RegistersOp::write("x", 2)).ok_at(RegistersRet::Written, 7);
+    /// let check = Check::new(Model::Linearizable).sparse_versions();
+    /// let report = check.calls(&recorder.finish(), &Registers::new());
+    /// assert_eq!(report.exit_code(), 1, "both made version 7");
+    /// ```
     pub fn sparse_versions(mut self) -> Self {
         self.has_sparse_versions = true;
         self
@@ -253,6 +271,21 @@ impl Check {
     }
 
     /// Checks a history, such as one from a [`HistoryBuilder`](crate::HistoryBuilder).
+    ///
+    /// # Examples
+    /// ```
+    /// use tribunal::checker::history::{Function, Micro, Operation};
+    /// use tribunal::{Check, HistoryBuilder, Model};
+    ///
+    /// let mut builder = HistoryBuilder::new();
+    /// let ann = builder.process_text("ann");
+    /// for function in [Function::Write, Function::Read] {
+    ///     let micros = [Micro::new(function, builder.key_text("x"), builder.int(1))];
+    ///     builder.push(&Operation::new(ann, function, &micros))?;
+    /// }
+    /// Check::new(Model::READ_YOUR_WRITES).history(&builder.finish()?).assert_ok();
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
+    /// ```
     pub fn history(&self, history: &History) -> Report {
         let Self { pipeline, limits, .. } = self;
         let name = if history.name().is_empty() { "history" } else { history.name() };

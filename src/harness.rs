@@ -2,7 +2,7 @@
 //!
 //! [`Recorder`] hands out one [`Client`] for each thread, task or connection. [`Client::invoke`] returns a [`Pending`] call.
 //! Answer that call, or drop it to record an unknown outcome. [`Recorder::finish`] returns the [`Calls`].
-//! [`assert_consistent!`](crate::assert_consistent) checks them, and a [`Watch`] checks them while the test runs.
+//! A [`Check`](crate::Check) checks them, and a [`Watch`] checks them while the test runs.
 
 mod calls;
 mod chunk;

@@ -13,10 +13,6 @@
 //!
 //! let report = Check::new(Model::READ_YOUR_WRITES).calls(&recorder.finish(), &Registers::new());
 //! report.assert_ok();
-//!
-//! let judgement = tribunal::quorum::check(5, 2, 3)?; // N, N_R, N_W; needs the feature `quorum`
-//! assert!(!judgement.is_safe());
-//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
 //! | to | see |
@@ -30,9 +26,17 @@
 //! | test a concurrent object, without writing threads | [`Driver`] |
 //! | verify certificates, or call the engine directly | [`checker`] |
 //!
-//! A harness should set `default-features = false`, which leaves out the program. The feature `formats` adds history files, and
-//! `quorum` quorum configurations. No async runtime is needed, and any will do. It needs Rust 1.88 or later; raising that minimum is a
-//! minor version.
+//! These lines leave out the program, and keep the debug information of dependencies out of your tests:
+//! ```toml
+//! [dev-dependencies]
+//! tribunal = { path = "../tribunal", default-features = false }
+//!
+//! [profile.dev.package."*"]
+//! debug = false
+//! incremental = false
+//! ```
+//! The feature `formats` adds history files, and `quorum` adds `quorum::check` for quorum configurations. No async runtime is needed,
+//! and any will do. It needs Rust 1.88 or later; raising that minimum is a minor version.
 
 mod announce;
 mod check;
@@ -68,7 +72,7 @@ pub mod record {
     };
 }
 
-/// The settings and results of [`assert_consistent!`] and [`Driver`], and the engine's bare verdict.
+/// The settings and results of [`assert_consistent!`] and [`Driver`], and the engine's bare verdict. Most tests need only [`Check`].
 pub mod testing {
     pub use crate::check::{Judged, check};
     pub use crate::checker::limits::Limits;

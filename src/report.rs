@@ -1,5 +1,6 @@
 //! What a [`Check`](crate::Check) returns.
 
+pub(crate) mod advice;
 mod result;
 
 pub use result::{Explanation, ModelResult, Verdict};
@@ -13,12 +14,12 @@ use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::fmt;
 use tribunal_pipeline::{HistoryReport, carried_by_default};
-use tribunal_report::{Joiner, Look, Record, Renderer, ReportFormat, Tally};
+use tribunal_report::{Joiner, Look, Record, Renderer, ReportFormat, Tally, Warning};
 
 /// The results of a [`Check`](crate::Check).
 ///
-/// It displays as the output of `tribunal check`, and `serde_json` serialises it as that of `--format json`. For that it holds the
-/// histories.
+/// It displays as the output of `tribunal check`, with methods in place of flags. `serde_json` serialises it as the output of
+/// `--format json`. For that it holds the histories.
 #[derive(Clone)]
 #[must_use = "a report may be a failure: look at `exit_code`, or call `assert_ok`"]
 pub struct Report {
@@ -73,12 +74,12 @@ impl Report {
     pub fn assert_ok(&self) {
         assert!(self.exit_code() == 0, "{self}");
 
-        for ModelResult { outcome, .. } in self.results() {
+        for ModelResult { outcome, history } in self.results() {
             let mut record = Record::of(outcome);
             record.list_warnings(&outcome.allowed);
 
             for warning in record.warnings.iter().filter(|warning| !warning.allowed) {
-                warn(warning);
+                warn(&Warning::new(warning.name, advice::message(&warning.message, history)));
             }
         }
     }
@@ -93,10 +94,10 @@ impl Report {
         };
         let mut joiner = Joiner::new(renderer);
 
-        let pieces = self
-            .histories
-            .iter()
-            .flat_map(|report| report.render(&renderer, carried_by_default(report.operations())));
+        let pieces = self.histories.iter().flat_map(|report| match format {
+            ReportFormat::Human => advice::pieces(report, &renderer),
+            _ => report.render(&renderer, carried_by_default(report.operations())),
+        });
         let text: String = pieces.map(|piece| joiner.piece(piece)).collect();
         text + &joiner.conclude(&self.tally)
     }

@@ -6,22 +6,22 @@
 //! | a counter, a lock | [`Counter`], [`Lock`] |
 //! | something whose calls wait | [`Channel`], [`Semaphore`], [`RwLock`] |
 //! | a key-value store, a database | [`Registers`], [`Transactions`] |
+//! | memory with locks, for release and entry consistency | [`Memory`] |
 //! | like a sequential implementation that you have | [`Plain`] |
 //! | the same, and each operation touches a few keys of a map | [`Cells`] |
 //! | anything else | your own [`SequentialSpec`] |
 //!
 //! Strict, linearizable and sequential consistency apply to every spec. Causal, fifo, eventual and the session guarantees apply to
-//! [`Registers`], and to every type that says which registers its calls read and write ([`SequentialSpec::registers`],
+//! [`Registers`], to [`Memory`], and to every type that says which registers its calls read and write ([`SequentialSpec::registers`],
 //! [`Plain::registers`]). Apart from eventual, they also apply to [`Set`], to [`Counter`], and to the lists of [`Transactions`] of one
-//! step. A model that does not apply fails the assertion.
+//! step. A model that does not apply gives an error.
 //!
 //! # A type of your own: describe it by a step
 //! Describe the data type by a state and a step, and check calls however they were recorded:
 //! ```
-//! use tribunal::record::{Call, Outcome};
+//! use tribunal::record::{Call, Calls, Outcome};
 //! use tribunal::spec::SequentialSpec;
-//! use tribunal::testing::{Limits, check};
-//! use tribunal::{Model, Verdict};
+//! use tribunal::{Check, Model};
 //!
 //! /// Gives out tickets: 0, 1, 2, …
 //! struct Tickets;
@@ -50,10 +50,9 @@
 //!     start,
 //!     end,
 //! };
-//! let twice = [call(0, 0, 1, 4), call(1, 0, 2, 6)];
-//! let verdict = check(&twice[..], &Tickets, Model::Linearizable, &Limits::default())?;
-//! assert!(matches!(verdict, Verdict::Violated(_)), "two clients have ticket 0");
-//! # Ok::<(), tribunal::CallError>(())
+//! let twice = Calls::new(vec![call(0, 0, 1, 4), call(1, 0, 2, 6)]);
+//! let report = Check::new(Model::Linearizable).calls(&twice, &Tickets);
+//! assert_eq!(report.exit_code(), 1, "two clients have ticket 0");
 //! ```
 
 mod bounded_queue;
@@ -61,8 +60,10 @@ mod cells;
 mod channel;
 mod containers;
 mod counter;
+mod field;
 mod lock;
 mod map;
+mod memory;
 mod names;
 mod plain;
 mod registers;
@@ -80,6 +81,7 @@ pub use containers::{PriorityQueue, PriorityQueueOp, Queue, QueueOp, Stack, Stac
 pub use counter::{Counter, CounterOp};
 pub use lock::{Lock, LockOp};
 pub use map::{Map, MapOp};
+pub use memory::{Memory, MemoryOp, MemoryRet};
 pub use plain::{Plain, SpecValue};
 pub use registers::{Registers, RegistersOp, RegistersRet};
 pub use rw_lock::{RwLock, RwLockOp};
@@ -102,7 +104,7 @@ fn wants_code(f: &Formatter<'_>) -> bool {
     f.sign_minus()
 }
 
-/// A part's number. Parts that share a number by accident are checked together, which is still correct.
+/// A part's number. With 64 bits, two parts of one history are very unlikely to share it.
 fn part(key: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     key.hash(&mut hasher);

@@ -36,7 +36,7 @@ mod work;
 pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};
 #[doc(hidden)]
 pub use crate::problem::calls::{
-    Adapter, CallFeatures, Erased, Lens, RecordedCall, Recording, Searched, Translation,
+    Adapter, ByParts, CallFeatures, Erased, Lens, RecordedCall, Recording, Searched, Translation,
     require_synchronisation, with_recording,
 };
 #[doc(hidden)]
@@ -51,7 +51,7 @@ pub use crate::problem::contains::Lattice;
 pub use crate::problem::crashes::{Crashed, crashed};
 pub use calls::{check_calls, check_calls_after};
 #[doc(hidden)]
-pub use calls::{check_recording, confirm_by_step, judge_recording};
+pub use calls::{check_recording, confirm_by_step, doubt_partition, judge_recording};
 pub use check::{answer, applies, check};
 #[doc(hidden)]
 pub use check::{check_for, resume, resume_for};

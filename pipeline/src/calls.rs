@@ -19,14 +19,15 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use tribunal_checker::certificate::Witness;
 use tribunal_checker::engine::{
-    CallError, CheckError, Judgement, Recording, Translation, confirm_by_step, judge_recording,
+    CallError, CheckError, Judgement, Recording, Translation, confirm_by_step, doubt_partition,
+    judge_recording,
 };
 use tribunal_checker::history::{Function, History, MicroOp};
 use tribunal_checker::limits::{Limits, Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::{SequentialSpec, SpecKind};
 use tribunal_checker::verdict::Verdict;
-use tribunal_explain::make::{explain_calls, in_own_words, outline};
+use tribunal_explain::make::{explain_calls, in_own_words, justify_in_own_words, outline};
 use tribunal_report::{Answer, Note, Outcome, WarningKind};
 
 /// The name of the history in its report.
@@ -121,6 +122,14 @@ fn unanswered_read(recording: &Recording<'_>, history: &History) -> Option<Note>
     )))
 }
 
+/// The warning about the first response that can be checked, but looks like a mistake of the harness.
+fn doubtful_response(recording: &Recording<'_>) -> Option<Note> {
+    recording.calls.iter().enumerate().find_map(|(index, call)| {
+        let doubt = recording.spec.doubt_about(&call.op, call.ret.as_ref()?)?;
+        Some(Note::Unused(format!("the response of call {index} ({}) {doubt}", recording.describe(index))))
+    })
+}
+
 /// An option that changes the history, so that a verdict of the steps would ignore it.
 fn unknown_to_steps(reader: &Reader) -> Option<&'static str> {
     let options = [
@@ -132,6 +141,9 @@ fn unknown_to_steps(reader: &Reader) -> Option<&'static str> {
 }
 
 fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) {
+    if let Some(justification) = &mut outcome.justification {
+        justify_in_own_words(recording, history, justification);
+    }
     let Answer::Violated(refutation) = &outcome.answer else { return };
 
     outcome.explanation = if is_by_steps(outcome, history) {
@@ -149,8 +161,8 @@ struct Typed<'r, 'a> {
     limits: &'r Limits,
     option: Option<&'static str>,
     enough_telling: usize,
-    /// The warning about the spec, for each model that has one.
-    doubts: RefCell<FxHashMap<Model, Note>>,
+    /// The warnings about the spec, for each model.
+    doubts: RefCell<FxHashMap<Model, Vec<Note>>>,
     /// What is wrong with the spec.
     fault: RefCell<Option<String>>,
     facts: RefCell<CallFacts>,
@@ -181,15 +193,21 @@ impl Supervisor for Typed<'_, '_> {
 }
 
 impl Typed<'_, '_> {
-    /// Gives each result the notes of the recorder, and each pass the doubts about it.
+    /// Gives each result the notes of the recorder, and the doubts about it.
     fn add_notes(&self, outcomes: &mut [Outcome], of_recorder: &[Note], history: &History) {
         let unanswered = unanswered_read(self.recording, history);
+        let response = doubtful_response(self.recording);
 
         for outcome in outcomes {
             outcome.notes.splice(..0, of_recorder.iter().cloned());
-            if matches!(outcome.answer, Answer::Consistent(_)) {
+            if matches!(outcome.answer, Answer::Consistent(_) | Answer::Violated(_)) {
                 let source = outcome.standing.and_then(|standing| standing.because).unwrap_or(outcome.model);
-                outcome.notes.extend(self.doubts.borrow().get(&source.on(history)).cloned());
+                outcome
+                    .notes
+                    .extend(self.doubts.borrow().get(&source.on(history)).cloned().unwrap_or_default());
+                outcome.notes.extend(response.clone());
+            }
+            if matches!(outcome.answer, Answer::Consistent(_)) {
                 outcome.notes.extend(unanswered.clone());
             }
         }
@@ -205,10 +223,15 @@ impl Typed<'_, '_> {
         let mut judgement = judge_recording(recording, translation, task.model, limits, &on_history)?;
 
         // The steps know nothing of an option that has changed the history.
-        if self.option.is_none()
-            && let Some(doubt) = confirm_by_step(recording, &mut judgement, &meter.rest_of(limits))?
-        {
-            self.doubts.borrow_mut().insert(task.model, Note::Warning(WarningKind::SpecDeclaration, doubt));
+        if self.option.is_none() {
+            let of_step = confirm_by_step(recording, &mut judgement, &meter.rest_of(limits))?;
+            let of_parts =
+                doubt_partition(recording, judgement.model, &judgement.verdict, &meter.rest_of(limits));
+
+            let warning = |doubt| Note::Warning(WarningKind::SpecDeclaration, doubt);
+            self.doubts
+                .borrow_mut()
+                .insert(task.model, of_step.into_iter().chain(of_parts).map(warning).collect());
         }
 
         let is_by_steps = judgement.spec == SpecKind::Custom;

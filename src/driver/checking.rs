@@ -15,6 +15,9 @@ use std::time::Duration;
 /// The configurations for each step after which the plain search leaves a run to the engine.
 const CONFIGURATIONS_EACH: usize = 64;
 
+const SHARED_STATE: &str = "a run passed only because its parts shared one state; if the spec's state holds one part, the \
+    object is wrong, and otherwise `partition` (`Plain::partition_by`) is";
+
 /// A run that failed.
 pub(super) struct Failed<S: SequentialSpec> {
     pub(super) finding: Finding,
@@ -126,6 +129,9 @@ impl<S: SequentialSpec> Checker<'_, S> {
             if known.is_empty() && !self.doubts.borrow().is_tested {
                 self.look_for_doubts(scenario, run);
             }
+            if self.needs_shared_state(scenario, run) {
+                self.doubts.borrow_mut().add_contradiction(SHARED_STATE.into());
+            }
             known.push(order);
         } else {
             self.check_results(scenario, run)?;
@@ -138,6 +144,18 @@ impl<S: SequentialSpec> Checker<'_, S> {
         self.spec
             .fault()
             .map_or(Ok(()), |message| Err(Failure::Malformed(CallError::Spec { message }).into()))
+    }
+
+    /// Whether the parts of a user's spec refuse a run that its step has accepted. Released tests pass in this way, so it is no failure.
+    fn needs_shared_state(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> bool {
+        if self.spec.has_exact_declarations() || self.spec.built_in(&[]).is_some() {
+            return false;
+        }
+        let parts = orders::by_parts(self.spec, scenario);
+        let in_real_time = self.model != Model::Sequential;
+        let budget = CONFIGURATIONS_EACH * run.len();
+        parts.is_split()
+            && matches!(orders::find(&parts, scenario, run, in_real_time, budget, &mut |_| true), Ok(None))
     }
 
     /// Asks the pipeline, which also explains a violation.

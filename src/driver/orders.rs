@@ -7,6 +7,7 @@
 use super::executor::Run;
 use super::scenario::Scenario;
 use crate::SequentialSpec;
+use crate::checker::engine::ByParts;
 use std::collections::HashSet;
 use tribunal_base::sort::Sort;
 
@@ -15,6 +16,11 @@ const CONFIGURATIONS: usize = 20_000;
 
 /// The search has used up its budget.
 pub(super) struct TooLong;
+
+/// The spec with a state for each part of a scenario.
+pub(super) fn by_parts<'a, S: SequentialSpec>(spec: &'a S, scenario: &'a Scenario<S::Op>) -> ByParts<'a, S> {
+    ByParts::new(spec, scenario.steps.iter().map(|step| &step.op))
+}
 
 /// Finds an order of the steps that have returned, which explains their results and leaves a state that `accept` accepts. It keeps
 /// the order of each thread, and with `real_time` that of calls which do not overlap.
@@ -100,6 +106,7 @@ fn explore<S: SequentialSpec>(
     scenario: &Scenario<S::Op>,
     may_wait: &dyn Fn(&S::Op) -> bool,
 ) -> Finishes {
+    let spec = by_parts(spec, scenario);
     let lanes = scenario.lanes();
     let first: Vec<usize> = lanes.iter().map(|lane| lane.steps.start).collect();
     let mut stack = vec![(first, spec.initial())];

@@ -42,17 +42,19 @@ pub(super) fn judge<S: SequentialSpec>(
         return Ok(Some(Wrong::NotBlocking(not_blocking)));
     }
 
+    let spec = &orders::by_parts(spec, scenario);
     let mut always = open.clone();
     let mut example = None;
-    let mut all_wait = |state: &S::State| {
+    let mut all_wait = |state: &_| {
         let can_return = |&step: &usize| {
             let mut next = Vec::new();
             spec.step(state, op(step), None, &mut next);
             !next.is_empty()
         };
-        example.get_or_insert_with(|| state.clone());
         always.retain(can_return);
-        !open.iter().any(can_return)
+        let Some(step) = open.iter().copied().find(can_return) else { return true };
+        example.get_or_insert_with(|| spec.state_for(state, op(step)).clone());
+        false
     };
 
     let order = orders::find(spec, scenario, run, model != Model::Sequential, CONFIGURATIONS, &mut all_wait)?;

@@ -101,8 +101,7 @@ impl<S: SequentialSpec> Calls<S> {
     /// # Examples
     /// ```
     /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-    /// use tribunal::testing::{Limits, check};
-    /// use tribunal::{Model, Recorder, Verdict};
+    /// use tribunal::{Check, Model, Recorder};
     ///
     /// let recorder = Recorder::<Registers<String, u32>>::default();
     /// let mut client = recorder.client();
@@ -110,10 +109,9 @@ impl<S: SequentialSpec> Calls<S> {
     /// recorder.crash();
     /// client.invoke(RegistersOp::read("x")).ok(RegistersRet::read(None));
     /// client.invoke(RegistersOp::read("x")).ok(RegistersRet::read(Some(1)));
-    /// let (calls, limits) = (recorder.finish(), Limits::default());
-    /// let verdict = check(&calls, &Registers::new(), Model::StrictLinearizable, &limits)?;
-    /// assert!(matches!(verdict, Verdict::Violated(_)), "the write came to life after the crash");
-    /// # Ok::<(), tribunal::CallError>(())
+    /// let calls = recorder.finish();
+    /// let report = Check::new(Model::StrictLinearizable).calls(&calls, &Registers::new());
+    /// assert_eq!(report.exit_code(), 1, "the write came to life after the crash");
     /// ```
     #[must_use]
     pub fn crashes(&self) -> &[CallCrash] {

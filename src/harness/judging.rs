@@ -10,14 +10,15 @@ use super::trial::{Failure, Passed, Place, Trial};
 use super::{SavedSpec, message};
 use crate::announce::warn;
 use crate::checker::engine::{Recording, require_synchronisation};
-use crate::report::{Note, ProblemKind};
+use crate::report::{Note, ProblemKind, advice};
 use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
 use tribunal_checker::history::units::Length;
 use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
 use tribunal_report::{Answer, Outcome};
 
 impl Trial {
-    /// Checks a history; nothing is written anywhere.
+    /// Checks a history; nothing is written anywhere. Prefer [`Check::calls`](crate::Check::calls), unless you need a
+    /// [`Require`](crate::testing::Require).
     ///
     /// # Errors
     /// If it violates the model, cannot be checked, reaches a limit, or proves too little.
@@ -130,8 +131,9 @@ impl Trial {
             Answer::Violated(_) => {
                 let (model, explanation) = (outcome.model, outcome.explanation.unwrap_or_default());
                 let history = history.expect("only a history can be violated");
-                let message =
+                let mut message =
                     message::violation(recording, &context.annotations, model, &history, &explanation);
+                message += &message::warnings(&outcome.notes, &context.warnings);
                 let violation = Some(Box::new(Violation { model, history, explanation }));
                 return Err(Finding { failure: Failure::Violated { message }, violation });
             }
@@ -154,8 +156,8 @@ impl Trial {
         match self.examine(calls, spec, model) {
             Ok((passed, notes)) => {
                 // Without an overlap, only a test that has asked for none gets here.
-                for warning in notes.iter().filter(|&note| *note != Note::NoOverlap).filter_map(Note::warning)
-                {
+                let notes = notes.iter().filter(|&note| *note != Note::NoOverlap);
+                for warning in notes.filter_map(|note| advice::note(note, None).warning()) {
                     warn(&warning);
                 }
                 passed

@@ -181,6 +181,15 @@ pub(super) fn op(line: &Members) -> Value {
     line.get("op").cloned().unwrap_or_else(|| Value::Object(line.clone()))
 }
 
+/// The same with null for a missing key or value, which a built-in spec accepts if its type is an option.
+pub(super) fn op_with_nulls(line: &Members) -> Value {
+    let mut line = line.clone();
+    for name in ["key", "value"] {
+        line.entry(name).or_insert(Value::Null);
+    }
+    op(&line)
+}
+
 /// The version of a call, as the system reports it.
 pub(super) fn version(line: &Members) -> Option<i64> {
     line.get(VERSION).and_then(Value::as_i64)

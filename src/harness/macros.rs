@@ -2,6 +2,8 @@
 
 /// Asserts that a history satisfies a model, and proves something.
 ///
+/// Prefer it to [`Check`](crate::Check) only if a failure should save its history, so that you can replay it.
+///
 /// Write `assert_consistent!(history, spec, model)`, or `assert_consistent!(history, spec, model, trial)` with a
 /// [`Trial`](crate::Trial) for limits and requirements. It returns a [`Passed`](crate::Passed). `history` is an expression of
 /// type [`Calls`](crate::Calls), or a reference to them. Ideally this expression runs the system. With `TRIBUNAL_REPLAY=path` in

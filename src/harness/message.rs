@@ -6,7 +6,7 @@ use crate::checker::engine::Recording;
 use crate::{History, Model, Outcome, Unknown};
 use std::fmt::Write as _;
 use tribunal_explain::{Explanation, call_text};
-use tribunal_report::{Look, draw, draw_proof, who, wrap};
+use tribunal_report::{Look, Note, WarningKind, draw, draw_proof, who, wrap};
 
 /// The longest text of an operation or a result in the list.
 const LONG: usize = 200;
@@ -44,6 +44,16 @@ pub(super) fn violation(
     let shown: Vec<usize> = explanation.operations.iter().map(|op| op.index()).collect();
     around(&mut message, recording, annotations, &shown);
     message
+}
+
+/// The doubts about a violation. Those `of_recorder` are added to every kind of failure later.
+pub(super) fn warnings(notes: &[Note], of_recorder: &[String]) -> String {
+    let is_doubt = |note: &&Note| match note {
+        Note::Unused(text) => !of_recorder.contains(text),
+        note => note.warning_kind() == Some(WarningKind::SpecDeclaration),
+    };
+    let lines = notes.iter().filter(is_doubt).flat_map(|note| wrap(&note.labelled(), WIDTH - 2));
+    lines.map(|line| format!("  {line}\n")).collect()
 }
 
 fn others_do_not_matter(others: usize) -> String {

@@ -358,7 +358,7 @@ impl<S: SequentialSpec> Pending<'_, S> {
     /// ```
     /// use tribunal::checker::history::OperationLevel;
     /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-    /// use tribunal::{Model, Recorder, assert_consistent};
+    /// use tribunal::{Check, Model, Recorder};
     ///
     /// let recorder = Recorder::<Registers<String, u32>>::default();
     /// let (mut writer, mut reader) = (recorder.client(), recorder.client());
@@ -369,7 +369,7 @@ impl<S: SequentialSpec> Pending<'_, S> {
     /// let follower = reader.invoke(RegistersOp::read("x")).at(OperationLevel::Eventual);
     /// follower.ok(RegistersRet::read(Some(1)));
     /// leader.ok(RegistersRet::read(Some(2)));
-    /// assert_consistent!(recorder.finish(), Registers::new(), Model::Linearizable);
+    /// Check::new(Model::Linearizable).calls(&recorder.finish(), &Registers::new()).assert_ok();
     /// ```
     pub fn at(mut self, level: OperationLevel) -> Self {
         self.level = level;
@@ -384,7 +384,7 @@ impl<S: SequentialSpec> Pending<'_, S> {
     /// Records that the call took effect with this result and version. The version is its position among the calls on its object,
     /// as the system reports it: a revision, an offset, a log index. If every call that returned has one, `linearizable` takes
     /// the order from the versions and does not search. Your own spec must [declare its reads](SequentialSpec::observes).
-    /// See [`Trial::sparse_versions`](crate::Trial::sparse_versions).
+    /// See [`Check::sparse_versions`](crate::Check::sparse_versions).
     pub fn ok_at(mut self, ret: S::Ret, version: i64) {
         self.answer(Outcome::Ok, Some(ret), Some(version));
     }

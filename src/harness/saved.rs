@@ -9,6 +9,7 @@ use super::context::Context;
 use super::finding::Violation;
 use super::line::{self, Answer, Json};
 use crate::Call;
+use crate::announce::warn;
 use loss::Loss;
 use serde_json::Value;
 use std::any::type_name;
@@ -17,6 +18,7 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::path::Path;
 use thiserror::Error;
+use tribunal_report::{Warning, WarningKind};
 
 /// Why a file of calls cannot be read.
 #[derive(Debug, Error)]
@@ -163,19 +165,21 @@ impl<'a> Savable<'a> {
 
 impl<S: SavedSpec> Calls<S> {
     /// Writes the history as JSON Lines. If a value does not read back equal, as with `serde(skip)` or nested options, the file
-    /// says so, and [`open`](Self::open) gives a [warning](Self::warnings).
+    /// says so, and [`open`](Self::open) gives a [warning](Self::warnings). If serde cannot read it back at all, a warning goes to
+    /// standard error.
     ///
     /// # Errors
-    /// If the file cannot be written, or an operation or a result has no form in JSON. Also if `open` could not read the file, as
-    /// with a `u128` in the operation of a built-in spec. [`write_to`](Self::write_to) does not require that.
+    /// If the file cannot be written, or an operation or a result has no form in JSON.
+    #[track_caller]
     pub fn save(&self, path: impl AsRef<Path>) -> io::Result<()> {
+        let path = path.as_ref();
         let calls = self.compared();
         calls.write(&mut io::BufWriter::new(File::create(path)?), None)?;
 
-        match calls.loss {
-            Some(loss @ Loss::Unreadable(_)) => Err(io::Error::other(loss)),
-            _ => Ok(()),
+        if let Some(loss @ Loss::Unreadable(_)) = calls.loss {
+            warn(&Warning::new(WarningKind::UnusedInput, format!("{} is saved, but {loss}", path.display())));
         }
+        Ok(())
     }
 
     /// Writes the history as JSON Lines, as [`save`](Self::save) does: to standard output, say, for `tribunal check -`.

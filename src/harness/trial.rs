@@ -11,7 +11,9 @@ use thiserror::Error;
 const TIMEOUT: Duration = Duration::from_secs(60);
 const MEMORY: u64 = 4 << 30;
 
-/// How to check: limits, what the history must have to prove something, and where evidence goes.
+/// The settings of [`assert_consistent!`](crate::assert_consistent): limits, what the history must have, and where evidence goes.
+///
+/// Prefer [`Check`](crate::Check), unless you use that macro or need a [`Require`].
 ///
 /// # Examples
 /// ```
@@ -146,25 +148,7 @@ impl Trial {
         Self { settle, ..self }
     }
 
-    /// Allows the versions that the system reports to skip numbers, because it counts more than these calls.
-    ///
-    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) created a version, or saw everything up to it. Each version is
-    /// created by one call. Versions never go back in real time. No version is skipped unless a call of unknown outcome can have
-    /// created it.
-    ///
-    /// # Examples
-    /// ```
-    /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-    /// use tribunal::testing::Trial;
-    /// use tribunal::{Model, Recorder};
-    ///
-    /// let recorder = Recorder::<Registers<String, u64>>::default();
-    /// let mut client = recorder.client();
-    /// client.invoke(RegistersOp::write("x", 1)).ok_at(RegistersRet::Written, 7);
-    /// client.invoke(RegistersOp::write("x", 2)).ok_at(RegistersRet::Written, 7);
-    /// let failure = Trial::new().judge(&recorder.finish(), &Registers::default(), Model::Linearizable).unwrap_err();
-    /// assert!(failure.to_string().contains("both made version 7"));
-    /// ```
+    /// Allows versions to skip numbers, as [`Check::sparse_versions`](crate::Check::sparse_versions) does.
     #[must_use]
     pub fn sparse_versions(self) -> Self {
         Self { sparse_versions: true, ..self }

@@ -1,5 +1,6 @@
 //! A queue of fixed capacity that starts empty.
 
+use super::field;
 use crate::SequentialSpec;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -32,11 +33,14 @@ impl<T> BoundedQueue<T> {
 
 /// An operation of [`BoundedQueue`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[serde(tag = "f", rename_all = "kebab-case")]
+#[serde(tag = "f", rename_all = "kebab-case", bound(deserialize = "T: Deserialize<'de>"))]
 #[expect(missing_docs, reason = "the variants describe their fields")]
 pub enum BoundedQueueOp<T> {
     /// Returns `Pushed` or `Full`.
-    Push { value: T },
+    Push {
+        #[serde(deserialize_with = "field::read")]
+        value: T,
+    },
     /// Returns `Popped` or `Empty`.
     Pop,
     /// Returns `Len`.

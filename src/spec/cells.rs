@@ -20,8 +20,7 @@ use std::sync::OnceLock;
 /// A file system with `rename`, which no partition by name could express:
 /// ```
 /// use tribunal::spec::{Cells, Footprint};
-/// use tribunal::testing::{Limits, check};
-/// use tribunal::{Model, Recorder, Verdict};
+/// use tribunal::{Check, Model, Recorder};
 ///
 /// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 /// enum Op {
@@ -45,9 +44,8 @@ use std::sync::OnceLock;
 /// let mut client = recorder.client();
 /// client.invoke(Op::Rename("a", "b")).ok(Some(7));
 /// client.invoke(Op::Read("a")).ok(Some(7));
-/// let verdict = check(&recorder.finish(), &files, Model::Linearizable, &Limits::default())?;
-/// assert!(matches!(verdict, Verdict::Violated(_)));
-/// # Ok::<(), tribunal::CallError>(())
+/// let report = Check::new(Model::Linearizable).calls(&recorder.finish(), &files);
+/// assert_eq!(report.exit_code(), 1);
 /// ```
 pub struct Cells<K, V, Op, Ret> {
     initial: BTreeMap<K, V>,

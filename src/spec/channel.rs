@@ -1,5 +1,6 @@
 //! A channel that starts empty and open.
 
+use super::field;
 use crate::SequentialSpec;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -51,13 +52,19 @@ impl<T> Channel<T> {
 
 /// An operation of [`Channel`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[serde(tag = "f", rename_all = "kebab-case")]
+#[serde(tag = "f", rename_all = "kebab-case", bound(deserialize = "T: Deserialize<'de>"))]
 #[expect(missing_docs, reason = "the variants describe their fields")]
 pub enum ChannelOp<T> {
     /// Waits while the channel is full and open. Returns `Sent` or `Closed`.
-    Send { value: T },
+    Send {
+        #[serde(deserialize_with = "field::read")]
+        value: T,
+    },
     /// Returns `Sent`, `Full` or `Closed`.
-    TrySend { value: T },
+    TrySend {
+        #[serde(deserialize_with = "field::read")]
+        value: T,
+    },
     /// Waits while the channel is empty and open. Returns `Received` or `Closed`.
     Recv,
     /// Returns `Received`, `Empty` or `Closed`.

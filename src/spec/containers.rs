@@ -1,5 +1,6 @@
 //! Queues, stacks and priority queues that start empty. Putting a value in returns `None`, and taking one returns it.
 
+use super::field;
 use super::names::Names;
 use crate::checker::spec::{BuiltInCall, BuiltInCalls};
 use crate::{Function, SequentialSpec, SpecKind};
@@ -35,11 +36,12 @@ macro_rules! container {
 
         #[doc = concat!("An operation of [`", stringify!($spec), "`].")]
         #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
-        #[serde(tag = "f", rename_all = "lowercase")]
+        #[serde(tag = "f", rename_all = "lowercase", bound(deserialize = "T: Deserialize<'de>"))]
         pub enum $op<T> {
             /// Puts a value in, and returns `None`.
             $put {
                 /// The value.
+                #[serde(deserialize_with = "field::read")]
                 value: T,
             },
             /// Takes a value, or returns `None` if there is none.

@@ -1,7 +1,7 @@
 //! A map that starts empty.
 
 use super::names::Names;
-use super::part;
+use super::{field, part};
 use crate::checker::spec::{BuiltInCall, BuiltInCalls};
 use crate::{Datum, Function, SequentialSpec, SpecKind};
 use serde::{Deserialize, Serialize};
@@ -30,18 +30,29 @@ impl<K, V> Default for Map<K, V> {
 
 /// An operation of [`Map`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[serde(tag = "f")]
+#[serde(tag = "f", bound(deserialize = "K: Deserialize<'de>, V: Deserialize<'de>"))]
 #[expect(missing_docs, reason = "the variants describe their fields")]
 pub enum MapOp<K, V> {
     /// Reads a key.
     #[serde(rename = "get")]
-    Get { key: K },
+    Get {
+        #[serde(deserialize_with = "field::read")]
+        key: K,
+    },
     /// Gives a key a value.
     #[serde(rename = "get-and-set")]
-    Insert { key: K, value: V },
+    Insert {
+        #[serde(deserialize_with = "field::read")]
+        key: K,
+        #[serde(deserialize_with = "field::read")]
+        value: V,
+    },
     /// Removes a key.
     #[serde(rename = "get-and-delete")]
-    Remove { key: K },
+    Remove {
+        #[serde(deserialize_with = "field::read")]
+        key: K,
+    },
 }
 
 impl<K, V> MapOp<K, V> {

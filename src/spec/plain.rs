@@ -11,9 +11,7 @@ use std::hash::Hash;
 /// # Examples
 /// The service must behave like a map:
 /// ```
-/// use tribunal::record::Calls;
-/// use tribunal::testing::{Limits, check};
-/// use tribunal::{Model, Recorder, Verdict};
+/// use tribunal::{Check, Model, Recorder};
 /// use tribunal::spec::Plain;
 /// use std::collections::BTreeMap;
 ///
@@ -39,9 +37,8 @@ use std::hash::Hash;
 /// let mut client = recorder.client();
 /// client.invoke(Op::Put("x", 1)).ok(None);
 /// client.invoke(Op::Get("x")).ok(Some(2));
-/// let verdict = check(&recorder.finish(), &like_a_map, Model::Linearizable, &Limits::default())?;
-/// assert!(matches!(verdict, Verdict::Violated(_)));
-/// # Ok::<(), tribunal::CallError>(())
+/// let report = Check::new(Model::Linearizable).calls(&recorder.finish(), &like_a_map);
+/// assert_eq!(report.exit_code(), 1);
 /// ```
 pub struct Plain<T, Op, Ret> {
     initial: T,
@@ -114,10 +111,11 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         }
     }
 
-    /// Declares that the object is a product of independent parts. `key` returns the part that an operation works on, such as a
-    /// map key. `None` is a key like any other, so a type with an operation on all parts, such as `len`, has no partition.
+    /// Declares independent objects, each of which starts in the initial state. `key` returns the one that an operation works on,
+    /// such as a map key. `None` is a key like any other, so a type with an operation on all parts, such as `len`, has no partition.
     ///
-    /// The state must still hold all parts. A verdict that the step alone does not give is an error.
+    /// The state may hold all parts, or just one. If parts affect each other in a shared state, the report has the warning
+    /// [`SpecDeclaration`](crate::report::WarningKind::SpecDeclaration). [Allow](crate::Check::allow) it if your state holds one part.
     #[must_use]
     pub fn partition_by<K: Hash>(mut self, key: impl Fn(&Op) -> K + Send + Sync + 'static) -> Self {
         self.partition = Some(Box::new(move |op| part(&key(op))));
@@ -165,8 +163,7 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
     /// # Examples
     /// ```
     /// use tribunal::spec::{Plain, RegisterCall};
-    /// use tribunal::testing::{Limits, check};
-    /// use tribunal::{Model, Recorder, Verdict};
+    /// use tribunal::{Check, Model, Recorder};
     ///
     /// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
     /// enum Op {
@@ -190,11 +187,11 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
     /// let recorder = Recorder::<Cell>::default();
     /// let (mut writer, mut reader) = (recorder.client(), recorder.client());
     /// writer.invoke(Op::Store(1)).ok(0);
+    /// writer.invoke(Op::Load).ok(1);
     /// reader.invoke(Op::Load).ok(0);
-    /// let verdict = |model| check(&recorder.finish(), &cell, model, &Limits::default());
-    /// assert!(matches!(verdict(Model::Linearizable)?, Verdict::Violated(_)));
-    /// assert!(matches!(verdict(Model::Causal)?, Verdict::Consistent(_)));
-    /// # Ok::<(), tribunal::CallError>(())
+    /// let calls = recorder.finish();
+    /// assert_eq!(Check::new(Model::Linearizable).calls(&calls, &cell).exit_code(), 1);
+    /// assert_eq!(Check::new(Model::Causal).calls(&calls, &cell).exit_code(), 0);
     /// ```
     #[must_use]
     pub fn registers<K: Eq + Hash + Debug, V: Clone + Eq + Hash + Debug + Send + Sync + 'static>(

@@ -1,6 +1,6 @@
 //! Registers by key: the key-value store that most tests are about.
 
-use super::{RegisterCall, RegisterCalls, part};
+use super::{RegisterCall, RegisterCalls, field, part};
 use crate::SequentialSpec;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -11,8 +11,8 @@ use std::marker::PhantomData;
 /// A key-value store with reads, writes and compare-and-set; a key that holds nothing reads as `None`, and writing `None`
 /// deletes it.
 ///
-/// Every [`Model`](crate::Model) except the synchronisation models can check its histories. The program `tribunal` can check
-/// their files too.
+/// Every [`Model`](crate::Model) can check its histories, except those with locks, which need [`Memory`](super::Memory).
+/// The program `tribunal` can check their files too.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Registers<K, V> {
     types: PhantomData<fn() -> (K, V)>,
@@ -34,25 +34,30 @@ impl<K, V> Default for Registers<K, V> {
 
 /// A function of [`Registers`].
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(tag = "f", rename_all = "lowercase")]
+#[serde(tag = "f", rename_all = "lowercase", bound(deserialize = "K: Deserialize<'de>, V: Deserialize<'de>"))]
 pub enum RegistersOp<K, V> {
     /// Read a key.
     Read {
         /// The key.
+        #[serde(deserialize_with = "field::read")]
         key: K,
     },
     /// Write to a key.
     Write {
         /// The key.
+        #[serde(deserialize_with = "field::read")]
         key: K,
         /// The new value.
+        #[serde(default, deserialize_with = "field::read")]
         value: Option<V>,
     },
     /// Write the second value if the key holds the first.
     Cas {
         /// The key.
+        #[serde(deserialize_with = "field::read")]
         key: K,
         /// The expected value and the new value.
+        #[serde(deserialize_with = "field::read")]
         value: (Option<V>, Option<V>),
     },
 }
@@ -88,7 +93,7 @@ pub enum RegistersRet<V> {
     /// The result of a read.
     Read {
         /// `None`: the key held nothing.
-        #[serde(deserialize_with = "Option::deserialize")]
+        #[serde(deserialize_with = "field::read")]
         value: Option<V>,
     },
     /// The result of a compare-and-set.
@@ -109,7 +114,7 @@ impl<V> RegistersRet<V> {
 
 /// A value or nothing, as messages show it.
 #[derive(PartialEq, Eq, Hash)]
-struct Held<'a, V>(&'a Option<V>);
+pub(super) struct Held<'a, V>(pub(super) &'a Option<V>);
 
 impl<V: Debug> Debug for Held<'_, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

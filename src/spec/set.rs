@@ -1,7 +1,7 @@
 //! A set that starts empty.
 
 use super::names::Names;
-use super::part;
+use super::{field, part};
 use crate::checker::spec::{BuiltInCall, BuiltInCalls};
 use crate::{Function, SequentialSpec, SpecKind};
 use serde::{Deserialize, Serialize};
@@ -30,15 +30,24 @@ impl<T> Default for Set<T> {
 
 /// An operation of [`Set`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
-#[serde(tag = "f", rename_all = "lowercase")]
+#[serde(tag = "f", rename_all = "lowercase", bound(deserialize = "T: Deserialize<'de>"))]
 #[expect(missing_docs, reason = "the variants describe their fields")]
 pub enum SetOp<T> {
     /// Adds an element, and returns whether it was new.
-    Add { value: T },
+    Add {
+        #[serde(deserialize_with = "field::read")]
+        value: T,
+    },
     /// Removes an element, and returns whether it was there.
-    Remove { value: T },
+    Remove {
+        #[serde(deserialize_with = "field::read")]
+        value: T,
+    },
     /// Returns whether an element is there.
-    Contains { value: T },
+    Contains {
+        #[serde(deserialize_with = "field::read")]
+        value: T,
+    },
 }
 
 impl<T> SetOp<T> {

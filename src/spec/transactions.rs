@@ -1,6 +1,6 @@
 //! Transactions on registers and lists, for testing databases.
 
-use super::{RegisterCalls, TransactionStep};
+use super::{RegisterCalls, TransactionStep, field};
 use crate::SequentialSpec;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -20,8 +20,7 @@ use std::marker::PhantomData;
 /// Two clients each read what the other one is about to write:
 /// ```
 /// use tribunal::spec::{Step, Transaction, Transactions};
-/// use tribunal::testing::{Limits, check};
-/// use tribunal::{Model, Recorder, Verdict};
+/// use tribunal::{Check, Model, Recorder};
 ///
 /// let recorder = Recorder::<Transactions<&str, u32>>::default();
 /// let (mut one, mut two) = (recorder.client(), recorder.client());
@@ -31,13 +30,10 @@ use std::marker::PhantomData;
 /// first.ok(Transaction::done([Step::saw("x", None), Step::write("y", 1)]));
 /// second.ok(Transaction::done([Step::saw("y", None), Step::write("x", 2)]));
 ///
-/// let history = recorder.finish();
-/// let judge = |level| {
-///     check(&history, &Transactions::new(), Model::from_name(level).unwrap(), &Limits::default())
-/// };
-/// assert!(matches!(judge("snapshot-isolation")?, Verdict::Consistent(_)));
-/// assert!(matches!(judge("serializable")?, Verdict::Violated(_)), "write skew");
-/// # Ok::<(), tribunal::CallError>(())
+/// let calls = recorder.finish();
+/// let exit_code = |level| Check::new(level).calls(&calls, &Transactions::new()).exit_code();
+/// assert_eq!(exit_code(Model::SNAPSHOT_ISOLATION), 0);
+/// assert_eq!(exit_code(Model::SERIALIZABLE), 1, "write skew");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Transactions<K, V> {
@@ -60,12 +56,12 @@ impl<K, V> Default for Transactions<K, V> {
 
 /// What a read saw.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(untagged)]
+#[serde(untagged, bound(deserialize = "V: Deserialize<'de>"))]
 pub enum Seen<V> {
     /// The elements of a list.
-    List(Vec<V>),
+    List(#[serde(deserialize_with = "field::read")] Vec<V>),
     /// What a register held, if anything.
-    Value(Option<V>),
+    Value(#[serde(deserialize_with = "field::read")] Option<V>),
 }
 
 /// One step of a transaction.
@@ -165,7 +161,8 @@ impl<K, V> Transaction<K, V> {
         Self { steps: steps.into() }
     }
 
-    /// The response of the store. It must repeat all steps of the request, including its writes.
+    /// The response of the store. It repeats the steps of the request, and may add others, such as a write that depends on a
+    /// read. Leaving out a requested write is an error.
     pub fn done(steps: impl Into<Vec<Step<K, V>>>) -> TransactionDone<K, V> {
         TransactionDone { steps: steps.into() }
     }
@@ -195,7 +192,7 @@ where
 
     fn step(&self, state: &Self::State, op: &Self::Op, ret: Option<&Self::Ret>, next: &mut Vec<Self::State>) {
         let steps = ret.map_or(&op.steps, |ret| &ret.steps);
-        if !repeats(&op.steps, steps) {
+        if !has_writes(&op.steps, steps) {
             return;
         }
         let mut state = state.clone();
@@ -229,8 +226,8 @@ where
         next.push(state);
     }
 
-    fn observes(&self, op: &Self::Op, _: Option<&Self::Ret>) -> bool {
-        op.steps.iter().all(|step| matches!(step, Step::Read { .. }))
+    fn observes(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
+        ret.map_or(&op.steps, |ret| &ret.steps).iter().all(|step| matches!(step, Step::Read { .. }))
     }
 
     fn has_exact_declarations(&self) -> bool {
@@ -238,8 +235,12 @@ where
     }
 
     fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
+        (!has_writes(&op.steps, &ret.steps)).then_some("all steps of the request, including its writes")
+    }
+
+    fn doubt_about(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
         (!repeats(&op.steps, &ret.steps))
-            .then_some("all steps of the request in their order, with what each read saw")
+            .then_some("does not have all steps of its request in their order; only the response was checked")
     }
 
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {
@@ -264,13 +265,22 @@ where
     }
 }
 
-/// Whether an answer repeats its request.
-fn repeats<K: Eq, V: Eq>(request: &[Step<K, V>], answer: &[Step<K, V>]) -> bool {
-    let is_same = |(asked, done): (&Step<K, V>, &Step<K, V>)| match (asked, done) {
-        (Step::Read { key, .. }, Step::Read { key: of, .. }) => key == of,
-        (asked, done) => asked == done,
-    };
-    request.len() == answer.len() && request.iter().zip(answer).all(is_same)
+/// Whether a response has the steps of its request in their order, perhaps among others.
+fn repeats<K: Eq, V: Eq>(request: &[Step<K, V>], response: &[Step<K, V>]) -> bool {
+    let mut rest = response.iter();
+    request.iter().all(|asked| {
+        rest.any(|done| match (asked, done) {
+            (Step::Read { key, .. }, Step::Read { key: of, .. }) => key == of,
+            (asked, done) => asked == done,
+        })
+    })
+}
+
+/// Whether a response has each write and append of its request, in any order.
+fn has_writes<K: Eq, V: Eq>(request: &[Step<K, V>], response: &[Step<K, V>]) -> bool {
+    let count = |steps: &[Step<K, V>], write| steps.iter().filter(|&step| step == write).count();
+    let mut writes = request.iter().filter(|step| !matches!(step, Step::Read { .. }));
+    repeats(request, response) || writes.all(|write| count(response, write) >= count(request, write))
 }
 
 impl<K: Serialize, V: Serialize> Serialize for Step<K, V> {

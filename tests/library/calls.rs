@@ -225,6 +225,48 @@ fn transactions_agree_with_their_file() {
 }
 
 #[test]
+fn steps_that_only_a_result_has_are_checked() {
+    let spec = Transactions::<u64, u64>::new();
+    let mut codes = Vec::new();
+
+    for seed in 0..cases(12, 100) {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let mut whole = Log::new();
+        let mut partial = Log::new();
+        for value in 1..6 {
+            let seen = (value - 1_u64).saturating_sub(u64::from(random.u8(..6) == 0));
+            let result = Transaction::done([
+                Step::saw(0_u64, Some(seen).filter(|&seen| seen > 0)),
+                Step::write(0_u64, value),
+            ]);
+            let steps = [Step::read(0_u64), Step::write(0_u64, value)];
+            let some = Vec::from_iter(steps.iter().filter(|_| random.bool()).cloned());
+
+            for (log, request) in [(&mut whole, steps.to_vec()), (&mut partial, some)] {
+                let id = log.invoke(value % 2, Transaction::new(request), 2 * value as i64);
+                log.ok(id, result.clone(), 2 * value as i64 + 1);
+            }
+        }
+
+        for model in [Model::Linearizable, Model::Sequential, Model::SNAPSHOT_ISOLATION] {
+            let expected = Check::new(model).calls(&whole.finish(), &spec).exit_code();
+            let calls = Calls::new(partial.finish().to_vec());
+            assert_eq!(Check::new(model).calls(&calls, &spec).exit_code(), expected, "{calls:?}");
+            assert_eq!(
+                Check::new(model).history(&calls.history().unwrap()).exit_code(),
+                expected,
+                "{calls:?}"
+            );
+
+            let bare = tribunal::check(&calls, &spec, model, &Limits::default()).unwrap();
+            assert_eq!(matches!(bare, tribunal::Verdict::Violated(_)), expected == 1, "{calls:?}");
+            codes.push(expected);
+        }
+    }
+    assert!(codes.contains(&0) && codes.contains(&1));
+}
+
+#[test]
 fn specs_that_only_the_library_reads_agree_with_their_file() {
     agrees(&Lock::new(), None, Lock::operations, &[false, true]);
 

@@ -1,5 +1,7 @@
 //! A spec with right or wrong declarations gets the verdict of its bare step, or the declaration is named.
 
+mod parts;
+
 use crate::simulation::{Shape, simulate};
 use tribunal::checker::history::OperationLevel;
 use tribunal::report::{Verdict, WarningKind};
@@ -79,7 +81,7 @@ fn doubts_spec(report: &Report) -> bool {
 }
 
 #[test]
-fn a_partition_and_reads_never_change_a_verdict() {
+fn a_partition_and_reads_never_change_a_verdict_in_silence() {
     let mut named = std::collections::BTreeSet::new();
 
     for seed in 0..cases(40, 120) {
@@ -95,7 +97,12 @@ fn a_partition_and_reads_never_change_a_verdict() {
             (bare().reads(|op| slot(op) == Some(0)), Some("Plain::reads")),
         ] {
             let (verdict, report) = checked(&calls, &spec, model);
-            assert!([expected, Verdict::Error].contains(&verdict), "{seed}: {report}");
+            if wrong == Some("partition_by") {
+                assert_ne!(verdict, Verdict::Error, "{seed}: {report}");
+                assert!(verdict == expected || doubts_spec(&report), "{seed}: {report}");
+            } else {
+                assert!([expected, Verdict::Error].contains(&verdict), "{seed}: {report}");
+            }
             assert_eq!(check(&calls, &spec, model, &Limits::default()).is_err(), verdict == Verdict::Error);
 
             if verdict == Verdict::Error || doubts_spec(&report) {

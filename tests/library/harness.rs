@@ -9,6 +9,7 @@ mod models;
 mod recording;
 mod replay;
 mod replicated;
+mod saved;
 mod times;
 mod vacuous;
 mod warnings;

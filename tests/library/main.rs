@@ -17,6 +17,8 @@ mod harness;
 #[cfg(all(target_arch = "x86_64", target_env = "gnu", unix))]
 #[path = "../../src/memmove.rs"]
 mod memmove;
+#[cfg(feature = "formats")]
+mod memory;
 #[cfg(feature = "cli")]
 mod quorum;
 mod report;
@@ -25,3 +27,5 @@ mod simulation;
 #[cfg(unix)]
 mod tiers;
 mod typed;
+#[cfg(feature = "formats")]
+mod words;

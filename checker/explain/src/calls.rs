@@ -1,8 +1,10 @@
 //! Explains violations of typed calls. Only their spec knows what they mean, so operations and states are named by `Debug`.
 
+mod encoded;
 mod outline;
 mod scene;
 
+pub use encoded::justify_in_own_words;
 pub use outline::{Outline, OutlinedCall, outline, saved_explanation};
 
 use self::scene::Scene;
@@ -14,7 +16,7 @@ use crate::text::{clean, width};
 use std::fmt::Debug;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
-use tribunal_checker::engine::{Attempts, Call, RecordedCall, Recording, Searched, VersionClash};
+use tribunal_checker::engine::{Attempts, ByParts, Call, RecordedCall, Recording, Searched, VersionClash};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
@@ -62,6 +64,7 @@ fn explain_search<S: SequentialSpec>(
         return Explanation::of_operations("no order explains all results", Vec::new());
     };
     let wrong = wrong.index();
+    let spec = &ByParts::of_calls(spec, checked);
     let Scene { order, neighbours } = scene::scene(spec, checked, wrong, longest);
     let has_order = order.is_some();
     let order = order.and_then(|order| verified(spec, model, checked, order));
@@ -158,11 +161,12 @@ fn verified<S: SequentialSpec>(
 
 /// Adds the text of each call to an explanation of the history that stands for them. If a call is more than the read that it stands
 /// for, that text replaces the words for registers.
-pub fn in_own_words(
-    Recording { spec, calls, .. }: &Recording<'_>,
-    history: &History,
-    mut told: Explanation,
-) -> Explanation {
+pub fn in_own_words(recording: &Recording<'_>, history: &History, mut told: Explanation) -> Explanation {
+    if encoded::is_encoded(recording, history, &told.operations) {
+        return encoded::decode(recording, history, told);
+    }
+
+    let Recording { spec, calls, .. } = recording;
     let is_misnamed =
         |op: &OpId| history.function(*op) == Function::Read && !spec.observes(&calls[op.index()].op, None);
     let Some(&wrong) = told.guilty.first().filter(|_| told.operations.iter().any(is_misnamed)) else {

@@ -1,14 +1,17 @@
 //! Histories of user-defined types: calls with typed operations and results, checked against a typed specification.
 //!
-//! [`steps`] searches with the help of what the spec declares, and [`confirm`] holds each verdict to the step alone.
+//! [`steps`] searches with the help of what the spec declares. [`confirm`] compares its reads and registers with its step, and
+//! [`independence`] its partition.
 
 mod confirm;
 mod hinted;
+mod independence;
 mod replay;
 mod steps;
 mod typed;
 
 pub use confirm::confirm_by_step;
+pub use independence::doubt_partition;
 
 use super::check::check;
 use super::judgement::{CheckError, Judgement, Options};
@@ -27,12 +30,14 @@ use steps::{Effort, by_steps};
 /// a specification that declares them as calls on [registers](SequentialSpec::registers). Without a crash, the crash models mean
 /// linearizability. For histories with crashes see [`check_calls_after`].
 ///
+/// It gives no warnings, so prefer `tribunal::Check` unless you depend on this crate alone.
+///
 /// Operation ids in the verdict are indices into `calls`. A violation that the search with the spec finds names the call that cannot be
 /// placed, the longest order of calls found before it, and the calls up to it; it is not shrunk.
 ///
 /// # Errors
 /// If a call is malformed, two `ok` calls of one process overlap, the model is not about the calls' data type, or the verdict
-/// rests on a declaration of the spec that contradicts its step.
+/// rests on declared reads or registers that contradict the spec's step.
 ///
 /// # Complexity
 /// That of the engine's search; NP-complete in general. Calls are checked part by part if [`SequentialSpec::partition`] assigns a
@@ -93,7 +98,7 @@ pub fn check_calls<S: SequentialSpec>(
 }
 
 /// Checks the calls of a system that crashed. It works like [`check_calls`], which knows of no crashes and so checks
-/// linearizability. A process that a crash ended may call again.
+/// linearizability. A process that a crash ended may call again. In a test, prefer `tribunal::Check`.
 ///
 /// # Errors
 /// As [`check_calls`]. Buffered-durable linearizability can be checked only for [registers](SequentialSpec::registers).
@@ -173,7 +178,7 @@ pub fn check_recording(
 
     // Callers rely on the refutations of the search, so registers get one wherever that is cheap.
     if recording.plan(model) != CallPlan::History && recording.spec.registers(&[]).is_some() {
-        let brief = by_steps(recording, recording.searched(model), model, limits, Effort::Brief)?;
+        let brief = by_steps(&recording.spec, recording.searched(model), model, limits, Effort::Brief)?;
         if !matches!(brief.verdict, Verdict::Unknown(_)) {
             return confirmed(brief);
         }
@@ -208,7 +213,7 @@ pub fn judge_recording(
     let meter = Meter::start(limits);
     let on_history = || on_history(meter.rest_of(limits));
     let on_steps = |effort: Effort<'_>| {
-        by_steps(recording, recording.searched(model), model, &meter.rest_of(limits), effort)
+        by_steps(&recording.spec, recording.searched(model), model, &meter.rest_of(limits), effort)
     };
 
     match (recording.plan(model), translation) {

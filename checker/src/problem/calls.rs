@@ -1,6 +1,7 @@
 //! Typed calls, their features, and the plan by which they are checked.
 
 mod built_in;
+mod by_parts;
 mod crashes;
 mod erased;
 mod plan;
@@ -8,10 +9,13 @@ mod recording;
 mod registers;
 mod versioned;
 
+pub use by_parts::ByParts;
+pub(crate) use by_parts::parts_of;
 pub use crashes::{Attempt, Attempts, CallCrash, calls_after};
 pub use erased::{Adapter, Erased, Lens};
 pub(crate) use plan::{CallPlan, StepBounds};
 pub use plan::{Searched, Translation};
+pub(crate) use recording::Term;
 pub use recording::{CallFeatures, RecordedCall, Recording, with_recording};
 pub use registers::{register_history, register_history_after, register_kind, require_synchronisation};
 pub use versioned::{VersionClash, settle_calls};

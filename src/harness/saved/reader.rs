@@ -160,7 +160,10 @@ impl Reader<'_> {
 
     /// Returns the index of the call, and its operation.
     fn invoke(&mut self, line: &Line, start: i64, calls: &mut dyn Typed) -> Result<(usize, Value), String> {
-        let op = calls.invoke(self.process(line)?, line::op(line), start);
+        let process = self.process(line)?;
+        let op = calls.invoke(process, line::op(line), start);
+        let op =
+            op.or_else(|error| calls.invoke(process, line::op_with_nulls(line), start).map_err(|_| error));
         let op = op.map_err(|error| format!("no operation of {}: {error}", self.spec))?;
 
         let stamp = self.stamp(start);

@@ -7,7 +7,7 @@ use tribunal::{CallError, Calls, Check, Failure, Model, Recorder, Require, Seque
 
 type Store = Registers<u8, u8>;
 
-fn in_turn<S: SequentialSpec>(calls: impl IntoIterator<Item = (S::Op, S::Ret)>) -> Calls<S> {
+pub(super) fn in_turn<S: SequentialSpec>(calls: impl IntoIterator<Item = (S::Op, S::Ret)>) -> Calls<S> {
     let recorder = Recorder::default();
     calls.into_iter().for_each(|(op, ret)| recorder.session("eve").invoke(op).ok(ret));
     recorder.finish()
@@ -34,13 +34,23 @@ fn a_result_must_be_of_its_operation() {
 }
 
 #[test]
-fn a_transaction_must_repeat_its_steps() {
+fn a_transaction_must_repeat_its_writes() {
     let spec = Transactions::<u8, u8>::new();
     let (read, saw, write) = (|| Step::read(0), || Step::saw(0, None), |value| Step::write(1, value));
     let answered = |steps| in_turn([(Transaction::new([read(), write(5)]), Transaction::done(steps))]);
 
-    for steps in [vec![], vec![saw()], vec![write(5), saw()], vec![saw(), write(6)]] {
+    for steps in [vec![], vec![saw()], vec![saw(), saw(), Step::write(2, 5)], vec![saw(), write(6)]] {
         assert!(is_wrong_response(&answered(steps), &spec, Model::SNAPSHOT_ISOLATION));
+    }
+
+    for (steps, is_doubtful) in [
+        (vec![write(4), saw(), write(5), Step::saw(1, 5)], false),
+        (vec![write(5), saw()], true),
+        (vec![write(5), Step::saw(1, 5)], true),
+    ] {
+        let report = Check::new(Model::SERIALIZABLE).calls(&answered(steps), &spec);
+        assert_eq!(report.exit_code(), 0, "{report}");
+        assert_eq!(report.to_string().contains("[unused-input] the response"), is_doubtful, "{report}");
     }
 
     let report = Check::new(Model::SERIALIZABLE).calls(&answered(vec![read(), write(5)]), &spec);
@@ -48,7 +58,9 @@ fn a_transaction_must_repeat_its_steps() {
 
     // The recorders of the other languages write the same line.
     #[cfg(feature = "formats")]
-    assert!(answered(vec![saw()]).history().unwrap_err().to_string().contains("including its writes"));
+    for steps in [vec![saw()], vec![saw(), saw(), Step::write(2, 5)]] {
+        assert!(answered(steps).history().unwrap_err().to_string().contains("including its writes"));
+    }
 }
 
 #[test]
@@ -105,7 +117,4 @@ fn a_file_says_what_it_has_not_kept() {
         let opened = Calls::open(&path).unwrap();
         assert_eq!(opened.warnings().is_empty(), opened == calls);
     }
-
-    let wide = in_turn::<Registers<u8, i128>>([(RegistersOp::write(0, -1), RegistersRet::Written)]);
-    assert_eq!(wide.save(&path).is_ok(), Calls::open(&path).is_ok_and(|opened| opened == wide));
 }

@@ -1,6 +1,7 @@
 //! The warnings of a test that passes get past the output capture of `cargo test`.
 
 use super::{child, directory};
+use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, Queue, QueueOp, Registers, RegistersOp, RegistersRet};
 use tribunal::{Check, Driver, Log, Model, Recorder, Scenario, assert_consistent};
@@ -54,4 +55,38 @@ fn a_failure_says_that_its_replay_will_differ() {
     let mut test = child("warnings::fails_with_a_result_that_json_loses");
     let ran = test.env("TRIBUNAL_REPORT_DIR", directory("lossy")).output().unwrap();
     assert!(String::from_utf8_lossy(&ran.stderr).contains("the replay will differ"), "{ran:?}");
+}
+
+#[test]
+#[ignore = "helper: prints warnings"]
+fn passes_without_a_report() {
+    #[derive(Clone, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
+    #[serde(tag = "f")]
+    enum Op {
+        Set { flag: u128 },
+    }
+    let flags =
+        || Plain::new(false, |is_set, _: &Op| std::mem::replace(is_set, true)).partition_by(Op::clone);
+    let operations = [1, 2].map(|flag| Op::Set { flag });
+
+    let calls = super::mistakes::in_turn(operations.clone().map(|op| (op, false)));
+    calls.save(tempfile::NamedTempFile::new().unwrap().path()).unwrap();
+    let verdict = tribunal::check(&calls, &flags(), Model::Linearizable, &tribunal::Limits::default());
+    assert!(matches!(verdict, Ok(tribunal::Verdict::Consistent(_))));
+
+    // This object has one flag for all names.
+    let driver = Driver::with_operations(flags(), operations.clone())
+        .scenario(Scenario::new().parallel(1, operations));
+    driver.scenarios(1).run(AtomicBool::default, |is_set, _| is_set.swap(true, Ordering::SeqCst));
+}
+
+#[test]
+fn a_warning_is_printed_where_no_report_can_hold_it() {
+    let ran = child("warnings::passes_without_a_report").output().unwrap();
+    assert!(ran.status.success(), "{ran:?}");
+
+    let printed = String::from_utf8_lossy(&ran.stderr);
+    for part in ["cannot be read back", "[spec-declaration] `partition`", "[spec-declaration] a run passed"] {
+        assert_eq!(printed.matches(part).count(), 1, "{part}: {printed}");
+    }
 }

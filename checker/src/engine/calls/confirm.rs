@@ -1,20 +1,21 @@
-//! Gives the step of a user's spec the last word on a model of one total order.
+//! Compares the declared reads and registers of a user's spec with its step, for a model of one total order.
 //!
 //! # Problem
-//! A partition, declared reads and registers make a check fast. If one of them is wrong, so is the verdict.
+//! These declarations make a check fast. If one of them is wrong, so is the verdict.
 //!
 //! # Algorithm
-//! The order of a pass is replayed through the *bare* step, which has none of them. If that fails, and after a violation, the bare
-//! step gets a brief search. The opposite verdict is an error. To name its cause, the order that one of the two has found is
-//! replayed with and without the partition, while the declared reads are watched.
+//! The order of a pass is replayed through the step, part by part, while the declared reads are watched. If that fails, the step gets
+//! a brief search without them. After a violation, only the parts of the counterexample get that search, unless it finds an order
+//! for them. The opposite verdict on the whole history is an error.
 //!
 //! A step may forbid more than its registers, such as a wrong result of a write. That is no contradiction but a violation.
 //!
 //! # Complexity
-//! A few steps for each call. A step copies its state, so long histories of many parts are replayed in groups of them.
+//! A few steps for each call.
 
 use super::replay::{Replayed, replay};
-use super::steps::{Effort, by_steps};
+use super::steps::{Effort, affordable_copies, by_steps};
+use super::typed::brief_budget;
 use crate::engine::judgement::Judgement;
 use crate::engine::total_order::SEARCH;
 use crate::evidence::{Refutation, Witness};
@@ -24,19 +25,12 @@ use crate::problem::calls::{CallError, Recording, Searched, StepBounds};
 use crate::problem::parts::merge;
 use crate::spec::{SequentialSpec, SpecKind};
 use crate::verdict::Verdict;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
-/// About how many parts of states a replay or a search may copy.
-const COPIES: usize = 1 << 22;
-
-/// At least so many parts share a state in a replay.
-const SMALLEST_GROUP: usize = 16;
-
-const PARTITION: &str = "`partition` (`Plain::partition_by`)";
 const READS: &str = "`observes` (`Plain::reads`)";
 const REGISTERS: &str = "`registers`";
 
-/// Holds a result to the spec's step, which may turn a pass into a violation. Returns a warning if a pass is in doubt.
+/// Holds a result to the spec's step, which may turn a pass into a violation. Returns a warning if the result is in doubt.
 ///
 /// # Errors
 /// If the verdict rests on a declaration that contradicts the step.
@@ -46,10 +40,10 @@ pub fn confirm_by_step(
     limits: &Limits,
 ) -> Result<Option<String>, CallError> {
     let Some(bounds) = recording.step_bounds(judgement.model) else { return Ok(None) };
-    let audit = Audit::new(recording, bounds, limits);
-    if judgement.is_replayed && audit.part_count == 1 && !recording.is_versioned(bounds.model) {
+    if judgement.is_replayed && !recording.is_versioned(bounds.model) {
         return Ok(None);
     }
+    let audit = Audit { recording, bounds, limits, meter: Meter::start(limits), parts: recording.parts() };
 
     let warning = match &judgement.verdict {
         Verdict::Consistent(Witness::View(order)) if judgement.spec == SpecKind::Custom => {
@@ -60,11 +54,10 @@ pub fn confirm_by_step(
         }
         _ => None,
     };
-    if matches!(judgement.verdict, Verdict::Violated(_)) {
-        let note = audit.violation(judgement)?;
-        judgement.notes.extend(note);
+    match &judgement.verdict {
+        Verdict::Violated(refutation) => audit.violation(refutation, judgement.spec, &mut judgement.notes),
+        _ => Ok(warning),
     }
-    Ok(warning)
 }
 
 struct Audit<'r, 'a> {
@@ -72,39 +65,23 @@ struct Audit<'r, 'a> {
     bounds: StepBounds,
     limits: &'r Limits,
     meter: Meter,
-    /// The part of each call, counted from 0.
+    /// The part of each call.
     parts: Vec<u64>,
-    part_count: usize,
 }
 
-impl<'r, 'a> Audit<'r, 'a> {
-    fn new(recording: &'r Recording<'a>, bounds: StepBounds, limits: &'r Limits) -> Self {
-        // A search ignores failed calls, so they must not hide its partition.
-        let mut numbers = FxHashMap::default();
-        let parts = recording.calls.iter().map(|call| {
-            if call.outcome == Outcome::Fail {
-                return Some(0);
-            }
-            let next = numbers.len() as u64;
-            Some(*numbers.entry(recording.spec.partition(&call.op)?).or_insert(next))
-        });
-
-        let parts = parts.collect::<Option<Vec<u64>>>().unwrap_or_default();
-        let part_count = if parts.is_empty() { 1 } else { numbers.len().max(1) };
-        Self { recording, bounds, limits, meter: Meter::start(limits), parts, part_count }
-    }
-
+impl<'a> Audit<'_, 'a> {
     /// Returns the warning, if there is one.
     fn pass_of_steps(&self, order: &[OpId]) -> Result<Option<String>, CallError> {
-        let Some(declared) = self.declarations(false) else { return Ok(None) };
-        let (whole, wrong_read) = self.replay(order, &self.groups());
+        if !self.has_declared_reads() {
+            return Ok(None);
+        }
+        let (replayed, wrong_read) = self.replay(order);
 
         // Even a legal order may be wrong, because a crash sets no deadline for a declared read.
-        if whole == Replayed::Legal && wrong_read.is_none() {
+        if replayed == Replayed::Legal && wrong_read.is_none() {
             return Ok(None);
         }
 
-        let cause = self.wrong_partition(order, whole).or(wrong_read);
         let Self { recording, bounds: StepBounds { model, .. }, .. } = *self;
         let calls = if recording.is_versioned(model) {
             recording.searched(model)
@@ -112,9 +89,9 @@ impl<'r, 'a> Audit<'r, 'a> {
             recording.searched_by_time(model)
         };
 
-        match self.search_bare(calls)? {
-            Verdict::Violated(_) => Err(contradiction(cause, &declared)),
-            _ => Ok(cause),
+        match self.search_without_reads(calls, &self.all_parts())? {
+            Verdict::Violated(_) => Err(contradiction(wrong_read, READS)),
+            _ => Ok(wrong_read),
         }
     }
 
@@ -125,7 +102,7 @@ impl<'r, 'a> Audit<'r, 'a> {
         judgement: &mut Judgement,
     ) -> Result<Option<String>, CallError> {
         let Self { recording, bounds: StepBounds { model, is_necessary }, .. } = *self;
-        let replayed = order.map(|order| self.replay(order, &self.groups()));
+        let replayed = order.map(|order| self.replay(order));
         if let Some((Replayed::Legal, wrong_read)) = replayed {
             return Ok(wrong_read);
         }
@@ -144,7 +121,7 @@ impl<'r, 'a> Audit<'r, 'a> {
 
         if let Verdict::Consistent(Witness::View(order)) =
             self.search(recording.searched_by_time(model), Effort::Brief)?
-            && let (Replayed::Legal, wrong_read) = self.replay(&order, &self.groups())
+            && let (Replayed::Legal, wrong_read) = self.replay(&order)
         {
             return Ok(wrong_read);
         }
@@ -156,59 +133,64 @@ impl<'r, 'a> Audit<'r, 'a> {
         Ok(Some(format!("this pass rests on the spec's {REGISTERS} alone; its step {doubt}")))
     }
 
-    /// Returns a note if the bare step has not confirmed it.
-    fn violation(&self, judgement: &Judgement) -> Result<Option<String>, CallError> {
-        let Self { recording, bounds: StepBounds { model, .. }, .. } = *self;
-        let is_versioned = recording.is_versioned(model);
-        let declared = self.declarations(judgement.spec != SpecKind::Custom);
-        let Some(declared) = declared.or_else(|| is_versioned.then(|| READS.into())) else { return Ok(None) };
-        let note = format!(
+    /// Returns the warning, if there is one. A violation by registers or versions that the step has not confirmed gets a note.
+    fn violation(
+        &self,
+        refutation: &Refutation,
+        decided_as: SpecKind,
+        notes: &mut Vec<String>,
+    ) -> Result<Option<String>, CallError> {
+        let is_versioned = self.recording.is_versioned(self.bounds.model);
+        let is_by_steps = decided_as == SpecKind::Custom;
+        if is_by_steps && !is_versioned && !self.has_declared_reads() {
+            return Ok(None);
+        }
+        let declared = if is_by_steps { READS } else { REGISTERS };
+
+        match (self.search_again(refutation)?, refutation) {
+            (Verdict::Violated(_), _) => return Ok(None),
+            (Verdict::Consistent(Witness::View(order)), _) => {
+                let (_, wrong_read) = self.replay(&order);
+                if !is_versioned {
+                    return Err(contradiction(wrong_read, declared));
+                }
+                if is_by_steps && let Some(message) = wrong_read.or_else(|| self.undeclared_read(&order)) {
+                    return Err(CallError::Spec { message });
+                }
+            }
+            (_, Refutation::Core { longest, .. }) if is_by_steps && !is_versioned => {
+                return Ok(self.replay(longest).1);
+            }
+            _ => {}
+        }
+
+        notes.push(format!(
             "the spec's step alone has not confirmed this violation, which assumes that {declared} is right"
-        );
-
-        // What a version means depends on the declarations, so this search must do without.
-        let order = match self.search_bare(recording.searched_by_time(model))? {
-            Verdict::Consistent(Witness::View(order)) => order,
-            Verdict::Violated(_) => return Ok(None),
-            _ => return Ok(Some(note)),
-        };
-
-        let (whole, wrong_read) = self.replay(&order, &[]);
-        let cause = self.wrong_partition(&order, whole).or(wrong_read);
-        if !is_versioned {
-            return Err(contradiction(cause, &declared));
-        }
-        match cause.or_else(|| self.undeclared_read(&order)) {
-            Some(message) if judgement.spec == SpecKind::Custom => Err(CallError::Spec { message }),
-            _ => Ok(Some(note)),
-        }
+        ));
+        Ok(None)
     }
 
-    /// The names of the declarations on which a verdict may rest.
-    fn declarations(&self, is_by_registers: bool) -> Option<String> {
-        let has_reads = (0..self.recording.calls.len()).any(|call| self.is_declared_read(call));
-        Some(match (self.part_count > 1, has_reads) {
-            _ if is_by_registers => REGISTERS.into(),
-            (true, true) => format!("{PARTITION} with {READS}"),
-            (true, false) => PARTITION.into(),
-            (false, true) => READS.into(),
-            (false, false) => return None,
-        })
-    }
+    /// Searches the parts of a counterexample, and all parts only if those have an order.
+    fn search_again(&self, refutation: &Refutation) -> Result<Verdict, CallError> {
+        let named = refutation.named().into_iter().filter_map(|op| self.parts.get(op.index()).copied());
+        let named = FxHashSet::from_iter(named);
+        let all = self.all_parts();
 
-    /// The group of each call's part. Independent parts are legal in any company, so no group can cause a false alarm.
-    fn groups(&self) -> Vec<u64> {
-        let size = (COPIES / self.parts.len().max(1)).max(SMALLEST_GROUP);
-        let count = self.part_count.div_ceil(size) as u64;
-        self.parts.iter().map(|part| part % count).collect()
+        // What a version means depends on the declarations, so these searches must do without.
+        let search =
+            |parts| self.search_without_reads(self.recording.searched_by_time(self.bounds.model), parts);
+        match search(&named)? {
+            Verdict::Consistent(_) if named != all => search(&all),
+            verdict => Ok(verdict),
+        }
     }
 
     /// Also describes the first declared read that changes the state.
-    fn replay(&self, order: &[OpId], parts: &[u64]) -> (Replayed, Option<String>) {
+    fn replay(&self, order: &[OpId]) -> (Replayed, Option<String>) {
         let Recording { spec, calls, .. } = self.recording;
         let mut wrong_read = None;
 
-        let replayed = replay(spec, calls, order, parts, &self.meter, &mut |call, has_changed| {
+        let replayed = replay(spec, calls, order, &self.parts, &self.meter, &mut |call, has_changed| {
             if wrong_read.is_none() && self.is_declared_read(call) && has_changed() {
                 wrong_read = Some(format!(
                     "{READS} says that {} only reads, but its step changes the state",
@@ -219,25 +201,11 @@ impl<'r, 'a> Audit<'r, 'a> {
         (replayed, wrong_read)
     }
 
-    /// Describes a call that is legal only with the partition, or only without it.
-    fn wrong_partition(&self, order: &[OpId], whole: Replayed) -> Option<String> {
-        match (whole, self.replay(order, &self.parts).0) {
-            (Replayed::Legal, Replayed::Refused(call)) | (Replayed::Refused(call), Replayed::Legal) => {
-                Some(format!(
-                    "{PARTITION} separates {} from calls on which its result depends; remove the partition, or make the \
-                 parts of the state independent",
-                    self.name(call)
-                ))
-            }
-            _ => None,
-        }
-    }
-
     /// Describes a call that never changes the state, if the versions clash only because such calls count as updates.
     fn undeclared_read(&self, order: &[OpId]) -> Option<String> {
         let Recording { spec, calls, .. } = self.recording;
         let mut updates = FxHashSet::default();
-        let replayed = replay(spec, calls, order, &[], &self.meter, &mut |call, has_changed| {
+        let replayed = replay(spec, calls, order, &self.parts, &self.meter, &mut |call, has_changed| {
             updates.extend(has_changed().then_some((calls[call].op, calls[call].ret)));
         });
 
@@ -254,13 +222,29 @@ impl<'r, 'a> Audit<'r, 'a> {
         })
     }
 
-    fn search_bare(&self, searched: Searched<'_, 'a>) -> Result<Verdict, CallError> {
-        self.search(searched, Effort::Bare((COPIES / self.part_count) as u64))
+    fn search_without_reads(
+        &self,
+        searched: Searched<'_, 'a>,
+        parts: &FxHashSet<u64>,
+    ) -> Result<Verdict, CallError> {
+        let is_kept = Vec::from_iter(self.parts.iter().map(|part| parts.contains(part)));
+        let calls = is_kept.iter().filter(|&&is_kept| is_kept).count();
+
+        let budget = brief_budget(calls).min((affordable_copies(calls) / parts.len().max(1)) as u64);
+        self.search(searched.only(&is_kept), Effort::WithoutReads(budget))
     }
 
     fn search(&self, searched: Searched<'_, 'a>, effort: Effort<'_>) -> Result<Verdict, CallError> {
-        by_steps(self.recording, searched, self.bounds.model, &self.meter.rest_of(self.limits), effort)
+        by_steps(&self.recording.spec, searched, self.bounds.model, &self.meter.rest_of(self.limits), effort)
             .map(|judgement| judgement.verdict)
+    }
+
+    fn all_parts(&self) -> FxHashSet<u64> {
+        self.parts.iter().copied().collect()
+    }
+
+    fn has_declared_reads(&self) -> bool {
+        (0..self.recording.calls.len()).any(|call| self.is_declared_read(call))
     }
 
     fn is_declared_read(&self, call: usize) -> bool {

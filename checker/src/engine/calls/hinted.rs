@@ -12,7 +12,7 @@ use super::typed::TypedProblem;
 use crate::history::{OpId, Outcome};
 use crate::limits::Meter;
 use crate::model::Model;
-use crate::problem::calls::Timing;
+use crate::problem::calls::{Timing, parts_of};
 use crate::spec::SequentialSpec;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
@@ -37,10 +37,8 @@ pub(super) fn view<S: SequentialSpec>(
     };
 
     by_hints(problem, &hint).filter(|view| {
-        // A step copies its state, so the parts of the object are followed separately.
-        let parts: Option<Vec<u64>> = calls.iter().map(|call| spec.partition(&call.op)).collect();
         let meter = Meter::start(problem.limits);
-        replay(spec, calls, view, &parts.unwrap_or_default(), &meter, &mut |_, _| {}) == Replayed::Legal
+        replay(spec, calls, view, &parts_of(spec, calls), &meter, &mut |_, _| {}) == Replayed::Legal
     })
 }
 

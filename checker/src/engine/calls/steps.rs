@@ -8,7 +8,7 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::OpId;
 use crate::limits::Limits;
 use crate::model::Model;
-use crate::problem::calls::{Attempts, Call, CallError, Recording, Searched, program_order, timings};
+use crate::problem::calls::{Attempts, Call, CallError, Searched, Term, program_order, timings};
 use crate::spec::{SequentialSpec, SpecKind};
 use crate::verdict::Verdict;
 use tribunal_base::threads::in_pool;
@@ -20,28 +20,30 @@ pub(super) enum Effort<'a> {
     Brief,
     /// To its end, after it has tried this order.
     Full(&'a [OpId]),
-    /// At most so many steps, without the spec's partition and reads.
-    Bare(u64),
+    /// At most so many steps, without the spec's reads.
+    WithoutReads(u64),
 }
 
-pub(super) fn by_steps<'a>(
-    recording: &Recording<'a>,
+/// About how many parts of states the test of a declaration may copy. It then costs about as much as an easy verdict.
+pub(super) fn affordable_copies(calls: usize) -> usize {
+    calls.saturating_mul(128).clamp(1 << 18, 1 << 22).max(calls.saturating_mul(16))
+}
+
+pub(super) fn by_steps<'a, S: SequentialSpec<Op = Term<'a>, Ret = Term<'a>>>(
+    spec: &S,
     searched: Searched<'_, 'a>,
     model: Model,
     limits: &Limits,
     effort: Effort<'_>,
 ) -> Result<Judgement, CallError> {
     let verdict = match searched {
-        Searched::Plain(calls) => return search(&recording.spec, &calls, model, limits, effort),
-        Searched::CutOff(calls) => {
-            let attempts = Attempts(&recording.spec);
-            match search(&attempts, &calls, model, limits, effort)?.verdict {
-                Verdict::Consistent(Witness::View(view)) => {
-                    Verdict::Consistent(Witness::View(attempts.happened(&calls, &view)))
-                }
-                verdict => verdict,
+        Searched::Plain(calls) => return search(spec, &calls, model, limits, effort),
+        Searched::CutOff(calls) => match search(&Attempts(spec), &calls, model, limits, effort)?.verdict {
+            Verdict::Consistent(Witness::View(view)) => {
+                Verdict::Consistent(Witness::View(Attempts(spec).happened_by_parts(&calls, &view)))
             }
-        }
+            verdict => verdict,
+        },
         Searched::Clash(clash) => Verdict::Violated(Refutation::Versions {
             operations: clash.calls.into_iter().map(OpId::from_index).collect(),
             revision: -1,
@@ -62,9 +64,9 @@ fn search<S: SequentialSpec>(
     let (budget, guess) = match effort {
         Effort::Brief => (typed::brief_budget(calls.len()), &[][..]),
         Effort::Full(guess) => (u64::MAX, guess),
-        Effort::Bare(most) => (most.min(typed::brief_budget(calls.len())), &[][..]),
+        Effort::WithoutReads(most) => (most.min(typed::brief_budget(calls.len())), &[][..]),
     };
-    let is_bare = matches!(effort, Effort::Bare(_));
+    let trusts_reads = !matches!(effort, Effort::WithoutReads(_));
 
     let searched = if model.is_recovery() { Model::Linearizable } else { model };
     let timings = timings(calls);
@@ -74,10 +76,10 @@ fn search<S: SequentialSpec>(
         order: &program_order(&timings)?,
         limits,
         budget,
-        is_bare,
+        trusts_reads,
     };
 
-    let hinted = if is_bare { None } else { hinted::view(spec, calls, &problem, guess) };
+    let hinted = if trusts_reads { hinted::view(spec, calls, &problem, guess) } else { None };
     let is_replayed = hinted.is_some();
     let verdict = match hinted {
         Some(view) => Verdict::Consistent(Witness::View(view)),

@@ -19,7 +19,7 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
-use crate::problem::calls::Timing;
+use crate::problem::calls::{ByParts, Timing};
 use crate::problem::parts::merge;
 use crate::problem::{Item, Problem, number};
 use crate::sort;
@@ -43,12 +43,14 @@ pub(crate) struct TypedProblem<'a> {
     pub limits: &'a Limits,
     /// About how many steps the search of each part may take.
     pub budget: u64,
-    /// The spec's partition and reads are ignored.
-    pub is_bare: bool,
+    /// What the spec declares as a read is placed as soon as it is legal.
+    pub trusts_reads: bool,
 }
 
 /// Distinct operations with their results.
 type Actions<S> = Vec<(<S as SequentialSpec>::Op, Option<<S as SequentialSpec>::Ret>)>;
+
+type MachineFor<'a> = dyn Fn(&[u32]) -> Result<Box<dyn Machine + 'a>, Stop> + Sync + 'a;
 
 /// What the searches need to know of a spec.
 struct Meaning<'a> {
@@ -58,7 +60,8 @@ struct Meaning<'a> {
     observer: Vec<bool>,
     /// The part of the object that a call works on.
     partition: &'a (dyn Fn(u32) -> Option<u64> + Sync),
-    machine: &'a (dyn Fn() -> Result<Box<dyn Machine + 'a>, Stop> + Sync),
+    /// The machine for a search of these calls.
+    machine: &'a MachineFor<'a>,
     cells: &'a (dyn Fn() -> Option<Box<dyn CellMachine + 'a>> + Sync),
 }
 
@@ -70,15 +73,23 @@ pub(crate) fn decide<S: SequentialSpec>(
 ) -> Verdict {
     let meter = Meter::start(typed.limits);
     let (actions, action) = actions::<S>(calls);
+    let partition = |call: u32| spec.partition(&calls[call as usize].op);
+    let product = ByParts::of_calls(spec, calls);
+    let spans_parts = |calls: &[u32]| {
+        product.is_split() && calls.windows(2).any(|pair| partition(pair[0]) != partition(pair[1]))
+    };
 
     let meaning = Meaning {
         action,
         observer: actions
             .iter()
-            .map(|(op, ret)| !typed.is_bare && spec.is_trusted_read(op, ret.as_ref()))
+            .map(|(op, ret)| typed.trusts_reads && spec.is_trusted_read(op, ret.as_ref()))
             .collect(),
-        partition: &|call| spec.partition(&calls[call as usize].op).filter(|_| !typed.is_bare),
-        machine: &|| Ok(Box::new(Interned::new(spec, &actions, &meter)?)),
+        partition: &partition,
+        machine: &|calls| match spans_parts(calls) {
+            true => Ok(Box::new(Interned::new(&product, &actions, &meter)?)),
+            false => Ok(Box::new(Interned::new(spec, &actions, &meter)?)),
+        },
         cells: &|| spec.cell_machine(&actions),
     };
 
@@ -123,7 +134,7 @@ impl TypedProblem<'_> {
         };
 
         let answers: Vec<_> = sync::map_numbers(parts.len(), |part| {
-            let machine = match (meaning.machine)() {
+            let machine = match (meaning.machine)(&parts[part]) {
                 Ok(machine) => machine,
                 Err(reason) => return Answer::Open(reason, String::new()),
             };

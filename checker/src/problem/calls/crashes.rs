@@ -10,7 +10,7 @@
 //!
 //! Complexity: O(n log n), plus that of the engine.
 
-use super::Call;
+use super::{Call, parts_of};
 use crate::history::{NEVER, OpId, Outcome};
 use crate::model::Model;
 use crate::problem::crashes::deadlines::{CrashTimes, Operations, deadlines};
@@ -98,6 +98,22 @@ impl<S: SequentialSpec> SequentialSpec for Attempts<'_, S> {
 }
 
 impl<S: SequentialSpec> Attempts<'_, S> {
+    /// Like [`happened`](Self::happened), with a state for each part.
+    pub(crate) fn happened_by_parts(
+        &self,
+        calls: &[Call<Attempt<S::Op>, S::Ret>],
+        view: &[OpId],
+    ) -> Vec<OpId> {
+        let parts = parts_of(self, calls);
+        let by_part = sort::sorted(view.iter().copied(), |op| parts[op.index()]);
+
+        let mut has_happened = vec![false; calls.len()];
+        for view in by_part.chunk_by(|a, b| parts[a.index()] == parts[b.index()]) {
+            self.happened(calls, view).iter().for_each(|op| has_happened[op.index()] = true);
+        }
+        view.iter().copied().filter(|op| has_happened[op.index()]).collect()
+    }
+
     /// The calls of a view that had an effect, in one of its possible executions.
     #[must_use]
     pub fn happened(&self, calls: &[Call<Attempt<S::Op>, S::Ret>], view: &[OpId]) -> Vec<OpId> {

@@ -124,6 +124,7 @@ trait DynSpec<V>: Sync {
     fn registers(&self, calls: &[(&V, Option<&V>)]) -> Option<RegisterCalls>;
     fn has_exact_declarations(&self) -> bool;
     fn expected_instead(&self, op: &V, ret: &V) -> Option<&'static str>;
+    fn doubt_about(&self, op: &V, ret: &V) -> Option<&'static str>;
     fn state_bytes(&self, state: &State<'_>) -> usize;
     fn is_trusted_read(&self, op: &V, ret: Option<&V>) -> bool;
     fn cell_machine(&self, actions: &[(V, Option<V>)]) -> Option<Box<dyn CellMachine + '_>>;
@@ -178,6 +179,10 @@ impl<S: SequentialSpec, V: Clone + Eq + Send + Sync> DynSpec<V> for Adapter<'_, 
 
     fn expected_instead(&self, op: &V, ret: &V) -> Option<&'static str> {
         self.spec.expected_instead(self.lens.op(op), self.lens.ret(ret))
+    }
+
+    fn doubt_about(&self, op: &V, ret: &V) -> Option<&'static str> {
+        self.spec.doubt_about(self.lens.op(op), self.lens.ret(ret))
     }
 
     fn state_bytes(&self, state: &State<'_>) -> usize {
@@ -280,6 +285,10 @@ impl<'a, V: Clone + Eq + Hash + Debug + Send + Sync> SequentialSpec for Erased<'
 
     fn expected_instead(&self, op: &V, ret: &V) -> Option<&'static str> {
         self.0.expected_instead(op, ret)
+    }
+
+    fn doubt_about(&self, op: &V, ret: &V) -> Option<&'static str> {
+        self.0.doubt_about(op, ret)
     }
 
     fn state_bytes(&self, state: &State<'a>) -> usize {

@@ -47,6 +47,20 @@ pub enum Searched<'r, 'a> {
     Clash(VersionClash),
 }
 
+impl Searched<'_, '_> {
+    /// Hides all other calls from a search, which ignores those that failed.
+    pub(crate) fn only(mut self, is_kept: &[bool]) -> Self {
+        for call in (0..is_kept.len()).filter(|&call| !is_kept[call]) {
+            match &mut self {
+                Self::Plain(calls) => calls.to_mut()[call].outcome = Outcome::Fail,
+                Self::CutOff(calls) => calls[call].outcome = Outcome::Fail,
+                Self::Clash(_) => {}
+            }
+        }
+        self
+    }
+}
+
 impl<'a> Recording<'a> {
     /// Translates valid calls.
     ///

@@ -1,7 +1,7 @@
 //! Typed calls without their types, and all that was recorded beside them.
 
 use super::erased::{Adapter, Erased, Lens};
-use super::{Call, CallCrash, CallError, program_order_of_sessions, timings};
+use super::{Call, CallCrash, CallError, parts_of, program_order_of_sessions, timings};
 use crate::history::{
     EventKind, Function, History, HistoryBuilder, OpId, Operation, OperationLevel, Outcome, ProcessId,
 };
@@ -183,8 +183,7 @@ impl<'a> Recording<'a> {
 
     /// The part of the object that each call works on. There is one part if some call works on all of it.
     pub fn parts(&self) -> Vec<u64> {
-        let parts: Option<Vec<u64>> = self.calls.iter().map(|call| self.spec.partition(&call.op)).collect();
-        parts.unwrap_or_else(|| vec![0; self.calls.len()])
+        parts_of(&self.spec, &self.calls)
     }
 
     /// The operation of each call, with its result if that is known.

@@ -168,7 +168,16 @@ fn compare_library(case: &Case<'_>, checked: &Ran) {
     );
 
     // Both take the locale and the width from this environment. The digits of a time decide where a line breaks.
-    assert_eq!(words(&report.to_string()), words(&case.run("check -m").out));
+    let of_library = words(&report.to_string());
+    let of_program = words(&case.run("check -m").out);
+    match first_flag(&of_program) {
+        None => assert_eq!(of_library, of_program),
+        Some(flag) => {
+            let clause = of_program[..flag].rfind([';', ':', '(']).unwrap();
+            assert!(of_library.starts_with(of_program[..clause].trim_end()), "{of_library}\n{of_program}");
+            assert_eq!(first_flag(&of_library), None, "{of_library}");
+        }
+    }
 
     let of_bytes = first_result(&case.library().bytes(case.text));
     assert_eq!((meaning(&of_bytes), &of_bytes["notes"]), (meaning(expected), &expected["notes"]), "{case:?}");
@@ -177,6 +186,12 @@ fn compare_library(case: &Case<'_>, checked: &Ran) {
     if let Ok(history) = read.and_then(|mut recordings| recordings.remove(0).history) {
         assert_eq!(meaning(&first_result(&case.library().history(&history))), meaning(expected), "{case:?}");
     }
+}
+
+/// Where a report first names a flag. The library has its own advice there.
+fn first_flag(report: &str) -> Option<usize> {
+    let mut dashes = report.match_indices("--").map(|(at, _)| at);
+    dashes.find(|&at| report[..at].ends_with([' ', '(']) && report[at + 2..].starts_with(char::is_alphabetic))
 }
 
 fn first_result(report: &Report) -> Value {
