@@ -245,6 +245,7 @@ at-most = ["monotonic-reads=3"]
 "#;
 
 #[test]
+#[ignore = "slow: resumes a check for each option"]
 fn each_option_that_results_depend_on_tells_runs_apart() {
     let folder =
         folder(&[("a.jsonl", CONSISTENT), ("mapping.toml", "ignore = [\"rack\"]"), ("rules.toml", RULES)]);

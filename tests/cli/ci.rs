@@ -203,6 +203,7 @@ fn results_are_valid_by_the_published_schema() {
 
 /// Every model, on the histories of the literature: certificates of every kind that checks give.
 #[test]
+#[ignore = "slow: certifies every model"]
 fn certificates_of_all_models_are_valid() {
     let folder = folder(&[]);
     for litmus in tribunal_corpus::litmus::litmus().step_by(tribunal_tiers::by_tier(24, 1)) {

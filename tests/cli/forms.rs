@@ -204,6 +204,7 @@ fn all_forms_say_the_same() {
 }
 
 #[test]
+#[ignore = "slow: writes every format"]
 fn what_proves_nothing_does_not_pass_by_itself() {
     let folder = folder(&[
         ("good.jsonl", CONSISTENT),

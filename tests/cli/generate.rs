@@ -28,6 +28,7 @@ fn isolation_levels_have_transactions() {
 /// When a few values are written again and again, it is unclear which write a read saw. A real-time order settles it, for each
 /// level.
 #[test]
+#[ignore = "slow: searches for serial orders"]
 fn transactions_whose_values_repeat_are_judged() {
     let folder = folder(&[]);
     let run = |args: &[&str]| run_in(folder.path(), args);

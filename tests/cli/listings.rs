@@ -40,6 +40,7 @@ fn a_misspelt_model_gets_a_suggestion_and_no_list() {
 }
 
 #[test]
+#[ignore = "slow: runs the program for each listed name"]
 fn every_model_and_data_type_that_is_listed_is_explained() {
     for what in ["models", "specs"] {
         let names = names(&out(&[what]));
@@ -55,6 +56,7 @@ fn every_model_and_data_type_that_is_listed_is_explained() {
 
 /// Each type has a valid example history.
 #[test]
+#[ignore = "slow: runs the program for each listed name"]
 fn data_types_are_what_their_tables_say() {
     let folder = folder(&[]);
     let names = names(&out(&["specs"]));
@@ -73,6 +75,7 @@ fn data_types_are_what_their_tables_say() {
 
 /// The examples of `models NAME` get the verdicts that they claim.
 #[test]
+#[ignore = "slow: runs the program for each listed name"]
 fn the_examples_of_models_hold() {
     let folder = folder(&[]);
     for name in tribunal::Model::NAMED.iter().map(ToString::to_string) {

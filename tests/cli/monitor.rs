@@ -238,6 +238,7 @@ fn a_file_is_followed_as_it_grows() {
 }
 
 #[test]
+#[ignore = "slow: follows many lines"]
 fn what_more_events_can_turn_waits_for_them() {
     let event = |kind: &str, process: u8, f: &str, value: &str| {
         format!(

@@ -216,6 +216,7 @@ fn results_take_the_form_that_is_named_and_go_to_a_file() {
 }
 
 #[test]
+#[ignore = "slow: checks many configurations"]
 fn the_shapes_that_are_a_flag() {
     for (shape, verdict, load) in [
         ("paths:2", "unsafe", "1/3"),

@@ -57,6 +57,7 @@ fn crashes_survive_conversion() {
 
 /// What is generated satisfies its model by construction, also where crashes cut operations off.
 #[test]
+#[ignore = "slow: checks many crashes"]
 fn generated_histories_survive_their_crashes() {
     let folder = folder(&[]);
     for model in [

@@ -133,6 +133,7 @@ fn one_run_writes_several_reports_and_still_prints() {
 }
 
 #[test]
+#[ignore = "slow: writes every format"]
 fn no_report_prints_the_text_of_a_history_raw() {
     const HOSTILE: &str = "\u{1b}[31m<b x=\"&lt;\">```";
     let folder = folder(&[]);

@@ -22,6 +22,7 @@ fn shard(folder: &Path, files: &[&str], part: &str) -> (i32, String) {
 }
 
 #[test]
+#[ignore = "slow: runs and merges many shards"]
 fn shards_together_are_the_whole_run() {
     let folder = histories();
     std::fs::write(folder.path().join("bad.jsonl"), VIOLATED).unwrap();

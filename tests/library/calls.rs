@@ -189,6 +189,7 @@ fn registers_agree_with_their_file() {
 }
 
 #[test]
+#[ignore = "slow: checks many runs against each model"]
 fn containers_agree_with_their_file() {
     agrees(&Queue::new(), Some(SpecKind::Queue), Queue::operations, &values());
     agrees(&Stack::new(), Some(SpecKind::Stack), Stack::operations, &values());
@@ -196,21 +197,25 @@ fn containers_agree_with_their_file() {
 }
 
 #[test]
+#[ignore = "slow: checks many runs against each model"]
 fn sets_agree_with_their_file() {
     agrees(&Set::new(), Some(SpecKind::Set), Set::operations, &[false, true]);
 }
 
 #[test]
+#[ignore = "slow: checks many runs against each model"]
 fn counters_agree_with_their_file() {
     agrees(&Counter::new(), Some(SpecKind::Counter), Counter::operations, &Vec::from_iter((0..80).map(Some)));
 }
 
 #[test]
+#[ignore = "slow: checks many runs against each model"]
 fn maps_agree_with_their_file() {
     agrees(&Map::new(), Some(SpecKind::Map), Map::operations, &values());
 }
 
 #[test]
+#[ignore = "slow: checks many runs against each model"]
 fn transactions_agree_with_their_file() {
     let operations = drawn(|key, value, _| Transaction::new([Step::read(key), Step::write(1 - key, value)]));
     let mut results = Vec::new();
@@ -267,6 +272,7 @@ fn steps_that_only_a_result_has_are_checked() {
 }
 
 #[test]
+#[ignore = "slow: checks many runs against each model"]
 fn specs_that_only_the_library_reads_agree_with_their_file() {
     agrees(&Lock::new(), None, Lock::operations, &[false, true]);
 

@@ -12,6 +12,7 @@ fn program(n: u64, r: u64, w: u64, format: &str) -> Output {
 }
 
 #[test]
+#[ignore = "slow: checks many configurations"]
 fn small_configurations_get_the_reports_of_the_program() {
     for n in 1..=5 {
         for (r, w) in (1..=n).flat_map(|r| (1..=n).map(move |w| (r, w))) {

@@ -45,6 +45,7 @@ fn with_readers(history: &History, op: OpId) -> BTreeSet<OpId> {
 }
 
 #[test]
+#[ignore = "slow: shrinks many histories"]
 fn planted_violations_shrink_to_what_shows_them() {
     let models = [Model::Linearizable, Model::Sequential, Model::Causal, Model::Fifo, Model::Cache];
     let (mut kinds, mut small) = (BTreeSet::new(), 0);

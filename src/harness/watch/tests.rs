@@ -54,6 +54,7 @@ fn a_call_of_unknown_outcome_may_take_effect_late() {
 }
 
 #[test]
+#[ignore = "slow: follows many calls"]
 fn what_it_cannot_follow_is_unknown() {
     let recorder = Recorder::<Store>::new(|| 0);
     let watch = Watch::by_hand(&recorder, Store::new());

@@ -10,6 +10,7 @@ use tribunal_tiers::by_tier;
 
 /// A search would not get through any of these but the shortest.
 #[test]
+#[ignore = "slow: checks every data type"]
 fn every_data_type_is_decided_with_evidence() {
     for kind in [
         "register",

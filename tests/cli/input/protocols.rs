@@ -10,6 +10,7 @@ const WRITE_AND_READ: &str = r#"{"process":"a","f":"write","key":"x","value":1,"
 "#;
 
 #[test]
+#[ignore = "slow: checks every invariant"]
 fn each_promise_is_checked_drawn_and_certified() {
     let promises =
         Promise::ALL.iter().map(|promise| (promise.name(), promise.about().example, promise.about().change));

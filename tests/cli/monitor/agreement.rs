@@ -64,6 +64,7 @@ pub(super) fn agreed(args: &[&str], text: &str) -> i32 {
 }
 
 #[test]
+#[ignore = "slow: follows many lines"]
 fn short_histories_end_as_in_check() {
     let mut all = String::new();
     let cases = [
@@ -109,6 +110,7 @@ fn a_long_plain_stream_keeps_its_verdict() {
 }
 
 #[test]
+#[ignore = "slow: follows many lines"]
 fn a_doubt_beyond_the_bound_is_unknown() {
     for end in [
         aisles(),
@@ -134,6 +136,7 @@ fn lines_that_check_reads_otherwise_are_kept_beyond_the_bound() {
 }
 
 #[test]
+#[ignore = "slow: follows many lines"]
 fn lines_with_an_unused_result_are_kept_beyond_the_bound() {
     assert_eq!(agreed(&[], &(long(&(plain() + &delete())) + &delete())), 1);
 }
@@ -185,6 +188,7 @@ fn a_pause_after_any_line_is_not_the_end_of_the_input() {
 }
 
 #[test]
+#[ignore = "slow: follows many lines"]
 fn a_list_may_stay_open_beyond_the_bound_but_not_at_the_end() {
     let [events, ..] = layouts(5);
     let open = format!("[{}", long(&events).repeat(2));

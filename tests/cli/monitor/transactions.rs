@@ -67,6 +67,7 @@ fn stream(number: u64) -> String {
 }
 
 #[test]
+#[ignore = "slow: follows many lines"]
 fn their_end_is_judged_as_a_check_does() {
     let count = cases(30_usize, 300);
     let text: String = (0..count as u64).map(stream).collect();

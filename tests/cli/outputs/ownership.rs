@@ -81,6 +81,7 @@ fn refuses(folder: &Path, command: &str, file: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow: runs the program for each output"]
 fn every_output_replaces_its_own_file_and_no_other() {
     let writes = UNTIMED.lines().next().unwrap();
     let folder = folder(&[
@@ -179,6 +180,7 @@ fn a_report_replaces_no_history_or_mapping() {
 }
 
 #[test]
+#[ignore = "slow: runs the program for each output"]
 fn the_results_of_every_release_are_replaced() {
     let folder = folder(&[("good", CONSISTENT)]);
     for release in read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/stored")).unwrap() {

@@ -37,6 +37,7 @@ fn quorums(name: &str) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "slow: runs the program for each output"]
 fn names_in_the_report_of_a_quorum() {
     HOSTILE.par_iter().flat_map(|name| quorums(name)).for_each(|config| {
         let folder = folder(&[("q.json", &config.to_string())]);

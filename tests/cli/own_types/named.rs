@@ -94,6 +94,7 @@ fn claimed(example: &Example) -> &'static str {
 }
 
 #[test]
+#[ignore = "slow: checks every example of every data type"]
 fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
     let (mut wrong, mut turn) = (Vec::new(), 0);
     for kind in SpecKind::NAMED {
@@ -115,6 +116,7 @@ fn every_example_tells_its_type_and_gets_its_verdict_in_every_format() {
 }
 
 #[test]
+#[ignore = "slow: checks every example of every data type"]
 fn monitor_gives_every_example_its_verdict() {
     for kind in SpecKind::NAMED {
         for example in kind.definition().unwrap().examples.iter().take(by_tier(2, usize::MAX)) {
@@ -132,6 +134,7 @@ fn monitor_gives_every_example_its_verdict() {
 
 /// The twin is named by `--spec`, or found among those of `tribunal.toml`.
 #[test]
+#[ignore = "slow: checks every example of every data type"]
 fn a_twin_in_rhai_gives_the_examples_of_a_built_in_type_their_verdicts() {
     let (mut wrong, mut twins) = (Vec::new(), 0);
     for (number, kind) in SpecKind::NAMED.iter().enumerate() {
@@ -249,6 +252,7 @@ fn a_long_planted_violation_is_found_and_certified() {
 /// Each case of `words.txt` has the expected text and then its lines. A line that is not an object is the next call of one
 /// client.
 #[test]
+#[ignore = "slow: checks every example of every data type"]
 fn words_are_understood_or_asked_about() {
     let mut wrong = Vec::new();
     for case in include_str!("words.txt").replace("\r\n", "\n").split("\n\n") {

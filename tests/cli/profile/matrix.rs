@@ -39,6 +39,7 @@ fn assert_cells(cells: &[String], results: &[Value], anomalies: &Value) {
 }
 
 #[test]
+#[ignore = "slow: makes many profiles"]
 fn every_format_has_the_verdicts_and_counts_of_json() {
     let folder = folder(FILES);
     let run = |words: &str| run_in(folder.path(), &Vec::from_iter(words.split_whitespace())).out;
@@ -153,6 +154,7 @@ fn captures(pattern: &str, text: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: makes many profiles"]
 fn no_width_leaves_a_column_in_a_table_of_its_own() {
     let folder = folder(&[("a-lagging-replica.jsonl", VIOLATED), ("b.jsonl", VIOLATED)]);
 

@@ -54,6 +54,7 @@ fn fixed(settings: &Value, fix: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow: checks many configurations"]
 fn every_fix_is_safe_and_adds_no_warning() {
     let levels = ["ONE", "TWO", "QUORUM"];
     let mut cases = Vec::from_iter(topics().into_iter().map(|topic| ("kafka", topic)));

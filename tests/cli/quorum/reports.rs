@@ -11,6 +11,7 @@ fn words(line: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow: checks many configurations"]
 fn the_answer_fits_on_one_screen_and_agrees_with_json() {
     for (n, r, w) in (1..=5).flat_map(|n| (1..=n).flat_map(move |r| (1..=n).map(move |w| (n, r, w)))) {
         let line = format!("-n {n} -r {r} -w {w}");

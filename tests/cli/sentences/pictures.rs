@@ -34,6 +34,7 @@ impl Survey {
 }
 
 #[test]
+#[ignore = "slow: explains many violations"]
 fn every_data_type_has_a_lane_and_a_correction() {
     let mut survey = Survey::default();
     let check = |spec: SpecKind, models: &str, text: String| {

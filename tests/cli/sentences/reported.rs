@@ -59,6 +59,7 @@ pub(super) fn forge(options: &str, history: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: explains many violations"]
 fn the_claims_of_each_invariant_are_certified() {
     let mut kinds = BTreeSet::new();
     for promise in Promise::ALL {

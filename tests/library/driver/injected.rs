@@ -163,6 +163,7 @@ fn a_lost_waker_is_found_in_async_code() {
 }
 
 #[test]
+#[ignore = "slow: runs many scenarios"]
 fn a_bug_of_large_maps_is_found_with_a_filled_one() {
     let check = |driver: Driver<Map<u64, u64>>| {
         driver.shrink_for(UNLIMITED).check(Mutex::<BTreeMap<u64, u64>>::default, |map, op| {

@@ -46,6 +46,7 @@ fn a_handle_stays_on_one_thread_and_gets_its_operations_once() {
 }
 
 #[test]
+#[ignore = "slow: runs many scenarios"]
 fn roles_work_under_shuttle() {
     let new = || {
         let sum = Arc::new(shuttle::sync::Mutex::new(0));

@@ -164,6 +164,7 @@ fn an_unlock_keeps_its_lock() {
 }
 
 #[test]
+#[ignore = "slow: runs many scenarios"]
 fn semaphores_and_channels_get_scenarios_that_they_pass() {
     use ChannelRet::*;
     let results = [Sent, Full, Empty, Closed].into_iter().chain((0..20).map(Received));

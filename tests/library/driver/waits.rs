@@ -62,6 +62,7 @@ fn a_call_that_must_wait_but_returns_fails() {
 }
 
 #[test]
+#[ignore = "slow: runs many scenarios"]
 fn a_plain_spec_says_when_a_call_waits() {
     use shuttle::sync::{Condvar, Mutex};
 

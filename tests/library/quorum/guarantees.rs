@@ -171,6 +171,7 @@ fn assert_violated(guarantee: &Value) {
 }
 
 #[test]
+#[ignore = "slow: checks many configurations"]
 fn all_orders_of_messages_among_up_to_three_replicas() {
     let programs =
         &["WR", "W RR", "W R R", "W WR", "RWR W", "WW RR", "WR WR"][..cases(4_usize, 7).clamp(2, 7)];

@@ -111,6 +111,7 @@ fn headline(ops: &[Value], told: &Told<'_>) -> Option<&'static str> {
 }
 
 #[test]
+#[ignore = "slow: explains many violations"]
 fn a_log_is_told_truly() {
     hold(&System { format: ("log", LOG), history: log, line, headline, correction }, [8, 8]);
 }

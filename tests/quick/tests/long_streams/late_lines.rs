@@ -26,6 +26,7 @@ fn both(early: &str, late: &str, options: &str) -> [Ran; 2] {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: follows long streams")]
 fn a_late_line_passes_no_more_than_in_check() {
     let register = update("write") + &read(&json!({ "value": 1 }));
     let set = update("add") + &read(&json!({ "value": [1] }));

@@ -137,6 +137,7 @@ fn monitor(ops: &[Op], model: Model, rows: usize) -> Standing {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: follows long streams")]
 fn only_a_repeat_that_may_explain_a_violation_makes_it_unknown() {
     let mut excluded = BTreeSet::new();
     for (seed, name) in (0..cases::<u64>(70, 700)).zip(MODELS.iter().cycle()) {

@@ -148,6 +148,7 @@ fn a_long_stream_warns_of_the_pair_that_it_cannot_check() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: follows long streams")]
 fn a_stream_whose_lines_are_forgotten_gets_the_warnings_of_its_file() {
     let sound = ["linearizable", "causal"].map(|model| (Sound, model));
 

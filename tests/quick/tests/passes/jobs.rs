@@ -33,6 +33,7 @@ fn shards(project: &TempDir, commands: [&str; 2]) -> [String; 2] {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: runs many jobs")]
 fn a_policy_means_the_same_undivided_in_shards_and_from_a_checkpoint() {
     let deny = "[check]\ndeny-warnings = true\n[profile]\ndeny-warnings = true\n";
     let entry = |name: &str, key: &str| format!("[[history]]\nname = '{name}'\n{key}\n");

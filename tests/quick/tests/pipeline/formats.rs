@@ -53,6 +53,7 @@ fn results_fail(results: &Value) -> bool {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: writes every format")]
 fn each_cause_of_an_exit_code_is_in_each_format() {
     let folder = folder(&[
         ("good", CONSISTENT),

@@ -71,6 +71,7 @@ fn no_disguise_hides_a_bug() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_bound_rests_on_no_assumption_in_silence() {
     for (seed, mut rng) in seeds() {
         let bug = rng.choice([None, Some(Bug::StaleRead), Some(Bug::LostWrites)]).unwrap();
@@ -84,6 +85,7 @@ fn a_bound_rests_on_no_assumption_in_silence() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_spooled_pipe_reads_like_a_slice() {
     let contents = |recording: Recording| {
         let mut native = Vec::new();
@@ -108,6 +110,7 @@ fn a_spooled_pipe_reads_like_a_slice() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn without_inference_only_the_defaults_of_the_format_are_assumed() {
     use AssumptionKind::{AbsentResult, Failure, TimeUnit, Truncated, UnusedField, UnusedRefusal};
     let defaults = BTreeSet::from([AbsentResult, Failure, Truncated, TimeUnit, UnusedField, UnusedRefusal]);

@@ -127,6 +127,7 @@ fn a_plain_mapping_gives_the_native_history_with_true_lines() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_true_entry_never_breaks_what_was_inferred() {
     let mut inferred = 0;
     for trial in trials(tribunal_tiers::cases(12, 80), true) {
@@ -164,6 +165,7 @@ fn inspect_accounts_for_every_record_and_prints_a_mapping_that_works() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn without_a_mapping_inspect_shows_every_field_and_each_refusal_points_to_it() {
     for Trial { seed, recorder, text, .. } in trials(tribunal_tiers::cases(10, 40), false) {
         let folder = folder(&[("run", &text)]);

@@ -132,6 +132,7 @@ fn first_hint(ran: &Ran) -> Option<String> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn no_shape_and_no_hint_hides_a_fault_or_makes_one_up() {
     let (mut runs, mut verdicts) = (0, 0);
     for seed in 0..cases(20_u64, 400) {

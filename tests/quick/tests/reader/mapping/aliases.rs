@@ -32,6 +32,7 @@ fn example(spec: &str) -> Vec<Value> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn an_alias_is_read_as_its_function() {
     let (mut random, mut compared) = (Random(7), 0);
     for spec in SpecKind::ALL.iter().chain(SpecKind::NAMED).map(|kind| kind.name()) {

@@ -55,6 +55,7 @@ fn each_hint_gets_past_its_error_and_one_finds_the_stale_read() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn each_hint_about_an_unused_field_settles_its_message() {
     let fields = json!({
         "": 3, "zq": "DENIED", "zqa": false, "ttl": 5, "error": ["retried"],
@@ -97,6 +98,7 @@ fn the_printed_mapping_leaves_open_whether_a_queue_is_a_map() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn the_hints_of_a_late_error_are_tried_too() {
     let mut calls = vec![json!({"f": "write", "value": 1}); 4200];
     calls.push(json!({"f": "read", "reply": "two"}));

@@ -32,6 +32,7 @@ fn by_client(spec: &str, seed: usize) -> BTreeMap<String, Vec<Record>> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_correct_history_passes_when_it_is_split_shifted_and_joined() {
     let (mut random, mut needed) = (Random(3), 0);
     for seed in 0..cases(14, 140) {

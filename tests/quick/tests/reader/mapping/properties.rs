@@ -65,6 +65,7 @@ fn disguised(records: &[Record]) -> (Vec<Record>, Mapping) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_mapping_undoes_other_names_in_every_format() {
     for (spec, operations) in of_every_type().into_iter().step_by(by_tier(4, 1)) {
         let expected = history(&operations, Form::Lines, &options(spec));
@@ -154,6 +155,7 @@ fn is_redundant(name: &str, value: Option<&Value>, operation: &Record, spec: &st
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn every_field_changes_the_history_or_is_named() {
     let (mut random, mut tried, mut silent) = (Random(60), 0, Vec::new());
     for (spec, operations) in of_every_type().into_iter().take(by_tier(4, usize::MAX)) {
@@ -232,6 +234,7 @@ fn in_own_words(random: &mut Random) -> Vec<Record> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn the_inferred_mapping_reads_the_same_history_with_nothing_inferred() {
     let (mut random, mut compared) = (Random(4), 0);
     let own = (0..cases(20, 150)).map(|_| in_own_words(&mut random)).collect::<Vec<_>>();
@@ -263,6 +266,7 @@ fn the_inferred_mapping_reads_the_same_history_with_nothing_inferred() {
 
 /// Long files take the fast path for mapped lines, in pieces; the same records in EDN do not.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn mapped_lines_are_read_alike_on_the_fast_path() {
     let mapping = r#"
         fields = { process = "who", f = "did", key = "request.k", value = "request.v", result = "reply", start = "t0", end = "t1" }

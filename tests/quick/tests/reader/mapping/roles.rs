@@ -65,6 +65,7 @@ fn beginning(random: &mut Random, more: impl Fn(usize, bool) -> Value) -> Vec<Va
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_field_with_a_role_is_asked_about_under_any_name() {
     let mut random = Random(7);
     for _ in 0..cases(1, 3) {

@@ -108,6 +108,7 @@ fn run_with_failures(random: &mut Random, is_faulty: bool) -> Vec<Record> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn the_spelling_of_a_failure_convicts_no_correct_run() {
     let (mut random, mut asked, all) = (Random(11), 0, cases(24, 500));
     for case in 0..all {
@@ -152,6 +153,7 @@ fn a_definite_failure_that_took_effect_is_a_violation() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn the_revision_of_a_store_convicts_no_correct_run() {
     let (mut random, mut asked, all) = (Random(9), 0, cases(24, 300));
     for case in 0..all {

@@ -69,6 +69,7 @@ fn offered(ran: &Ran) -> Vec<String> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_run_has_its_verdict_in_every_spelling_and_at_every_entry_point() {
     for seed in 0..cases(20, 200) {
         let (written, code) = (Written::new(seed / 2, seed % 2 == 1), i32::from(seed % 2 == 1));
@@ -110,6 +111,7 @@ fn a_run_has_its_verdict_in_every_spelling_and_at_every_entry_point() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_length_of_time_means_the_same_in_every_spelling() {
     for seed in 0..cases(4, 30) {
         let written = Written::new(seed, true);

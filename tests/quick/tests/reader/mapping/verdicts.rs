@@ -42,6 +42,7 @@ fn assert_exit(code: i32, args: &[&str], operations: Value) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn a_no_in_any_form_is_a_question_where_it_would_explain_the_violation() {
     for (yes, no) in [
         (json!(true), json!(false)),
