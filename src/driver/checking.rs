@@ -5,18 +5,15 @@ use super::executor::{Executor, Job, MayWait, Run, Stop, Timed};
 use super::orders::{self, Finishes};
 use super::scenario::Scenario;
 use super::waiting;
-use crate::checker::engine::{CallFeatures, with_recording};
+use crate::checker::engine::{CallFeatures, doubt_partition, with_recording};
 use crate::harness::finding::Finding;
-use crate::{Call, CallError, Failure, Model, SequentialSpec, Trial};
+use crate::{Call, CallError, Failure, Model, OpId, SequentialSpec, Trial, Verdict, Witness};
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
 use std::time::Duration;
 
 /// The configurations for each step after which the plain search leaves a run to the engine.
 const CONFIGURATIONS_EACH: usize = 64;
-
-const SHARED_STATE: &str = "a run passed only because its parts shared one state; if the spec's state holds one part, the \
-    object is wrong, and otherwise `partition` (`Plain::partition_by`) is";
 
 /// A run that failed.
 pub(super) struct Failed<S: SequentialSpec> {
@@ -123,14 +120,9 @@ impl<S: SequentialSpec> Checker<'_, S> {
 
         // A linearization satisfies both of these models. Whether another model applies at all is for the engine to say.
         let is_implied = matches!(self.model, Model::Linearizable | Model::Sequential);
-        let find =
-            || orders::find(self.spec, scenario, run, true, CONFIGURATIONS_EACH * run.len(), &mut |_| true);
-        if let Some(Ok(Some(order))) = is_implied.then(find) {
+        if is_implied && let Some(order) = self.linearization(scenario, run) {
             if known.is_empty() && !self.doubts.borrow().is_tested {
                 self.look_for_doubts(scenario, run);
-            }
-            if self.needs_shared_state(scenario, run) {
-                self.doubts.borrow_mut().add_contradiction(SHARED_STATE.into());
             }
             known.push(order);
         } else {
@@ -146,16 +138,34 @@ impl<S: SequentialSpec> Checker<'_, S> {
             .map_or(Ok(()), |message| Err(Failure::Malformed(CallError::Spec { message }).into()))
     }
 
-    /// Whether the parts of a user's spec refuse a run that its step has accepted. Released tests pass in this way, so it is no failure.
-    fn needs_shared_state(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> bool {
-        if self.spec.has_exact_declarations() || self.spec.built_in(&[]).is_some() {
-            return false;
-        }
-        let parts = orders::by_parts(self.spec, scenario);
-        let in_real_time = self.model != Model::Sequential;
+    /// The order that the plain search finds within its budget.
+    fn linearization(&self, scenario: &Scenario<S::Op>, run: &Run<S::Ret>) -> Option<Vec<usize>> {
         let budget = CONFIGURATIONS_EACH * run.len();
-        parts.is_split()
-            && matches!(orders::find(&parts, scenario, run, in_real_time, budget, &mut |_| true), Ok(None))
+        let parts = orders::by_parts(self.spec, scenario);
+
+        // The states of our own specs hold all parts, and one state is faster.
+        if !parts.is_split() || self.spec.has_exact_declarations() || self.spec.built_in(&[]).is_some() {
+            return orders::find(self.spec, scenario, run, true, budget, &mut |_| true).ok()?;
+        }
+        let order = orders::find(&parts, scenario, run, true, budget, &mut |_| true).ok()??;
+        self.doubts.borrow_mut().ask_about_spec(|| self.doubt_partition(scenario, run, &order));
+        Some(order)
+    }
+
+    fn doubt_partition(
+        &self,
+        scenario: &Scenario<S::Op>,
+        run: &Run<S::Ret>,
+        order: &[usize],
+    ) -> Option<String> {
+        let calls = waiting::calls(scenario, run);
+        let call =
+            |&step: &usize| OpId::from_index(calls.partition_point(|call| call.start < run[step].start));
+        let pass = Verdict::Consistent(Witness::View(order.iter().map(call).collect()));
+
+        with_recording(self.spec, &calls, &CallFeatures::default(), |recording| {
+            doubt_partition(&recording, self.model, &pass, &self.trial.limits)
+        })
     }
 
     /// Asks the pipeline, which also explains a violation.

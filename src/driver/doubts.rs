@@ -33,6 +33,13 @@ impl Doubts {
         self.of_spec = Some(Note::Warning(WarningKind::SpecDeclaration, message));
     }
 
+    /// Looks for a doubt about the spec, unless there is one already.
+    pub(super) fn ask_about_spec(&mut self, find: impl FnOnce() -> Option<String>) {
+        if self.of_spec.is_none() {
+            self.of_spec = find().map(|message| Note::Warning(WarningKind::SpecDeclaration, message));
+        }
+    }
+
     pub(super) fn warnings(self) -> impl Iterator<Item = Note> {
         self.untested.filter(|_| !self.is_tested).into_iter().chain(self.of_spec)
     }

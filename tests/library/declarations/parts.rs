@@ -4,11 +4,13 @@ use super::{Op, bare, doubts_spec, is_read, slot};
 use crate::simulation::{Shape, simulate};
 use fastrand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU8, AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, RegisterCall};
-use tribunal::{Call, CallCrash, Calls, Check, Limits, Model, Outcome, Trial, Verdict, check};
+use tribunal::{
+    Call, CallCrash, Calls, Check, Driver, Limits, Model, Outcome, Scenario, Trial, Verdict, check,
+};
 use tribunal_tiers::cases;
 
 type OneSlot = Plain<u8, Op, u8>;
@@ -39,7 +41,8 @@ fn declared(random: &mut Rng) -> OneSlot {
     spec
 }
 
-/// The calls of a right store, of one with a wrong result, or of one that ignores its keys. Some calls of a client touch.
+/// The calls of a right store, of one with a wrong result, or of one that ignores its keys. Some calls of a
+/// client touch.
 fn run(random: &mut Rng) -> Vec<Call<Op, u8>> {
     let length = if random.u8(..8) == 0 { 36 } else { random.u8(3..10) };
     let operations = Vec::from_iter((1..=length).map(|value| match random.bool() {
@@ -64,13 +67,13 @@ fn a_state_of_one_part_gets_the_verdict_of_its_parts() {
         let random = &mut Rng::with_seed(seed);
         let run = run(random);
         let crashes = vec![CallCrash { time: random.i64(0..20), process: Some(1) }];
-        let check_all = Check::new(model);
-        let expected = check_all.calls(&Calls::new(run.clone()).with_crashes(crashes.clone()), &bare());
+        let checker = Check::new(model);
+        let expected = checker.calls(&Calls::new(run.clone()).with_crashes(crashes.clone()), &bare());
         let is_violated = expected.exit_code() == 1;
 
         let calls = Calls::new(run).with_crashes(crashes);
         let spec = declared(random);
-        let report = check_all.calls(&calls, &spec);
+        let report = checker.calls(&calls, &spec);
         let codes: &[u8] = if is_violated { &[1] } else { &[0, 4] };
         assert!(codes.contains(&report.exit_code()), "{seed}: {report}{expected}");
 
@@ -79,6 +82,32 @@ fn a_state_of_one_part_gets_the_verdict_of_its_parts() {
         seen.insert((model.name(), is_violated));
     }
     assert_eq!(seen.len(), 2 * models.len(), "{seen:?}");
+}
+
+#[test]
+#[should_panic(expected = "not linearizable")]
+fn a_driver_finds_an_object_that_ignores_its_keys() {
+    let operations = [Op::Swap(0, 1), Op::Load(1)];
+    let driver = Driver::with_operations(one_slot().partition_by(slot), operations).seed(1);
+
+    driver.scenario(Scenario::new().parallel(1, operations)).run(AtomicU8::default, |held, op| match op {
+        Op::Swap(_, value) => held.swap(value, Ordering::SeqCst),
+        Op::Load(_) | Op::Max => held.load(Ordering::SeqCst),
+    });
+}
+
+#[test]
+#[ignore = "slow: waits for a stall"]
+fn a_call_waits_for_its_own_part() {
+    let latch = Plain::new(false, |is_open, &(_, opens): &(usize, bool)| *is_open |= opens);
+    let latches = latch.waits_while(|is_open, &(_, opens)| !is_open && !opens).partition_by(|op| op.0);
+    let scenario = Scenario::new().parallel(1, [(0, true)]).parallel(2, [(1, false)]);
+
+    let driver = Driver::with_operations(latches, [(0, true)]).scenarios(1).scenario(scenario);
+    driver.run(<[OnceLock<()>; 2]>::default, |latches, (latch, opens)| match opens {
+        true => _ = latches[latch].set(()),
+        false => *latches[latch].wait(),
+    });
 }
 
 /// Four clients make these calls in this order, and each call overlaps its neighbours.

@@ -74,10 +74,10 @@ fn passes_without_a_report() {
     let verdict = tribunal::check(&calls, &flags(), Model::Linearizable, &tribunal::Limits::default());
     assert!(matches!(verdict, Ok(tribunal::Verdict::Consistent(_))));
 
-    // This object has one flag for all names.
     let driver = Driver::with_operations(flags(), operations.clone())
         .scenario(Scenario::new().parallel(1, operations));
-    driver.scenarios(1).run(AtomicBool::default, |is_set, _| is_set.swap(true, Ordering::SeqCst));
+    let set = |flags: &[AtomicBool; 3], Op::Set { flag }| flags[flag as usize].swap(true, Ordering::SeqCst);
+    driver.scenarios(1).run(Default::default, set);
 }
 
 #[test]
@@ -86,7 +86,6 @@ fn a_warning_is_printed_where_no_report_can_hold_it() {
     assert!(ran.status.success(), "{ran:?}");
 
     let printed = String::from_utf8_lossy(&ran.stderr);
-    for part in ["cannot be read back", "[spec-declaration] `partition`", "[spec-declaration] a run passed"] {
-        assert_eq!(printed.matches(part).count(), 1, "{part}: {printed}");
-    }
+    let counts = ["cannot be read back", "[spec-declaration]"].map(|part| printed.matches(part).count());
+    assert_eq!(counts, [1, 2], "{printed}");
 }
