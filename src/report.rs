@@ -18,8 +18,8 @@ use tribunal_report::{Joiner, Look, Record, Renderer, ReportFormat, Tally, Warni
 
 /// The results of a [`Check`](crate::Check).
 ///
-/// It displays as the output of `tribunal check`, with methods in place of flags. `serde_json` serialises it as the output of
-/// `--format json`. For that it holds the histories.
+/// It displays as the output of `tribunal check`, with methods in place of flags. `serde_json` serialises it
+/// as the output of `--format json`. For that it holds the histories.
 #[derive(Clone)]
 #[must_use = "a report may be a failure: look at `exit_code`, or call `assert_ok`"]
 pub struct Report {

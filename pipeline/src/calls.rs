@@ -27,7 +27,7 @@ use tribunal_checker::limits::{Limits, Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SequentialSpec, SpecKind};
 use tribunal_checker::verdict::Verdict;
-use tribunal_explain::make::{explain_calls, in_own_words, justify_in_own_words, outline};
+use tribunal_explain::make::{explain_calls, in_own_words, justify_in_own_words, outline, remove_ranks};
 use tribunal_report::{Answer, Note, Outcome, WarningKind};
 
 /// The name of the history in its report.
@@ -152,6 +152,12 @@ fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) 
     } else {
         outcome.explanation.take().map(|explanation| in_own_words(recording, history, explanation))
     };
+
+    for note in &mut outcome.notes {
+        if let (Note::Mistake(_, text), Some(explanation)) = (note, &outcome.explanation) {
+            remove_ranks(history, &explanation.operations, text);
+        }
+    }
 }
 
 /// Gives the engine the calls together with their history.

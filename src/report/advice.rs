@@ -1,7 +1,8 @@
 //! The program's advice, for a caller that has no command line.
 //!
-//! Messages name the program's flags, and JSON stores them that way. Where the library prints one, a flag becomes the method of
-//! [`Check`](crate::Check) that does the same. A clause that offers any other flag is left out.
+//! Messages name the program's flags, and JSON stores them that way. Where the library prints one, a flag
+//! becomes the method of [`Check`](crate::Check) that does the same. A clause that offers any other flag is
+//! left out.
 
 use crate::checker::history::{KeyId, LockId, ProcessId};
 use crate::{History, Model, SpecKind};
@@ -84,7 +85,9 @@ pub(super) fn message(original: &str, history: Option<&History>) -> String {
     let find = |text: &str, flag| {
         find_flag(text, flag).filter(|_| !history.is_some_and(|history| contains(history, flag)))
     };
-    let mut text = original.to_owned();
+
+    // `Check` does not read that file.
+    let mut text = original.replace("[read] in tribunal.toml or --mapping", "--mapping");
 
     for flag in PROGRAM_ONLY {
         while let Some(clause) = find(&text, flag).and_then(|at| clause_around(&text, at)) {
@@ -99,10 +102,13 @@ pub(super) fn message(original: &str, history: Option<&History>) -> String {
     text
 }
 
-/// Where a flag stands as a word of its own. Errors quote the input that they found, so a quoted word is no flag.
+/// Where a flag stands as a word of its own. Neither the input that an error has found nor a quoted name has
+/// one.
 fn find_flag(text: &str, flag: &str) -> Option<usize> {
-    text.match_indices(flag).map(|(at, _)| at).find(|&at| {
-        let before = &text[..at];
+    let start = text.find("found ").and(text.find(", expected ")).unwrap_or(0);
+
+    text[start..].match_indices(flag).map(|(at, _)| start + at).find(|&at| {
+        let before = &text[start..at];
         let after = &text[at + flag.len()..];
         (before.is_empty() || before.ends_with([' ', '(']))
             && (after.is_empty() || after.starts_with([' ', ',', ';', ':', ')', '\n']))
@@ -123,7 +129,8 @@ fn contains(history: &History, word: &str) -> bool {
     all.any(|value| history.values().with_text(value, has_word) == Some(true))
 }
 
-/// The parenthesis or the clause around a position. The first clause says what is wrong, so it is never returned.
+/// The parenthesis or the clause around a position. The first clause says what is wrong, so it is never
+/// returned.
 fn clause_around(text: &str, at: usize) -> Option<Range<usize>> {
     let (before, after) = text.split_at(at);
     if let Some(start) = before.rfind(" (").filter(|&start| !before[start..].contains(')')) {

@@ -26,7 +26,8 @@ fn random_check(random: &mut Rng, models: &[Model]) -> Check {
     }
 }
 
-/// No report has a flag, or a word of the form in which the spec is checked. That of a violation has its wrong call.
+/// No report has a flag, or a word of the form in which the spec is checked. That of a violation has its
+/// wrong call.
 fn speaks_to_its_caller<S: SequentialSpec>(
     spec: &S,
     models: &[Model],
@@ -120,4 +121,19 @@ fn a_name_that_looks_like_a_flag_stays() {
         {"process":0,"f":"write","key":"--strict","value":1}"#;
     let report = Check::new(Model::Entry).guards([("y", "Lx")]).bytes(log);
     assert!(on_one_line(&report).contains("the key --strict has no guard"), "{report}");
+
+    let error = on_one_line(&Check::new(Model::Causal).bytes("run --strict \"now\n"));
+    assert!(error.contains("run --strict") && error.contains("`Check::format`"), "{error}");
+}
+
+#[test]
+fn advice_without_a_method_is_left_out() {
+    let events = r#"{"type":"invoke","process":0,"f":"read","index":1}
+        {"type":"invoke","process":1,"f":"read","index":0}
+        {"type":"ok","process":0,"f":"read","value":null,"index":2}"#;
+    let report = Check::new(Model::Linearizable).bytes(events);
+    assert!(serde_json::to_string(&report).unwrap().contains("--order"), "{report}");
+
+    let text = on_one_line(&report);
+    assert!(text.contains("in the order of their index") && !text.contains("--order"), "{report}");
 }

@@ -4,7 +4,7 @@ mod encoded;
 mod outline;
 mod scene;
 
-pub use encoded::justify_in_own_words;
+pub use encoded::{justify_in_own_words, remove_ranks};
 pub use outline::{Outline, OutlinedCall, outline, saved_explanation};
 
 use self::scene::Scene;

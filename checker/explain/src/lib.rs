@@ -42,7 +42,7 @@ pub use tribunal_checker::engine::{Labelling, Lattice, Missing};
 
 /// Makes explanations.
 pub mod make {
-    pub use crate::calls::{explain_calls, in_own_words, justify_in_own_words, outline};
+    pub use crate::calls::{explain_calls, in_own_words, justify_in_own_words, outline, remove_ranks};
     pub use crate::census::Census;
     pub use crate::explain::explain;
     pub use crate::justify::{JUSTIFIED, justify};

@@ -1,25 +1,44 @@
 //! Explanations for specs that are checked in an encoded form, in the words of their calls.
 //!
-//! A map or a lock is checked as registers with compare-and-set, and a priority queue by the ranks of its values. The counterexample
-//! holds for the calls too, but its sentences would name operations and values that the caller has never seen.
+//! A map or a lock is checked as registers with compare-and-set, and a priority queue by the ranks of its
+//! values. The counterexample holds for the calls too, but its sentences would name operations and values
+//! that the caller has never seen.
 
 use super::{LONG, SHORT, call_text};
 use crate::explanation::{Explanation, Name};
 use crate::justification::Justification;
 use crate::notation::who;
+use crate::text::clean;
 use tribunal_checker::engine::Recording;
-use tribunal_checker::history::{Function, History, OpId};
+use tribunal_checker::history::{Datum, Function, History, OpId};
 
 /// The summary lists at most this many calls beside the wrong one.
 const LISTED: usize = 2;
 
 /// Whether the shown operations mean nothing to the caller.
 pub(super) fn is_encoded(recording: &Recording<'_>, history: &History, shown: &[OpId]) -> bool {
-    let is_ranked = |&op: &OpId| {
-        matches!(history.function(op), Function::Insert | Function::Poll)
-            && history.values().is_list(history.micro(op).value)
-    };
-    recording.is_encoded_as_registers() || shown.iter().any(is_ranked)
+    recording.is_encoded_as_registers() || shown.iter().any(|&op| unranked(history, op).is_some())
+}
+
+/// The caller's name of an operation's value, if the history has it beside a rank.
+fn unranked(history: &History, op: OpId) -> Option<String> {
+    if !matches!(history.function(op), Function::Insert | Function::Poll) {
+        return None;
+    }
+    let Datum::List(mut pair) = history.values().get(history.micro(op).value)? else { return None };
+    match pair.pop()? {
+        Datum::Text(name) => Some(clean(&name).into_owned()),
+        number => Some(number.to_string()),
+    }
+}
+
+/// Takes the ranks out of a note about the shown operations.
+pub fn remove_ranks(history: &History, shown: &[OpId], note: &mut String) {
+    for &op in shown {
+        if let Some(name) = unranked(history, op) {
+            *note = note.replace(&history.values().display(history.micro(op).value), &name);
+        }
+    }
 }
 
 /// Keeps the counterexample, and replaces its words.
