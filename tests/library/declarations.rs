@@ -37,6 +37,10 @@ fn is_read(op: &Op) -> bool {
     !matches!(op, Op::Swap(..))
 }
 
+fn with_right_parts(has_max: bool) -> Slots {
+    bare().partition_by(move |op| slot(op).filter(|_| !has_max))
+}
+
 /// Right for two keys.
 fn on_registers(keys: usize) -> Slots {
     bare().registers(0, move |op, ret| match *op {
@@ -95,6 +99,7 @@ fn a_partition_and_reads_never_change_a_verdict_in_silence() {
             (bare().partition_by(slot).reads(is_read), has_max.then_some("partition_by")),
             (bare().partition_by(is_read), Some("partition_by")),
             (bare().reads(|op| slot(op) == Some(0)), Some("Plain::reads")),
+            (with_right_parts(has_max).reads(|op| slot(op) == Some(0)), Some("Plain::reads")),
         ] {
             let (verdict, report) = checked(&calls, &spec, model);
             if wrong == Some("partition_by") {

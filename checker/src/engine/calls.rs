@@ -1,7 +1,7 @@
 //! Histories of user-defined types: calls with typed operations and results, checked against a typed specification.
 //!
-//! [`steps`] searches with the help of what the spec declares. [`confirm`] compares its reads and registers with its step, and
-//! [`independence`] its partition.
+//! [`steps`] searches with the help of what the spec declares. [`confirm`] compares its reads and registers
+//! with its step, and [`independence`] its partition.
 
 mod confirm;
 mod hinted;

@@ -4,9 +4,10 @@
 //! These declarations make a check fast. If one of them is wrong, so is the verdict.
 //!
 //! # Algorithm
-//! The order of a pass is replayed through the step, part by part, while the declared reads are watched. If that fails, the step gets
-//! a brief search without them. After a violation, only the parts of the counterexample get that search, unless it finds an order
-//! for them. The opposite verdict on the whole history is an error.
+//! The order of a pass is replayed through the step, part by part, while the declared reads are watched. If
+//! that fails, the step gets a brief search without them. After a violation, only the parts of the
+//! counterexample get that search, unless it finds an order for them. The opposite verdict on the whole
+//! history is an error.
 //!
 //! A step may forbid more than its registers, such as a wrong result of a write. That is no contradiction but a violation.
 //!
@@ -14,7 +15,7 @@
 //! A few steps for each call.
 
 use super::replay::{Replayed, replay};
-use super::steps::{Effort, affordable_copies, by_steps};
+use super::steps::{Effort, by_steps};
 use super::typed::brief_budget;
 use crate::engine::judgement::Judgement;
 use crate::engine::total_order::SEARCH;
@@ -27,10 +28,16 @@ use crate::spec::{SequentialSpec, SpecKind};
 use crate::verdict::Verdict;
 use rustc_hash::FxHashSet;
 
+/// A step copies the states of all parts in its search. A search may make this many such copies for each of
+/// its calls, and a short one counts as having [`FEWEST_CALLS`].
+const COPIES_EACH: usize = 128;
+const FEWEST_CALLS: usize = 2_048;
+
 const READS: &str = "`observes` (`Plain::reads`)";
 const REGISTERS: &str = "`registers`";
 
-/// Holds a result to the spec's step, which may turn a pass into a violation. Returns a warning if the result is in doubt.
+/// Holds a result to the spec's step, which may turn a pass into a violation. Returns a warning if the result
+/// is in doubt.
 ///
 /// # Errors
 /// If the verdict rests on a declaration that contradicts the step.
@@ -133,7 +140,8 @@ impl<'a> Audit<'_, 'a> {
         Ok(Some(format!("this pass rests on the spec's {REGISTERS} alone; its step {doubt}")))
     }
 
-    /// Returns the warning, if there is one. A violation by registers or versions that the step has not confirmed gets a note.
+    /// Returns the warning, if there is one. A violation by registers or versions that the step has not
+    /// confirmed gets a note.
     fn violation(
         &self,
         refutation: &Refutation,
@@ -147,19 +155,20 @@ impl<'a> Audit<'_, 'a> {
         }
         let declared = if is_by_steps { READS } else { REGISTERS };
 
-        match (self.search_again(refutation)?, refutation) {
-            (Verdict::Violated(_), _) => return Ok(None),
+        let (verdict, wrong_read) = self.search_again(refutation)?;
+        match (verdict, refutation) {
+            (Verdict::Violated(_), _) => return Ok(wrong_read),
             (Verdict::Consistent(Witness::View(order)), _) => {
-                let (_, wrong_read) = self.replay(&order);
+                let cause = self.replay(&order).1;
                 if !is_versioned {
-                    return Err(contradiction(wrong_read, declared));
+                    return Err(contradiction(cause, declared));
                 }
-                if is_by_steps && let Some(message) = wrong_read.or_else(|| self.undeclared_read(&order)) {
+                if is_by_steps && let Some(message) = cause.or_else(|| self.undeclared_read(&order)) {
                     return Err(CallError::Spec { message });
                 }
             }
             (_, Refutation::Core { longest, .. }) if is_by_steps && !is_versioned => {
-                return Ok(self.replay(longest).1);
+                return Ok(wrong_read.or_else(|| self.replay(longest).1));
             }
             _ => {}
         }
@@ -167,11 +176,12 @@ impl<'a> Audit<'_, 'a> {
         notes.push(format!(
             "the spec's step alone has not confirmed this violation, which assumes that {declared} is right"
         ));
-        Ok(None)
+        Ok(wrong_read)
     }
 
-    /// Searches the parts of a counterexample, and all parts only if those have an order.
-    fn search_again(&self, refutation: &Refutation) -> Result<Verdict, CallError> {
+    /// Searches the parts of a counterexample. If those have an order, it searches all parts, and also
+    /// describes a wrong read in that order.
+    fn search_again(&self, refutation: &Refutation) -> Result<(Verdict, Option<String>), CallError> {
         let named = refutation.named().into_iter().filter_map(|op| self.parts.get(op.index()).copied());
         let named = FxHashSet::from_iter(named);
         let all = self.all_parts();
@@ -179,10 +189,12 @@ impl<'a> Audit<'_, 'a> {
         // What a version means depends on the declarations, so these searches must do without.
         let search =
             |parts| self.search_without_reads(self.recording.searched_by_time(self.bounds.model), parts);
-        match search(&named)? {
-            Verdict::Consistent(_) if named != all => search(&all),
-            verdict => Ok(verdict),
-        }
+        Ok(match search(&named)? {
+            Verdict::Consistent(Witness::View(order)) if named != all => {
+                (search(&all)?, self.replay(&order).1)
+            }
+            verdict => (verdict, None),
+        })
     }
 
     /// Also describes the first declared read that changes the state.
@@ -230,7 +242,8 @@ impl<'a> Audit<'_, 'a> {
         let is_kept = Vec::from_iter(self.parts.iter().map(|part| parts.contains(part)));
         let calls = is_kept.iter().filter(|&&is_kept| is_kept).count();
 
-        let budget = brief_budget(calls).min((affordable_copies(calls) / parts.len().max(1)) as u64);
+        let copies = calls.max(FEWEST_CALLS).saturating_mul(COPIES_EACH);
+        let budget = brief_budget(calls).min((copies / parts.len().max(1)) as u64);
         self.search(searched.only(&is_kept), Effort::WithoutReads(budget))
     }
 

@@ -1,19 +1,21 @@
 //! Tests whether the parts of a user's spec are independent when they share one state.
 //!
 //! # Problem
-//! A partition that separates dependent calls gives wrong verdicts. But a spec whose state holds only one part looks the same, and
-//! its verdicts are right. So the verdict on the parts stands, and a dependence is a warning.
+//! A partition that separates dependent calls gives wrong verdicts. But a spec whose state holds only one
+//! part looks the same, and its verdicts are right. So the verdict on the parts stands, and a dependence is a
+//! warning.
 //!
 //! # Algorithm
-//! The calls run in some order, both on one shared state and on a state for each part. A result that only one of the two accepts
-//! proves a dependence, whatever the order was. A pass brings its order. After a violation, a tiny history is searched for one, and
-//! any other runs in the order of its responses. The test may miss a dependence, but never reports a false one.
+//! The calls run in some order, both on one shared state and on a state for each part. A result that only one
+//! of the two accepts proves a dependence, whatever the order was. A pass brings its order. After a
+//! violation, a tiny history is searched for one, and any other runs in the order of its responses. The test
+//! may miss a dependence, but never reports a false one.
 //!
 //! # Complexity
 //! A few steps for each call. A step copies its state, so the number of parts in a shared state is bounded.
 
 use super::replay::{Replayed, replay};
-use super::steps::{Effort, affordable_copies, by_steps};
+use super::steps::{Effort, by_steps};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter};
@@ -25,6 +27,12 @@ use crate::verdict::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
+
+/// About how many parts of states a test may copy.
+const COPIES: usize = 1 << 22;
+
+/// At least this many parts share a state, however long the history is.
+const SMALLEST_GROUP: usize = 16;
 
 /// A history of at most this many calls is searched without its partition, for at most this many steps.
 const TINY: usize = 32;
@@ -50,9 +58,9 @@ pub fn doubt_partition(
         _ => None,
     }?;
     Some(format!(
-        "`partition` (`Plain::partition_by`) made each part a separate object, but in one shared state the result of \
-         call {call} ({}) depends on other parts; that is expected if the spec's state holds one part, and otherwise \
-         the partition is wrong",
+        "`partition` (`Plain::partition_by`) made each part a separate object, but in one shared state the \
+         result of call {call} ({}) depends on other parts; that is expected if the spec's state holds one \
+         part, and otherwise the partition is wrong",
         recording.describe(call)
     ))
 }
@@ -93,7 +101,8 @@ impl Probe<'_, '_> {
         Some(by_steps(&spec, calls, model, limits, Effort::WithoutReads(TINY_BUDGET)).ok()?.verdict)
     }
 
-    /// Compares only the parts of the counterexample. Its wrong call is tried at each response that it overlaps.
+    /// Compares only the parts of the counterexample. Its wrong call is tried at each response that it
+    /// overlaps.
     fn in_order_of_responses(&self, refutation: &Refutation) -> Option<usize> {
         let Self { recording: Recording { spec, calls, .. }, parts, meter } = self;
         let spec = Undeclared::new(spec);
@@ -106,7 +115,7 @@ impl Probe<'_, '_> {
         let named = refutation.named().into_iter().filter_map(|op| parts.get(op.index()));
         let mut apart = FxHashMap::from_iter(named.map(|&part| (part, shared.clone())));
         let mut seen = FxHashSet::default();
-        let mut copies = affordable_copies(calls.len());
+        let mut copies = COPIES.max(calls.len().saturating_mul(SMALLEST_GROUP));
 
         let happened = (0..calls.len()).filter(|&call| calls[call].outcome != Outcome::Fail);
         for call in sorted(happened, |call| calls[call].end.max(calls[call].start)) {
@@ -138,7 +147,8 @@ impl Probe<'_, '_> {
         None
     }
 
-    /// The group of each call's part. Independent parts are legal in any company, so no group can cause a false alarm.
+    /// The group of each call's part. Independent parts are legal in any company, so no group can cause a
+    /// false alarm.
     fn groups(&self) -> Vec<u64> {
         let mut numbers = FxHashMap::default();
         for &part in &self.parts {
@@ -146,7 +156,7 @@ impl Probe<'_, '_> {
             numbers.entry(part).or_insert(next);
         }
 
-        let size = affordable_copies(self.parts.len()) / self.parts.len();
+        let size = (COPIES / self.parts.len()).max(SMALLEST_GROUP);
         let count = numbers.len().div_ceil(size) as u64;
         self.parts.iter().map(|part| numbers[part] % count).collect()
     }

@@ -24,11 +24,6 @@ pub(super) enum Effort<'a> {
     WithoutReads(u64),
 }
 
-/// About how many parts of states the test of a declaration may copy. It then costs about as much as an easy verdict.
-pub(super) fn affordable_copies(calls: usize) -> usize {
-    calls.saturating_mul(128).clamp(1 << 18, 1 << 22).max(calls.saturating_mul(16))
-}
-
 pub(super) fn by_steps<'a, S: SequentialSpec<Op = Term<'a>, Ret = Term<'a>>>(
     spec: &S,
     searched: Searched<'_, 'a>,

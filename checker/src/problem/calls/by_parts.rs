@@ -1,7 +1,8 @@
 //! A partitioned spec as the product of its parts.
 //!
-//! A partition declares independent objects, each of which starts in the initial state. The spec's own state may hold only one of
-//! them, so whatever follows several parts through one order must give each its own state.
+//! A partition declares independent objects, each of which starts in the initial state. The spec's own state
+//! may hold only one of them, so whatever follows several parts through one order must give each its own
+//! state.
 
 use super::Call;
 use crate::history::Outcome;
@@ -57,7 +58,8 @@ impl<'a, S: SequentialSpec> ByParts<'a, S> {
     }
 }
 
-/// The part of each call. There is one part if some call that may have taken effect works on the whole object.
+/// The part of each call. There is one part if some call that may have taken effect works on the whole
+/// object.
 pub(crate) fn parts_of<S: SequentialSpec>(spec: &S, calls: &[Call<S::Op, S::Ret>]) -> Vec<u64> {
     let product = ByParts::of_calls(spec, calls);
     calls.iter().map(|call| product.part(&call.op)).collect()
