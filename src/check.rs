@@ -85,10 +85,11 @@ impl Judged<Options> for History {
     }
 }
 
-/// Returns the engine's bare verdict on a history. Prefer [`Check`](crate::Check), unless you need only the evidence.
+/// Returns the engine's bare verdict on a history. Prefer [`Check`](crate::Check), unless you need only the
+/// evidence.
 ///
-/// This function explains nothing, and accepts a pass that proves nothing. Its only warning, about a doubtful partition, goes to
-/// standard error.
+/// This function explains nothing, and accepts a pass that proves nothing. Its only warning, about a doubtful
+/// partition, goes to standard error.
 ///
 /// Typed calls can be checked against the one-view models (strict, linearizable, sequential). They can be checked against every
 /// other model if their specification says that they are calls on [registers](SequentialSpec::registers), as

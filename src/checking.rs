@@ -181,9 +181,9 @@ impl Check {
 
     /// Allows the versions of typed [`calls`](Self::calls) to skip numbers, because the system counts more than these calls.
     ///
-    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) created a version, or saw everything up to it. Each version is
-    /// created by one call. Versions never go back in real time. No version is skipped unless a call of unknown outcome can have
-    /// created it.
+    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) created a version, or saw everything up to
+    /// it. Each version is created by one call. Versions never go back in real time. No version is skipped
+    /// unless a call of unknown outcome can have created it.
     ///
     /// # Examples
     /// ```

@@ -35,8 +35,9 @@
 //! debug = false
 //! incremental = false
 //! ```
-//! The feature `formats` adds history files, and `quorum` adds `quorum::check` for quorum configurations. No async runtime is needed,
-//! and any will do. It needs Rust 1.88 or later; raising that minimum is a minor version.
+//! The feature `formats` adds history files, and `quorum` adds `quorum::check` for quorum configurations. No
+//! async runtime is needed, and any will do. It needs Rust 1.88 or later; raising that minimum is a minor
+//! version.
 
 mod announce;
 mod check;
@@ -72,7 +73,8 @@ pub mod record {
     };
 }
 
-/// The settings and results of [`assert_consistent!`] and [`Driver`], and the engine's bare verdict. Most tests need only [`Check`].
+/// The settings and results of [`assert_consistent!`] and [`Driver`], and the engine's bare verdict. Most
+/// tests need only [`Check`].
 pub mod testing {
     pub use crate::check::{Judged, check};
     pub use crate::checker::limits::Limits;

@@ -12,9 +12,9 @@
 //! | anything else | your own [`SequentialSpec`] |
 //!
 //! Strict, linearizable and sequential consistency apply to every spec. Causal, fifo, eventual and the session guarantees apply to
-//! [`Registers`], to [`Memory`], and to every type that says which registers its calls read and write ([`SequentialSpec::registers`],
-//! [`Plain::registers`]). Apart from eventual, they also apply to [`Set`], to [`Counter`], and to the lists of [`Transactions`] of one
-//! step. A model that does not apply gives an error.
+//! [`Registers`], to [`Memory`], and to every type that says which registers its calls read and write
+//! ([`SequentialSpec::registers`], [`Plain::registers`]). Apart from eventual, they also apply to [`Set`], to
+//! [`Counter`], and to the lists of [`Transactions`] of one step. A model that does not apply gives an error.
 //!
 //! # A type of your own: describe it by a step
 //! Describe the data type by a state and a step, and check calls however they were recorded:

@@ -59,7 +59,8 @@ kinds! {
         "Wait for all clients before `finish`, or record the timeouts.";
     SpecDeclaration = "spec-declaration",
         "The step of a Rust spec contradicts its partition or reads, or has not confirmed a pass of its registers.",
-        "Correct or remove the declaration that the warning names. Allow it if the spec's state holds one part.";
+        "Correct or remove the declaration that the warning names. Allow it if the spec's state \
+         holds one part.";
     IncompleteRun = "incomplete-run",
         "The run that recorded the history did not reach its end.",
         "Record it again.";

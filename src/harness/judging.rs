@@ -17,8 +17,8 @@ use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
 use tribunal_report::{Answer, Outcome};
 
 impl Trial {
-    /// Checks a history; nothing is written anywhere. Prefer [`Check::calls`](crate::Check::calls), unless you need a
-    /// [`Require`](crate::testing::Require).
+    /// Checks a history; nothing is written anywhere. Prefer [`Check::calls`](crate::Check::calls), unless
+    /// you need a [`Require`](crate::testing::Require).
     ///
     /// # Errors
     /// If it violates the model, cannot be checked, reaches a limit, or proves too little.

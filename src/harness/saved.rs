@@ -165,8 +165,8 @@ impl<'a> Savable<'a> {
 
 impl<S: SavedSpec> Calls<S> {
     /// Writes the history as JSON Lines. If a value does not read back equal, as with `serde(skip)` or nested options, the file
-    /// says so, and [`open`](Self::open) gives a [warning](Self::warnings). If serde cannot read it back at all, a warning goes to
-    /// standard error.
+    /// says so, and [`open`](Self::open) gives a [warning](Self::warnings). If serde cannot read it back at
+    /// all, a warning goes to standard error.
     ///
     /// # Errors
     /// If the file cannot be written, or an operation or a result has no form in JSON.

@@ -11,7 +11,8 @@ use thiserror::Error;
 const TIMEOUT: Duration = Duration::from_secs(60);
 const MEMORY: u64 = 4 << 30;
 
-/// The settings of [`assert_consistent!`](crate::assert_consistent): limits, what the history must have, and where evidence goes.
+/// The settings of [`assert_consistent!`](crate::assert_consistent): limits, what the history must have, and
+/// where evidence goes.
 ///
 /// Prefer [`Check`](crate::Check), unless you use that macro or need a [`Require`].
 ///

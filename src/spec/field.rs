@@ -1,7 +1,7 @@
 //! Reads a key or a value of the user's type inside one of our operations.
 //!
-//! serde buffers the fields of an enum that has an internal tag, or none. That buffer cannot give integers of 128 bits, or maps with
-//! integer keys, although JSON can.
+//! serde buffers the fields of an enum that has an internal tag, or none. That buffer cannot give integers of
+//! 128 bits, or maps with integer keys, although JSON can.
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};

@@ -9,11 +9,12 @@ use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
 
-/// Registers and locks, for [`Model::Release`](crate::Model::Release) and [`Model::Entry`](crate::Model::Entry). A key that holds
-/// nothing reads as `None`.
+/// Registers and locks, for [`Model::Release`](crate::Model::Release) and
+/// [`Model::Entry`](crate::Model::Entry). A key that holds nothing reads as `None`.
 ///
-/// Keys and locks have the same type, but separate names. Under entry consistency, [`Check::guards`](crate::Check::guards) names the
-/// lock of each key; by default, `Lx` guards `x`. Models without locks check only the reads and writes.
+/// Keys and locks have the same type, but separate names. Under entry consistency,
+/// [`Check::guards`](crate::Check::guards) names the lock of each key; by default, `Lx` guards `x`. Models
+/// without locks check only the reads and writes.
 ///
 /// # Examples
 /// Bob takes the lock after Ann, and misses her write:
@@ -67,7 +68,8 @@ pub enum MemoryOp<K, V> {
         #[serde(deserialize_with = "field::read")]
         value: Option<V>,
     },
-    /// Takes a lock, alone or shared with others. Record an attempt that did not get it as [failed](crate::record::Pending::fail).
+    /// Takes a lock, alone or shared with others. Record an attempt that did not get it as
+    /// [failed](crate::record::Pending::fail).
     Acquire {
         #[serde(deserialize_with = "field::read")]
         lock: K,

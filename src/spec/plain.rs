@@ -111,11 +111,13 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         }
     }
 
-    /// Declares independent objects, each of which starts in the initial state. `key` returns the one that an operation works on,
-    /// such as a map key. `None` is a key like any other, so a type with an operation on all parts, such as `len`, has no partition.
+    /// Declares independent objects, each of which starts in the initial state. `key` returns the one that an
+    /// operation works on, such as a map key. `None` is a key like any other, so a type with an operation on
+    /// all parts, such as `len`, has no partition.
     ///
-    /// The state may hold all parts, or just one. If parts affect each other in a shared state, the report has the warning
-    /// [`SpecDeclaration`](crate::report::WarningKind::SpecDeclaration). [Allow](crate::Check::allow) it if your state holds one part.
+    /// The state may hold all parts, or just one. If parts affect each other in a shared state, the report
+    /// has the warning [`SpecDeclaration`](crate::report::WarningKind::SpecDeclaration).
+    /// [Allow](crate::Check::allow) it if your state holds one part.
     #[must_use]
     pub fn partition_by<K: Hash>(mut self, key: impl Fn(&Op) -> K + Send + Sync + 'static) -> Self {
         self.partition = Some(Box::new(move |op| part(&key(op))));

@@ -11,8 +11,8 @@ use std::marker::PhantomData;
 /// A key-value store with reads, writes and compare-and-set; a key that holds nothing reads as `None`, and writing `None`
 /// deletes it.
 ///
-/// Every [`Model`](crate::Model) can check its histories, except those with locks, which need [`Memory`](super::Memory).
-/// The program `tribunal` can check their files too.
+/// Every [`Model`](crate::Model) can check its histories, except those with locks, which need
+/// [`Memory`](super::Memory). The program `tribunal` can check their files too.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Registers<K, V> {
     types: PhantomData<fn() -> (K, V)>,

@@ -161,8 +161,8 @@ impl<K, V> Transaction<K, V> {
         Self { steps: steps.into() }
     }
 
-    /// The response of the store. It repeats the steps of the request, and may add others, such as a write that depends on a
-    /// read. Leaving out a requested write is an error.
+    /// The response of the store. It repeats the steps of the request, and may add others, such as a write
+    /// that depends on a read. Leaving out a requested write is an error.
     pub fn done(steps: impl Into<Vec<Step<K, V>>>) -> TransactionDone<K, V> {
         TransactionDone { steps: steps.into() }
     }

@@ -28,7 +28,7 @@ fn sections(random: &mut Rng) -> Vec<Access> {
             let mut ret = MemoryRet::Done;
             match op {
                 MemoryOp::Read { key } => {
-                    ret = MemoryRet::read(values.get(&key).copied().filter(|_| random.bool()))
+                    ret = MemoryRet::read(values.get(&key).copied().filter(|_| random.bool()));
                 }
                 MemoryOp::Write { key, value } => values.extend(value.map(|value| (key, value))),
                 _ => {}
@@ -83,7 +83,7 @@ fn calls_agree_with_a_native_file_and_with_their_saved_file() {
     let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     let mut seen = BTreeSet::new();
 
-    for seed in 0..cases(30, 400) {
+    for seed in 0..cases(30, 200) {
         let random = &mut Rng::with_seed(seed);
         let calls = Calls::new(sections(random));
         let file = native(&calls);

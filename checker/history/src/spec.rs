@@ -163,9 +163,9 @@ pub trait SequentialSpec: Send + Sync {
         false
     }
 
-    /// The part that `op` works on, such as the key of a map. Parts are independent objects, each of which starts in the initial
-    /// state, so the state may hold just one of them. `None` means the whole object: a history with such an operation is not
-    /// split, and needs a state that holds all parts.
+    /// The part that `op` works on, such as the key of a map. Parts are independent objects, each of which
+    /// starts in the initial state, so the state may hold just one of them. `None` means the whole object: a
+    /// history with such an operation is not split, and needs a state that holds all parts.
     fn partition(&self, op: &Self::Op) -> Option<u64> {
         let _ = op;
         None
@@ -214,7 +214,8 @@ pub trait SequentialSpec: Send + Sync {
         None
     }
 
-    /// Why `ret` may be a mistake of the harness, although it can be checked. The text continues "the response".
+    /// Why `ret` may be a mistake of the harness, although it can be checked. The text continues "the
+    /// response".
     #[doc(hidden)]
     fn doubt_about(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
         let _ = (op, ret);

@@ -72,7 +72,8 @@ fn runner() -> TestRunner {
 fn judge(calls: &Calls<Store>) -> Result<(), TestCaseError> {
     let report = Check::new(Model::Linearizable).calls(calls, &Store::new());
 
-    // Code 4 means that the program proves nothing. If that failed, every failure would shrink to an empty program.
+    // Code 4 means that the program proves nothing. If that failed, every failure would shrink to an empty
+    // program.
     prop_assert!(matches!(report.exit_code(), 0 | 4), "{}", report);
     Ok(())
 }
