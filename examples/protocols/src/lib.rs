@@ -25,7 +25,7 @@ pub fn violation(log: &[u8], promises: &str) -> Option<String> {
     assert!(matches!(report.exit_code(), 0 | 1), "{report}");
 
     let explanation = report.results().find_map(|result| result.explanation());
-    (report.exit_code() == 1).then(|| explanation.expect("a violation is explained").to_string())
+    (report.exit_code() == 1).then(|| explanation.expect("a violation is explained").summary().to_owned())
 }
 
 /// A message with its sender, its name and its vector clock.
