@@ -7,6 +7,7 @@
 use crate::checker::history::{KeyId, LockId, ProcessId};
 use crate::{History, Model, SpecKind};
 use std::ops::Range;
+use tribunal_explain::Overview;
 use tribunal_pipeline::HistoryReport;
 use tribunal_report::{Answer, Carried, Note, Outcome, Piece, Renderer, WarningKind};
 
@@ -33,12 +34,12 @@ const METHODS: [(&str, &str); 15] = [
 const PROGRAM_ONLY: [&str; 7] =
     ["--excerpt", "--for", "--initial-of", "--keyed", "--nil-read", "--order", "--shard"];
 
-/// Renders a report in the library's terms.
+/// Renders a report for people, in the library's terms.
 pub(super) fn pieces(original: &HistoryReport, renderer: &Renderer) -> Vec<Piece> {
     let history = original.history.as_ref();
-    let mut report = original.clone();
+    let mut outcomes = original.outcomes.clone();
 
-    for outcome in &mut report.outcomes {
+    for outcome in &mut outcomes {
         outcome.notes = outcome.notes.iter().map(|original| note(original, history)).collect();
         for problem in &mut outcome.problems {
             problem.message = message(&problem.message, history);
@@ -55,8 +56,8 @@ pub(super) fn pieces(original: &HistoryReport, renderer: &Renderer) -> Vec<Piece
     }
 
     // A profile words this hint itself. The other word is as long, so the lines break in the same places.
-    let mut pieces = report.render(renderer, Carried::Small);
-    if report.outcomes.iter().any(Outcome::is_incidental)
+    let mut pieces = renderer.render(&outcomes, history, &Overview::default(), Carried::Small);
+    if outcomes.iter().any(Outcome::is_incidental)
         && let Some(Piece::Text(text)) = pieces.last_mut()
     {
         *text = text.replacen("--require", "requiring", 1);

@@ -222,12 +222,9 @@ fn with_calls(
     wrong: Option<usize>,
 ) -> Explanation {
     let operations = tribunal_base::sort::sorted(shown.iter().map(|&call| OpId::from_index(call)), |op| op);
-    let name = |&op: &OpId| Name {
-        op,
-        label: format!("#{op}"),
-        long_label: Some(call_text(&calls[op.index()], SHORT)),
-        sentence: format!("#{op}, by {}: {}", who(history, op), call_text(&calls[op.index()], LONG)),
-        corrected: false,
+    let name = |&op: &OpId| {
+        let sentence = format!("#{op}, by {}: {}", who(history, op), call_text(&calls[op.index()], LONG));
+        call_name(calls, op, sentence)
     };
 
     Explanation {
@@ -236,6 +233,11 @@ fn with_calls(
         operations,
         ..Explanation::default()
     }
+}
+
+fn call_name(calls: &[RecordedCall<'_>], op: OpId, sentence: String) -> Name {
+    let long_label = Some(call_text(&calls[op.index()], SHORT));
+    Name { op, label: format!("#{op}"), long_label, sentence, corrected: false }
 }
 
 /// A lane that says nothing before its first state.

@@ -4,8 +4,8 @@
 //! values. The counterexample holds for the calls too, but its sentences would name operations and values
 //! that the caller has never seen.
 
-use super::{LONG, SHORT, call_text};
-use crate::explanation::{Explanation, Name};
+use super::{LONG, call_name, call_text};
+use crate::explanation::Explanation;
 use crate::justification::Justification;
 use crate::notation::who;
 use crate::text::clean;
@@ -43,16 +43,7 @@ pub fn remove_ranks(history: &History, shown: &[OpId], note: &mut String) {
 
 /// Keeps the counterexample, and replaces its words.
 pub(super) fn decode(recording: &Recording<'_>, history: &History, encoded: Explanation) -> Explanation {
-    let name = |&op: &OpId| {
-        let call = &recording.calls[op.index()];
-        Name {
-            op,
-            label: format!("#{op}"),
-            long_label: Some(call_text(call, SHORT)),
-            sentence: sentence(recording, history, op),
-            corrected: false,
-        }
-    };
+    let name = |&op: &OpId| call_name(&recording.calls, op, sentence(recording, history, op));
 
     // Registers hold the caller's values, but only a read has one as its result.
     let has_values = recording.is_encoded_as_registers();

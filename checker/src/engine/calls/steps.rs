@@ -59,7 +59,7 @@ fn search<S: SequentialSpec>(
     let (budget, guess) = match effort {
         Effort::Brief => (typed::brief_budget(calls.len()), &[][..]),
         Effort::Full(guess) => (u64::MAX, guess),
-        Effort::WithoutReads(most) => (most.min(typed::brief_budget(calls.len())), &[][..]),
+        Effort::WithoutReads(most) => (most, &[][..]),
     };
     let trusts_reads = !matches!(effort, Effort::WithoutReads(_));
 

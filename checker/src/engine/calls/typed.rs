@@ -76,7 +76,8 @@ pub(crate) fn decide<S: SequentialSpec>(
     let partition = |call: u32| spec.partition(&calls[call as usize].op);
     let product = ByParts::of_calls(spec, calls);
     let spans_parts = |calls: &[u32]| {
-        product.is_split() && calls.windows(2).any(|pair| partition(pair[0]) != partition(pair[1]))
+        let mut parts = calls.iter().copied().map(partition);
+        product.is_split() && parts.next().is_some_and(|first| parts.any(|part| part != first))
     };
 
     let meaning = Meaning {
