@@ -54,7 +54,7 @@ pub use explain::{Violation, signs};
 pub use pairing::Unpaired;
 pub use pipeline::{Case, Detail, Pipeline, Question, Rule, WarningPolicy};
 pub use qualify::stream::StreamCoverage;
-pub use qualify::{coverage, substance};
+pub use qualify::{coverage, lost_order, substance, written_values};
 pub use report::{HistoryReport, INLINE, carried_by_default};
 pub use supervisor::{Guard, Supervisor, Task};
 

@@ -34,8 +34,8 @@ macro_rules! kinds {
 
 kinds! {
     Untested = "untested",
-        "No read had to see an update, so a store that stores nothing would pass.",
-        "Restore the link that the warning names.";
+        "No read had to see an update, or all writes of a key have one value, so a store that loses writes would pass.",
+        "Restore the link that the warning names, or write unique values.";
     FewSuccesses = "few-successes",
         "Fewer than a tenth of the operations succeeded, or fewer than `--require-ops`.",
         "Check that the store was up, and give it time between faults.";
@@ -65,7 +65,7 @@ kinds! {
         "The run that recorded the history did not reach its end.",
         "Record it again.";
     CoarseClock = "coarse-clock",
-        "No operation ends before another begins.",
+        "The clock orders no two operations, or leaves a third of the reads unordered with the last update.",
         "Record the times with a finer clock.";
     LongClockError = "long-clock-error",
         "The clock error is longer than the recording.",

@@ -71,7 +71,7 @@ pub(crate) use sample::{Origin, Sample};
 pub(crate) use start::begin;
 pub(crate) use steps::Interpretation;
 
-pub(crate) use times::{Converted, convert_alone, has_distant_ends, has_several_units};
+pub(crate) use times::{Converted, Resolutions, convert_alone, has_distant_ends, has_several_units};
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 
 use crate::error::{Cause, ErrorKind, ReadError};

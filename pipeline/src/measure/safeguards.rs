@@ -40,7 +40,7 @@ impl Pipeline {
         let Some(bound) = kept.clone().next() else { return warnings };
 
         if kind == AnomalyKind::Stale {
-            warnings.extend(coverage::clock_stands_still(history).then_some(Note::CoarseClock));
+            warnings.extend(coverage::coarse_clock(history));
             warnings.extend(coverage::of_machines(history, model));
         }
         warnings.extend(coverage::split_clients(history, model));

@@ -1,5 +1,7 @@
 //! What a pass did not test. A history can be consistent because the model's main constraint never applied to it.
 
+use super::lost_order::LostOrder;
+use super::written_values::WrittenValues;
 use crate::{clock_error, overlap};
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, ProcessId};
@@ -8,7 +10,7 @@ use tribunal_checker::model::Model;
 use tribunal_report::Note;
 
 /// A history with fewer operations is an example, whose author sees what it tests.
-const FEWEST: usize = 6;
+pub(super) const FEWEST: usize = 6;
 
 /// Any run ends with a few writes. They matter if they are one operation in this many, or this many at all.
 const UNREAD_ONE_IN: usize = 20;
@@ -17,21 +19,27 @@ const UNREAD: usize = 100;
 /// The warnings for a history that passed. `needs_times` means that its model orders operations by real time.
 ///
 /// # Complexity
-/// Two passes over the times; a sort only if no two neighbours overlap.
+/// A few passes, and O(n log n) with `needs_times`.
 pub fn warnings(history: &History, needs_times: bool) -> Vec<Note> {
     let excused = history.excused_results();
     let mut warnings = Vec::from_iter((excused > 0).then_some(Note::Excused(excused)));
 
     if history.is_timed() && !history.is_protocol() {
-        if needs_times && clock_stands_still(history) {
-            warnings.push(Note::CoarseClock);
+        if needs_times {
+            warnings.extend(coarse_clock(history));
         }
         if needs_times && history.len() >= FEWEST && is_serial(history) {
             warnings.push(Note::NoOverlap);
         }
         warnings.extend(unread(history));
     }
+    warnings.extend(WrittenValues::of(history).warning());
     warnings
+}
+
+/// The warning about a clock that has lost all order, or much of it.
+pub(crate) fn coarse_clock(history: &History) -> Option<Note> {
+    if clock_stands_still(history) { Some(Note::CoarseClock) } else { LostOrder::of(history).warning() }
 }
 
 /// The warnings about orders that a clock error, or calls in flight, have kept a model from testing.
@@ -118,7 +126,7 @@ fn ended(history: &History) -> impl Iterator<Item = OpId> + Clone + '_ {
 }
 
 /// Whether all operations share an instant, although time must have passed: one client ran two of them, or none took any time.
-pub(crate) fn clock_stands_still(history: &History) -> bool {
+fn clock_stands_still(history: &History) -> bool {
     let mut last_start = i64::MIN;
     let mut first_end = i64::MAX;
     for op in ended(history) {

@@ -4,6 +4,7 @@ use super::coverage::{self, Lifetime};
 use super::reads;
 use super::substance::Substance;
 use super::tested::{self, Obligations, Search};
+use super::written_values::ValueCounter;
 use crate::pairing::Unpaired;
 use tribunal_checker::history::{HistoryBuilder, OpId, Outcome as Effect};
 use tribunal_checker::model::Model;
@@ -18,6 +19,7 @@ pub struct StreamCoverage {
     substance: Substance,
     /// `None` once a read has tested the model, or if the rule does not cover the model.
     search: Option<Search>,
+    values: ValueCounter,
     now: i64,
     processes: Vec<Option<Lifetime>>,
     last_response: i64,
@@ -44,6 +46,9 @@ impl StreamCoverage {
         reads::add_event(&mut self.reads, stream, op, true);
         self.substance.answered(stream, op);
         self.search.take_if(|search| stream.lend(|history| search.add(history, op, spec)));
+        if self.values.counts.varied == 0 {
+            stream.lend(|history| self.values.add(history, op));
+        }
 
         if stream.outcome(op) == Effect::Info {
             return;
@@ -85,6 +90,7 @@ impl StreamCoverage {
         if coverage::are_many_unread(self.unread_writes, pass.size.operations) {
             pass.notes.push(Note::UnreadWrites(self.unread_writes));
         }
+        pass.notes.extend(self.values.counts.warning());
 
         // Most reads can fail these guarantees only through the check of their pair.
         if let Some(unpaired) = Unpaired::of(pass.model) {

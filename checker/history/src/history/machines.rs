@@ -11,6 +11,8 @@ pub(super) struct Machines {
     clock_error: i64,
     /// The nanoseconds in one unit of the written times, if the recording says so.
     pub(super) time_unit: Option<i64>,
+    /// The resolution of the written times, if the reader has widened calls by it.
+    pub(super) widened_by: Option<i64>,
     /// The clock error was given as a duration, and the unit of the times had to be assumed.
     is_unit_assumed: bool,
     /// Each end is later by the clock error, so the operations of one process may overlap, and are still ordered.
@@ -199,6 +201,12 @@ impl History {
     pub fn with_assumed_unit(mut self) -> Self {
         self.machines.is_unit_assumed = true;
         self
+    }
+
+    /// The resolution of the written times in ticks, if the reader has widened calls by it.
+    #[doc(hidden)]
+    pub fn widened_by(&self) -> Option<i64> {
+        self.machines.widened_by
     }
 
     /// Whether the clock error rests on an assumed unit of the times.

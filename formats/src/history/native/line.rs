@@ -32,7 +32,7 @@ use crate::ledger::Ledger;
 use crate::mapping::{Hint, REQUEST, Warning};
 use crate::order::{Backwards, Clock};
 use crate::recording::{Mode, Source};
-use crate::usage::{Converted, Retries, Usage};
+use crate::usage::{Converted, Resolutions, Retries, Usage};
 use rustc_hash::FxHashMap;
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
@@ -92,6 +92,7 @@ pub(super) struct Draft<'s> {
     alone: Option<Box<Usage>>,
     /// The units of the start and the duration in such a line.
     interval_units: Option<(Option<i64>, i64)>,
+    resolutions: Resolutions,
     is_sorted: bool,
     /// A field has another name than the standard one.
     has_own_names: bool,
@@ -152,6 +153,7 @@ impl<'s> Draft<'s> {
                 .mapping
                 .units_of_interval()
                 .filter(|_| matches!(source.mode, Mode::First(_))),
+            resolutions: Resolutions::default(),
             is_sorted: false,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,

@@ -3,6 +3,7 @@
 //! No cell decides for itself. Each column gets its meaning from the mapping, or else its name, or else all its values: [`numbers`] get a
 //! unit, dates and times of day their [`days`], and [`durations`] become ends. If two readings remain that order the operations
 //! differently, the error names both. Times that can be compared as they stand are left to the reader.
+//! All others are widened by their [`resolution`].
 
 mod columns;
 mod days;
@@ -10,11 +11,13 @@ mod durations;
 pub(super) mod fields;
 mod numbers;
 mod records;
+mod resolution;
 mod stated;
+mod widening;
 
 pub(crate) use numbers::{has_distant_ends, has_several_units};
 pub(super) use records::{Interval, Records};
-pub(crate) use stated::convert_alone;
+pub(crate) use stated::{Resolutions, convert_alone};
 
 use super::meanings::Meanings;
 use crate::assumption::{Assumption, AssumptionKind};
@@ -31,14 +34,20 @@ pub(crate) struct Converted {
     pub(crate) clock: Clock,
     /// The nanoseconds in the recorded unit, if that is known.
     pub(crate) unit: Option<i64>,
+    /// The resolution in ticks, if calls were widened by it.
+    pub(crate) widened_by: Option<i64>,
 }
 
 impl Converted {
-    const DATES: Self = Self { clock: Clock::Dates, unit: Some(1) };
+    const DATES: Self = Self { clock: Clock::Dates, unit: Some(1), widened_by: None };
 
     /// Numbers that were multiplied by `ticks`.
     fn numbers(ticks: i64, unit: Option<i64>) -> Self {
-        Self { clock: if ticks == 1 { Clock::Integers } else { Clock::Fractions(ticks) }, unit }
+        Self {
+            clock: if ticks == 1 { Clock::Integers } else { Clock::Fractions(ticks) },
+            unit,
+            widened_by: None,
+        }
     }
 }
 
@@ -91,7 +100,7 @@ fn decide(
         return Ok(None);
     }
 
-    let is_bare = instants[0].is_bare() && !instants[0].has_decimals(records);
+    let is_bare = instants[0].is_bare() && !instants[0].has_decimals();
     for length in &mut lengths {
         durations::give_unit(length, &mut instants, records, mapping)?;
         notes.extend(length.is_number().then(|| durations::note(length, &instants)));
@@ -125,7 +134,14 @@ fn decide(
 
     let unit = instants.iter().filter_map(|column| column.unit).min();
     let has_dates = !instants.iter().all(Column::is_number);
-    Ok(Some(if has_dates { Converted::DATES } else { Converted::numbers(unit.unwrap_or(common), unit) }))
+    let mut converted =
+        if has_dates { Converted::DATES } else { Converted::numbers(unit.unwrap_or(common), unit) };
+
+    if are_mixed || !lengths.is_empty() {
+        instants.append(&mut lengths);
+        converted.widened_by = resolution::widen(records, instants, common, mapping);
+    }
+    Ok(Some(converted))
 }
 
 /// Replaces each time by an integer, and each duration by the end or the start that follows from it.

@@ -1,6 +1,7 @@
 //! Runs with and without a planted bug, in disguises that make the reader assume something.
 
 mod disguises;
+mod resolutions;
 mod run;
 
 use fastrand::Rng;

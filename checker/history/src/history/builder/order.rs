@@ -251,6 +251,19 @@ impl HistoryBuilder {
         self.machines.time_unit = nanoseconds;
     }
 
+    /// Says that calls were widened, because times are written with this resolution.
+    #[doc(hidden)]
+    pub fn set_widened_by(&mut self, ticks: Option<i64>) {
+        self.machines.widened_by = ticks;
+    }
+
+    /// The processes, starts and ends of the operations. No end may be moved before its start.
+    #[doc(hidden)]
+    pub fn intervals_mut(&mut self) -> (&[crate::history::ProcessId], &[i64], &mut [i64]) {
+        self.busy.forget();
+        (&self.columns.process, &self.columns.start, &mut self.columns.end)
+    }
+
     /// Whether an answer is older than an event before its call, by more than clocks can differ.
     fn clock_contradicts(&self) -> bool {
         let first = self.marks.times.iter().copied().min().unwrap_or_default();

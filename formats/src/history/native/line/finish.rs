@@ -98,6 +98,8 @@ impl Draft<'_> {
         let (mut builder, options) = (std::mem::take(&mut self.builder), self.source.options);
         builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
         builder.set_time_unit(self.stated_unit(mapping));
+        let widened_by = self.resolutions.widen(&mut builder, mapping.overlap);
+        builder.set_widened_by(widened_by.or_else(|| self.converted?.widened_by));
 
         let (mut is_ordered, mut lateness) = (true, 0);
         if self.has_events() && options.is_joined && options.order != Some(EventOrder::Position) {

@@ -71,7 +71,7 @@ impl Draft<'_> {
     /// If that needs all records. The error ends the first reading, and the second replaces it.
     pub(super) fn convert_times(&mut self, record: &mut Record) -> Result<(), ReadError> {
         let Some(units) = self.interval_units else { return Ok(()) };
-        self.converted = convert_alone(record, &self.source.options.mapping, units);
+        self.converted = convert_alone(record, &self.source.options.mapping, units, &mut self.resolutions);
         if self.converted.is_some() {
             return Ok(());
         }
@@ -104,6 +104,7 @@ impl Draft<'_> {
         }
         self.time_unit = self.time_unit.or(piece.time_unit);
         self.converted = self.converted.or(piece.converted);
+        self.resolutions.absorb(piece.resolutions);
 
         if self.unit == piece.unit {
             return true;

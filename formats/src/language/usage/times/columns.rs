@@ -1,6 +1,6 @@
 //! The times of records, column by column.
 
-use super::{Records, Unclear};
+use super::{Unclear, resolution};
 use crate::clock::Typed;
 use crate::error::shorten;
 use crate::mapping::Mapping;
@@ -20,6 +20,8 @@ pub(super) struct Column {
     pub(super) cells: Vec<(usize, Typed)>,
     /// The nanoseconds in its unit, once that is known.
     pub(super) unit: Option<i64>,
+    /// The [decimal places](resolution::decimals) of its first time.
+    pub(super) decimals: usize,
 }
 
 /// The columns of instants, and those of durations, which are taken out of their records. What is no time is left to the reader.
@@ -50,11 +52,11 @@ pub(super) fn of(rows: &mut [Record], mapping: &Mapping) -> Result<(Vec<Column>,
 
         row.fields.retain(|said| {
             match said.member {
-                Some(Member::Start | Member::End) if is_whole => add(&mut columns, at, said),
-                Some(Member::Time) if !is_whole => add(&mut columns, at, said),
-                Some(Member::Until) => add(&mut columns, at, said),
+                Some(Member::Start | Member::End) if is_whole => add(&mut columns, at, said, &row.text),
+                Some(Member::Time) if !is_whole => add(&mut columns, at, said, &row.text),
+                Some(Member::Until) => add(&mut columns, at, said, &row.text),
                 None if has_interval && is_duration(said) => {
-                    add(&mut columns, at, said);
+                    add(&mut columns, at, said, &row.text);
                     return false;
                 }
                 _ => {}
@@ -77,7 +79,7 @@ pub(super) fn is_placeholder(time: i64) -> bool {
     matches!(time, -1 | 0 | i64::MAX)
 }
 
-fn add(columns: &mut Vec<Column>, row: usize, said: &Field) {
+fn add(columns: &mut Vec<Column>, row: usize, said: &Field, text: &str) {
     let Some(typed) = Typed::of(&said.value) else { return };
     let is_own = |column: &&mut Column| {
         column.member == said.member && column.name == said.name && column.is_number() == typed.is_number()
@@ -90,6 +92,7 @@ fn add(columns: &mut Vec<Column>, row: usize, said: &Field) {
             member: said.member,
             cells: vec![(row, typed)],
             unit: (!typed.is_number()).then_some(1),
+            decimals: resolution::decimals(said, text),
         }),
     }
 }
@@ -103,12 +106,9 @@ impl Column {
         self.cells.iter().any(|cell| matches!(cell.1, Typed::Fraction(..)))
     }
 
-    /// Whether its recorder prints decimal places, even if all are zero. A single zero is how many programs print any number.
-    pub(super) fn has_decimals(&self, records: &Records<'_>) -> bool {
-        let row = records.row(self.cells[0].0);
-        let text = self.member.and_then(|member| row.text.get(row.field(member)?.at..)).unwrap_or_default();
-        self.has_fractions()
-            || text.trim_start_matches('"').trim_start_matches(char::is_numeric).starts_with(".00")
+    /// Whether its recorder prints decimal places, even if all are zero.
+    pub(super) fn has_decimals(&self) -> bool {
+        self.has_fractions() || self.decimals > 0
     }
 
     /// Whether neither its name nor its values say anything about its unit.

@@ -54,7 +54,7 @@ pub(super) fn give_unit(
     length.unit = length.unit.or(stated);
 
     let anchor = anchor(length, instants);
-    let Some((plain, others)) = readings(anchor, length, records) else { return Ok(()) };
+    let Some((plain, others)) = readings(anchor, length) else { return Ok(()) };
     let shape = |reading| Shape::of(anchor, length, reading, records, mapping.overlap);
     let mut rivals = rivals(plain, &others, shape);
 
@@ -109,7 +109,7 @@ fn cell(column: &Column, row: usize) -> Option<Typed> {
 }
 
 /// The plainest reading, and the possible ones. `None` if both columns are taken to have one unknown unit.
-fn readings(anchor: &Column, length: &Column, records: &Records<'_>) -> Option<(Reading, Vec<Reading>)> {
+fn readings(anchor: &Column, length: &Column) -> Option<(Reading, Vec<Reading>)> {
     let all = UNITS.map(|unit| unit.1);
     let of_fractions = anchor.has_fractions().then(|| factor(anchor.greatest()));
 
@@ -120,7 +120,7 @@ fn readings(anchor: &Column, length: &Column, records: &Records<'_>) -> Option<(
             (None, Some(unit)) => {
                 (unit, Vec::from_iter((duration == 1 && of_fractions.is_none()).then_some(1)))
             }
-            (None, None) if anchor.has_decimals(records) => (factor(anchor.greatest()), all.to_vec()),
+            (None, None) if anchor.has_decimals() => (factor(anchor.greatest()), all.to_vec()),
             (None, None) => (duration, all.to_vec()),
         };
         let reading = |instant| Reading { instant, duration };

@@ -32,6 +32,19 @@ impl Records<'_> {
         &self.rows[self.index(at)]
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.repeats.entries.len().max(self.rows.len())
+    }
+
+    /// The start or the end of a record, once it is [set](Self::set).
+    pub(super) fn time(&self, at: usize, member: Member) -> Option<i64> {
+        if self.repeat(at).is_none() {
+            return if let Datum::Int(time) = self.row(at).get(member)? { Some(*time) } else { None };
+        }
+        let Interval { start, end } = *self.intervals.get(at)?;
+        Some(if member == Member::Start { start } else { end }).filter(|&time| time != UNSET)
+    }
+
     pub(super) fn client(&self, at: usize) -> Option<Cow<'_, Datum>> {
         match self.repeat(at) {
             Some(repeat) => self.repeats.get(self.rows, repeat, Member::Process),
