@@ -1,14 +1,21 @@
 //! How a history was read, and the draft of a mapping that settles what is open.
 
+mod paths;
+
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::mapping::{Mapping, Questions, inline_key, toml_value};
+use crate::ledger::says_done;
+use crate::mapping::{Mapping, Questions, Test, inline_key, last_part, toml_test, toml_value};
 use crate::names::Member;
 use crate::recording::Recording;
 use crate::survey::{Found, ReadAs, Shape, Term};
-use tribunal_history::history::Datum;
+use crate::words::{is_no, says_done_by_name, says_found_by_name};
+use tribunal_history::history::{Datum, OpId, Outcome};
 
 /// A draft asks about at most this many functions, and as many fields.
 const ASKED: usize = 20;
+
+/// At most this many fields are examined for the paths of standard ones.
+const FIELDS: usize = 256;
 
 /// How a history was read.
 #[derive(Clone, Debug)]
@@ -26,18 +33,30 @@ pub struct Inspection {
     #[doc(hidden)]
     pub shapes: Vec<Shape>,
     missing: Vec<Member>,
+    errors: Vec<(String, Test)>,
+    /// The same history, read by the paths of its nested fields.
+    pub(crate) nested: Option<Box<Self>>,
 }
 
 impl From<Recording> for Inspection {
     fn from(recording: Recording) -> Self {
         let (fields, functions, shapes, missing) = Default::default();
-        Self { recording, mapping: None, fields, functions, shapes, missing }
+        Self {
+            recording,
+            mapping: None,
+            fields,
+            functions,
+            shapes,
+            missing,
+            errors: Vec::new(),
+            nested: None,
+        }
     }
 }
 
 impl Inspection {
     pub(crate) fn new(recording: Recording, found: Option<Found>, given: &Mapping) -> Self {
-        let Some(Found { mut mapping, fields, functions, shapes, missing }) = found else {
+        let Some(Found { mut mapping, fields, functions, shapes, missing, errors }) = found else {
             return recording.into();
         };
 
@@ -46,12 +65,16 @@ impl Inspection {
             mapping.rules.clone_from(&given.rules);
             mapping.is_complete = given.is_complete;
         }
-        Self { recording, mapping: Some(mapping), fields, functions, shapes, missing }
+        Self { recording, mapping: Some(mapping), fields, functions, shapes, missing, errors, nested: None }
     }
 
     /// The text of its mapping, with a comment for each open question.
     #[doc(hidden)]
     pub fn draft(&self) -> Option<String> {
+        if let Some(nested) = &self.nested {
+            return nested.draft();
+        }
+
         let mut questions = Questions::default();
         let unused = Vec::from_iter(self.fields.iter().filter(|field| field.is_unexplained()).take(ASKED));
 
@@ -71,8 +94,16 @@ impl Inspection {
         }
 
         if !unused.is_empty() || self.recording.history.is_err() {
+            let nested = self.nested_fields();
             for &member in &self.missing {
-                questions.fields.push(format!("{} = \"FIELD\"  # {}", member.name(), question(member)));
+                let candidates =
+                    nested.get(member.name()).map(|paths| format!(" Perhaps {}.", paths.join(" or ")));
+                questions.fields.push(format!(
+                    "{} = \"FIELD\"  # {}{}",
+                    member.name(),
+                    question(member),
+                    candidates.unwrap_or_default()
+                ));
             }
         }
 
@@ -85,6 +116,15 @@ impl Inspection {
 
         for field in self.fields.iter().filter(|field| !field.words.is_empty()).take(ASKED) {
             self.ask_about_words(field, &mut questions.rules);
+        }
+        for (path, test) in &self.errors {
+            questions.rules.extend([
+                String::new(),
+                format!("What does this value of {} mean? Unless the record has an outcome, that is unknown.", inline_key(path)),
+                "[[read.rules]]".into(),
+                format!("when = {{ {} = {} }}", inline_key(path), toml_test(test)),
+                "outcome = \"info\"  # or \"fail\" for no effect, or \"ok\" with result = \"none\" or ok = false".into(),
+            ]);
         }
         Some(self.mapping.as_ref()?.draft(&questions))
     }
@@ -109,14 +149,19 @@ impl Inspection {
                 || examples.clone().any(|(path, value)| *path == field.name && value == *word)
         };
 
-        let words = Vec::from_iter(field.words.iter().filter(is_unexplained).map(toml_value));
-        let Some(last) = words.last() else { return };
+        let open = Vec::from_iter(field.words.iter().filter(is_unexplained));
+        let candidates = open.iter().filter(|word| is_type || self.may_be_failure(field, word));
+        let Some(&rarest) = candidates.min_by_key(|word| self.records_with(field, word)) else { return };
+
+        let words = Vec::from_iter(open.iter().copied().map(toml_value));
         let name = inline_key(&field.name);
-        let effect = match is_type {
-            true => "type = \"ok\"  # or \"invoke\", \"fail\" or \"info\"",
-            false => {
-                "outcome = \"info\"  # or outcome = \"fail\", ok = false, result = \"none\" or drop = true"
+        let effect = match last_part(&field.name) {
+            _ if is_type => "type = \"ok\"  # or \"invoke\", \"fail\" or \"info\"",
+            flag if says_found_by_name(flag) => {
+                "result = \"none\"  # Add f = \"read\" above if updates have it too."
             }
+            flag if says_done_by_name(flag) => "ok = false",
+            _ => "outcome = \"info\"  # or outcome = \"fail\", ok = false, result = \"none\" or drop = true",
         };
 
         lines.extend([
@@ -126,8 +171,44 @@ impl Inspection {
                 words.join(" or ")
             ),
         ]);
-        lines.extend(["[[read.rules]]".into(), format!("when = {{ {name} = {last} }}"), effect.into()]);
+        lines.extend([
+            "[[read.rules]]".into(),
+            format!("when = {{ {name} = {} }}", toml_value(rarest)),
+            effect.into(),
+        ]);
     }
+
+    /// Whether nothing in the file shows that calls with this word succeeded.
+    fn may_be_failure(&self, field: &Term, word: &Datum) -> bool {
+        let name = last_part(&field.name);
+        if says_found_by_name(name) || says_done_by_name(name) || Member::called(name) == Some(Member::Ok) {
+            return is_no(word) && !self.shapes_with(field, word).any(has_read_a_value);
+        }
+
+        let is_success = *word != Datum::Bool(true) && says_done(Member::Outcome.name(), word);
+        let is_everywhere = self.shapes_with(field, word).count() == self.shapes.len();
+        !is_success && !is_everywhere && !self.shapes_with(field, word).any(has_read_a_value)
+    }
+
+    fn records_with(&self, field: &Term, word: &Datum) -> u64 {
+        self.shapes_with(field, word).map(|shape| shape.records).sum()
+    }
+
+    fn shapes_with(&self, field: &Term, word: &Datum) -> impl Iterator<Item = &Shape> {
+        let has_word = move |(path, value): &(String, Datum)| *path == field.name && value == word;
+        self.shapes.iter().filter(move |shape| shape.example.iter().any(has_word))
+    }
+}
+
+fn has_read_a_value(shape: &Shape) -> bool {
+    let ReadAs::Operation(history) = &shape.read_as else { return false };
+    let op = OpId(0);
+    history.outcome(op) == Outcome::Ok
+        && history.function(op).returns_value()
+        && history
+            .values()
+            .get(history.micro(op).value)
+            .is_some_and(|value| !crate::ledger::is_blank_error(&value))
 }
 
 fn question(member: Member) -> &'static str {

@@ -4,6 +4,7 @@
 pub(crate) mod absent;
 pub(crate) mod assumption;
 pub(crate) mod clock;
+pub(crate) mod error_texts;
 pub(crate) mod hints;
 pub(crate) mod keyed;
 pub(crate) mod ledger;

@@ -9,7 +9,7 @@ mod print;
 mod units;
 
 pub(crate) use hint::{Hint, SEE_INSPECT, Warning};
-pub(crate) use print::{Questions, inline_key, value as toml_value};
+pub(crate) use print::{Questions, inline_key, test as toml_test, value as toml_value};
 pub(crate) use units::{DayOrder, Units};
 
 use crate::format_error::FormatError;
@@ -184,7 +184,7 @@ pub(crate) enum Meaning {
 impl Meaning {
     const ALL: [Self; 4] = [Self::Value, Self::Previous, Self::None, Self::Ignored];
 
-    fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Value => "value",
             Self::Previous => "previous",

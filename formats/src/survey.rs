@@ -2,7 +2,7 @@
 
 use crate::error::{Cause, ErrorKind, FormatError, ReadError};
 use crate::json::Token;
-use crate::mapping::Mapping;
+use crate::mapping::{Mapping, Test};
 use crate::names::Member;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -127,6 +127,8 @@ pub(crate) struct Found {
     pub(crate) shapes: Vec<Shape>,
     /// The standard fields that its operations need, and lack.
     pub(crate) missing: Vec<Member>,
+    /// The path and a test of each kind of error or status that no rule explains.
+    pub(crate) errors: Vec<(String, Test)>,
 }
 
 /// Collects what a reading finds out, by the names of the histories.

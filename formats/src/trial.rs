@@ -2,6 +2,7 @@
 
 mod rebuilt;
 mod siblings;
+mod violations;
 mod warnings;
 
 use crate::absent;
@@ -19,7 +20,8 @@ impl Alternative {
     /// The history under this reading. `None` if it cannot be read so. `checked` is the data type of the verdict in question.
     pub fn read(&self, history: &History, checked: Option<SpecKind>) -> Option<History> {
         let records = Assumptions::of(history).and_then(|assumptions| assumptions.records.get());
-        let replay = || records?.read(&ALL_LINES, &self.hint.mapping).history.ok();
+        let entries = self.unabridged.as_deref().unwrap_or(&self.hint.mapping);
+        let replay = || records?.read(&ALL_LINES, entries).history.ok();
 
         let other = match &self.method {
             Method::Records(known) => {
@@ -36,6 +38,9 @@ impl Alternative {
                 if other.len() == history.len() { other.with_doubts_of(history) } else { other }
             }
             Method::Refused(ops) => with_failed(history, ops),
+            Method::NoEffect(ops) => history.supposing(ops.iter().map(|&op| (op, Some(false)))),
+            Method::Timeouts(changes) => violations::with_timeouts(history, changes)?,
+            Method::NoLevels => history.clone().with_levels([]),
             Method::Expiry if checked == Some(SpecKind::Register) => {
                 with_failed(history, &may_find_expired(history))
             }
@@ -55,7 +60,7 @@ impl Alternative {
     pub fn spec(&self, asked: Option<SpecKind>, checked: Option<SpecKind>) -> Option<SpecKind> {
         match self.method {
             Method::DataType { spec, .. } => Some(spec),
-            Method::Records(_) | Method::Role(_) | Method::Outcomes(_) => {
+            Method::Records(_) | Method::Role(_) | Method::Outcomes(_) | Method::Timeouts(_) => {
                 asked.filter(|_| self.hint.mapping.spec.is_none())
             }
 

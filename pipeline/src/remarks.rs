@@ -54,6 +54,10 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
                 .map(Note::Info)
                 .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
         });
+        if !matches!(sign, Ok(Some(Note::Mistake(Mistake::InitialValues, _)))) {
+            let unmatched = caught(|| signs::unmatched::advice(history, spec)).ok().flatten();
+            outcome.notes.extend(unmatched.map(Note::Info));
+        }
         let excuse = caught(|| clock_error::excuse(history, outcome)).ok().flatten();
 
         // The size of the error says more than the sign of one.

@@ -244,6 +244,7 @@ fn verdict(record: &Record, look: &Look) -> String {
                 (Some(line), Some(column)) => format!(":{line}:{column}"),
             };
             let message = clean_lines(fault.map_or("no reason was given", |fault| &fault.message));
+            let message = crate::with_remedies(&message);
             format!("{name}{place}: {}: {message}\n", look.paint(Role::Bad, "error"))
         }
     }

@@ -37,6 +37,7 @@ mod problem;
 mod profile;
 pub mod rates;
 mod record;
+mod remedies;
 mod script;
 mod warning;
 
@@ -55,6 +56,7 @@ pub use {
     piece::{Piece, Renderer},
     problem::{Problem, ProblemKind},
     record::{Carried, Kind, Record},
+    remedies::with_remedies,
     tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},
     tribunal_history::remark::Remark,
     warning::{Warning, WarningKind},

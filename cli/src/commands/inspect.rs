@@ -149,7 +149,9 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
     for guess in assumptions.filter(|assumption| !assumption.others.is_empty()) {
         let state = match guess.kind {
             AssumptionKind::Failure | AssumptionKind::Version => "Left to inference",
-            _ if guess.others.iter().any(Alternative::infers_again) => {
+            // The draft asks about each kind.
+            AssumptionKind::Error => continue,
+            kind if kind == AssumptionKind::Level || guess.others.iter().any(Alternative::infers_again) => {
                 "Check this, because the mapping settles it"
             }
             _ => continue,

@@ -7,7 +7,9 @@ mod kind;
 pub use kind::AssumptionKind;
 
 use super::risk::Risk;
+use crate::ledger::Refusals;
 use crate::mapping::{Hint, Mapping, Rule, SEE_INSPECT, Warning, is_within};
+use crate::names::Member;
 use crate::recording::Parsed;
 use crate::roles::Reading;
 use std::collections::BTreeMap;
@@ -42,6 +44,8 @@ pub struct Alternative {
     pub(crate) hint: Hint,
     pub(crate) risk: Risk,
     pub(crate) method: Method,
+    /// The entries that are tried, if the hint shows only a part of them.
+    pub(crate) unabridged: Option<Arc<Mapping>>,
 }
 
 /// How the history of another reading is made.
@@ -58,6 +62,12 @@ pub(crate) enum Method {
     Outcomes(Vec<Change>),
     /// These operations had no effect.
     Refused(Vec<OpId>),
+    /// These operations of unknown outcome had no effect.
+    NoEffect(Vec<OpId>),
+    /// These operations get other outcomes, and that of each other failed update is unknown.
+    Timeouts(Vec<Change>),
+    /// All operations are linearizable.
+    NoLevels,
     /// Values may expire.
     Expiry,
     /// These steps of operations found nothing.
@@ -108,7 +118,7 @@ impl Assumption {
     }
 
     pub(crate) fn or_by(mut self, method: Method, hint: Hint, risk: Risk) -> Self {
-        self.others.push(Alternative { hint, risk, method });
+        self.others.push(Alternative { hint, risk, method, unabridged: None });
         self
     }
 
@@ -161,6 +171,16 @@ impl Alternative {
         self.risk.concerns(is_violation, is_isolation)
     }
 
+    /// Whether a violation stands although this reading removes it.
+    pub fn only_explains(&self) -> bool {
+        self.risk == Risk::Explains
+    }
+
+    /// Its entries, and where they go.
+    pub fn entries(&self) -> String {
+        Hint::offer("", [&self.hint])
+    }
+
     /// Whether its history is inferred anew, and so has assumptions of its own.
     pub fn infers_again(&self) -> bool {
         matches!(self.method, Method::Records(_))
@@ -170,7 +190,12 @@ impl Alternative {
     pub fn keeps_operations(&self) -> bool {
         matches!(
             self.method,
-            Method::Outcomes(_) | Method::Refused(_) | Method::Nothing { .. } | Method::ByClock
+            Method::Outcomes(_)
+                | Method::Refused(_)
+                | Method::NoEffect(_)
+                | Method::NoLevels
+                | Method::Nothing { .. }
+                | Method::ByClock
         )
     }
 
@@ -201,8 +226,18 @@ pub(crate) struct Assumptions {
     pub(crate) examples: Vec<Example>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
+    /// `None` if the recorder is known to use the standard words as they are defined.
+    pub(crate) spelling: Option<Spelling>,
     /// Kept only if they are [needed](Self::needs_records).
     pub(crate) records: OnceLock<Box<dyn Replay>>,
+}
+
+/// How records say what only a violation puts in question.
+#[derive(Debug)]
+pub(crate) struct Spelling {
+    pub(crate) refusals: Refusals,
+    /// The field that has the results of reads.
+    pub(crate) result: Member,
 }
 
 /// An unused field of one operation.

@@ -73,6 +73,25 @@ pub(crate) fn keep_helpful(error: &mut ReadError, read: &dyn Fn(&Mapping) -> Par
     }
 }
 
+/// Adds the roles of an unused field to its error, because ignoring it could cause a false alarm. Strict options
+/// stop at the first such field, so only a `lenient` reading has seen its values.
+pub(crate) fn offer_roles(error: &mut ReadError, lenient: &Parsed) {
+    let Some(ignoring) = error.advice.hints.pop() else { return };
+    let paths = Vec::from_iter(ignoring.mapping.all_paths());
+    let about_field = lenient.history.iter().flat_map(Assumption::all).filter(|assumption| {
+        let mut names = assumption.taken.mapping.ignore.iter();
+        assumption.kind == AssumptionKind::UnusedField
+            && names.any(|name| paths.iter().any(|path| is_within(name, path)))
+    });
+
+    for role in about_field.flat_map(|assumption| &assumption.others) {
+        if error.advice.hints.iter().all(|hint| hint.mapping != role.hint.mapping) {
+            error.advice.hints.push(role.hint.clone());
+        }
+    }
+    error.advice.hints.push(ignoring);
+}
+
 fn has_suspect_field(history: &History) -> bool {
     Assumption::all(history).iter().any(|assumption| assumption.kind == AssumptionKind::UnusedRefusal)
 }

@@ -13,13 +13,15 @@
 
 mod advice;
 mod closing;
+mod errors;
 mod failures;
 mod fields;
 
 mod variety;
 
 pub(crate) use advice::{Question, event_rules, question};
-pub(crate) use failures::Failure;
+pub(crate) use errors::{ErrorReport, Stated};
+pub(crate) use failures::{Failure, Refusals};
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
 };
@@ -137,6 +139,15 @@ pub(crate) struct Ledger {
     /// What the reader has assumed so far.
     pub(crate) assumptions: Vec<Assumption>,
     failures: Failures,
+    errors: Vec<(OpId, ErrorReport)>,
+    /// The field that asks for less than linearizability, unless it has the standard name and values.
+    pub(crate) lowered_by: Option<Box<str>>,
+    /// Its recorder may mean something else by a failure, or spell nothing as a value.
+    pub(crate) may_misuse_words: bool,
+    /// Lines of writes have `"ok":true`, so that field is about success.
+    pub(crate) writes_say_ok: bool,
+    /// The records of reads had the field for results.
+    pub(crate) has_moved_results: bool,
     /// The versions that no header claims. Another field may be a condition on them.
     versions: Column,
     /// In a followed history: the name and the line of the first field with a new sort of value, since this was cleared.
@@ -316,6 +327,12 @@ impl Ledger {
         self.failures.add(failure, op);
     }
 
+    /// Notes what went wrong with an operation. A followed history keeps nothing.
+    pub(crate) fn error(&mut self, report: ErrorReport, op: Option<OpId>) {
+        self.count += 1;
+        self.errors.extend(op.map(|op| (op, report)));
+    }
+
     /// Keeps the version of an operation, which the check does not use.
     pub(crate) fn unclaimed_version(&mut self, op: OpId, version: i64) {
         self.versions.cells.push((op, Datum::Int(version)));
@@ -379,6 +396,9 @@ impl Ledger {
         self.versions.absorb(other.versions, OpId::from_index(operations).0);
         self.failures.absorb(other.failures, operations);
         let moved = |op: OpId| OpId::from_index(operations + op.index());
+        self.errors.extend(other.errors.into_iter().map(|(op, report)| (moved(op), report)));
+        self.lowered_by = self.lowered_by.take().or(other.lowered_by);
+        self.has_moved_results |= other.has_moved_results;
         for entry in other.entries {
             let at = self.entry(source, &entry.column.name);
             let own = &mut self.entries[at];

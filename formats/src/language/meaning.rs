@@ -242,7 +242,7 @@ impl Words<'_> {
             _ if function.returns_value() => match value.filter(|&value| !is_nothing(value)) {
                 Some(value) if datum(value) != datum(result) => Err(Fault::new(
                     Name::Result,
-                    format!("the result of the {function} once: `value` says another"),
+                    format!("one result of the {function}, but its value and its result differ"),
                 )),
                 _ => Ok(Some(result)),
             },

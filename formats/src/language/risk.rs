@@ -6,6 +6,8 @@ pub(crate) enum Risk {
     MayHide,
     MayAccuse,
     Both,
+    /// It may accuse, but the record says so. The violation stands, and names the other reading.
+    Explains,
     /// It may accuse, and it may hide a violation of an isolation level.
     AccusesOrHidesIsolation,
     /// Both, but only for an isolation level.
@@ -23,7 +25,7 @@ impl Risk {
     pub(crate) fn concerns(self, is_violation: bool, is_isolation: bool) -> bool {
         match self {
             Self::MayHide => !is_violation,
-            Self::MayAccuse => is_violation,
+            Self::MayAccuse | Self::Explains => is_violation,
             Self::Both => true,
             Self::AccusesOrHidesIsolation => is_violation || is_isolation,
             Self::IsolationOnly => is_isolation,

@@ -4,6 +4,7 @@
 //! | --- | --- | --- |
 //! | part of the key | reads and updates share its values, and reads return only what was written under theirs | [`groups`] |
 //! | transaction id | it groups consecutive operations of one client | [`groups`] |
+//! | client | the history has no times, and all operations have one of a few names in it | [`groups`] |
 //! | time | the history has none, and it grows along each client's operations | [`groups`] |
 //! | condition | on writes, it holds values or versions that the key had before | [`updates`] |
 //! | delete, refusal | it is a flag on some updates | [`updates`] |
@@ -34,7 +35,7 @@ mod steps;
 mod updates;
 
 pub(crate) use column::{Column, Context, Idleness};
-pub(crate) use groups::{join_keys, may_name_objects};
+pub(crate) use groups::{client, join_keys, may_name_objects};
 pub(crate) use reading::{Part, Reading};
 pub(crate) use retries::repeated_id;
 pub(crate) use settled::means_success;

@@ -13,7 +13,7 @@
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
 //! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
 //! | decide the clock, and convert the times | [`times`] |
-//! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`results`], [`statements`] |
+//! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`errors`], [`swaps`], [`entries`], [`results`], [`statements`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
@@ -26,6 +26,8 @@ mod balances;
 mod calls;
 mod candidates;
 mod clients;
+mod entries;
+mod errors;
 mod failures;
 mod field;
 mod flags;
@@ -50,6 +52,7 @@ mod start;
 mod statements;
 mod steps;
 mod survey;
+mod swaps;
 mod times;
 mod triggers;
 mod values;
@@ -262,7 +265,18 @@ pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str
             .help("`tribunal check` takes it when the history is whole"));
     }
     failures::mark(row, source, false);
+    errors::mark(row, source);
+    // With inference, only the whole history shows whether an error says more.
+    if mapping.is_complete && source.options.asked().is_none() && errors::has_only_error(row, mapping) {
+        errors::forget_outcome(row);
+    }
+    if entries::may_be_idle(row, source, spec) || swaps::is_doubtful(row) {
+        source.ask_for_all_records();
+    }
     let rows = std::slice::from_mut(row);
+    if rows[0].event().is_none() && source.options.asked().is_none() && !source.options.takes_any_call() {
+        entries::for_plain_type(rows, &[Op { call: 0, answer: Some(0) }], source.name, &mut Vec::new())?;
+    }
     results::outcomes(rows);
     if mapping.quoted_numbers == Some(true) {
         results::unquote(rows);

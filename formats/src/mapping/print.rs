@@ -151,7 +151,7 @@ fn entries_of(Rule { when, then }: &Rule) -> Vec<String> {
     entries.into_iter().filter_map(|(key, value)| Some(format!("{key} = {}", value?))).collect()
 }
 
-fn test(test: &Test) -> String {
+pub(crate) fn test(test: &Test) -> String {
     match test {
         Test::OneOf(values) => one_or_list(values.iter().map(value)),
         Test::NoneOf(values) => format!("{{ not = {} }}", one_or_list(values.iter().map(value))),

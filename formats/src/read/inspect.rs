@@ -27,6 +27,20 @@ use std::sync::Arc;
 /// # Ok::<(), tribunal_formats::FormatError>(())
 /// ```
 pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+    let mut inspections = survey(bytes, name, options)?;
+
+    // A draft is about the first history.
+    if let Some(first) = inspections.first_mut() {
+        let mappings = first.by_paths(&options.mapping).into_iter();
+        let readings =
+            mappings.filter_map(|mapping| survey(bytes, name, &options.clone().mapping(mapping)).ok());
+        let nested = readings.filter_map(|all| all.into_iter().next()).find(|other| first.agrees_with(other));
+        first.nested = nested.map(Box::new);
+    }
+    Ok(inspections)
+}
+
+fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
     let read = |survey: Survey| -> Result<_, ReadError> {
         let survey = Arc::new(survey);
         let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
@@ -89,6 +103,9 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
         inspect(&records, &error.file, &options.clone().format(format).mapping(mapping)).ok()?.pop()?;
     if has_header {
         inspection.mapping.as_mut()?.columns.clear();
+        if let Some(nested) = &mut inspection.nested {
+            nested.mapping.as_mut()?.columns.clear();
+        }
     }
     inspection.recording.history = Err(error.clone().help("it needs a mapping, which --format toml drafts"));
     Some(inspection).filter(|inspection| !inspection.fields.is_empty())

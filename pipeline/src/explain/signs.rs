@@ -10,6 +10,7 @@ mod initial;
 mod order;
 pub(crate) mod settling;
 mod timing;
+pub(crate) mod unmatched;
 mod values;
 
 use tribunal_base::sort::Sort;

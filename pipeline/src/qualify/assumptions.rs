@@ -3,7 +3,7 @@
 //! | under another reading, the result | the user gets |
 //! | --- | --- |
 //! | is the same | that result |
-//! | is no violation any more | an error with the entries for both; for most data types, a note |
+//! | is no violation any more | an error with the entries for both; for most data types, or against a recorded word, a note |
 //! | becomes a violation | a warning with the entries for both; for a role or absent results, it may be an error |
 //! | is not known within the budget | a warning that names the assumption |
 
@@ -62,6 +62,9 @@ impl Pipeline {
         let mut lengths = [model.delta(), Some(self.settle), self.reader.clock_error].into_iter().flatten();
         if lengths.any(|length| length.assumes_unit(history)) {
             more.extend(Assumption::of_epoch(history));
+        }
+        if finding == Finding::Violated {
+            more.extend(Assumption::of_violation(history));
         }
         if finding == Finding::Violated && self.reader.infers_type(history) {
             more.extend(outcome.spec.map(|spec| Assumption::of_type(history, spec)));

@@ -36,7 +36,6 @@ use crate::format::{Format, NilRead, ReadOptions};
 use crate::input::{Line, LineEnd};
 use crate::json::{Token, typed};
 use crate::ledger;
-use crate::ledger::Failure;
 use crate::mapping::TXN;
 use crate::names::{Means, Verb};
 use crate::recording::{Mode, Recording, Source};
@@ -168,14 +167,14 @@ impl Heading {
         self.header.is_some_and(|column| cells[column] != Cell::Missing)
     }
 
-    /// Whether the unused cells of a row may be the error of a [`Failure`].
+    /// Whether the unused cells of a row may be an error.
     #[inline]
     fn may_have_error(&self, cells: &[Cell<'_>]) -> bool {
         let says_no = |&(column, field, _): &(usize, Field, u32)| match field {
             Field::Ok => cells[column].token() == Token::Bool(false),
             Field::Outcome => {
                 let word = cells[column].token().text().ok().flatten();
-                word.is_some_and(|word| Failure::is_vague(&word, self.names[column] == field.name()))
+                word.is_some_and(|word| word != "ok")
             }
             _ => false,
         };

@@ -298,7 +298,7 @@ impl<'a> Plain<'a> {
 
     #[inline]
     pub(super) fn says_no(&self) -> bool {
-        self.outcome == Outcome::Fail || self.answer == Some(false)
+        self.outcome != Outcome::Ok && self.step != Step::Call || self.answer == Some(false)
     }
 
     /// Whether the function has the arguments that it takes. A function whose value is its result may have that value.

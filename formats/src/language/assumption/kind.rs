@@ -62,7 +62,15 @@ kinds! {
     PreviousValue:
         "the old value, returned by an update; the old or new content, returned by an append",
         "a read at that moment",
-        "a nested null, or a number that nobody wrote, says nothing";
+        "a nested null, a number that nobody wrote, or a value that contradicts the flag of its cas says nothing";
+    Error:
+        "an error or an unknown status, other than a timeout",
+        "an unknown outcome, unless the record has one",
+        "no effect; nothing was there, or no, if no unconditional update gets that error; success, for a status that no read gets";
+    Level:
+        "a level under another name, such as `\"consistency\":\"serializable\"`",
+        "the read may return an old value",
+        "it is a remark";
     Failure:
         "`\"success\":false` or `\"status\":\"failed\"` with an error that is no known refusal; such a read without a result",
         "no effect; nothing was there",

@@ -42,7 +42,7 @@ pub(crate) fn question(
 ) -> ReadError {
     let field = format!("{}:{}", Datum::text(&shorten(path)), shorten(&value.to_string()));
     let (what, expected) = match about {
-        Question::Error => ("that counts as successful", "its outcome"),
+        Question::Error => ("that counts as successful", "either an error or a success"),
         Question::Result => ("whose result is unclear", "what that result means"),
         Question::Condition => ("that is read without this condition", "a data type that has it (--spec)"),
         Question::Expiry => ("that is read without this expiry", "the time of its end in \"until\""),
@@ -87,6 +87,16 @@ fn hints(function: &str, path: &str, value: &Datum, about: Question) -> Vec<Hint
         && Member::called(path).is_none()
     {
         hints.push(Hint::field("it is the result", Member::Result.name(), path));
+    }
+    if matches!(about, Question::Condition | Question::Unused)
+        && matches!(value, Datum::Text(word) if names::outcome(word).is_some())
+    {
+        hints.push(Hint::field("it is the status", Member::Outcome.name(), path));
+    }
+    if about == Question::Unused && *value == Datum::Bool(false) && may(Answer::Done) {
+        let mut no = rule("it means no", this(), Effect { ok: Some(false), ..Effect::default() });
+        no.mapping.rules[0].when.push((Member::Ok.name().into(), Test::is(Datum::Bool(true))));
+        hints.push(no);
     }
     match about {
         Question::Error | Question::Result => {

@@ -9,7 +9,7 @@
 
 use super::fields::Class;
 use super::{Entry, Ledger, SHOWN};
-use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Method};
+use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Method, Spelling};
 use crate::language::risk::Risk;
 use crate::language::{count, quoted};
 
@@ -18,7 +18,7 @@ use crate::names::Member;
 use crate::recording::{Mode, Parsed, Source};
 use crate::roles::{self, Column, Context, Idleness, Reading};
 use std::sync::Arc;
-use tribunal_history::history::{Datum, History};
+use tribunal_history::history::{Datum, History, OperationLevel};
 
 /// What the values of the unused fields suggest.
 #[derive(Default)]
@@ -46,7 +46,17 @@ impl Ledger {
             ..Assumptions::default()
         };
         attached.functions.retain(|name, _| !source.options.mapping.functions.contains_key(name));
+        attached.spelling = self.may_misuse_words.then(|| Spelling {
+            refusals: self.failures.refusals(history, &source.options.mapping, self.writes_say_ok),
+            result: if self.has_results || self.has_moved_results { Member::Result } else { Member::Value },
+        });
+        attached.list.extend(super::errors::assumptions(&self.errors, history, source));
         attached.list.extend(std::mem::take(&mut self.failures).assumptions(history));
+        if let Some(name) = &self.lowered_by
+            && source.options.mapping.places().all(|place| place.member != Some(Member::Level))
+        {
+            attached.list.extend(lowered_level(name, history));
+        }
         for entry in self.entries.iter_mut().filter(|entry| entry.lines > 0) {
             attached.unused.push(entry.column.name.clone());
             // Elsewhere, an operation is not the record that had the field.
@@ -71,7 +81,7 @@ impl Ledger {
             parsed.notes.push(format!("{names} could be a part of the key, and was not used"));
         }
 
-        if !attached.list.is_empty() || !attached.unused.is_empty() {
+        if !attached.list.is_empty() || !attached.unused.is_empty() || attached.spelling.is_some() {
             parsed.history = parsed.history.map(|history| history.with_doubts(Arc::new(attached)));
         }
         parsed
@@ -177,6 +187,9 @@ impl Entry {
             if !unused.others.is_empty() {
                 proposals.roles.push(unused);
             }
+            if let Some(client) = roles::client(column, context) {
+                proposals.roles.push(unused_field(column, vec![client], context.history));
+            }
         }
         if !needs_warning {
             self.lines = 0;
@@ -213,6 +226,14 @@ impl Entry {
     fn is_old(&self) -> bool {
         Member::called(&self.column.name) == Some(Member::Old)
     }
+}
+
+/// The assumption that a field holds some operations to less than the model that is checked.
+fn lowered_level(name: &str, history: &History) -> Option<Assumption> {
+    let first = history.ops().find(|&op| history.held_to(op) != OperationLevel::Linearizable)?;
+    let taken = Hint::field("these operations may return old values", Member::Level.name(), name);
+    let assumption = Assumption::about(AssumptionKind::Level, quoted(name), history.line(first), taken);
+    Some(assumption.or_by(Method::NoLevels, Hint::ignore("it does not matter", [name]), Risk::MayHide))
 }
 
 fn unused_field(column: &Column, roles: Vec<Reading>, history: &History) -> Assumption {

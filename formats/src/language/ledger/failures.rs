@@ -6,6 +6,7 @@
 //! | no success, on a read without a result | it found nothing | it failed |
 //!
 //! `"outcome":"fail"`, `:type :fail`, "aborted" and "rejected" promise that there was no effect, so they are no guesses.
+//! Neither is a no without an error. These are [`Refusals`].
 
 use super::fields::is_blank_error;
 use crate::assumption::{Assumption, AssumptionKind, Change, Method};
@@ -13,7 +14,7 @@ use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
 use crate::words::answers::{Tells, error_tells, may_be_error};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 
@@ -34,6 +35,8 @@ struct Form {
     /// The field that says no, and its value.
     flag: (Box<str>, Datum),
     error_field: Option<Box<str>>,
+    /// The record leaves no doubt that there was no effect.
+    is_definite: bool,
 }
 
 impl Failure {
@@ -65,9 +68,17 @@ impl Failure {
                 function: function.into(),
                 flag: (name.into(), no),
                 error_field: field.map(Into::into),
+                is_definite: false,
             },
             error,
         })
+    }
+
+    /// That of an update whose flag or status says that it had no effect.
+    pub(crate) fn definite(function: &str, (name, no): (&str, Datum)) -> Self {
+        let form =
+            Form { function: function.into(), flag: (name.into(), no), error_field: None, is_definite: true };
+        Self { form, error: None }
     }
 
     /// The flag of a record with standard words: a vague outcome, or else a no.
@@ -77,6 +88,16 @@ impl Failure {
             false => (Member::Ok.name(), Datum::Bool(false)),
         }
     }
+}
+
+/// The reading in which all calls without success have timed out.
+#[derive(Debug)]
+pub(crate) struct Refusals {
+    /// The operations whose records say so in their own words, in their order.
+    pub(crate) changes: Vec<Change>,
+    pub(crate) rules: Vec<Rule>,
+    /// The rules for any other failed update.
+    pub(crate) of_others: Vec<Rule>,
 }
 
 /// The failures of a history.
@@ -105,12 +126,43 @@ impl Failures {
 
     /// The name of a field whose meaning was guessed.
     pub(super) fn field(&self) -> Option<&str> {
-        self.0.first().map(|Group { form, .. }| &**form.error_field.as_ref().unwrap_or(&form.flag.0))
+        self.0
+            .iter()
+            .find(|group| !group.form.is_definite)
+            .map(|Group { form, .. }| &**form.error_field.as_ref().unwrap_or(&form.flag.0))
+    }
+
+    /// `given` is the user's mapping. If `writes_say_ok`, the no of a cas may be about its request too.
+    pub(super) fn refusals(&self, history: &History, given: &Mapping, writes_say_ok: bool) -> Refusals {
+        let mut changes = Vec::new();
+        let mut flags: BTreeMap<_, BTreeSet<Datum>> = BTreeMap::new();
+        for group in &self.0 {
+            let before = changes.len();
+            changes.extend(group.changes(history).filter(|change| group.form.is_refusal(history, change.op)));
+            if changes.len() > before {
+                flags.entry(group.form.flag.clone()).or_default().insert(Datum::text(&group.form.function));
+            }
+        }
+        if writes_say_ok && self.0.is_empty() && history.has(Function::Cas) {
+            let refused = history.ops().filter(|&op| history.answer(op) == Some(false));
+            changes.extend(refused.map(|op| Change { op, outcome: Outcome::Info, is_delete: false }));
+            let flag = (Member::Ok.name().into(), Datum::Bool(false));
+            flags.extend((!changes.is_empty()).then(|| (flag, [Datum::text(Function::Cas.name())].into())));
+        }
+        changes.sort_by_rank_of(|change| change.op);
+
+        let rules = flags.into_iter().map(|((name, no), functions)| {
+            unknown(vec![(Member::F.name().into(), Test::OneOf(functions)), (name, Test::is(no))])
+        });
+        let own = given.rules.iter().filter(|rule| rule.then.outcome == Some(Outcome::Fail.name()));
+        let (outcome, fail) = Failure::flag(true);
+        let of_others = own.map(|rule| rule.when.clone()).chain([vec![(outcome.into(), Test::is(fail))]]);
+        Refusals { changes, rules: rules.collect(), of_others: of_others.map(unknown).collect() }
     }
 
     pub(super) fn assumptions(mut self, history: &History) -> Vec<Assumption> {
         for Group { form, ops, .. } in &mut self.0 {
-            ops.retain(|&op| form.is_guessed(history, op));
+            ops.retain(|&op| !form.is_definite && form.is_guessed(history, op));
         }
 
         // The runner knows the outcomes of its calls.
@@ -149,6 +201,10 @@ impl Failures {
     }
 }
 
+fn unknown(when: Vec<(Box<str>, Test)>) -> Rule {
+    Rule { when, then: Effect { outcome: Some(Outcome::Info.name()), ..Effect::default() } }
+}
+
 fn assumption(
     history: &History,
     groups: &[&Group],
@@ -178,7 +234,7 @@ impl Group {
     }
 
     fn rule(&self, then: Effect) -> Rule {
-        let Form { function, flag, error_field } = self.form.clone();
+        let Form { function, flag, error_field, .. } = self.form.clone();
         let errors =
             if self.errors.len() > LISTED { Test::Present(true) } else { Test::OneOf(self.errors.clone()) };
 
@@ -202,6 +258,16 @@ impl Form {
         }
     }
 
+    /// Whether the history has taken the failure of an operation for a fact.
+    fn is_refusal(&self, history: &History, op: OpId) -> bool {
+        if !self.is_definite {
+            return self.is_guessed(history, op);
+        }
+        let is_answer = matches!(history.function(op), Function::Read | Function::Call)
+            || history.answer(op) == Some(false);
+        history.outcome(op) == Outcome::Fail || history.outcome(op) == Outcome::Ok && is_answer
+    }
+
     fn taken(&self) -> Effect {
         match self.error_field {
             None => Effect { result: Some(Meaning::None), ..Effect::default() },
@@ -213,6 +279,6 @@ impl Form {
     }
 
     fn other(&self) -> Outcome {
-        if self.error_field.is_some() { Outcome::Info } else { Outcome::Fail }
+        if self.error_field.is_some() || self.is_definite { Outcome::Info } else { Outcome::Fail }
     }
 }

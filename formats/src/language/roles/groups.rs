@@ -192,6 +192,28 @@ fn reads_stay_apart(column: &Column, context: &Context<'_>) -> Option<bool> {
     Some(matches + misses > 0 && misses <= 1 && (matches == 0 || matches >= 4 * misses))
 }
 
+/// The reading in which the recorded process is only a program or a thread of a pool. With times, overlapping
+/// calls would show that.
+pub(crate) fn client(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
+    let history = context.history;
+    if history.is_timed() || history.is_picture() || column.values().count() < history.len() {
+        return None;
+    }
+
+    // With a client for each operation, no order would be left to violate.
+    let mut names = FxHashSet::default();
+    for (_, name) in column.values() {
+        names.insert(name);
+        (matches!(name, Datum::Int(_) | Datum::Text(_)) && 2 * names.len() <= history.len()).then_some(())?;
+    }
+
+    let is_derived = column.follows_from(history, 0, |op| context.object(op))
+        || column.follows_from(history, 0, |op| context.function(op))
+        || column.follows_from(history, 0, |op| history.process(op));
+    (!is_derived)
+        .then(|| Reading::of_field(column, Member::Process.name(), "it names the client", Risk::Explains))
+}
+
 fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     use Function::{Append, Cas, Inc, Put, Read, Write};
     let history = context.history;

@@ -68,7 +68,7 @@ fn value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
             column,
             Member::Result.name(),
             "it is the result",
-            Risk::of_role(is_unrecorded),
+            Risk::of_role(is_unrecorded || holds_all_results(column, context)),
         ));
     }
     let reads = history.ops().filter(|&op| returns(op) && result(op).is_known()).count();
@@ -91,6 +91,25 @@ fn value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     Some(reading)
 }
 
+/// Whether no read has found anything, and most that have the field have a value of their key in it.
+fn holds_all_results(column: &Column, context: &Context<'_>) -> bool {
+    let history = context.history;
+    let is_read = |op: OpId| context.kind(op).returns_value() && context.is_ok(op);
+    let mut results =
+        history.ops().filter(|&op| is_read(op)).map(|op| history.values().get(context.value(op)));
+    if !results.all(|result| result.as_ref().is_none_or(is_blank)) {
+        return false;
+    }
+
+    let stored: FxHashSet<_> =
+        history.ops().filter(|&op| context.stores(op)).map(|op| context.cell(op)).collect();
+    let on_reads = column.set().filter(|&(op, _)| is_read(op));
+    let matching = on_reads.clone().filter(|&(op, value)| {
+        history.values().find(value).is_some_and(|value| stored.contains(&(context.object(op), value)))
+    });
+    2 * matching.count() > on_reads.count()
+}
+
 /// The result of reads that all seem to return a zero, which is only their empty argument.
 fn beside_argument(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let history = context.history;
@@ -103,7 +122,11 @@ fn beside_argument(column: &Arc<Column>, context: &Context<'_>) -> Option<Readin
         .values()
         .get(zero)
         .is_some_and(|zero| zero == Datum::text("") || is_renamed && is_blank(&zero));
-    let is_always = is_argument && history.ops().all(|op| !is_read(op) || context.value(op) == zero);
+    // A counter of attempts may equal a value by chance, but updates have it too.
+    let is_on_updates = column.set().any(|(op, value)| !is_read(op) && matches!(value, Datum::Int(_)));
+    let may_hide = !is_argument && !is_on_updates && holds_all_results(column, context);
+    let is_always =
+        (is_argument || may_hide) && history.ops().all(|op| !is_read(op) || context.value(op) == zero);
     (is_always && context.mapping.paths(Member::Result).is_empty() && value(column, context).is_none())
         .then_some(())?;
 
@@ -123,7 +146,7 @@ fn beside_argument(column: &Arc<Column>, context: &Context<'_>) -> Option<Readin
     let functions = [Function::Read, Function::Dequeue, Function::Pop, Function::Poll];
     Reading::of_rule(
         column,
-        ("it is the result", Risk::of_role(fits_closely)),
+        ("it is the result", if may_hide { Risk::MayHide } else { Risk::of_role(fits_closely) }),
         (&column.reads, &functions),
         (&Test::Present(true), &then),
     )

@@ -4,7 +4,7 @@
 //! | --- | --- | --- |
 //! | 412, `conflict` | a cas, put-if-absent, acquire, add, remove | `ok = false` |
 //! | 404, nothing in any word | what reads or takes out | `result = "none"` |
-//! | 5xx, `timeout`; an error beside no result | any function; what reads or takes out | `outcome = "info"` |
+//! | 5xx, `timeout` | any function | `outcome = "info"` |
 //! | yes and no in any word, 1 and 0 | what may be refused | `ok` |
 //! | values that were written | a write, a delete, a cas, a put-if-absent | `result = "previous"` |
 //! | an object around the value | any function | `take` |
@@ -18,7 +18,7 @@ mod statuses;
 pub(super) use crate::words::answers::{is_error, yes_or_no};
 pub(super) use nested::of_nested_previous;
 pub(super) use results::of_results;
-pub(super) use statuses::{of_outcomes, of_unclear_statuses};
+pub(super) use statuses::{coded, of_outcomes, of_refusing_errors, of_unclear_statuses};
 
 use crate::assumption::{Assumption, AssumptionKind};
 
@@ -99,7 +99,7 @@ pub(super) fn ok(yes: bool) -> Effect {
     Effect { ok: Some(yes), ..Effect::default() }
 }
 
-fn means(meaning: Meaning) -> Effect {
+pub(super) fn means(meaning: Meaning) -> Effect {
     Effect { result: Some(meaning), ..Effect::default() }
 }
 
@@ -150,7 +150,7 @@ fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
 }
 
 /// All values that were written anywhere.
-fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
+pub(super) fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
     let mut known = BTreeSet::new();
     for row in ops.iter().map(|op| &rows[op.call]) {
         let Some(verb) = row.verb() else { continue };

@@ -1,13 +1,17 @@
 //! Notes how a record spells its [`Failure`], before the standard steps replace these words.
 
+use super::answers::{coded, may};
+use super::functions::likely_verb;
 use super::zeros::is_zero;
 use super::{Field, Record};
 use crate::format::Format;
 use crate::ledger::Failure;
+use crate::mapping::last_part;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::words::answers::{finds_nothing, yes_or_no};
+use crate::words::answers::{Tells, finds_nothing, yes_or_no};
 use tribunal_history::history::{Datum, Function, Outcome};
+use tribunal_history::spec::Answer;
 
 /// Whether writes say `"ok":true`. They find nothing, so that field is then about success.
 pub(super) fn writes_say_ok(rows: &[Record]) -> bool {
@@ -18,7 +22,7 @@ pub(super) fn writes_say_ok(rows: &[Record]) -> bool {
 }
 
 pub(super) fn mark(row: &mut Record, source: &Source<'_>, writes_say_ok: bool) {
-    if let Some(failure) = failure(row, source, writes_say_ok) {
+    if let Some(failure) = failure(row, source, writes_say_ok).or_else(|| refusal(row, writes_say_ok)) {
         row.fate.get_or_insert_default().failure = Some(failure);
     }
 }
@@ -46,6 +50,23 @@ fn failure(row: &Record, source: &Source<'_>, writes_say_ok: bool) -> Option<Fai
         unused,
         !may_be_failed_read(row, flag, source, writes_say_ok),
     )
+}
+
+/// The flag or the status by which an update says that it had no effect, unless that is a standard outcome.
+fn refusal(row: &Record, writes_say_ok: bool) -> Option<Failure> {
+    let flag = row.fields.iter().find(|field| match field.member {
+        Some(Member::Outcome) => matches!(coded(&field.value), Some(Tells::No | Tells::Nothing)),
+        _ => says_no(row, field),
+    })?;
+
+    // The no of a cas or a delete is its result, unless writes have that flag too.
+    let is_result = likely_verb(row).is_none_or(|verb| verb == Verb::Delete || may(verb, Answer::Done))
+        && !(writes_say_ok && Member::called(last_part(&flag.name)) == Some(Member::Ok));
+    if is_result || super::zeros::reads(row) || has_definite_outcome(row) {
+        return None;
+    }
+    let no = flag.recorded.as_deref().unwrap_or(&flag.value).clone();
+    Some(Failure::definite(row.recorded()?, (&flag.name, no)))
 }
 
 fn says_no(row: &Record, field: &Field) -> bool {

@@ -1,6 +1,8 @@
 //! Infers which fields are standard ones under other names, and which identify objects.
 
 use super::Record;
+use super::errors::has_result;
+use super::zeros::reads;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
@@ -92,10 +94,22 @@ pub(super) fn key_parts(rows: &[Record], known: &Mapping, arguments: &[&str]) ->
         line,
         Hint::new("it is part of the key", mapping),
     );
-    for name in names.into_iter().filter(|name| may_be_remark(name)) {
-        assumption = assumption.or(Hint::ignore("it does not matter", [name]), Risk::Both);
+    for name in names {
+        let ignored = Hint::ignore("it does not matter", [name]);
+        if may_be_remark(name) {
+            assumption = assumption.or(ignored, Risk::Both);
+        } else if has_object_without_updates(rows, name) {
+            assumption = assumption.or(ignored, Risk::Explains);
+        }
     }
     Some(assumption.noted(format!("treated {subject} as part of the key")))
+}
+
+/// Whether reads find something under a value of this field that no update has.
+fn has_object_without_updates(rows: &[Record], name: &str) -> bool {
+    let updated: BTreeSet<_> =
+        operations(rows).filter(|row| !reads(row)).map(|row| row.named(name)).collect();
+    operations(rows).any(|row| reads(row) && has_result(row) && !updated.contains(&row.named(name)))
 }
 
 fn tells_objects_apart(rows: &[Record], name: &str) -> bool {

@@ -90,6 +90,9 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
     let nested = unused().find_map(|field| nested_fields(field, row));
     match () {
         () if nested.is_some() => offers.extend(nested),
+        () if super::zeros::reads(row) && row.some(Member::Value).is_some() && !lacks(Member::Result) => {
+            offers.extend(without_argument(row));
+        }
         () if lacks(Member::F) => wanted("f", &|value| is_name(value) || variants::variant(value).is_some()),
         () if lacks(Member::Process) => {
             let groups = row
@@ -136,6 +139,19 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
         error.kind = ErrorKind::Unexplained;
     }
     error.hints(offers)
+}
+
+/// The entry for a read that has both a value and a result, if the first is only its argument.
+fn without_argument(row: &Record) -> Option<Hint> {
+    let argument = row.field(Member::Value)?;
+    let result = row.field(Member::Result)?;
+    let (Datum::Map(_), Datum::Map(members)) = (&argument.value, &result.value) else { return None };
+    let (inner, _) = members.iter().find(|(name, _)| Member::called(name) == Some(Member::Value))?;
+
+    let mut mapping = Mapping::default();
+    mapping.add_field(Member::Value.name(), &format!("{}.{inner}", &*argument.name));
+    mapping.add_field(Member::Result.name(), &format!("{}.{inner}", &*result.name));
+    Some(Hint::new("the values are inside these objects", mapping))
 }
 
 /// The entries for a function that no data type has: by a part of its name, or else as a write or a read.

@@ -9,6 +9,7 @@
 //! | `types` | the types that a history may be of: built-in ones, and the user's |
 //! | `heard` | collects what the lines of an operation say |
 //! | `deletes` | whether the results of deletes need a type that checks them |
+//! | `entries` | what the entries of the user's mapping do to such calls |
 //! | `errors` | what errors and codes say |
 //! | `versions` | finds conditional writes, and which version a member is |
 //! | `guesses` | the other readings of those versions |
@@ -16,6 +17,7 @@
 //! | `fit` | reads an operation as one call of a type |
 
 mod deletes;
+mod entries;
 mod errors;
 mod fit;
 mod guesses;
@@ -29,12 +31,13 @@ pub(super) use deletes::have_results as deletes_have_results;
 pub(crate) use types::nearer;
 pub(super) use types::{claim_members, near, own_types};
 
+use super::entries::IdleEntry;
 use super::meanings::Meanings;
 use super::{Op, Record, answers, flags, functions};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, ReadError};
 use crate::header::Header;
-use crate::mapping::Mapping;
+use crate::mapping::{Mapping, Meaning};
 use crate::names::Member;
 use heard::Heard;
 use rustc_hash::FxHashMap;
@@ -61,7 +64,7 @@ pub(super) fn settle(
     spec: Option<&str>,
     (header, initial): (Option<&Header>, &[Datum]),
     meanings: &mut Meanings,
-    notes: &mut Vec<String>,
+    (notes, idle): (&mut Vec<String>, &mut Vec<IdleEntry>),
 ) -> Result<Option<String>, ReadError> {
     let named = spec.and_then(SpecKind::named);
     let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
@@ -110,6 +113,13 @@ pub(super) fn settle(
         heard.is_strange &=
             !heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| initial.contains(told));
     }
+    if meanings.mapping().zeros == Some(true) {
+        entries::drop_zeros(
+            &mut heard,
+            *kinds.iter().find(|kind| !kind.has_versions()).unwrap_or(&kinds[0]),
+            &words,
+        );
+    }
     let is_sure = kinds.iter().all(Type::has_versions) && is_new;
     let mut expects_version = meanings.mapping().expects_version;
     let is_open = expects_version.is_none();
@@ -125,7 +135,7 @@ pub(super) fn settle(
         None if is_new => kinds.retain(|kind| !kind.has_versions()),
         None => return Ok(None),
     }
-    let (kind, calls) = choose(&kinds, &heard, &words)?;
+    let (kind, mut calls) = choose(&kinds, &heard, &words)?;
     if matches!(SpecKind::named(kind.name), Some(SpecKind::MessageGroup | SpecKind::WorkQueue)) {
         same_keys(&heard)?;
     }
@@ -141,6 +151,11 @@ pub(super) fn settle(
     let is_set = !is_asked && own.is_empty() && sets::is_plain(kind, &heard, &calls, initial);
     if spec == Some(SpecKind::Set.name()) && !is_asked && !is_set {
         return Ok(None);
+    }
+
+    idle.extend(entries::apply_meanings(&mut heard, &mut calls, kind, rows, &ops)?);
+    if meanings.mapping().quoted_numbers == Some(true) {
+        entries::unquote(&mut heard, &calls);
     }
 
     // The steps for plain types do not run, and these two only propose other readings.
@@ -270,9 +285,11 @@ fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Res
         // Any answer fits a call that returns a value, so a call that says yes or no is more likely.
         let is_yes_or_no = group.iter().all(|&at| matches!(heard[at].result, None | Some(Datum::Bool(_))));
         let is_likely = |call: &&Call| is_yes_or_no && !is_void && call.returns == Returns::Done;
+        let is_previous = group.iter().any(|&at| heard[at].meaning == Some(Meaning::Previous));
         let mut tried = calls()
             .filter(is_likely)
             .chain(calls().filter(|call| !is_likely(call)))
+            .chain(calls().filter(|_| is_previous).filter_map(|call| entries::returning_previous(kind, call)))
             .map(|call| (call, false))
             .chain(calls().filter(|_| is_void).map(|call| (call, true)))
             .map(fits);

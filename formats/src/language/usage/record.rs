@@ -1,7 +1,7 @@
 //! A record of any format: its fields with their values and positions.
 
 use super::field::Field;
-use crate::ledger::Failure;
+use crate::ledger::{ErrorReport, Failure};
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb, event_type};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -22,6 +22,8 @@ pub(crate) struct Record {
     pub(super) meaning: Option<Meaning>,
     /// A rule has said that it failed, or may have.
     pub(super) is_decided: bool,
+    /// It is a read whose value was in the field for results.
+    pub(crate) had_result: bool,
     /// What rules said about the record as a whole. Few records have that.
     pub(super) fate: Option<Box<Fate>>,
     /// Set if the mapping joins retries.
@@ -54,6 +56,7 @@ pub(super) struct Fate {
     /// What its result says that an append left in its key.
     pub(super) state_after: Option<Datum>,
     pub(super) failure: Option<Failure>,
+    pub(super) error: Option<ErrorReport>,
 }
 
 /// What a record with only the plainest fields says apart from its data.
@@ -79,6 +82,7 @@ impl Record {
             called: None,
             meaning: None,
             is_decided: false,
+            had_result: false,
             fate: None,
             attempt: None,
             number: None,
@@ -104,6 +108,11 @@ impl Record {
     /// How it says that it did not succeed, if that has several meanings.
     pub(crate) fn failure(&self) -> Option<&Failure> {
         self.fate.as_ref()?.failure.as_ref()
+    }
+
+    /// What it says went wrong, unless a rule of the user's has explained that.
+    pub(crate) fn error(&self) -> Option<&ErrorReport> {
+        self.fate.as_ref()?.error.as_ref()
     }
 
     /// Whether an update that found nothing, or a read without success, has become a read of null.

@@ -180,6 +180,7 @@ fn read(row: &mut Record, is_no: bool) {
     match (row.get(Member::Result), row.some(Member::Value)) {
         (Some(result), value) if value.is_none_or(|value| value == result) => {
             let result = result.clone();
+            row.had_result = true;
             row.leave_out(Member::Result);
             row.set(Member::Value, result);
         }
@@ -189,7 +190,7 @@ fn read(row: &mut Record, is_no: bool) {
 }
 
 /// The previous value that a response reports.
-fn found(row: &Record, argument: Option<&Datum>) -> Option<Datum> {
+pub(super) fn found(row: &Record, argument: Option<&Datum>) -> Option<Datum> {
     let in_value =
         || row.some(Member::Value).filter(|value| row.event().is_some() && Some(*value) != argument);
     let is_reported = matches!(row.meaning, Some(Meaning::Previous | Meaning::None));
@@ -199,17 +200,12 @@ fn found(row: &Record, argument: Option<&Datum>) -> Option<Datum> {
 fn with_previous(rows: &mut [Record], op: Op, verb: Verb, found: Datum) {
     let (call, at) = (&rows[op.call], op.answer.unwrap_or(op.call));
     let argument = call.get(Member::Value).cloned().unwrap_or(Datum::Null);
-    let (expected, new) = match (verb, &argument, call.get(Member::Old)) {
-        (Verb::Delete, ..) if found == Datum::Null => return become_one(rows, op, "read", None, Some(found)),
-        (Verb::Delete, ..) => {
+    let [expected, new] = match verb {
+        Verb::Delete if found == Datum::Null => return become_one(rows, op, "read", None, Some(found)),
+        Verb::Delete => {
             return become_one(rows, op, "cas", Some(Datum::List(vec![found, Datum::Null])), None);
         }
-        (Verb::PutIfAbsent, ..) => (Some(&Datum::Null), Some(&argument)),
-        (Verb::Is(Function::Cas), _, Some(old)) => (Some(old), call.get(Member::New).or(Some(&argument))),
-        (Verb::Is(Function::Cas), Datum::List(parts), None) => {
-            (parts.get(parts.len().saturating_sub(2)), parts.last())
-        }
-        (Verb::Is(Function::Cas), ..) => (None, None),
+        Verb::PutIfAbsent | Verb::Is(Function::Cas) => super::swaps::arguments(call),
         _ => return become_one(rows, op, "cas", Some(Datum::List(vec![found, argument])), None),
     };
 
@@ -275,7 +271,7 @@ pub(super) fn unquote(rows: &mut [Record]) {
 }
 
 /// Replaces a value, or the values inside it. The parsers limit their depth.
-fn replace(value: &mut Datum, by: &dyn Fn(&Datum) -> Option<Datum>) {
+pub(super) fn replace(value: &mut Datum, by: &dyn Fn(&Datum) -> Option<Datum>) {
     match value {
         Datum::List(items) => items.iter_mut().for_each(|item| replace(item, by)),
         Datum::Map(fields) => fields.iter_mut().for_each(|(_, value)| replace(value, by)),

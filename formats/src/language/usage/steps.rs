@@ -7,8 +7,9 @@ use super::repeats::Repeats;
 use super::retries::{self, Retries};
 use super::sample::{self, Sample};
 use super::{
-    Op, Record, answers, appends, balances, calls, clients, failures, flags, functions, keys, members, named,
-    pairs, reshape, results, start, statements, times, values, vectors, workloads, zeros,
+    Op, Record, answers, appends, balances, calls, clients, entries, errors, failures, flags, functions,
+    keys, members, named, pairs, reshape, results, start, statements, swaps, times, values, vectors,
+    workloads, zeros,
 };
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{Cause, ErrorKind, ReadError};
@@ -50,6 +51,8 @@ pub(crate) struct Interpretation {
     pub(crate) lacks_clients: bool,
     /// The records that the mapping drops.
     pub(super) dropped: Vec<Record>,
+    /// The user's entries that concern some records, and cannot act on them.
+    idle: Vec<entries::IdleEntry>,
     /// The values that keys begin with, as far as the header and the options say.
     initial: Vec<Datum>,
 
@@ -83,6 +86,7 @@ impl Interpretation {
             retries: Retries::default(),
             lacks_clients: false,
             dropped: Vec::new(),
+            idle: Vec::new(),
             initial,
             is_sample: repeats.count() > 0,
             repeats,
@@ -110,6 +114,17 @@ impl Interpretation {
         source: &Source<'_>,
         header: Option<&Header>,
     ) -> Result<(), ReadError> {
+        self.initial.extend(entries::words_that_are_values(&source.options.mapping));
+        self.take_steps(source, header)?;
+
+        self.idle.extend(entries::idle_settings(&self.rows, source, self.kind.as_deref()));
+        for entry in &self.idle {
+            self.warnings.push(entry.refuse(source)?);
+        }
+        Ok(())
+    }
+
+    fn take_steps(&mut self, source: &Source<'_>, header: Option<&Header>) -> Result<(), ReadError> {
         let spec = source.options.spec.as_deref().or_else(|| header?.spec.as_deref());
         let of_call = |error| ReadError { file: source.name.into(), ..error };
 
@@ -135,7 +150,10 @@ impl Interpretation {
         let ops = pairs(&self.rows);
         calls::share_functions(&mut self.rows, &ops);
         let writes_say_ok = self.meanings.mapping().zeros.is_none() && failures::writes_say_ok(&self.rows);
-        self.rows.iter_mut().for_each(|row| failures::mark(row, source, writes_say_ok));
+        for row in &mut self.rows {
+            failures::mark(row, source, writes_say_ok);
+            errors::mark(row, source);
+        }
         self.is_sample = self.is_sample && sample::fits_type(&self.rows, &ops, spec);
         if is_plain && self.of_statements(source, header.is_some(), spec)? {
             if source.options.joins_retries() {
@@ -156,9 +174,9 @@ impl Interpretation {
             source.options.is_strict && own.is_empty() && named::deletes_have_results(&self.rows, &ops);
         let spec = spec.or(needs_map.then(|| SpecKind::Map.name()));
         if !source.options.takes_any_call() && (spec.is_some() || !self.meanings.mapping().is_complete) {
-            let Self { rows, meanings, notes, initial, .. } = self;
-            self.kind =
-                named::settle(rows, &ops, &own, spec, (header, initial), meanings, notes).map_err(of_call)?;
+            let Self { rows, meanings, notes, initial, idle, .. } = self;
+            self.kind = named::settle(rows, &ops, &own, spec, (header, initial), meanings, (notes, idle))
+                .map_err(of_call)?;
         }
         if self.kind.is_none() && !source.options.takes_any_call() {
             self.near = spec.is_none().then(|| named::near(&self.rows, source.options)).flatten();
@@ -375,10 +393,12 @@ impl Interpretation {
         self.meanings.infer(&mut self.rows, |rows, _| appends::infer(rows, ops, omits_empty));
         appends::take_results(&mut self.rows, ops, omits_empty, &mut self.notes);
 
+        entries::for_plain_type(&mut self.rows, ops, source.name, &mut self.idle)?;
         self.infer_results(source, ops, has_header)?;
         if self.meanings.mapping().quoted_numbers == Some(true) {
             results::unquote(&mut self.rows);
         }
+        swaps::of_found(&self.rows, ops, source)?.into_iter().for_each(|doubt| self.meanings.list(doubt));
         retries::note_arguments(&mut self.rows, None);
         results::settle(&mut self.rows, ops, spec, &mut self.notes);
         Ok(())
@@ -416,12 +436,21 @@ impl Interpretation {
     }
 
     fn infer_results(&mut self, source: &Source<'_>, ops: &[Op], has_header: bool) -> Result<(), ReadError> {
-        let Self { rows, meanings, initial, .. } = self;
+        let Self { rows, meanings, initial, notes, .. } = self;
 
         // In Jepsen's and Maelstrom's workloads of independent keys, `:fail` is all that counts.
         let trusts_failures = meanings.mapping().keyed == Some(true);
         meanings.infer(rows, |rows, _| answers::of_unclear_statuses(rows, ops));
         meanings.infer(rows, |rows, _| answers::of_outcomes(rows, ops, trusts_failures));
+        meanings.infer(rows, answers::of_refusing_errors);
+        let unknown = errors::make_unknown(rows, meanings.mapping());
+        if unknown > 0 {
+            notes.push(format!(
+                "the outcome of {} is unknown, because of an error or a status",
+                count(unknown, "operation")
+            ));
+        }
+        meanings.infer(rows, |rows, _| swaps::beside_success(rows, ops));
 
         meanings.infer(rows, |rows, _| answers::of_nested_previous(rows, ops));
         meanings.infer(rows, |rows, _| [answers::of_objects(rows, ops)]);

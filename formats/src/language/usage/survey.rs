@@ -1,6 +1,7 @@
 //! How the fields, functions and records of a history were understood, for people who want to see it.
 
 mod census;
+mod errors;
 mod shapes;
 
 pub(super) use census::Census;
@@ -40,6 +41,7 @@ pub(super) fn found(
 ) -> Found {
     let fields = fields(census, done);
     let shapes = shapes::of(census, &fields, done, error, read);
+    let errors = errors::unexplained(census, &fields, done);
 
     // A field that is inside another follows it.
     let mut order = Vec::from_iter(0..fields.len());
@@ -51,6 +53,7 @@ pub(super) fn found(
         functions: functions(done),
         shapes,
         missing: missing(done),
+        errors,
     }
 }
 

@@ -21,11 +21,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
 
 /// Takes the meaning of their names from the fields that cannot have it.
-pub(super) fn release_labels(rows: &mut [Record]) {
+pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) {
     let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
+    let are_whole = given.rules.iter().all(|rule| rule.then.event.is_none()) && are_stages(rows);
     let is_label = |row: &Record| {
         row.field(Member::Type).is_none_or(|field| {
-            !field.is_placed && !is_type(&field.value) && row.get(Member::Start).is_some()
+            !field.is_placed && !is_type(&field.value) && (are_whole || row.get(Member::Start).is_some())
         })
     };
     let are_labels = rows.iter().all(is_label);
@@ -38,6 +39,26 @@ pub(super) fn release_labels(rows: &mut [Record]) {
             row.release(Member::Event);
         }
     }
+}
+
+/// Whether the field for types cannot tell invocations from responses: no client returns to an earlier value of
+/// it, and each value that reads have stands beside some result.
+fn are_stages(rows: &[Record]) -> bool {
+    let mut current = FxHashMap::default();
+    let mut seen = FxHashSet::default();
+    let mut has_results: FxHashMap<&Datum, bool> = FxHashMap::default();
+
+    for row in rows {
+        let (Some(stage), Some(_)) = (row.get(Member::Type), row.function()) else { return false };
+        let client = row.get(Member::Process);
+        if current.insert(client, stage) != Some(stage) && !seen.insert((client, stage)) {
+            return false;
+        }
+        if reads(row) {
+            *has_results.entry(stage).or_default() |= super::errors::has_result(row);
+        }
+    }
+    seen.len() < rows.len() && !has_results.is_empty() && has_results.values().all(|&has| has)
 }
 
 /// Takes the field for the value as an object of arguments, if it is one.

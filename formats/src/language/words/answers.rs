@@ -108,6 +108,8 @@ const NO: &[&str] = &[
     "denied",
 ];
 
+/// The first this many words of [`LOST`] mean the same in any sentence.
+const UNANSWERED: usize = 5;
 const LOST: &[&str] = &[
     "timeout",
     "timedout",
@@ -232,6 +234,26 @@ pub(in crate::language) fn mentions_error(text: &str) -> bool {
 
     let text = super::plain(text);
     LOST.iter().chain(&["error", "exception"]).any(|word| text.contains(word))
+}
+
+/// Whether an error or a status says that no response came.
+pub(crate) fn is_timeout(text: &str) -> bool {
+    // Within a sentence, the other words may be about the key: "unknown key".
+    let plain = super::plain(text);
+    tells(text) == Some(Tells::Lost) || LOST[..UNANSWERED].iter().any(|word| plain.contains(word))
+}
+
+/// Whether a status is neither an outcome, nor an HTTP status, nor another known word.
+pub(crate) fn is_unexplained_status(value: &Datum) -> bool {
+    match value {
+        Datum::Int(code) => status(*code).is_none(),
+        Datum::Text(text) => {
+            !text.is_empty()
+                && crate::names::outcome(text).is_none()
+                && text.parse().ok().and_then(status).or_else(|| tells(text)).is_none()
+        }
+        _ => false,
+    }
 }
 
 /// The yes or no that a value is.

@@ -147,6 +147,16 @@ pub(in crate::language) fn may_be_remark(name: &str) -> bool {
     [OBJECTS, DONE, REFUSED].iter().any(|list| list.contains(&&*joined))
 }
 
+/// Whether a flag of this name says that an update was done, as `swapped` does.
+pub(crate) fn says_done_by_name(name: &str) -> bool {
+    word(name) == Some(Word::Done(true)) && !may_be_remark(name)
+}
+
+/// Whether a flag of this name says that something was there.
+pub(crate) fn says_found_by_name(name: &str) -> bool {
+    word(name) == Some(Word::Found)
+}
+
 /// Whether a name says that something was deleted or removed.
 pub(crate) fn is_of_removal(name: &str) -> bool {
     let verb = name.strip_suffix(['d', 'D']).and_then(Verb::called);

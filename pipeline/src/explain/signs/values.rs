@@ -326,6 +326,6 @@ fn is_scalar(value: &Datum) -> bool {
     !matches!(value, Datum::List(_) | Datum::Map(_))
 }
 
-fn shown(value: &Datum) -> String {
+pub(super) fn shown(value: &Datum) -> String {
     embed(&value.to_string(), 24)
 }

@@ -29,7 +29,7 @@ impl Claim<'_> {
         let message = match assumption.kind {
             AssumptionKind::DataType => return self.of_type(tried),
             AssumptionKind::AbsentResult => return self.of_absent_results(tried),
-            _ if differing.is_empty() => return Ok(self.unchecked(tried)),
+            _ if differing.is_empty() => return Ok(self.unchecked(tried).or_else(|| explanation(tried))),
             AssumptionKind::UnusedRefusal => {
                 format!("a field means: {}", assumption.warning(self.history).unwrap_or(subject))
             }
@@ -140,6 +140,15 @@ impl Claim<'_> {
             tried.assumption.subject
         ))))
     }
+}
+
+fn explanation(tried: &Tried<'_>) -> Option<Note> {
+    let entries = tried.explanation()?.entries();
+    let Assumption { subject, line, .. } = tried.assumption;
+    Some(Note::Info(format!(
+        "the violation depends on what {subject} means (line {line}), and assumes that {}; {entries}",
+        tried.assumption.meaning()
+    )))
 }
 
 fn warning(assumption: &Assumption, depends: &str, what: &str, others: Vec<&Alternative>) -> Note {

@@ -48,13 +48,22 @@ pub(super) struct Tried<'a> {
 
 impl<'a> Tried<'a> {
     pub(super) fn with(&self, is_wanted: impl Fn(Trial) -> bool) -> Vec<&'a Alternative> {
-        self.trials.iter().filter(|&&(_, trial)| is_wanted(trial)).map(|&(other, _)| other).collect()
+        let trials = self.trials.iter().filter(|&&(other, trial)| is_wanted(trial) && !other.only_explains());
+        trials.map(|&(other, _)| other).collect()
+    }
+
+    /// A reading that removes the violation, although the records speak against it.
+    pub(super) fn explanation(&self) -> Option<&'a Alternative> {
+        self.trials
+            .iter()
+            .find(|(other, trial)| trial.differs() && other.only_explains())
+            .map(|trial| trial.0)
     }
 
     /// Whether the result depends on it. Another data type is only advice, because a weaker one nearly always holds.
     fn matters(&self) -> bool {
         self.assumption.kind != AssumptionKind::DataType
-            && self.trials.iter().any(|(_, trial)| trial.differs())
+            && self.trials.iter().any(|(other, trial)| trial.differs() && !other.only_explains())
     }
 }
 
@@ -130,7 +139,7 @@ impl Inquiry<'_> {
     ) {
         let mut settled = settled.to_vec();
         for (other, trial) in all.iter_mut().flat_map(|tried| &mut tried.trials) {
-            if !other.infers_again() && !other.keeps_operations() {
+            if !other.infers_again() && !other.keeps_operations() || other.only_explains() {
                 continue;
             }
             settled.push(other);
@@ -167,6 +176,8 @@ impl Inquiry<'_> {
         let is_violation = self.finding == Finding::Violated || lacks_results;
 
         let others = assumption.others.iter().filter(|other| other.concerns(is_violation, self.is_isolation));
+        let wants_explanations = self.finding == Finding::Violated && settled.is_empty();
+        let others = others.filter(|other| wants_explanations || !other.only_explains());
         others.filter(|other| !settled.iter().any(|known| known.is_like(other))).collect()
     }
 

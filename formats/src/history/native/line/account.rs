@@ -5,9 +5,9 @@ use super::super::row::{Field, Found, Row, Scanned};
 use super::Draft;
 use crate::error::ReadError;
 use crate::json::Token;
-use crate::ledger::{Failure, Seen, Site, is_taken};
+use crate::ledger::{ErrorReport, Failure, Seen, Site, Stated, is_taken};
 use crate::names::Verb;
-use crate::usage;
+use crate::{usage, words};
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
 use tribunal_history::spec::{Answer, answers};
 
@@ -57,7 +57,8 @@ impl Draft<'_> {
 
         // A record has noted its failure before it got its standard form.
         if found.recorded.is_empty()
-            && (self.builder.outcome(op) == Outcome::Fail || self.builder.answer(op) == Some(false))
+            && event != Some(true)
+            && (self.builder.outcome(op) != Outcome::Ok || self.builder.answer(op) == Some(false))
         {
             self.failed_line(row, op, found);
         }
@@ -115,7 +116,7 @@ impl Draft<'_> {
         self.failed(op, &function, (&word, is_standard), left.chain(scanned));
     }
 
-    /// Accounts for the unused fields of an operation that failed or said no. `word` is its outcome as it was recorded, and
+    /// Accounts for the unused fields of an operation without success, or with a no. `word` is its outcome as it was recorded, and
     /// `is_standard` means that this field has the standard name.
     pub(in crate::history::native) fn failed<'n>(
         &mut self,
@@ -124,11 +125,30 @@ impl Draft<'_> {
         (word, is_standard): (&str, bool),
         unused: impl Iterator<Item = (&'n str, Datum)>,
     ) {
-        let has_failed = self.builder.outcome(op) == Outcome::Fail;
-        if (!has_failed || Failure::is_vague(word, is_standard))
-            && let Some(failure) = Failure::new(function, Failure::flag(has_failed), unused, true)
+        let outcome = self.builder.outcome(op);
+        // Jepsen's tests classify their errors themselves.
+        if outcome != Outcome::Ok && word.is_empty() && self.source.is_jepsen() {
+            return;
+        }
+        let unused = Vec::from_iter(unused);
+        let kept = self.followed.is_none().then_some(op);
+
+        let has_failed = outcome == Outcome::Fail;
+        if (outcome == Outcome::Ok || has_failed && Failure::is_vague(word, is_standard))
+            && let Some(failure) =
+                Failure::new(function, Failure::flag(has_failed), unused.iter().cloned(), true)
         {
-            self.ledger.failure(failure, self.followed.is_none().then_some(op));
+            self.ledger.failure(failure, kept);
+        }
+
+        let is_exact = word.is_empty() || is_standard && word == outcome.name();
+        let stated = if is_exact { Stated::InStandardWords } else { Stated::InOwnWords };
+        let heeded = unused.into_iter().filter(|(name, _)| !self.source.options.mapping.ignores(name));
+        if outcome != Outcome::Ok
+            && let Some(error) = ErrorReport::new(function, stated, heeded)
+            && (is_exact || !words::is_timeout(word))
+        {
+            self.ledger.error(error, kept);
         }
     }
 

@@ -48,6 +48,10 @@ impl Original {
         let is_enough =
             self.read(&near, &Mapping::default()).history.is_err_and(|own| hints::is_same(&own, error));
         let lines = if is_enough { near } else { ALL_LINES };
+        if self.options.is_strict {
+            let lenient = Self { options: self.options.clone().strict(false), ..self.clone() };
+            hints::offer_roles(error, &lenient.read(&lines, &Mapping::default()));
+        }
         hints::keep_helpful(error, &|entries| self.read(&lines, entries));
     }
 

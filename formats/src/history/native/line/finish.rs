@@ -32,6 +32,7 @@ impl Draft<'_> {
 
     pub(super) fn into_recording(mut self) -> Parsed {
         let is_interpreted = self.records.is_some();
+        let has_header = self.header.is_some();
         let (begins_with, mapping) = self.interpret();
         let begins_late = !begins_with.is_empty();
         let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
@@ -76,6 +77,11 @@ impl Draft<'_> {
             let history = self.with_absent_results(history, mapping);
             if self.is_excerpt(&history, begins_late) { history.as_excerpt() } else { history }
         });
+
+        // Whoever writes a header or a Jepsen test knows what the standard words mean.
+        self.ledger.may_misuse_words = !(has_header || self.source.is_jepsen() && self.has_events());
+        self.ledger.writes_say_ok =
+            [Function::Write, Function::Put].iter().any(|write| self.confirmed.contains_key(write));
 
         let parsed = Parsed {
             notes: self.notes,

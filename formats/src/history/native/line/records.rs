@@ -225,12 +225,18 @@ impl Draft<'_> {
         let operations = self.builder.len();
         self.take_standard(&row, scratch);
 
-        if let Some(failure) = record.failure().filter(|_| self.error.is_none()) {
+        if self.error.is_none() {
             let whole = (self.builder.len() > operations).then(|| OpId::from_index(operations));
-            let op = whole.or(self.last.map(|last| last.0));
-            self.ledger.failure(failure.clone(), op.filter(|_| self.followed.is_none()));
+            let op = whole.or(self.last.map(|last| last.0)).filter(|_| self.followed.is_none());
+            if let Some(failure) = record.failure() {
+                self.ledger.failure(failure.clone(), op);
+            }
+            if let Some(error) = record.error() {
+                self.ledger.error(error.clone(), op);
+            }
         }
 
+        self.ledger.has_moved_results |= record.had_result;
         self.ignores_results |= record.is_ignored_read();
         self.implied_nulls += usize::from(record.is_implied_null());
         if let Some(state) = record.state_after().filter(|_| self.error.is_none()) {

@@ -92,7 +92,11 @@ impl Draft<'_> {
 impl<'a> Template<'a> {
     /// `None` if the record has no repeats, or needs the general path.
     fn of(model: &'a Record, origins: &[Option<Origin>]) -> Option<Self> {
-        if origins.is_empty() || model.failure().is_some() || model.is_implied_null() {
+        if origins.is_empty()
+            || model.failure().is_some()
+            || model.error().is_some()
+            || model.is_implied_null()
+        {
             return None;
         }
 

@@ -1,13 +1,16 @@
 //! Infers outcomes from statuses and errors.
 
+use super::super::errors::{error, has_only_error};
+use super::super::zeros::{is_zero, reads};
 use super::super::{Field, Op, Record};
 use super::{Rules, may, outcome, responses, rule_for};
 use crate::assumption::{Assumption, AssumptionKind};
+use crate::language::quoted;
 use crate::language::risk::Risk;
-use crate::ledger::is_blank_error;
-use crate::mapping::{Effect, Hint, Meaning, Test};
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{self, Member, Verb};
-use crate::words::answers::{Tells, error_tells, is_error, status, tells};
+use crate::words::answers::{Tells, error_tells, status, tells};
+use crate::words::fields::{Word, word};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
@@ -112,23 +115,14 @@ pub(in crate::language::usage) fn of_outcomes(
             }
         }
 
-        let is_one =
-            |field: &&Field| field.member.is_none() && is_error(&field.name) && !is_blank_error(&field.value);
-        let Some(field) = row.fields.iter().find(is_one) else { continue };
-        let has_value = row.some(Member::Value).is_some();
+        let Some(field) = error(row) else { continue };
+        let has_value = row.some(Member::Value).is_some_and(|value| !(reads && is_zero(value)));
         let is_declared = row.get(Member::Type).or(row.get(Member::Outcome)).is_some();
         let is_open = failed || !has_value || !reads && !is_declared;
         let told = error_tells(&field.value).filter(|_| is_open);
-        match told.and_then(|(word, told)| Some((word, effect(told, false)?))) {
-            Some((word, then)) => {
-                lost += row.weight * u64::from(then == outcome(Outcome::Info));
-                rules.add(row, field, Some(word), then);
-            }
-            None if reads && !failed && !has_value && row.some(Member::Result).is_none() => {
-                lost += row.weight;
-                rules.add(row, field, Some(&field.value), outcome(Outcome::Info));
-            }
-            None => {}
+        if let Some((word, then)) = told.and_then(|(word, told)| Some((word, effect(told, false)?))) {
+            lost += row.weight * u64::from(then == outcome(Outcome::Info));
+            rules.add(row, field, Some(word), then);
         }
     }
 
@@ -144,8 +138,27 @@ pub(in crate::language::usage) fn of_outcomes(
     assumptions
 }
 
+/// The rule for errors of updates that are just a word for a refusal, such as `denied`.
+pub(in crate::language::usage) fn of_refusing_errors(rows: &[Record], known: &Mapping) -> Option<Assumption> {
+    let errors =
+        rows.iter().filter(|row| has_only_error(row, known)).filter_map(|row| Some((row, error(row)?)));
+    let refused = Vec::from_iter(errors.filter(|(row, error)| {
+        let Datum::Text(text) = &error.value else { return false };
+        let is_update = !reads(row) && row.verb().is_some_and(|verb| verb.function() != Function::Txn);
+        is_update && (tells(text) == Some(Tells::No) || word(text) == Some(Word::Done(false)))
+    }));
+    let &(first, field) = refused.first()?;
+
+    let words = Test::OneOf(refused.iter().map(|(_, error)| error.value.clone()).collect());
+    let failed = rule_for(refused.iter().map(|(row, _)| *row), &field.name, words, outcome(Outcome::Fail));
+    let unknown = Rule { then: outcome(Outcome::Info), ..failed.clone() };
+    let taken = Hint::rule("it had no effect", failed);
+    let assumption = Assumption::about(AssumptionKind::ErrorWord, quoted(&field.name), first.line, taken);
+    Some(assumption.or(Hint::rule("the outcome is unknown", unknown), Risk::MayAccuse))
+}
+
 /// What a status says that is not the name of an outcome.
-fn coded(value: &Datum) -> Option<Tells> {
+pub(in crate::language::usage) fn coded(value: &Datum) -> Option<Tells> {
     match value {
         Datum::Int(code) => status(*code),
         Datum::Text(text) if names::outcome(text).is_none() => {

@@ -7,6 +7,7 @@ use super::heard::Heard;
 use super::members::place;
 use super::{Reading, wrong_call};
 use crate::error::{Cause, ReadError};
+use crate::mapping::Meaning;
 use crate::words::answers::Tells;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};
@@ -135,6 +136,7 @@ pub(super) fn answer(
         YesOrNo,
     };
     let returns = call.returns;
+    let result = result.filter(|_| op.meaning != Some(Meaning::Ignored));
     let result = result.filter(|result| !is_void || **result != Datum::Null);
     // ZooKeeper's create returns the path, which is no version.
     let is_key = |result: &Datum| matches!((result, &op.key), (Datum::Text(path), Some(Datum::Text(key))) if path == key);

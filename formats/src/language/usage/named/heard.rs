@@ -5,6 +5,7 @@ use super::super::functions::plain;
 use super::super::{Field, Op, Record};
 use super::errors::{Status, blames_version};
 use super::members::{known, place};
+use crate::mapping::Meaning;
 use crate::names::Member;
 use crate::words::answers::{CODES, Tells};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -33,6 +34,8 @@ pub(super) struct Heard<'a> {
     /// The result is a value that nobody passed as an argument, so it may be a word such as `nil`.
     pub(super) is_strange: bool,
     pub(super) ok: Option<bool>,
+    /// What a rule said that its result is.
+    pub(super) meaning: Option<Meaning>,
     /// What a status or an error says.
     pub(super) tells: Option<Tells>,
     /// A status or an error says explicitly that a version did not fit.
@@ -109,6 +112,7 @@ pub(super) fn all<'a>(
             result: None,
             is_strange: false,
             ok: None,
+            meaning: op.answer.and_then(|at| rows[at].meaning),
             tells: None,
             blames_version: false,
             unclear: None,

@@ -146,6 +146,11 @@ pub(super) fn settle(
     if !is_sure && !is_explicit && writes().any(compares_values) {
         return Ok(None);
     }
+    // No version is called "ok".
+    let is_status = |op: &Heard<'_>| find(&op.members, EXPECTED).and_then(word) == Some(Tells::Done);
+    if !is_sure && writes().any(is_status) {
+        return Ok(None);
+    }
     let [same, next, other] = compare(all, if is_explicit { EXPECTED } else { EITHER });
     let mut is_expected = *expects_version == Some(true);
     let is_open = !is_explicit && expects_version.is_none();

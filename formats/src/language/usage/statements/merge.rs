@@ -75,6 +75,9 @@ impl Merger<'_> {
         if let Some(failure) = transaction.end.and_then(|end| self.rows[end.answer?].failure()) {
             record.fate.get_or_insert_default().failure = Some(failure.clone());
         }
+        if let Some(error) = transaction.end.and_then(|end| self.rows[end.answer?].error()) {
+            record.fate.get_or_insert_default().error = Some(error.clone());
+        }
 
         let start = self.time(first.call, Member::Start);
         let end = last.answer.and_then(|at| self.time(at, Member::End));

@@ -2,7 +2,7 @@
 
 use super::super::apply::{self, Recorded};
 use super::super::{
-    Op, Record, calls, clients, frames, keys, missing, overlap, pairs, reshape, retries, values,
+    Op, Record, calls, clients, entries, frames, keys, missing, overlap, pairs, reshape, retries, values,
 };
 use super::Interpretation;
 use crate::error::ReadError;
@@ -39,6 +39,7 @@ impl Interpretation {
         if !given.rules.is_empty() {
             calls::share_functions(&mut self.rows, &ops);
         }
+        self.idle.extend(entries::idle_paths(&self.rows, &recorded, given));
         for (row, recorded) in self.rows.iter_mut().zip(recorded) {
             keys::split_for_rules(row, source, |row| apply::rules(row, given, recorded))?;
             retries::note_client(row);
@@ -71,7 +72,7 @@ impl Interpretation {
     fn infer_layout(&mut self, source: &Source<'_>) {
         let Self { rows, meanings, initial, notes, .. } = self;
         if meanings.infers() {
-            values::release_labels(rows);
+            values::release_labels(rows, &source.options.mapping);
             meanings.infer(rows, |rows, _| missing::infer(rows));
             rows.iter_mut().for_each(|row| apply::function(row, &source.options.mapping));
         }

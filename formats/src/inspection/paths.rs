@@ -1,0 +1,106 @@
+//! Proposes the paths of standard fields that are inside objects.
+
+use super::Inspection;
+use crate::mapping::{Effect, Mapping, Meaning, Rule, Test, last_part};
+use crate::names::Member;
+use crate::survey::{Status, Term};
+use crate::words::{self, says_done_by_name, says_found_by_name};
+use crate::{format::Format, write::write};
+use std::collections::BTreeMap;
+use tribunal_history::history::{Datum, Function};
+
+const ERROR: &str = "error";
+
+impl Inspection {
+    /// The mappings that add such paths to the `given` one, the plainest first.
+    pub(crate) fn by_paths(&self, given: &Mapping) -> Vec<Mapping> {
+        let mut mapping = given.clone();
+        for (role, paths) in self.nested_fields().into_iter().filter(|(role, _)| !given.has_role(role)) {
+            // A record has one flag, but its name may depend on the function.
+            if paths.len() == 1 || role == Member::Ok.name() && self.recording.history.is_ok() {
+                paths.iter().for_each(|path| mapping.add_field(role, path));
+            }
+        }
+        let is_inferred = |path| self.mapping.iter().flat_map(Mapping::all_paths).any(|known| known == path);
+        if mapping.all_paths().all(is_inferred) {
+            return Vec::new();
+        }
+
+        let flags = self.fields.iter().filter(|field| field.words.contains(&Datum::Bool(false)));
+        for flag in flags.filter(|flag| flag.name.contains('.') && says_found_by_name(last_part(&flag.name)))
+        {
+            let when = vec![
+                (Member::F.name().into(), Test::is(Datum::text(Function::Read.name()))),
+                (flag.name.as_str().into(), Test::is(Datum::Bool(false))),
+            ];
+            let then = Effect { result: Some(Meaning::None), ..Effect::default() };
+            mapping.rules.extend((!given.tests(&flag.name)).then_some(Rule { when, then }));
+        }
+
+        // Inference takes an empty object for nothing, and a path finds no result in it.
+        let with_nothing = Mapping { absent_is_none: given.absent_is_none.or(Some(true)), ..mapping.clone() };
+        vec![mapping, with_nothing]
+    }
+
+    /// Whether the reading by paths may be drafted in place of this one.
+    pub(crate) fn agrees_with(&self, by_paths: &Self) -> bool {
+        match (&self.recording.history, &by_paths.recording.history) {
+            (Ok(_), Ok(_)) => self.content().is_some_and(|own| Some(own) == by_paths.content()),
+            (Ok(_), Err(_)) => false,
+            (Err(_), _) => by_paths.mapping.is_some(),
+        }
+    }
+
+    fn content(&self) -> Option<Vec<u8>> {
+        let mut text = Vec::new();
+        write(self.recording.history.as_ref().ok()?, Format::Native, &mut text).ok()?;
+        Some(text)
+    }
+
+    /// The nested fields that have a name of a standard one, by its role.
+    pub(super) fn nested_fields(&self) -> BTreeMap<&'static str, Vec<&str>> {
+        let objects = Vec::from_iter(self.fields.iter().filter_map(|field| field.name.rsplit_once('.')));
+        let is_leaf = |field: &&Term| objects.iter().all(|(object, _)| *object != field.name);
+        let leaves = Vec::from_iter(self.fields.iter().take(super::FIELDS).filter(is_leaf));
+
+        let mut by_role: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+        for field in leaves.iter().filter(|field| field.status != Status::Ignored) {
+            let Some(role) = role(field).filter(|_| field.standard_name().is_none()) else { continue };
+            let is_taken = |other: &&Term| match role {
+                ERROR => words::is_error(&other.name),
+                _ => {
+                    other.standard_name() == Some(role)
+                        || Member::called(&other.name).map(Member::name) == Some(role)
+                }
+            };
+            if !leaves.iter().any(is_taken) {
+                by_role.entry(role).or_default().push(&field.name);
+            }
+        }
+
+        // Inference finds the key and the value of an object only together.
+        for field in leaves.iter().filter(|field| field.name.contains('.')) {
+            if let Some(member) = [Member::Key, Member::Value].into_iter().find(|&member| field.is(member)) {
+                by_role.entry(member.name()).or_default().push(&field.name);
+            }
+        }
+        by_role
+    }
+}
+
+fn role(field: &Term) -> Option<&'static str> {
+    use Member::{End, F, Key, New, Old, Outcome, Process, Start, Value};
+    let (object, name) = field.name.rsplit_once('.')?;
+    let is_in_result = object.split('.').any(|name| Member::called(name) == Some(Member::Result));
+
+    let member = match Member::called(name) {
+        _ if words::is_error(name) => return Some(ERROR),
+        _ if field.status == Status::Error => return None,
+        None if says_done_by_name(name) => Member::Ok,
+        Some(Value) if is_in_result => Member::Result,
+        Some(member @ (Member::Ok | Member::Result | Outcome)) => member,
+        Some(member @ (Process | F | Key | Value | Old | New | Start | End)) if !is_in_result => member,
+        _ => return None,
+    };
+    Some(member.name())
+}
