@@ -140,6 +140,15 @@ impl Inspection {
     /// Drafts a rule for the words of a field that have no meaning.
     fn ask_about_words(&self, field: &Term, lines: &mut Vec<String>) {
         let is_type = field.is(Member::Type);
+        let is_settled_flag = field.words.iter().all(|word| matches!(word, Datum::Bool(_)))
+            && self.mapping.as_ref().is_some_and(|mapping| mapping.tests(&field.name));
+        // Until the function is known, the words may be functions.
+        let may_be_function =
+            self.missing.contains(&Member::F) && !is_type && field.words.iter().all(is_text);
+        if is_settled_flag || may_be_function || self.errors.iter().any(|(path, _)| *path == field.name) {
+            return;
+        }
+
         let is_open = |shape: &&Shape| {
             shape.unused.contains(&field.name) || is_type && matches!(shape.read_as, ReadAs::Refused(_))
         };
@@ -198,6 +207,10 @@ impl Inspection {
         let has_word = move |(path, value): &(String, Datum)| *path == field.name && value == word;
         self.shapes.iter().filter(move |shape| shape.example.iter().any(has_word))
     }
+}
+
+fn is_text(word: &Datum) -> bool {
+    matches!(word, Datum::Text(_))
 }
 
 fn has_read_a_value(shape: &Shape) -> bool {

@@ -24,7 +24,7 @@ pub fn with_remedies(message: &str) -> String {
                 text.extend(["\n  help: ", place, ",\n    if ", entry]);
                 is_entry = true;
             }
-            None if is_entry && clause.starts_with("if ") => text.extend(["\n    ", clause]),
+            None if is_entry && clause.starts_with("if ") => text.extend([";\n    ", clause]),
             None => text.extend(["\n  help: ", clause]),
         }
     }

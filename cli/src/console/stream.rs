@@ -111,7 +111,7 @@ impl<'a> Log<'a> {
     }
 
     pub(crate) fn error(&mut self, message: &str) {
-        self.labelled("error", Role::Bad, message);
+        self.labelled("error", Role::Bad, &tribunal_report::with_remedies(message));
     }
 
     pub(crate) fn warn(&mut self, message: &str) {

@@ -1,11 +1,12 @@
 //! Proposes the paths of standard fields that are inside objects.
 
 use super::Inspection;
-use crate::mapping::{Effect, Mapping, Meaning, Rule, Test, last_part};
-use crate::names::Member;
+use crate::format::Format;
+use crate::mapping::{Effect, Mapping, Meaning, Rule, Test, is_within, last_part};
+use crate::names::{Member, is_remark};
 use crate::survey::{Status, Term};
 use crate::words::{self, says_done_by_name, says_found_by_name};
-use crate::{format::Format, write::write};
+use crate::write::write;
 use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function};
 
@@ -26,15 +27,9 @@ impl Inspection {
             return Vec::new();
         }
 
-        let flags = self.fields.iter().filter(|field| field.words.contains(&Datum::Bool(false)));
-        for flag in flags.filter(|flag| flag.name.contains('.') && says_found_by_name(last_part(&flag.name)))
-        {
-            let when = vec![
-                (Member::F.name().into(), Test::is(Datum::text(Function::Read.name()))),
-                (flag.name.as_str().into(), Test::is(Datum::Bool(false))),
-            ];
-            let then = Effect { result: Some(Meaning::None), ..Effect::default() };
-            mapping.rules.extend((!given.tests(&flag.name)).then_some(Rule { when, then }));
+        let nested = self.fields.iter().filter(|field| field.name.contains('.') && !given.tests(&field.name));
+        for flag in nested.filter(|field| says_found_by_name(last_part(&field.name))) {
+            mapping.rules.extend(flag.words.iter().filter_map(|word| rule_of_presence(&flag.name, word)));
         }
 
         // Inference takes an empty object for nothing, and a path finds no result in it.
@@ -78,6 +73,19 @@ impl Inspection {
             }
         }
 
+        // An object such as `client: {id}` or `status: {code, message}` stands for one of its fields.
+        for member in
+            [Member::Process, Member::Outcome].into_iter().filter(|_| self.recording.history.is_err())
+        {
+            let Some(object) = self.fields.iter().find(|field| field.is(member)) else { continue };
+            let inside = leaves.iter().filter(|leaf| {
+                leaf.name != object.name
+                    && is_within(&leaf.name, &object.name)
+                    && !is_remark(last_part(&leaf.name))
+            });
+            inside.for_each(|leaf| by_role.entry(member.name()).or_default().push(&leaf.name));
+        }
+
         // Inference finds the key and the value of an object only together.
         for field in leaves.iter().filter(|field| field.name.contains('.')) {
             if let Some(member) = [Member::Key, Member::Value].into_iter().find(|&member| field.is(member)) {
@@ -86,6 +94,17 @@ impl Inspection {
         }
         by_role
     }
+}
+
+/// The rule for reads that say with this flag whether something was there.
+fn rule_of_presence(path: &str, flag: &Datum) -> Option<Rule> {
+    let &Datum::Bool(is_there) = flag else { return None };
+    let when = vec![
+        (Member::F.name().into(), Test::is(Datum::text(Function::Read.name()))),
+        (path.into(), Test::is(flag.clone())),
+    ];
+    let result = Some(if is_there { Meaning::Value } else { Meaning::None });
+    Some(Rule { when, then: Effect { result, ..Effect::default() } })
 }
 
 fn role(field: &Term) -> Option<&'static str> {

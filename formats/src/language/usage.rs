@@ -247,6 +247,9 @@ pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str
     }
     let mut recorded = apply::Recorded::of(row, mapping);
     apply::names(row, mapping, &mut recorded);
+    if entries::idle_paths(std::slice::from_ref(row), std::slice::from_ref(&recorded), mapping).is_some() {
+        source.ask_for_all_records();
+    }
     keys::split_for_rules(row, source, |row| apply::rules(row, mapping, recorded))?;
     results::endless(row);
     if row.is_dropped() {

@@ -43,7 +43,9 @@ fn of_refusals(history: &History, Refusals { changes, rules, of_others }: &Refus
     let first = changes.first().map(|change| change.op).into_iter().chain(other).min()?;
 
     let rules = rules.iter().chain(of_others.iter().filter(|_| other.is_some())).cloned();
-    let hint = Hint::new("such a call may have timed out", Mapping::of_rules(rules));
+    // Of two rules for one record, the first wins.
+    let place = if other.is_some() && of_others.len() > 1 { ", before your other rules" } else { "" };
+    let hint = Hint::new(format!("such a call may have timed out{place}"), Mapping::of_rules(rules));
     let taken = Hint::new("it had no effect", Mapping::default());
     let assumption = Assumption::about(AssumptionKind::Failure, "a failed call", history.line(first), taken);
     Some(assumption.or_by(Method::Timeouts(changes.clone()), hint, Risk::Explains))
@@ -75,7 +77,7 @@ fn of_sentinel(
     let sentinel = history.micro(first).value;
 
     // Without deletes, a single such read suggests an initial value.
-    let is_likely = strays.len() > 1 || written.contains(&Value::NULL) || history.function(first) != Read;
+    let is_likely = strays.len() > 1 || written.contains(&Value::NULL);
     (is_likely && strays.iter().all(|&op| history.micro(op).value == sentinel)).then_some(())?;
 
     let sentinel = history.values().get(sentinel)?;

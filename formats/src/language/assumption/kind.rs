@@ -56,8 +56,8 @@ kinds! {
         "an update without it succeeded",
         "it was refused";
     ErrorWord:
-        "a result such as `\"locked\"` or `\"Timeout\"`, which nobody stored",
-        "a value; a refused removal found nothing",
+        "a result such as `\"locked\"` or `\"Timeout\"`, which nobody stored; the error `denied`",
+        "a value; a refused removal found nothing, and a refused update had no effect",
         "an unknown outcome; a value";
     PreviousValue:
         "the old value, returned by an update; the old or new content, returned by an append",

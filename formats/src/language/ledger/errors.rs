@@ -69,6 +69,11 @@ impl ErrorReport {
         (!errors.is_empty()).then(|| Self { function: function.into(), errors, stated })
     }
 
+    /// The name of its field, if the record has no outcome.
+    pub(crate) fn in_place_of_outcome(&self) -> Option<&str> {
+        self.errors.first().filter(|_| self.stated == Stated::Not).map(|error| &*error.0)
+    }
+
     pub(crate) fn of_status(function: &str, name: &str, status: &Datum) -> Self {
         let errors = vec![(name.into(), status.clone())];
         Self { function: function.into(), errors, stated: Stated::Unexplained }

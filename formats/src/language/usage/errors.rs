@@ -10,7 +10,7 @@ use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::recording::Source;
 use crate::words::answers::{is_error, is_timeout, is_unexplained_status, yes_or_no};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Outcome};
 
 /// Notes what a record says went wrong, before inference or a data type uses these fields up.
@@ -56,20 +56,40 @@ pub(super) fn error(row: &Record) -> Option<&Field> {
 
 /// Makes those outcomes unknown that only an error or an unexplained status describes. Returns their number.
 pub(super) fn make_unknown(rows: &mut [Record], mapping: &Mapping) -> u64 {
-    // A status that stands beside the result of a read is no error. The ledger asks about it.
-    let answered =
-        rows.iter().filter(|row| unexplained_status(row).is_some() && reads(row) && has_result(row));
-    let beside_results: BTreeSet<Datum> = answered.filter_map(unexplained_status).cloned().collect();
+    let successes = statuses_of_success(rows);
 
     let mut count = 0;
     for row in rows {
-        let is_unexplained = unexplained_status(row).is_some_and(|status| !beside_results.contains(status));
+        let is_unexplained = unexplained_status(row).is_some_and(|status| !successes.contains(status));
         if is_unexplained && lacks_answer(row, mapping) || has_only_error(row, mapping) {
             count += row.weight;
             forget_outcome(row);
         }
     }
     count
+}
+
+/// The unexplained statuses that are no errors, and are left to the ledger: those beside the result of a read, and
+/// the only one of a function in a field that a mapping has placed. Such a mapping lists only the failures.
+fn statuses_of_success(rows: &[Record]) -> BTreeSet<Datum> {
+    if rows.iter().all(|row| unexplained_status(row).is_none()) {
+        return BTreeSet::new();
+    }
+
+    let mut by_function: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for row in rows.iter().filter(|row| row.outcome() == Some(Outcome::Ok)) {
+        by_function.entry(row.function()).or_default().insert(row.get(Member::Outcome));
+    }
+    let successes =
+        rows.iter().filter(|row| unexplained_status(row).is_some()).filter(|row| match reads(row) {
+            true => has_result(row),
+            false => {
+                row.field(Member::Outcome).is_some_and(|field| Member::called(&field.name).is_none())
+                    && error(row).is_none()
+                    && by_function.get(&row.function()).is_some_and(|statuses| statuses.len() == 1)
+            }
+        });
+    successes.filter_map(unexplained_status).cloned().collect()
 }
 
 /// Whether an error is all that a record says about its outcome.

@@ -28,8 +28,8 @@ fn has_frames(format: Format) -> bool {
     matches!(format, Format::Table | Format::Native | Format::JepsenJson)
 }
 
-/// Restores the values of all records.
-pub(super) fn restore(rows: &mut [Record], format: Format, notes: &mut Vec<String>) {
+/// Restores the values of all records. `has_zeros` means that the mapping has `zeros = true`.
+pub(super) fn restore(rows: &mut [Record], format: Format, has_zeros: bool, notes: &mut Vec<String>) {
     if !has_frames(format) {
         return;
     }
@@ -42,7 +42,7 @@ pub(super) fn restore(rows: &mut [Record], format: Format, notes: &mut Vec<Strin
         let name = Datum::text(&name);
         notes.push(format!("{name} has {int}.0 and no plain integer, as data frames write it: such numbers were read as integers"));
     }
-    missing_cells(rows);
+    missing_cells(rows, has_zeros);
 }
 
 /// Returns the first field that was changed, with its value.
@@ -74,10 +74,12 @@ fn integers(rows: &mut [Record], format: Format) -> Option<(Name, i64)> {
 }
 
 /// Takes out the nulls that cannot be meant: the end of a lease, and the result of a read if reads have theirs in `value`.
-fn missing_cells(rows: &mut [Record]) {
+fn missing_cells(rows: &mut [Record], has_zeros: bool) {
     let is_read = |row: &Record| row.verb().is_some_and(|verb| verb.function().returns_value());
-    let has_null =
-        |row: &Record| row.get(Member::Result) == Some(&Datum::Null) && row.some(Member::Value).is_some();
+    let has_null = |row: &Record| {
+        row.get(Member::Result) == Some(&Datum::Null)
+            && row.some(Member::Value).is_some_and(|value| !(has_zeros && super::zeros::is_zero(value)))
+    };
     let is_unused = rows.iter().any(|row| has_null(row) && is_read(row))
         && !rows.iter().any(|row| row.some(Member::Result).is_some() && is_read(row));
 

@@ -2,6 +2,9 @@
 
 mod accounting;
 mod aliases;
+mod drafts;
+mod entries;
+mod errors;
 mod forms;
 mod frames;
 mod guesses;
@@ -39,8 +42,7 @@ const READ_2: &str = r#""f":"read","value":2"#;
 fn each_entry_that_an_error_offers_settles_it() {
     for second in [
         r#""result":"NOT_STORED""#,
-        r#""error":"shard moved""#,
-        r#""status":"throttled""#,
+        r#""status":"ok","error":"shard moved""#,
         r#""reply":{"took":false}"#,
         r#""options":{"headers":{"if-none-match":"*"}}"#,
         r#""landed":false"#,

@@ -45,8 +45,11 @@ fn drop_arguments(ops: &mut [&mut Heard<'_>], call: &Call) {
         let given = op.members.iter().filter(|member| place(call, member.0).is_some()).count();
         let is_argument =
             call.parameters.len() > given && !call.is_on_all || !call.takes(&Datum::Null) && given == 0;
-        let is_result =
-            op.result.is_none() && op.value.as_ref().is_some_and(|value| call.returns.fits(value));
+        let is_result = op.result.is_none()
+            && op
+                .value
+                .as_ref()
+                .is_some_and(|value| call.returns.fits(value) || call.returns == Returns::Versioned);
         if values_are_zero && !is_argument && !is_result {
             op.value = None;
         }

@@ -82,7 +82,7 @@ impl Interpretation {
             meanings.infer(rows, |rows, known| values::status_in_result(rows, known, initial));
         }
 
-        frames::restore(rows, source.format, notes);
+        frames::restore(rows, source.format, source.options.mapping.zeros == Some(true), notes);
         clients::set_aside(rows);
     }
 

@@ -8,11 +8,12 @@ type Disguise = fn(&mut Run, &mut Rng);
 
 /// A run gets at most one of each group, in this order.
 const GROUPS: &[&[Disguise]] = &[
-    &[failed_read, error_as_result, unused_refusal],
+    &[failed_read, error_as_result, unused_refusal, errors_without_outcomes],
     &[remark_like_a_key, split_key],
     &[remark_like_a_refusal, previous_values],
     &[omitted_flags, flags_beside_success, statuses],
-    &[words_for_null, omitted_nulls, wrapped_results, quoted_numbers],
+    &[words_for_null, omitted_nulls, wrapped_results, quoted_numbers, errors_for_null],
+    &[weak_level],
     &[other_functions],
     &[seconds_and_latency, mixed_units, cut_events, buffered_events],
     &[other_names],
@@ -48,6 +49,44 @@ fn unused_refusal(run: &mut Run, _: &mut Rng) {
     run.push(Part::Noise, "write", 0, 0)["went_through"] = json!(false);
     run.states[0] = before;
     run.push(Part::Noise, "read", 0, 0);
+}
+
+/// A message that no list has.
+fn error_text(rng: &mut Rng) -> String {
+    let mut text = String::from("zq");
+    for _ in 0..rng.usize(..4) {
+        text.push_str(rng.choice([" ", ": ", "_", " = "]).unwrap());
+        text.extend((0..rng.usize(2..9)).map(|_| rng.alphanumeric()));
+    }
+    text
+}
+
+/// Of the writes with an error, some took effect.
+fn errors_without_outcomes(run: &mut Run, rng: &mut Rng) {
+    let error = format!("{} 10.0.0.", error_text(rng));
+    for _ in 0..rng.usize(1..4) {
+        let before = run.states[0].clone();
+        run.push(Part::Noise, "write", 0, 0)["error"] = json!(format!("{error}{}", rng.u8(..)));
+        if rng.bool() {
+            run.states[0] = before;
+        }
+        run.push(Part::Noise, "read", 1, 0);
+    }
+}
+
+fn errors_for_null(run: &mut Run, rng: &mut Rng) {
+    let error = error_text(rng);
+    let status = rng.choice([None, Some("error"), Some("failed")]).unwrap();
+    for read in run.of("read").filter(|read| read.fields["value"].is_null()) {
+        read.take("value");
+        read.fields["error"] = json!(error);
+        status.into_iter().for_each(|status| read.fields["status"] = json!(status));
+    }
+}
+
+fn weak_level(run: &mut Run, rng: &mut Rng) {
+    let level = rng.choice(["serializable", "session", "strong", "leader"]);
+    run.of("read").for_each(|read| read.fields["consistency"] = json!(level));
 }
 
 fn remark_like_a_key(run: &mut Run, rng: &mut Rng) {
@@ -86,7 +125,10 @@ fn remark_like_a_refusal(run: &mut Run, rng: &mut Rng) {
 
 fn previous_values(run: &mut Run, _: &mut Rng) {
     // Beside a result, an unused refusal is only a role, and the roles of two fields are not combined.
-    for write in run.of("write").filter(|write| write.fields["went_through"] != false) {
+    for write in run
+        .of("write")
+        .filter(|write| write.fields["went_through"] != false && write.fields["error"].is_null())
+    {
         let previous = if write.before.is_null() { Value::Null } else { json!({ "value": write.before }) };
         write.fields["result"] = json!({ "prev_kv": previous });
     }
@@ -203,7 +245,8 @@ fn buffered_events(run: &mut Run, rng: &mut Rng) {
 }
 
 fn as_events(run: &mut Run, time: &str) {
-    const OF_RESPONSES: [&str; 12] = [
+    const OF_RESPONSES: [&str; 13] = [
+        "error",
         "ok",
         "success",
         "status",
