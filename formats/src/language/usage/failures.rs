@@ -60,7 +60,7 @@ fn refusal(row: &Record, writes_say_ok: bool) -> Option<Failure> {
     })?;
 
     // The no of a cas or a delete is its result, unless writes have that flag too.
-    let is_result = likely_verb(row).is_none_or(|verb| verb == Verb::Delete || may(verb, Answer::Done))
+    let is_result = likely_verb(row).map_or(flag.member == Some(Member::Result), |verb| verb == Verb::Delete || may(verb, Answer::Done))
         && !(writes_say_ok && Member::called(last_part(&flag.name)) == Some(Member::Ok));
     if is_result || super::zeros::reads(row) || has_definite_outcome(row) {
         return None;

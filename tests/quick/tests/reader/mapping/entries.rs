@@ -26,6 +26,11 @@ fn set(record: &mut Record, name: &str, value: Value) {
     record.insert(name.into(), value);
 }
 
+fn move_process(record: &mut Record) {
+    let process = record.remove("process").unwrap();
+    set(record, "zq", process);
+}
+
 /// The field that has the result of an operation.
 fn result_field(record: &Record, spec: &str) -> &'static str {
     let is_plain_read = SpecKind::named(spec).is_none() && returns_value(record["f"].as_str().unwrap());
@@ -40,7 +45,7 @@ fn settings(spec: &str, records: &[Record]) -> Vec<Use> {
     cut.remove(all.iter().position(|event| event["process"] != all[0]["process"]).unwrap());
     let unanswered = [&all[..1], &all[..2]].concat();
     vec![
-        with(records, "fields = { process = \"zq\" }", |record| set(record, "zq", json!("one"))),
+        with(records, "fields = { process = \"zq\" }", move_process),
         with(records, "ignore = [\"start\", \"end\"]", |_| {}),
         with(&records[..1], &format!("functions = {{ zq = {first} }}"), |record| {
             set(record, "f", json!("zq"))
@@ -71,7 +76,7 @@ fn of_operation(spec: &str, record: &Record) -> Vec<Use> {
         ["outcome = \"fail\"", "outcome = \"info\"", "drop = true", "type = \"invoke\"", "f = \"barrier\""];
     let mut uses = Vec::from_iter(plain.map(|effect| with(one, &rule(effect), |_| {})));
 
-    uses.push(with(one, &rule("fields = { process = \"zq\" }"), |record| set(record, "zq", json!("one"))));
+    uses.push(with(one, &rule("fields = { process = \"zq\" }"), move_process));
     uses.push(with(one, &rule("each = \"value\""), |record| set(record, "value", json!([5, 6]))));
     uses.push(with(one, &rule("ok = false"), |record| {
         record.retain(|name, _| name != field && name != "ok")
