@@ -238,6 +238,8 @@ pub(crate) struct Spelling {
     pub(crate) refusals: Refusals,
     /// The field that has the results of reads.
     pub(crate) result: Member,
+    /// Its fields have the standard names, so its author may know the defaults.
+    pub(crate) has_standard_names: bool,
 }
 
 /// An unused field of one operation.

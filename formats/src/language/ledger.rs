@@ -144,6 +144,7 @@ pub(crate) struct Ledger {
     pub(crate) lowered_by: Option<Box<str>>,
     /// Its recorder may mean something else by a failure, or spell nothing as a value.
     pub(crate) may_misuse_words: bool,
+    pub(crate) has_standard_names: bool,
     /// Lines of writes have `"ok":true`, so that field is about success.
     pub(crate) writes_say_ok: bool,
     /// The records of reads had the field for results.

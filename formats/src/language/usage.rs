@@ -273,7 +273,10 @@ pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str
     if mapping.is_complete && source.options.asked().is_none() && errors::has_only_error(row, mapping) {
         errors::forget_outcome(row);
     }
-    if entries::may_be_idle(row, source, spec) || swaps::is_doubtful(row) {
+    if entries::may_be_idle(row, source, spec)
+        || swaps::is_doubtful(row)
+        || errors::has_open_status(row, mapping)
+    {
         source.ask_for_all_records();
     }
     let rows = std::slice::from_mut(row);

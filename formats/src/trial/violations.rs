@@ -20,6 +20,7 @@ impl Assumption {
         of_refusals(history, &spelling.refusals)
             .into_iter()
             .chain(of_sentinel(history, spelling, functions))
+            .chain(of_silent_swaps(history, spelling))
             .collect()
     }
 }
@@ -49,6 +50,30 @@ fn of_refusals(history: &History, Refusals { changes, rules, of_others }: &Refus
     let taken = Hint::new("it had no effect", Mapping::default());
     let assumption = Assumption::about(AssumptionKind::Failure, "a failed call", history.line(first), taken);
     Some(assumption.or_by(Method::Timeouts(changes.clone()), hint, Risk::Explains))
+}
+
+/// A cas without a flag counts as a match. If none has one, the recorder may have left it out.
+fn of_silent_swaps(history: &History, spelling: &Spelling) -> Option<Assumption> {
+    let swaps = history
+        .ops()
+        .filter(|&op| history.function(op) == Function::Cas && history.outcome(op) == Outcome::Ok);
+    let changes = Vec::from_iter(swaps.map(|op| Change { op, outcome: Outcome::Info, is_delete: false }));
+    let is_silent =
+        !spelling.has_standard_names && changes.iter().all(|change| history.answer(change.op).is_none());
+    let line = history.line(changes.first().filter(|_| is_silent)?.op);
+
+    let when = [(Member::F, Function::Cas.name()), (Member::Outcome, Outcome::Ok.name())];
+    let rule = Rule {
+        when: when.map(|(member, word)| (member.name().into(), Test::is(Datum::text(word)))).into(),
+        then: Effect { outcome: Some(Outcome::Info.name()), ..Effect::default() },
+    };
+    let taken = Hint::new("it matched", Mapping::default());
+    let assumption = Assumption::about(AssumptionKind::OmittedFlag, "a cas without a flag", line, taken);
+    Some(assumption.or_by(
+        Method::Outcomes(changes),
+        Hint::rule("the log does not say so", rule),
+        Risk::Explains,
+    ))
 }
 
 /// The one result that nobody wrote, such as -1, if no read returns null.

@@ -293,7 +293,10 @@ impl<'a> Plain<'a> {
     pub(super) fn set_outcome(&mut self, word: &'a str) -> Option<()> {
         self.status = word;
         self.outcome = if word == "ok" { Outcome::Ok } else { names::outcome(word)? };
-        Some(())
+
+        // The ledger needs the other words for a failure, because one that only reads get may be a result.
+        (self.outcome == Outcome::Ok || word == self.outcome.name() || crate::words::is_timeout(word))
+            .then_some(())
     }
 
     #[inline]

@@ -107,6 +107,13 @@ fn hints(function: &str, path: &str, value: &Datum, about: Question) -> Vec<Hint
                 hints.push(result("nothing was there", this(), Meaning::None));
             }
             hints.extend([outcome("it had no effect", "fail"), outcome("that is unknown", "info")]);
+            if about == Question::Result
+                && matches!(Member::called(path), None | Some(Member::Outcome))
+                && !may(Answer::Value)
+                && matches!(value, Datum::Text(_) | Datum::Int(_))
+            {
+                hints.push(outcome("it succeeded", "ok"));
+            }
 
             let may_be_result = matches!(Member::called(path), None | Some(Member::Result));
             if about == Question::Result && may_be_result && !matches!(value, Datum::Bool(_) | Datum::Map(_))

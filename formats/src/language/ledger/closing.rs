@@ -48,6 +48,7 @@ impl Ledger {
         attached.functions.retain(|name, _| !source.options.mapping.functions.contains_key(name));
         attached.spelling = self.may_misuse_words.then(|| Spelling {
             refusals: self.failures.refusals(history, &source.options.mapping, self.writes_say_ok),
+            has_standard_names: self.has_standard_names,
             result: if self.has_results || self.has_moved_results { Member::Result } else { Member::Value },
         });
         attached.list.extend(super::errors::assumptions(&self.errors, history, source));

@@ -10,6 +10,7 @@
 //!
 //! Each reading only adds constraints, so one check of all its operations also covers any part of them.
 
+use super::Failure;
 use super::fields::is_blank_error;
 use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::error::shorten;
@@ -17,9 +18,9 @@ use crate::language::error_texts::{ErrorTexts, Gist};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
-use crate::names::{Member, Verb};
+use crate::names::{self, Member, Verb};
 use crate::recording::{Mode, Source};
-use crate::words::answers::{finds_nothing, may_be_error};
+use crate::words::answers::{finds_nothing, is_error, may_be_error};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome};
@@ -44,21 +45,22 @@ pub(crate) enum Stated {
     Not,
     /// It has no error, but a status without a known meaning.
     Unexplained,
+    /// It has no error, but a status such as `failed`.
+    OnlyByStatus,
     InOwnWords,
     InStandardWords,
 }
 
 impl ErrorReport {
-    /// That of a record with these unused fields, if one of them may be an error.
+    /// That of a record with this status and these unused fields, if one of them may be an error.
     pub(crate) fn new<'n>(
         function: &str,
         stated: Stated,
+        status: Option<(&str, Datum)>,
         unused: impl Iterator<Item = (&'n str, Datum)>,
     ) -> Option<Self> {
         let mut errors: Vec<(Box<str>, Datum)> = unused
-            .filter(|(name, value)| {
-                (may_be_error(name, value) || finds_nothing(value)) && !is_blank_error(value)
-            })
+            .filter(|(name, value)| may_say_why(name, value, stated) && !is_blank_error(value))
             .map(|(name, value)| (name.into(), value))
             .collect();
 
@@ -66,17 +68,40 @@ impl ErrorReport {
         if errors.iter().any(is_named_as_error) {
             errors.retain(is_named_as_error);
         }
-        (!errors.is_empty()).then(|| Self { function: function.into(), errors, stated })
+        if !errors.is_empty() {
+            return Some(Self { function: function.into(), errors, stated });
+        }
+
+        let (name, status) = status?;
+        let stated = match stated {
+            Stated::Not => Stated::Unexplained,
+            Stated::InOwnWords if is_vague(&status) => Stated::OnlyByStatus,
+            _ => return None,
+        };
+        Some(Self { function: function.into(), errors: vec![(name.into(), status)], stated })
     }
 
     /// The name of its field, if the record has no outcome.
     pub(crate) fn in_place_of_outcome(&self) -> Option<&str> {
         self.errors.first().filter(|_| self.stated == Stated::Not).map(|error| &*error.0)
     }
+}
 
-    pub(crate) fn of_status(function: &str, name: &str, status: &Datum) -> Self {
-        let errors = vec![(name.into(), status.clone())];
-        Self { function: function.into(), errors, stated: Stated::Unexplained }
+fn may_say_why(name: &str, value: &Datum, stated: Stated) -> bool {
+    let is_message = matches!(value, Datum::Text(text) if text.contains(' ')) && names::is_remark(name);
+    may_be_error(name, value) || finds_nothing(value) || is_message && stated == Stated::InOwnWords
+}
+
+/// Whether a status says that a call went wrong, and not how: `error`, or the generic codes of HTTP.
+fn is_vague(status: &Datum) -> bool {
+    match status {
+        Datum::Int(code) => matches!(code, 400 | 500),
+        Datum::Text(word) => match names::outcome(word) {
+            Some(Outcome::Fail) => **word != *Outcome::Fail.name() && Failure::is_vague(word, false),
+            Some(_) => is_error(word),
+            None => matches!(&**word, "400" | "500"),
+        },
+        _ => false,
     }
 }
 
@@ -265,7 +290,7 @@ impl Occurrence<'_> {
     /// A lock or a set has no unconditional update to compare with, so any recorded outcome is believed there.
     fn may_be_no(&self) -> bool {
         match self.ability {
-            Ability::Mismatches => self.report.stated != Stated::InStandardWords,
+            Ability::Mismatches => self.lacks_outcome() || self.report.stated == Stated::InOwnWords,
             Ability::Declines => self.lacks_outcome(),
             _ => false,
         }

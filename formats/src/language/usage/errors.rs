@@ -40,12 +40,17 @@ fn report(row: &Record, source: &Source<'_>) -> Option<ErrorReport> {
 
     let function = row.recorded()?;
     let unused = row.fields.iter().filter(|field| field.member.is_none());
-    ErrorReport::new(function, stated, unused.map(|field| (&*field.name, field.value.clone()))).or_else(
-        || {
-            let status = status.filter(|_| stated == Stated::Not)?;
-            Some(ErrorReport::of_status(function, &status.name, &status.value))
-        },
-    )
+    let status = status.map(|field| (&*field.name, field.value.clone()));
+    ErrorReport::new(function, stated, status, unused.map(|field| (&*field.name, field.value.clone())))
+}
+
+/// Whether only the steps for all records can give the status of this one a meaning.
+pub(super) fn has_open_status(row: &Record, mapping: &Mapping) -> bool {
+    let Some(status) = row.field(Member::Outcome).filter(|_| row.outcome() == Some(Outcome::Ok)) else {
+        return false;
+    };
+    let has_rules = mapping.tests(&status.name) || mapping.tests(Member::Outcome.name());
+    !(says_done(Member::Outcome.name(), &status.value) || has_rules && status.value == Datum::Int(0))
 }
 
 /// The field that says what went wrong.

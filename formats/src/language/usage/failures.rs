@@ -60,7 +60,8 @@ fn refusal(row: &Record, writes_say_ok: bool) -> Option<Failure> {
     })?;
 
     // The no of a cas or a delete is its result, unless writes have that flag too.
-    let is_result = likely_verb(row).map_or(flag.member == Some(Member::Result), |verb| verb == Verb::Delete || may(verb, Answer::Done))
+    let is_result = likely_verb(row)
+        .map_or(flag.member == Some(Member::Result), |verb| verb == Verb::Delete || may(verb, Answer::Done))
         && !(writes_say_ok && Member::called(last_part(&flag.name)) == Some(Member::Ok));
     if is_result || super::zeros::reads(row) || has_definite_outcome(row) {
         return None;
@@ -106,5 +107,6 @@ fn may_be_failed_read(row: &Record, flag: &Field, source: &Source<'_>, writes_sa
         }
         name => Member::called(name).is_none(),
     };
-    flag.member == Some(Member::Ok) && !is_about_presence && found.is_none_or(is_empty)
+    let is_conditional = row.verb().is_some_and(|verb| may(verb, Answer::Done));
+    flag.member == Some(Member::Ok) && !is_conditional && !is_about_presence && found.is_none_or(is_empty)
 }

@@ -240,7 +240,8 @@ pub(in crate::language) fn mentions_error(text: &str) -> bool {
 pub(crate) fn is_timeout(text: &str) -> bool {
     // Within a sentence, the other words may be about the key: "unknown key".
     let plain = super::plain(text);
-    tells(text) == Some(Tells::Lost) || LOST[..UNANSWERED].iter().any(|word| plain.contains(word))
+    tells(text) == Some(Tells::Lost) && !text.contains(':')
+        || LOST[..UNANSWERED].iter().any(|word| plain.contains(word))
 }
 
 /// Whether a status is neither an outcome, nor an HTTP status, nor another known word.

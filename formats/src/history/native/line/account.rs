@@ -127,7 +127,7 @@ impl Draft<'_> {
     ) {
         let outcome = self.builder.outcome(op);
         // Jepsen's tests classify their errors themselves.
-        if outcome != Outcome::Ok && word.is_empty() && self.source.is_jepsen() {
+        if outcome != Outcome::Ok && word.is_empty() && self.source.is_jepsen() || word == "impossible" {
             return;
         }
         let unused = Vec::from_iter(unused);
@@ -144,11 +144,11 @@ impl Draft<'_> {
         let is_exact = word.is_empty() || is_standard && word == outcome.name();
         let stated = if is_exact { Stated::InStandardWords } else { Stated::InOwnWords };
         let heeded = unused.into_iter().filter(|(name, _)| !self.source.options.mapping.ignores(name));
-        if outcome != Outcome::Ok
-            && let Some(error) = ErrorReport::new(function, stated, heeded)
-            && (is_exact || !words::is_timeout(word))
-        {
-            self.ledger.error(error, kept);
+        if outcome != Outcome::Ok && (is_exact || !words::is_timeout(word)) {
+            let status = (!is_exact).then(|| (Field::Outcome.name(), Datum::text(word)));
+            ErrorReport::new(function, stated, status, heeded)
+                .into_iter()
+                .for_each(|error| self.ledger.error(error, kept));
         }
     }
 

@@ -45,7 +45,8 @@ fn drop_arguments(ops: &mut [&mut Heard<'_>], call: &Call) {
         let given = op.members.iter().filter(|member| place(call, member.0).is_some()).count();
         let is_argument =
             call.parameters.len() > given && !call.is_on_all || !call.takes(&Datum::Null) && given == 0;
-        let is_result = op.result.is_none() && op.outcome == Outcome::Ok
+        let is_result = op.result.is_none()
+            && op.outcome == Outcome::Ok
             && op
                 .value
                 .as_ref()

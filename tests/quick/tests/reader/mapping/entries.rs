@@ -53,8 +53,11 @@ fn settings(spec: &str, records: &[Record]) -> Vec<Use> {
         with(records, "each = \"calls\"", |record| {
             *record = Record::from_iter([("calls".into(), json!([record]))])
         }),
-        with(records, "units = { start = \"ms\", end = \"s\" }", |_| {}),
+        with(records, "units = { start = \"ms\", end = \"s\" }", |record| {
+            record["start"] = json!(1_000 * record["start"].as_u64().unwrap());
+        }),
         with(records, "overlap = true", |record| set(record, "end", json!(99))),
+        with(&all, "rules = [{ when = { type = \"ok\" }, type = \"info\" }]", |_| {}),
         with(&unanswered, "abandoned = true", |_| {}),
         with(&cut, "truncated = false", |_| {}),
     ]
@@ -72,8 +75,7 @@ fn of_operation(spec: &str, record: &Record) -> Vec<Use> {
 
     let one = std::slice::from_ref(record);
     let rule = |effect: &str| format!("rules = [{{ when = {{ f = {name:?} }}, {effect} }}]");
-    let plain =
-        ["outcome = \"fail\"", "outcome = \"info\"", "drop = true", "type = \"invoke\"", "f = \"barrier\""];
+    let plain = ["outcome = \"fail\"", "outcome = \"info\"", "drop = true", "f = \"barrier\""];
     let mut uses = Vec::from_iter(plain.map(|effect| with(one, &rule(effect), |_| {})));
 
     uses.push(with(one, &rule("fields = { process = \"zq\" }"), move_process));

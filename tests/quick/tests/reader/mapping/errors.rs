@@ -72,6 +72,9 @@ fn an_error_that_only_reads_get_may_mean_that_nothing_was_there() {
         {"error": "unknown row", "outcome": "fail"},
         {"errorCode": 1403, "outcome": "info"},
         {"status": "MISS"},
+        {"status": "failed"},
+        {"status": "error", "message": "no such entry"},
+        {"error": "UNKNOWN: no such entry"},
     ]);
     for (args, update, read) in TYPES {
         for error in errors.as_array().unwrap() {
@@ -167,6 +170,35 @@ fn a_violation_names_the_entry_for_a_sentinel_a_label_or_a_client() {
         {"process": 7, "zq": "b", "f": "get", "value": 6},
     ]);
     assert_codes(&super::trials::records(&calls), Form::Lines, &["-m", "sequential"], 1, &[0]);
+}
+
+#[test]
+fn a_violation_names_the_entry_for_a_cas_whose_flag_says_too_little() {
+    for (of_write, of_cas, found) in
+        [(json!({}), json!({}), 4), (json!({"success": true}), json!({"success": false}), 6)]
+    {
+        let calls = json!([{"op": "put", "value": 4}, {"op": "cas", "old": 4, "new": 6}, {"op": "get", "value": found}]);
+        let mut records = calls_with(&calls, 1, &of_cas);
+        records[0].extend(of_write.as_object().unwrap().clone());
+        assert_codes(&records, Form::Lines, &[], 1, &[0]);
+    }
+}
+
+#[test]
+fn a_status_counts_under_any_name() {
+    for (done, status, code) in
+        [(json!(0), json!(14), 0), (json!("OK"), json!("Shed"), 0), (json!(0), json!(0), 1)]
+    {
+        let calls = json!([
+            {"f": "put", "value": 4, "zq": done},
+            {"f": "put", "value": 5, "zq": status},
+            {"f": "get", "value": 4, "zq": done},
+        ]);
+        for form in TABLES {
+            let checked = check(&in_turn(&calls, &mut Random(1)), form, "fields = { outcome = \"zq\" }", &[]);
+            assert_eq!(checked.code, code, "{calls}: {checked:?}");
+        }
+    }
 }
 
 #[test]
