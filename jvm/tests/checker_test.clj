@@ -155,6 +155,8 @@
         page   (io/file directory "a test" "20260102T030405" "independent" "5" "linearizable.html")]
     (is (= (str page) (:page result)))
     (is (str/includes? (slurp page) "violated"))
+    (doseq [missing [:name :start-time]]
+      (is (= {:valid? false} (select-keys (check {} (dissoc test missing) invalid {}) [:valid? :page]))))
     (is (not (contains? (check {} test valid {}) :page)))))
 
 (deftest readme

@@ -240,7 +240,7 @@
      (reify checker/Checker
        (check [_ test history {:keys [subdirectory]}]
          (let [file      (File/createTempFile "tribunal-" ".edn")
-               page-path #(when (:start-time test)
+               page-path #(when (and (:name test) (:start-time test))
                             (str (store/path! test subdirectory (str model ".html"))))]
            (try
              (write-history! history file)

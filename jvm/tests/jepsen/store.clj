@@ -4,6 +4,7 @@
   (:require [clojure.java.io :as io]))
 
 (defn path! [test & names]
+  {:pre [(every? test [:name :start-time])]}
   (let [names (map str (remove nil? (flatten names)))
         file  (apply io/file (:directory test) (:name test) (:start-time test) names)]
     (io/make-parents file)
