@@ -14,6 +14,9 @@ use tribunal_base::sort::Sort;
 /// How many annotations of a kind GitHub keeps for a step.
 const KEPT: usize = 10;
 
+/// The runner cuts the message of an annotation after this many units of UTF-16.
+const LONGEST: usize = 4096;
+
 /// The annotations of a run, as they come.
 #[derive(Default, Debug)]
 pub(crate) struct Annotations {
@@ -119,12 +122,34 @@ fn annotation(case: &Case, kind: &str) -> String {
     }
     let body = if case.details.is_empty() { message(case) } else { case.details.trim_matches('\n').into() };
     let problems = case.notes.iter().filter(|note| note.starts_with(NO_PASS));
-    let body = problems.fold(body, |body, problem| format!("{body}\n  {problem}"));
+    let mut ending = String::from_iter(problems.map(|problem| format!("\n  {problem}")));
     let spec = case.facts.iter().find(|(name, _)| *name == "spec");
-    let spec = spec.map_or_else(String::new, |(_, spec)| format!("\n  checked as a {spec}"));
-    let _ =
-        writeln!(text, "title={}::{}", property(&title(case)), data(&clean_lines(&format!("{body}{spec}"))));
+    ending.extend(spec.map(|(_, spec)| format!("\n  checked as a {spec}")));
+    let message = fitted(&clean_lines(&body), &clean_lines(&ending));
+    let _ = writeln!(text, "title={}::{}", property(&title(case)), data(&message));
     text
+}
+
+/// A message that GitHub shows whole. The ending says why the job fails, so the body is shortened first.
+fn fitted(body: &str, ending: &str) -> String {
+    let length = |text: &str| text.encode_utf16().count();
+    let ending = shortened(ending, LONGEST - length(body).min(LONGEST / 4));
+    shortened(body, LONGEST - length(&ending)) + &ending
+}
+
+/// At most so many units of UTF-16.
+fn shortened(text: &str, most: usize) -> String {
+    const MARK: &str = "\n  … (cut; the format `human` has all of it)";
+    if text.encode_utf16().count() <= most {
+        return text.into();
+    }
+
+    let mut length = MARK.encode_utf16().count();
+    let kept = text.chars().take_while(|next| {
+        length += next.len_utf16();
+        length <= most
+    });
+    String::from_iter(kept) + MARK
 }
 
 /// Text for a log that GitHub reads: a line that begins with `::`, or has `##[` in it, would be a command.
@@ -174,6 +199,20 @@ mod tests {
     fn text_cannot_leave_its_command() {
         assert_eq!(data("100%\r\n::error::x"), "100%25%0D%0A::error::x");
         assert_eq!(property("a:b,c%"), "a%3Ab%2Cc%25");
+    }
+
+    #[test]
+    fn a_long_message_keeps_its_beginning_and_its_problems() {
+        for (body, ending) in [(10, 10), (2040, 1), (5000, 10), (10, 5000), (5000, 5000)] {
+            let body = format!("stale {}", "𝄞".repeat(body));
+            let ending = format!("\n  no pass: {}", "é".repeat(ending));
+            let message = fitted(&body, &ending);
+
+            assert!(message.encode_utf16().count() <= 4096);
+            assert!(message.starts_with("stale 𝄞") && message.contains("no pass: é"), "{message}");
+            let whole = body + &ending;
+            assert_eq!(message == whole, whole.encode_utf16().count() <= 4096);
+        }
     }
 
     #[test]

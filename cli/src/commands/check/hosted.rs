@@ -7,7 +7,8 @@ use crate::{Console, Failure, Host, Settings, Terminal, caught, conclude};
 use clap::Parser;
 use std::io;
 use std::path::PathBuf;
-use tribunal_pipeline::Question;
+use tribunal_pipeline::read::Reader;
+use tribunal_pipeline::{Question, Requirements};
 
 impl Host {
     /// Checks files, folders, or the host's histories (`-`), and returns the exit code. Each history gets a line of JSON with
@@ -24,11 +25,35 @@ impl Host {
     ) -> i32 {
         let mut console = Console::new(Some(self), io::empty(), stdout, stderr);
         let result = caught(|| {
-            let args = HostArgs::new(settings)?;
+            let args = HostArgs::new(settings).map_err(Failure::Usage)?;
             color(args.color);
             try_all(&histories, question, args.trial, &mut console)
         });
         conclude(result.unwrap_or_else(|fault| Err(Failure::Usage(fault))), &mut console)
+    }
+}
+
+impl Settings {
+    /// How histories are read.
+    #[doc(hidden)]
+    pub fn reader(&self) -> Reader {
+        self.read.reader()
+    }
+
+    /// What each history must meet, and whether its anomalies have bounds too.
+    ///
+    /// # Errors
+    /// The program's message about an invalid option.
+    #[doc(hidden)]
+    pub fn requirements(&self) -> Result<(Requirements, bool), String> {
+        let trial = HostArgs::new(self.clone())?.trial;
+        let requirements = Requirements {
+            models: None,
+            operations: trial.require_ops,
+            is_strict: trial.read.strict,
+            warnings: trial.warnings.policy(),
+        };
+        Ok((requirements, !trial.at_most.is_empty()))
     }
 }
 
@@ -48,11 +73,10 @@ struct HostArgs {
 }
 
 impl HostArgs {
-    fn new(settings: Settings) -> Result<Self, Failure> {
+    fn new(settings: Settings) -> Result<Self, String> {
         let Settings { read, limits, settle, require_ops, no_explain, certificates, given, batch } = settings;
         let parsed = if batch.is_empty() { Ok(Self::default()) } else { Self::try_parse_from(batch) };
-        let mut args =
-            parsed.map_err(|error| Failure::Usage(error.to_string().trim_start_matches("error: ").into()))?;
+        let mut args = parsed.map_err(|error| error.to_string().trim_start_matches("error: ").to_owned())?;
 
         args.trial = TrialArgs { read, limits, settle, require_ops, given: Given(given), ..args.trial };
         let results = &mut args.trial.results;
