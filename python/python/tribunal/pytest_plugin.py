@@ -12,9 +12,11 @@ in the temporary directory), and the message says how to check it again.
 
 from __future__ import annotations
 
+import inspect
 import itertools
 import os
 import re
+import shlex
 import tempfile
 import warnings
 from collections.abc import Generator
@@ -26,6 +28,7 @@ import pytest
 from tribunal import _native
 from tribunal._errors import TribunalError
 from tribunal._history import History
+from tribunal._mapping import as_toml
 from tribunal._options import Options
 from tribunal._recorder import Recorder
 from tribunal._results import Result
@@ -35,6 +38,10 @@ _NUMBERS = itertools.count()
 
 #: The options of the marker that are for the recorder, not for the check.
 _OF_RECORDER = ("fails", "stream", "clock")
+#: The classes and modules in which some test has the fixture.
+_HAS_RECORDER = pytest.StashKey[bool]()
+
+_IDLE = "the marker `tribunal` checks nothing here: take the fixture `recorder`, and record the calls with it"
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -44,6 +51,22 @@ def pytest_configure(config: pytest.Config) -> None:
         "tribunal(model='linearizable', overlapping=True, …): how the fixture `recorder` checks: the options of tribunal.check; "
         "`fails` are exceptions by which an operation certainly had no effect",
     )
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_pycollect_makeitem(collector: pytest.Collector, obj: object) -> Generator[None, Any, None]:
+    """Note where the fixture is used, also by tests that this run does not select."""
+    outcome = yield
+    made = outcome.get_result() if outcome.excinfo is None else None
+    uses = [getattr(item, "fixturenames", ()) for item in (made if isinstance(made, list) else [made])]
+    if isinstance(made, pytest.Class):
+        # A run of one test does not collect the other classes of its module.
+        uses += (
+            inspect.signature(method).parameters for _, method in inspect.getmembers(obj, inspect.isfunction)
+        )
+    if any("recorder" in names for names in uses):
+        for node in collector.listchain():
+            node.stash[_HAS_RECORDER] = True
 
 
 @pytest.fixture
@@ -62,6 +85,8 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
     outcome = yield
     recorder = item.stash.get(_RECORDER, None)
     if recorder is None:
+        if outcome.excinfo is None and _has_idle_marker(item):
+            outcome.force_exception(pytest.fail.Exception(_IDLE, pytrace=False))
         return
     if outcome.excinfo is not None:
         saved = _save(item, recorder)
@@ -72,13 +97,25 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
         outcome.force_exception(pytest.fail.Exception(failure, pytrace=False))
 
 
+def _has_idle_marker(item: pytest.Item) -> bool:
+    """For a test without our fixture. The marker of a class or a module may be meant for its other tests."""
+    # A fixture of the user's may have taken its name.
+    is_replaced = "recorder" in getattr(item, "fixturenames", ())
+    markers = item.iter_markers_with_node("tribunal")
+    return any(is_replaced or _HAS_RECORDER not in node.stash for node, _ in markers)
+
+
 def _options(item: Any) -> dict[str, Any]:
-    marker = item.get_closest_marker("tribunal")
-    if marker is None:
-        return {}
-    options = dict(marker.kwargs)
-    if marker.args:
-        options["model"] = marker.args[0]
+    """Merge the markers of a test, its class and its module. For each option, the nearest one counts."""
+    options: dict[str, Any] = {}
+    for marker in reversed(list(item.iter_markers("tribunal"))):
+        if len(marker.args) > 1:
+            pytest.fail(
+                "the marker `tribunal` takes one model, and would not check the others", pytrace=False
+            )
+        options.update(marker.kwargs)
+        if marker.args:
+            options["model"] = marker.args[0]
     return options
 
 
@@ -129,9 +166,19 @@ def overlaps(history: History) -> bool:
 
 def _again(item: pytest.Item, recorder: Recorder, options: dict[str, Any]) -> str:
     saved = _save(item, recorder)
-    model = options.get("model", "linearizable")
-    others = " ".join(Options(None, {name: value for name, value in options.items() if name != "model"}).args)
-    return f"  history: {saved}\n  check it again: tribunal check -m {model} {others + ' ' if others else ''}{saved}"
+    others = {name: value for name, value in options.items() if name not in ("model", "mapping", "name")}
+    words = [
+        "tribunal",
+        "check",
+        "-m",
+        str(options.get("model", "linearizable")),
+        *Options(None, others).args,
+    ]
+    if options.get("mapping") is not None:
+        mapping = saved.with_suffix(".toml")
+        mapping.write_text(as_toml(options["mapping"]), encoding="utf-8")
+        words.append(f"--mapping={mapping}")
+    return f"  history: {saved}\n  check it again: {shlex.join([*words, str(saved)])}"
 
 
 def _save(item: pytest.Item, recorder: Recorder) -> Path:
