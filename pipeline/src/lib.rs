@@ -37,6 +37,8 @@ pub mod quorum;
 pub mod read;
 mod remarks;
 mod report;
+#[cfg(feature = "split")]
+pub mod split;
 mod stages;
 mod supervisor;
 
@@ -54,7 +56,7 @@ pub use explain::{Violation, signs};
 pub use pairing::Unpaired;
 pub use pipeline::{Case, Detail, Pipeline, Question, Rule, WarningPolicy};
 pub use qualify::stream::StreamCoverage;
-pub use qualify::{coverage, lost_order, substance, written_values};
+pub use qualify::{coverage, substance};
 pub use report::{HistoryReport, INLINE, carried_by_default};
 pub use supervisor::{Guard, Supervisor, Task};
 

@@ -4,12 +4,12 @@
 pub(crate) mod assumptions;
 pub mod coverage;
 pub(crate) mod guards;
-pub mod lost_order;
+pub(crate) mod lost_order;
 pub(crate) mod reads;
 pub(crate) mod stream;
 pub mod substance;
 pub(crate) mod tested;
-pub mod written_values;
+pub(crate) mod written_values;
 
 use crate::pipeline::{Case, Pipeline};
 use tribunal_checker::model::Model;

@@ -1,130 +1,128 @@
-"""Checks a trace that is larger than the memory of the workers, with Spark or Dask, and kills a worker in the middle.
+"""Checks one history that is larger than any worker with Dask or Spark, and compares that with the program.
 
-    python benches/engines.py spark|dask|local [OPERATIONS] [MEGABYTES]
+    python benches/engines.py dask|spark [--operations N] [--megabytes M] [--kill]
 
-It uses two worker processes with that many megabytes each. `local` is Spark in this process, and nothing is killed. Two
-of the keys are violated. Build the package for full speed: `maturin develop --release`.
+The history has 1,000 keys and one stale read. There are two worker processes. It needs psutil, and the package
+at full speed: `maturin develop --release`.
 """
 
 from __future__ import annotations
 
-import os
-import signal
+import argparse
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-import pyarrow
+import psutil
 import pyarrow.json
 import pyarrow.parquet
 
-import tribunal
-import tribunal._native
+import tribunal.dask
+import tribunal.spark
 
-KEYS = 20
-
-
-def trace(directory: Path, operations: int) -> int:
-    """Write a trace of many files, each with the operations of one run; two of them are violated."""
-    part = 250_000
-    for run in range(max(operations // part, 2)):
-        violation = ["--violation=stale-read"] if run < 2 else []
-        options = [
-            f"--operations={part}",
-            f"--keys={KEYS}",
-            "--processes=10",
-            f"--seed={run + 1}",
-            *violation,
-        ]
-        _, lines, _ = tribunal._native.call(["tribunal", "generate", *options])
-        table = pyarrow.json.read_json(pyarrow.py_buffer(lines)).slice(1).drop_columns(["tribunal"])
-        table = table.append_column("run", pyarrow.array([run] * len(table), pyarrow.int64()))
-        pyarrow.parquet.write_table(table, directory / f"{run}.parquet")
-        if run == 0:
-            print(f"a trace of {table.nbytes * operations / part / 1e6:.0f} MB in memory", flush=True)
-    return max(operations // part, 2)
+KEYS = 1000
+PROGRAM = [sys.executable, "-m", "tribunal"]
+#: What the command line of a worker contains.
+WORKERS = {"dask": "spawn_main", "spark": "CoarseGrainedExecutorBackend"}
 
 
-def children(name: str) -> list[int]:
-    """Find the workers among the processes that this one started."""
-    found = subprocess.run(["ps", "-eo", "pid,ppid,args"], capture_output=True, text=True, check=True).stdout
-    rows = [line.split(None, 2) for line in found.splitlines()[1:]]
-    own, before = {os.getpid()}, 0
-    while len(own) > before:
-        before = len(own)
-        own |= {int(pid) for pid, parent, _ in rows if int(parent) in own}
-    return [int(pid) for pid, _, args in rows if int(pid) in own and name in args]
+def write_trace(folder: Path, operations: int) -> tuple[Path, Path]:
+    """Write the history as JSON Lines, and as Parquet with the default row groups."""
+    lines = folder / "trace.jsonl"
+    table = folder / "trace.parquet"
+    shape = [f"--operations={operations}", f"--keys={KEYS}", "--processes=20", "--violation=stale-read"]
+    subprocess.run([*PROGRAM, "generate", *shape, "--seed=1", f"--output={lines}"], check=True)
+    rows = pyarrow.json.read_json(lines).slice(1)
+    pyarrow.parquet.write_table(rows.select(["process", "f", "key", "value", "start", "end"]), table)
+    return lines, table
 
 
-def kill_one(name: str, after: float) -> None:
-    """Kill a worker once the work is under way."""
+@contextmanager
+def measured(title: str) -> Iterator[None]:
+    """Print the processor time of this process and all below it, and their peak memory by name."""
+    seconds: dict[int, float] = {}
+    peaks: dict[str, int] = {}
+    done = threading.Event()
 
-    def kill() -> None:
-        victim = children(name)[-1]
-        os.kill(victim, signal.SIGKILL)
-        print(f"killed worker {victim} after {after:.0f} s", flush=True)
+    def sample() -> None:
+        for process in psutil.Process().children(recursive=True):
+            with suppress(psutil.Error), process.oneshot():
+                seconds[process.pid] = sum(process.cpu_times()[:2])
+                peaks[process.name()] = max(peaks.get(process.name(), 0), process.memory_info().rss)
 
-    threading.Timer(after, kill).start()
+    def watch() -> None:
+        while not done.wait(0.05):
+            sample()
+        # This thread is no part of the job.
+        seconds[0] = -time.thread_time()
+
+    sample()
+    before = sum(seconds.values()) + time.process_time()
+    begin = time.monotonic()
+    watcher = threading.Thread(target=watch, daemon=True)
+    watcher.start()
+    yield
+    done.set()
+    watcher.join()
+
+    used = sum(seconds.values()) + time.process_time() - before
+    memory = ", ".join(f"{name} {peak / 1e6:.0f} MB" for name, peak in peaks.items())
+    print(f"{title}: {time.monotonic() - begin:.1f} s, {used:.1f} s of processor time; {memory}", flush=True)
 
 
-def spark(path: str, megabytes: int, after: float) -> Any:
-    """Check with two executors."""
-    import tribunal.spark
+def start(engine: str, megabytes: int) -> Any:
+    """Start two workers. Return a context that stops them."""
+    if engine == "dask":
+        import distributed
 
+        limit = f"{megabytes}MB"
+        return distributed.Client(
+            n_workers=2, threads_per_worker=1, memory_limit=limit, dashboard_address=None
+        )
     session = tribunal.spark.session(
         f"local-cluster[2,1,{megabytes}]", spark_executor_memory=f"{megabytes}m", spark_ui_enabled="false"
     )
-    session.range(1).count()
-    kill_one("CoarseGrainedExecutorBackend", after)
-    try:
-        return tribunal.spark.check(path, by="run")
-    finally:
-        session.stop()
+    session.range(2).count()
+    return session
 
 
-def local(path: str, megabytes: int, after: float) -> Any:
-    """Check with two threads of Spark in this process, and measure its start separately."""
-    import tribunal.spark
-
-    begin = time.monotonic()
-    session = tribunal.spark.session("local[2]", spark_ui_enabled="false")
-    session.range(1).count()
-    print(f"Spark took {time.monotonic() - begin:.0f} s to start", flush=True)
-    try:
-        for call in ("first", "second"):
-            begin = time.monotonic()
-            trial = tribunal.spark.check(path, by="run")
-            print(f"the {call} call took {time.monotonic() - begin:.1f} s", flush=True)
-        return trial
-    finally:
-        session.stop()
+def kill_a_worker(engine: str) -> None:
+    """Kill one of the workers that this process has started."""
+    own = psutil.Process().children(recursive=True)
+    next(process for process in own if WORKERS[engine] in " ".join(process.cmdline())).kill()
+    print("killed a worker", flush=True)
 
 
-def dask(path: str, megabytes: int, after: float) -> Any:
-    """Check with two workers."""
-    import distributed
+def main() -> None:
+    """Run the benchmark."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("engine", choices=WORKERS)
+    parser.add_argument("--operations", type=int, default=10_000_000)
+    parser.add_argument("--megabytes", type=int, default=600, help="the memory of each worker")
+    parser.add_argument("--kill", action="store_true", help="kill a worker after five seconds")
+    args = parser.parse_args()
 
-    import tribunal.dask
+    with tempfile.TemporaryDirectory() as folder:
+        lines, table = write_trace(Path(folder), args.operations)
+        for path in (lines, table):
+            with measured(f"the program on {path.name}"):
+                assert subprocess.run([*PROGRAM, "check", path], capture_output=True).returncode == 1
 
-    with distributed.Client(n_workers=2, threads_per_worker=1, memory_limit=f"{megabytes}MB"):
-        kill_one("spawn_main", after)
-        return tribunal.dask.check(path, by="run")
+        with measured(f"the start of {args.engine}"):
+            cluster = start(args.engine, args.megabytes)
+        with cluster, measured(args.engine):
+            if args.kill:
+                threading.Timer(5, kill_a_worker, [args.engine]).start()
+            trial = getattr(tribunal, args.engine).check(table)
+    print(trial)
+    assert trial.counts == {"violated": 1, "consistent": KEYS - 1}
 
 
 if __name__ == "__main__":
-    engine = {"spark": spark, "dask": dask, "local": local}[sys.argv[1]]
-    operations = int(sys.argv[2]) if len(sys.argv) > 2 else 60_000_000
-    megabytes = int(sys.argv[3]) if len(sys.argv) > 3 else 1024
-    with tempfile.TemporaryDirectory() as directory:
-        runs = trace(Path(directory), operations)
-        begin = time.monotonic()
-        trial = engine(directory, megabytes, 10.0)
-        print(trial)
-        print(f"{time.monotonic() - begin:.0f} s")
-        assert trial.verdict == "violated"
-        assert {group["run"] for group in trial.violated} == {0, 1}
-        assert sum(trial.counts.values()) == runs * KEYS
+    main()

@@ -23,6 +23,11 @@ pub(crate) struct Histories {
 }
 
 impl Histories {
+    /// Histories that were read from no text.
+    pub(crate) fn of(recordings: Vec<Recording>) -> Self {
+        Self { recordings: Mutex::new(recordings), keys: None, lines: Arc::default() }
+    }
+
     /// Takes the histories out.
     pub(crate) fn take(&self) -> Vec<Recording> {
         std::mem::take(&mut self.recordings.lock().unwrap_or_else(PoisonError::into_inner))
@@ -79,7 +84,7 @@ fn failed(name: &str, error: FormatError) -> Vec<Recording> {
 }
 
 /// The error of a table that holds no histories.
-fn raised(py: Python<'_>, error: &FormatError) -> PyErr {
+pub(crate) fn raised(py: Python<'_>, error: &FormatError) -> PyErr {
     let column = Some(error.column).filter(|&column| column > 0);
     // The place comes before the message.
     let text = error.to_string();

@@ -3,6 +3,7 @@
 //! The interface is thin: verdicts come from [`check`] as JSON, and other commands take arguments as on the command line.
 //! `python/tribunal` makes both easy to use.
 
+mod cluster;
 mod files;
 mod histories;
 mod settings;
@@ -20,7 +21,6 @@ use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use tribunal::Model;
-use tribunal::checker::model::Guarantees;
 use tribunal::cli::{Host, run};
 use tribunal::formats::columns::Heading;
 
@@ -28,11 +28,13 @@ use tribunal::formats::columns::Heading;
 #[pymodule]
 mod _native {
     #[pymodule_export]
+    use super::cluster::{PartHistory, Planner, Rows, check_slice};
+    #[pymodule_export]
     use super::histories::{Histories, parse, read_table};
     #[pymodule_export]
     use super::stream::Table;
     #[pymodule_export]
-    use super::{Settings, call, check, has_parts, is_local, main, members, needs_times, returns_value};
+    use super::{Settings, call, check, has_parts, main, members, needs_times, returns_value};
 }
 
 /// Runs the program `tribunal`, and returns its exit code.
@@ -59,18 +61,6 @@ fn has_parts(mapping: &str) -> bool {
 fn members(names: Vec<String>) -> Vec<Option<&'static str>> {
     let heading = Heading::new(names.iter().map(String::as_str));
     (0..names.len()).map(|column| heading.member(column)).collect()
-}
-
-/// Whether a model checks each object by itself: a history satisfies it if its part on each key does. `None` if no model has that
-/// name.
-#[pyfunction]
-fn is_local(model: &str) -> Option<bool> {
-    Some(match Model::from_name(model)? {
-        Model::Linearizable | Model::Cache | Model::Slow | Model::Regular | Model::Safe => true,
-        model if model.is_stale_view() => true,
-        Model::Session(set) => (Guarantees::MONOTONIC_READS | Guarantees::READ_YOUR_WRITES).contains(set),
-        _ => false,
-    })
 }
 
 /// Whether a model depends on real time.

@@ -3,7 +3,7 @@
 use pyo3::prelude::*;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use tribunal::cli;
+use tribunal::{Model, cli};
 use tribunal_pipeline::Question;
 
 /// How histories are read and checked.
@@ -37,7 +37,15 @@ pub(crate) fn question(py: Python<'_>, models: Option<&str>, require: Option<&st
     question.map_err(|message| usage_error(py, &message))
 }
 
-fn usage_error(py: Python<'_>, message: &str) -> PyErr {
+/// The model of this name.
+pub(crate) fn one_model(py: Python<'_>, name: &str) -> PyResult<Model> {
+    match cli::Settings::models("model", name).map_err(|message| usage_error(py, &message))?[..] {
+        [model] => Ok(model),
+        _ => Err(usage_error(py, "a cluster checks one model at a time")),
+    }
+}
+
+pub(crate) fn usage_error(py: Python<'_>, message: &str) -> PyErr {
     let class = py.import("tribunal._errors").and_then(|errors| errors.getattr("UsageError"));
     match class.and_then(|class| class.call_method1("of_program", (message,))) {
         Ok(error) => PyErr::from_value(error),

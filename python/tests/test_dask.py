@@ -8,8 +8,10 @@ import time
 import pandas
 import pytest
 
+import tables
 import tribunal.dask
 from test_groups import RUNS
+from tribunal._cluster import driver, engine
 
 pytestmark = pytest.mark.heavy
 distributed = pytest.importorskip("distributed")
@@ -68,7 +70,8 @@ def test_a_shuffle_holds_back_what_a_small_worker_has_room_for():
 
 def test_what_a_lost_worker_had_is_judged_again(client):
     runs = [
-        pandas.DataFrame(tribunal.generate(2000, keys=4, seed=seed)).assign(run=seed) for seed in range(40)
+        pandas.DataFrame(tribunal.generate(2000, keys=4, seed=seed)).assign(run=100 + seed)
+        for seed in range(40)
     ]
     victim = next(iter(client.run(os.getpid).values()))
     killed = []
@@ -85,3 +88,22 @@ def test_what_a_lost_worker_had_is_judged_again(client):
     killer.join(timeout=10)
     assert killed, "the trial was over before a worker could be lost"
     assert trial.counts == {"consistent": 161, "violated": 2}
+
+
+def test_random_tables_on_worker_processes(client, monkeypatch, tmp_path):
+    monkeypatch.setattr(engine, "PART", 7)
+    for case in map(tables.drawn, range(1000, 1020)):
+        trial = tribunal.dask.check(
+            case.save(tmp_path / str(case.seed)), case.model, by=case.by, **case.options
+        )
+        tables.assert_same(case, trial, tables.alone(case))
+
+
+@pytest.mark.parametrize("stage", ["check_part", "check_slice"])
+def test_a_worker_dies_between_the_shuffles_of_a_split(stage, client, monkeypatch, tmp_path):
+    monkeypatch.setattr(engine, "PART", 100)
+    monkeypatch.setattr(driver, "Stage", tables.dying_once(stage, tmp_path / "died"))
+    history = pandas.DataFrame(tribunal.generate(600, keys=8, seed=1, violation="stale-read"))
+    trial = tribunal.dask.check(frame(history))
+    assert (tmp_path / "died").exists()
+    assert (trial.counts, trial.operations) == ({"violated": 1, "consistent": 7}, len(history))

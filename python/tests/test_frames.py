@@ -1,6 +1,8 @@
 """A frame gives the verdict of the file that it was read from."""
 
 import csv
+import datetime
+import decimal
 import io
 import json
 import os
@@ -261,3 +263,17 @@ def test_judge_groups_names_the_missing_package(monkeypatch):
     monkeypatch.setitem(sys.modules, "pyarrow", None)
     with pytest.raises(tribunal.UsageError, match="pip install pyarrow"):
         tribunal.judge_groups(frame, by="run")
+
+
+@pytest.mark.parametrize("width", ["decimal32", "decimal64", "decimal128", "decimal256"])
+@pytest.mark.parametrize("clock", ["time32[s]", "time32[ms]", "time64[us]", "time64[ns]"])
+def test_decimals_and_times_of_day(width, clock):
+    starts = [datetime.time(23, 59, 50), datetime.time(23, 59, 55), datetime.time(0, 0, 5)]
+    ends = [start.replace(second=start.second + 2) for start in starts]
+    for seen, verdict in (("2.50", "consistent"), ("1.00", "violated")):
+        values = pyarrow.array(map(decimal.Decimal, ["1", "2.5", seen]), getattr(pyarrow, width)(5, 2))
+        times = {"start": pyarrow.array(starts, clock), "end": pyarrow.array(ends, clock)}
+        table = pyarrow.table(
+            {"process": [0, 1, 2], "f": ["write", "write", "read"], "value": values, **times}
+        )
+        assert tribunal.check(table).verdict == verdict

@@ -8,8 +8,8 @@ import pyarrow
 import pytest
 
 import tribunal
+import tribunal.dask
 from test_check import STALE
-from tribunal._cluster import Columns, judged_here
 
 RUNS = pandas.DataFrame(
     [
@@ -78,8 +78,6 @@ def _synchronous():
 
 
 def test_dask_says_what_one_machine_says():
-    import tribunal.dask
-
     trial = tribunal.dask.check(frame(RUNS), by="run")
     assert trial.verdict == "violated"
     assert trial.counts == {"violated": 2, "consistent": 1}
@@ -96,18 +94,8 @@ def test_dask_says_what_one_machine_says():
     assert tribunal.dask.check(frame(counter, 1)), "a counter that is only read is one, too"
 
 
-@pytest.mark.parametrize("options", [{"deny_warnings": True}, {"at_most": "stale=0"}])
-def test_a_cluster_refuses_what_it_would_not_enforce(options):
-    import tribunal.dask
-
-    with pytest.raises(tribunal.UsageError, match="does not apply on a cluster"):
-        tribunal.dask.check(frame(pandas.DataFrame(STALE)), **options)
-
-
 @pytest.mark.parametrize("names", ["int64", "str", "category"])
 def test_requirements_are_about_histories_and_not_their_keys(names):
-    import tribunal.dask
-
     unread = {**STALE[0], "process": 2, "key": "y"}
     rows = [*({**one, "run": 1} for one in (*STALE[:3], unread)), {**unread, "run": 2}]
     runs = pandas.DataFrame(rows).astype({"run": names})
@@ -124,28 +112,28 @@ def test_requirements_are_about_histories_and_not_their_keys(names):
             assert list(results.to_pandas()["reason"].isna()) == passes
 
 
-def test_what_cannot_be_taken_apart_is_refused():
-    import tribunal.dask
-
-    with pytest.raises(tribunal.UsageError, match=r"causal is about all objects together.*GB of memory"):
-        tribunal.dask.check(frame(RUNS), "causal")
-    with pytest.raises(tribunal.UsageError, match="no times"):
-        tribunal.dask.check(frame(RUNS.drop(columns=["start", "end"])))
+def test_what_can_neither_be_split_nor_held_is_refused(monkeypatch):
+    run = RUNS[RUNS["run"] == 8]
+    assert tribunal.dask.check(frame(run), "causal")
+    assert tribunal.dask.check(frame(RUNS), "causal", by="run").apart == ["run"]
     with pytest.raises(tribunal.UsageError, match="linearizable"):
         tribunal.dask.check(frame(RUNS), "linearisble", by="run")
-    steps = RUNS.assign(f="txn", value='[["w","x",1]]')
+
+    monkeypatch.setattr("tribunal._cluster.engine.PART", 2)
+    monkeypatch.setattr("tribunal.dask._capacity", lambda: (2, 1))
+    with pytest.raises(tribunal.UsageError, match=r"causal is about all objects together.*GB of memory"):
+        tribunal.dask.check(frame(run), "causal")
+    with pytest.raises(tribunal.UsageError, match="times"):
+        tribunal.dask.check(frame(run.drop(columns=["start", "end"])))
     with pytest.raises(tribunal.UsageError, match="a transaction, or an operation"):
-        tribunal.dask.check(frame(steps))
-    assert tribunal.dask.check(frame(RUNS), "causal", by="run").apart == ["run"]
+        tribunal.dask.check(frame(run.assign(f="txn", value='[["w","x",1]]', key=None)))
 
 
 def test_skewed_keys_are_named(monkeypatch):
-    import tribunal.dask
-
-    monkeypatch.setattr("tribunal._cluster.SMALL", 1)
-    monkeypatch.setattr("tribunal.dask.SMALL", 0)
-    monkeypatch.setattr("tribunal.dask._workers", lambda: 2)
-    many = pandas.concat([RUNS[RUNS["run"] == 8].assign(key=key) for key in "abc"])
+    monkeypatch.setattr("tribunal._cluster.driver.SMALL", 1)
+    monkeypatch.setattr("tribunal.dask._capacity", lambda: (2, None))
+    run = RUNS[RUNS["run"] == 8]
+    many = pandas.concat([run.assign(key=key, process=run["process"] + ord(key) * 10) for key in "abc"])
     large = pandas.DataFrame(tribunal.generate(50)).assign(key="large", run=8)
     trial = tribunal.dask.check(frame(pandas.concat([many, large])), by="run")
     assert trial.verdict == "consistent"
@@ -166,11 +154,6 @@ def test_local_models_are_local():
         "k-atomic=2",
         "delta-atomic=9",
     ]
-    assert all(map(tribunal._native.is_local, local))
-    assert not any(
-        map(tribunal._native.is_local, ["sequential", "causal", "serializable", "fifo", "eventual"])
-    )
-    assert tribunal._native.is_local("nonsense") is None
     for seed in range(20):
         history = tribunal.generate(30, keys=3, processes=4, seed=seed)
         reads = [operation for operation in history if operation["f"] == "read"]
@@ -187,8 +170,7 @@ def test_a_cluster_reports_a_violated_pair():
     steps += [(1, "read", "y", 3), (1, "read", "x", 1)]
     names = ("process", "f", "key", "value")
     rows = [dict(zip(names, step), run=1, start=at, end=at) for at, step in enumerate(steps)]
-    table = pyarrow.Table.from_pylist(rows)
 
-    trial = judged_here(table, Columns.of(table.column_names, "run"), "monotonic-writes", {})
+    trial = tribunal.dask.check(frame(pandas.DataFrame(rows)), "monotonic-writes", by="run")
     assert not trial
     assert [problem.kind for problem in trial.problems] == ["violated-pair"]

@@ -19,7 +19,7 @@ pub struct Record {
     pub history: String,
     pub model: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) spec: Option<String>,
+    pub spec: Option<String>,
     pub verdict: Kind,
     pub operations: usize,
     pub(crate) processes: usize,
@@ -34,7 +34,7 @@ pub struct Record {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub succeeded: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) reads: Option<Reads>,
+    pub reads: Option<Reads>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anomalies: Option<Box<Anomalies>>,
     #[serde(default, skip_serializing_if = "Machines::is_one")]
@@ -161,6 +161,12 @@ pub(crate) struct Fault {
 }
 
 impl Record {
+    /// Its error, if it has one, after the line of that.
+    pub fn error_with_line(&self) -> Option<String> {
+        let Fault { message, line, .. } = self.error.as_ref()?;
+        Some(line.map_or_else(|| message.clone(), |line| format!("line {line}: {message}")))
+    }
+
     /// The least bound, for people: `k = 2`.
     pub(crate) fn bound(&self) -> Option<String> {
         let k = self.k.map(|k| format!("k = {k}"));

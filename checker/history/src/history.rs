@@ -230,6 +230,14 @@ impl History {
         self
     }
 
+    /// The same history, whose times were written in this way.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_written_clock(mut self, clock: Clock) -> Self {
+        self.written = clock;
+        self
+    }
+
     /// The same history with another initial value for every key, as `--initial` sets it on the command line.
     #[must_use]
     pub fn with_initial(mut self, initial: &Datum) -> Self {

@@ -6,11 +6,12 @@
 
 use arrow_array::cast::AsArray;
 use arrow_array::types::{
-    ArrowPrimitiveType, Date32Type, Date64Type, Decimal128Type, DurationMicrosecondType,
-    DurationMillisecondType, DurationNanosecondType, DurationSecondType, Float16Type, Float32Type,
-    Float64Type, Int8Type, Int16Type, Int32Type, Int64Type, TimestampMicrosecondType,
-    TimestampMillisecondType, TimestampNanosecondType, TimestampSecondType, UInt8Type, UInt16Type,
-    UInt32Type, UInt64Type,
+    ArrowPrimitiveType, Date32Type, Date64Type, Decimal32Type, Decimal64Type, Decimal128Type, Decimal256Type,
+    DecimalType, DurationMicrosecondType, DurationMillisecondType, DurationNanosecondType,
+    DurationSecondType, Float16Type, Float32Type, Float64Type, Int8Type, Int16Type, Int32Type, Int64Type,
+    Time32MillisecondType, Time32SecondType, Time64MicrosecondType, Time64NanosecondType,
+    TimestampMicrosecondType, TimestampMillisecondType, TimestampNanosecondType, TimestampSecondType,
+    UInt8Type, UInt16Type, UInt32Type, UInt64Type,
 };
 use arrow_array::{Array, ArrayRef, BooleanArray, LargeStringArray, StringArray, StringViewArray};
 use arrow_buffer::NullBuffer;
@@ -48,8 +49,9 @@ impl<'a> Column<'a> {
     /// The name of its type, if that type is not supported.
     pub(crate) fn new(array: &'a ArrayRef) -> Result<Self, String> {
         use DataType::{
-            Boolean, Date32, Date64, Decimal128, Dictionary, Duration, Float16, Float32, Float64, Int8,
-            Int16, Int32, Int64, LargeUtf8, Null, Timestamp, UInt8, UInt16, UInt32, UInt64, Utf8, Utf8View,
+            Boolean, Date32, Date64, Decimal32, Decimal64, Decimal128, Decimal256, Dictionary, Duration,
+            Float16, Float32, Float64, Int8, Int16, Int32, Int64, LargeUtf8, Null, Time32, Time64, Timestamp,
+            UInt8, UInt16, UInt32, UInt64, Utf8, Utf8View,
         };
         Ok(match array.data_type() {
             Null => Self::Nothing,
@@ -71,17 +73,14 @@ impl<'a> Column<'a> {
             Float16 => made::<Float16Type>(array, |float| of_float(float.to_f64(), || float.to_string())),
             Float32 => made::<Float32Type>(array, |float| of_float(float.into(), || format!("{float:?}"))),
             Float64 => made::<Float64Type>(array, |float| of_float(float, || format!("{float:?}"))),
-            Decimal128(_, scale) => {
-                let decimals = array.as_primitive::<Decimal128Type>();
-                Self::Made(
-                    (0..array.len())
-                        .map(|row| match array.is_null(row) {
-                            true => Made::Missing,
-                            false => of_decimal(&decimals.value_as_string(row), *scale > 0),
-                        })
-                        .collect(),
-                )
-            }
+            Decimal32(..) => decimals::<Decimal32Type>(array),
+            Decimal64(..) => decimals::<Decimal64Type>(array),
+            Decimal128(..) => decimals::<Decimal128Type>(array),
+            Decimal256(..) => decimals::<Decimal256Type>(array),
+            Time32(TimeUnit::Second) => times_of_day::<Time32SecondType>(array, 0),
+            Time32(TimeUnit::Millisecond) => times_of_day::<Time32MillisecondType>(array, 3),
+            Time64(TimeUnit::Microsecond) => times_of_day::<Time64MicrosecondType>(array, 6),
+            Time64(TimeUnit::Nanosecond) => times_of_day::<Time64NanosecondType>(array, 9),
             Timestamp(TimeUnit::Second, _) => scaled::<TimestampSecondType>(array, 1_000_000_000),
             Timestamp(TimeUnit::Millisecond, _) => scaled::<TimestampMillisecondType>(array, 1_000_000),
             Timestamp(TimeUnit::Microsecond, _) => scaled::<TimestampMicrosecondType>(array, 1_000),
@@ -150,6 +149,29 @@ fn scaled<T: ArrowPrimitiveType<Native: Into<i64>>>(array: &ArrayRef, nanosecond
         let long = || Made::Json((i128::from(time) * i128::from(nanoseconds)).to_string().into());
         time.checked_mul(nanoseconds).map_or_else(long, Made::Int)
     })
+}
+
+/// Times of day with so many digits of a second. They become text, so that the reader looks for midnight.
+fn times_of_day<T: ArrowPrimitiveType<Native: Into<i64>>>(array: &ArrayRef, digits: u8) -> Column<'_> {
+    let second = 10_i64.pow(digits.into());
+    made::<T>(array, |time| {
+        let time: i64 = time.into();
+        let seconds = time / second;
+        let mut text = format!("{:02}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
+        if digits > 0 {
+            _ = write!(text, ".{:01$}", time % second, usize::from(digits));
+        }
+        Made::Json(format!("\"{text}\"").into())
+    })
+}
+
+fn decimals<T: DecimalType>(array: &ArrayRef) -> Column<'_> {
+    let decimals = array.as_primitive::<T>();
+    let cell = |row| match array.is_null(row) {
+        true => Made::Missing,
+        false => of_decimal(&decimals.value_as_string(row), decimals.scale() > 0),
+    };
+    Column::Made((0..array.len()).map(cell).collect())
 }
 
 /// Below this, a float can hold every whole number.

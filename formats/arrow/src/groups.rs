@@ -135,7 +135,7 @@ fn copied(batch: &RecordBatch, rows: &[usize]) -> Result<RecordBatch, ArrowError
 }
 
 /// The name of a table in errors.
-const NAME: &str = "table";
+pub(crate) const NAME: &str = "table";
 
 /// With fewer rows, the work is done before another thread has started.
 const WORTHWHILE: usize = 1 << 10;
@@ -156,11 +156,11 @@ fn in_parallel<T: Send, R: Send>(items: impl Iterator<Item = T>, act: impl Fn(T)
 }
 
 /// The name of a grouping column if it is the name of a member. Otherwise that of a remark, which needs no meaning.
-fn as_member(name: &str) -> &str {
+pub(crate) fn as_member(name: &str) -> &str {
     if Heading::new([name]).member(0).is_some() { name } else { "note" }
 }
 
-fn place(names: &[&str], wanted: &str) -> Result<usize, FormatError> {
+pub(crate) fn place(names: &[&str], wanted: &str) -> Result<usize, FormatError> {
     names.iter().position(|name| *name == wanted).ok_or_else(|| {
         let expected = format!("a column {wanted}, by which histories are to be told apart");
         let found = format!("the columns {}", names.join(", "));
@@ -229,9 +229,7 @@ impl Owners<'_> {
             own.clear();
             apart.iter().for_each(|(_, column)| spell(cell(*column, row), &mut own));
             let owner = self.known.get(own.as_slice()).copied().unwrap_or_else(|| {
-                let values =
-                    apart.iter().map(|(name, column)| format!("{name}={}", spelled(cell(*column, row))));
-                self.titles.push(values.collect::<Vec<_>>().join(", ").into());
+                self.titles.push(title(apart.iter().map(|&(name, column)| (name, cell(column, row)))).into());
                 self.known.insert(own.as_slice().into(), self.titles.len() - 1);
                 begun.push(row);
                 self.titles.len() - 1
@@ -246,13 +244,18 @@ impl Owners<'_> {
     }
 }
 
+/// The name of the history that has these cells in the grouping columns.
+pub(crate) fn title<'c>(cells: impl Iterator<Item = (&'c str, Cell<'c>)>) -> String {
+    cells.map(|(name, cell)| format!("{name}={}", spelled(cell))).collect::<Vec<_>>().join(", ")
+}
+
 /// The cell of a row in a column. It is empty if the column was not requested.
 fn cell<'c>(column: Option<&'c Column<'_>>, row: usize) -> Cell<'c> {
     column.map_or(Cell::Missing, |column| column.cell(row))
 }
 
 /// Encodes a cell as bytes that are unique in its column and are not a prefix of another cell's bytes.
-fn spell(cell: Cell<'_>, out: &mut Vec<u8>) {
+pub(crate) fn spell(cell: Cell<'_>, out: &mut Vec<u8>) {
     let text = |kind: u8, text: &str, out: &mut Vec<u8>| {
         out.push(kind);
         out.extend_from_slice(&text.len().to_le_bytes());

@@ -22,6 +22,8 @@
 
 mod cells;
 mod files;
+#[doc(hidden)]
+pub mod grid;
 mod groups;
 
 pub use files::install;

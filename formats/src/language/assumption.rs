@@ -2,8 +2,10 @@
 //!
 //! Assumptions travel with their history. Whoever has a verdict [reads](Alternative::read) the others, and compares.
 
+mod inferences;
 mod kind;
 
+pub use inferences::Inferences;
 pub use kind::AssumptionKind;
 
 use super::risk::Risk;

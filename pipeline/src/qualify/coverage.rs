@@ -3,6 +3,7 @@
 use super::lost_order::LostOrder;
 use super::written_values::WrittenValues;
 use crate::{clock_error, overlap};
+use serde::{Deserialize, Serialize};
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, ProcessId};
 use tribunal_checker::isolation::Strength;
@@ -10,7 +11,7 @@ use tribunal_checker::model::Model;
 use tribunal_report::Note;
 
 /// A history with fewer operations is an example, whose author sees what it tests.
-pub(super) const FEWEST: usize = 6;
+pub(crate) const FEWEST: usize = 6;
 
 /// Any run ends with a few writes. They matter if they are one operation in this many, or this many at all.
 const UNREAD_ONE_IN: usize = 20;
@@ -62,10 +63,10 @@ pub(crate) fn of_machines(history: &History, model: Model) -> impl Iterator<Item
 }
 
 /// When a process began, and when its last operation began if the outcome of that is unknown.
-#[derive(Clone, Copy)]
-pub(super) struct Lifetime {
-    pub(super) beginning: i64,
-    pub(super) timeout: Option<i64>,
+#[derive(Clone, Copy, Serialize, Deserialize, Debug)]
+pub(crate) struct Lifetime {
+    pub(crate) beginning: i64,
+    pub(crate) timeout: Option<i64>,
 }
 
 /// The warning about clients that seem to have taken a new number after a timeout.
@@ -85,7 +86,7 @@ pub(crate) fn split_clients(history: &History, model: Model) -> Option<Note> {
     })
 }
 
-fn has_sessions(model: Model) -> bool {
+pub(crate) fn has_sessions(model: Model) -> bool {
     match model {
         Model::Isolation(level) => level.strength() == Strength::Session,
         Model::Protocol(_) => false,
@@ -103,13 +104,20 @@ pub(super) fn splits(
         return None;
     }
 
-    let (mut beginnings, mut timeouts) = (Vec::new(), Vec::new());
-    for process in (0..history.process_count()).map(ProcessId::from_index) {
-        let name = history.values().get(history.process_name(process));
-        if let (Some(lifetime), Some(Datum::Int(_))) = (lifetime(process), name) {
-            beginnings.push(lifetime.beginning);
-            timeouts.extend(lifetime.timeout);
-        }
+    let processes = (0..history.process_count()).map(ProcessId::from_index);
+    let is_numbered = |&process: &ProcessId| {
+        matches!(history.values().get(history.process_name(process)), Some(Datum::Int(_)))
+    };
+    splits_among(processes.filter(is_numbered).filter_map(lifetime))
+}
+
+/// The same, from the lifetimes of the numbered processes.
+pub(crate) fn splits_among(lifetimes: impl Iterator<Item = Lifetime>) -> Option<Note> {
+    let mut beginnings = Vec::new();
+    let mut timeouts = Vec::new();
+    for lifetime in lifetimes {
+        beginnings.push(lifetime.beginning);
+        timeouts.extend(lifetime.timeout);
     }
     beginnings.sort_by_rank();
     timeouts.sort_by_rank();
@@ -182,9 +190,13 @@ fn unread(history: &History) -> Option<Note> {
 
     let is_write = |&op: &OpId| history.outcome(op) == Outcome::Ok && changes(history, op);
     let writes = history.ops().filter(|&op| history.start(op) > last_read).filter(is_write).count();
-    let are_all = || writes > 0 && writes == history.ops().filter(is_write).count();
+    unread_writes(writes, history.len(), || history.ops().filter(is_write).count())
+}
 
-    (are_many_unread(writes, history.len()) || are_all()).then_some(Note::UnreadWrites(writes))
+/// The warning about so many unread writes, if they are many, or `all` that there are.
+pub(crate) fn unread_writes(writes: usize, operations: usize, all: impl FnOnce() -> usize) -> Option<Note> {
+    (are_many_unread(writes, operations) || writes > 0 && writes == all())
+        .then_some(Note::UnreadWrites(writes))
 }
 
 pub(super) fn are_many_unread(writes: usize, operations: usize) -> bool {
@@ -192,7 +204,7 @@ pub(super) fn are_many_unread(writes: usize, operations: usize) -> bool {
 }
 
 /// Whether an operation returned something that depends on the state.
-fn has_result(history: &History, op: OpId) -> bool {
+pub(crate) fn has_result(history: &History, op: OpId) -> bool {
     let is_known = |micro: MicroOp| micro.function.returns_value() && micro.value.is_known();
     let of_call = || history.micros(op).last().is_some_and(|result| result.value.is_known());
 
@@ -203,7 +215,7 @@ fn has_result(history: &History, op: OpId) -> bool {
             || history.function(op) == Function::Call && of_call())
 }
 
-pub(super) fn changes(history: &History, op: OpId) -> bool {
+pub(crate) fn changes(history: &History, op: OpId) -> bool {
     history.micros(op).any(|micro| is_change(micro.function, history.shared(op)))
 }
 

@@ -7,6 +7,7 @@
 //! One sort of the updates, and a binary search for each read.
 
 use super::coverage::{FEWEST, is_change};
+use serde::{Deserialize, Serialize};
 use std::ops::AddAssign;
 use tribunal_base::csr::Csr;
 use tribunal_base::sort;
@@ -20,18 +21,18 @@ const UNORDERED_ONE_IN: usize = 3;
 const COMPARED: usize = 64;
 
 /// Counts that are taken key by key. Those of histories with different keys add up.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-pub struct LostOrder {
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
+pub(crate) struct LostOrder {
     /// The reads that follow an update of their key, or may.
-    pub reads: usize,
+    reads: usize,
     /// Those that the clock does not order with such an update.
-    pub unordered: usize,
+    unordered: usize,
     /// Those of the unordered ones whose history the reader has widened.
-    pub widened: usize,
+    widened: usize,
 }
 
 impl LostOrder {
-    pub fn of(history: &History) -> Self {
+    pub(crate) fn of(history: &History) -> Self {
         let mut counts = Self::default();
         // No two events of a list have one position.
         if !history.is_timed() || history.is_picture() || history.counts_events() || history.has_clock() {
@@ -64,7 +65,7 @@ impl LostOrder {
     }
 
     /// The warning for a pass of a model that needs times.
-    pub fn warning(self) -> Option<Note> {
+    pub(crate) fn warning(self) -> Option<Note> {
         // The author of a small example sees which calls touch, but not which were widened.
         let is_hidden = self.unordered >= FEWEST || self.widened > 0;
         (is_hidden && self.unordered * UNORDERED_ONE_IN >= self.reads).then(|| {

@@ -3,14 +3,15 @@
 
 use super::coverage::{FEWEST, is_change};
 use rustc_hash::FxHashMap;
+use serde::{Deserialize, Serialize};
 use std::ops::AddAssign;
 use tribunal_checker::history::{Function, History, KeyId, OpId, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 use tribunal_report::{Note, WarningKind};
 
 /// Counts that are taken key by key. Those of histories with different keys add up.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-pub struct WrittenValues {
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
+pub(crate) struct WrittenValues {
     /// The writes that repeat the first value of their key.
     pub repeated: usize,
     /// The updates that give a key another value. Counting stops at the first.
@@ -18,7 +19,7 @@ pub struct WrittenValues {
 }
 
 impl WrittenValues {
-    pub fn of(history: &History) -> Self {
+    pub(crate) fn of(history: &History) -> Self {
         let mut counter = ValueCounter::default();
         if !history.is_picture() && !history.is_protocol() {
             history.ops().any(|op| counter.add(history, op));
@@ -27,7 +28,7 @@ impl WrittenValues {
     }
 
     /// The warning for a pass.
-    pub fn warning(self) -> Option<Note> {
+    pub(crate) fn warning(self) -> Option<Note> {
         let message = "all writes of a key have the same value, so a stale read would pass; write and record \
                        unique values";
         (self.varied == 0 && self.repeated >= FEWEST)

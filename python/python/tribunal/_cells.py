@@ -27,6 +27,9 @@ Columns = dict[str, list[Any]]
 #: Integers of 64 bits in this range lose digits when they become floats.
 ROUNDED = (2.0**53, 2.0**64)
 
+#: The columns that only a header row has, or the first row of a history.
+HEADER_MARKERS = ("tribunal", "history")
+
 _TIMES = ("start", "end", "time")
 _WORDS = {"NULL": None, "\\N": None, "TRUE": True, "True": True, "FALSE": False, "False": False}
 #: The data types without a spec in Rhai. All others return their results in ``result``.
@@ -101,14 +104,14 @@ def _without_nulls(value: Any) -> Any:
     return {name: _without_nulls(item) for name, item in value.items() if item is not None}
 
 
-def parsed(cells: list[Any]) -> list[Any]:
+def parsed(cells: list[Any], has_nulls: bool = False) -> list[Any]:
     """Read strings as in a CSV file, unless their column has other values among them and thus keeps types."""
     for first in range(0, len(cells), _CHUNK):
         kinds = {type(cell) for cell in cells[first : first + _CHUNK] if cell is not None}
         if kinds & {list, dict} or (str in kinds and len(kinds) > 1):
             return cells
     values = {cell: _parsed(cell) for cell in {cell for cell in cells if isinstance(cell, str)}}
-    if "" in values and None in cells:
+    if "" in values and (has_nulls or None in cells):
         values[""] = ""
     return [values.get(cell) if isinstance(cell, str) else cell for cell in cells]
 
@@ -146,8 +149,12 @@ def aligned_times(times: Columns) -> Columns:
     pandas rounds the nanoseconds of a column with gaps. If the other columns stayed exact, an operation could seem to end
     before one starts that it overlaps. Rounding all of them alike can only make operations touch.
     """
-    if not any(_is_rounded(cell) for cells in times.values() for cell in cells):
-        return times
+    is_any_rounded = any(_is_rounded(cell) for cells in times.values() for cell in cells)
+    return rounded_times(times) if is_any_rounded else times
+
+
+def rounded_times(times: Columns) -> Columns:
+    """Round all columns of times, as pandas has rounded one of them."""
     aligned = {
         name: [int(float(cell)) if isinstance(cell, (int, float)) else cell for cell in cells]
         for name, cells in times.items()
@@ -184,7 +191,7 @@ def _warn(column: str, effect: str) -> None:
 def header_rows(columns: Columns, fields: Mapping[str, str]) -> set[int]:
     """Find the rows that were a header, or began a history, in a file of JSON Lines."""
     kinds = [columns[fields[field]] for field in ("f", "type") if field in fields]
-    markers = ("tribunal", "history") if kinds else ("tribunal",)
+    markers = HEADER_MARKERS if kinds else ("tribunal",)
     return {
         row
         for marker in markers

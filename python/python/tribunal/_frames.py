@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Any, Optional
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any, NamedTuple, Optional
 
 from tribunal import _cells
 from tribunal._cells import ROUNDED, Columns
@@ -25,6 +25,22 @@ def _is_pandas(source: Any) -> bool:
 
 def _is_polars(source: Any) -> bool:
     return _comes_from(source, "polars") and hasattr(source, "lazy")
+
+
+class Traits(NamedTuple):
+    """The names of the columns whose cells are converted by what their other cells hold."""
+
+    rounded: frozenset[str] = frozenset()
+    """They have floats that lost digits."""
+    with_nulls: frozenset[str] = frozenset()
+    with_empty_strings: frozenset[str] = frozenset()
+    with_strings: frozenset[str] = frozenset()
+    """Among the columns of Python objects, as is the next."""
+    with_others: frozenset[str] = frozenset()
+
+    def union(self, other: Traits) -> Traits:
+        """Return those of two parts of a frame together."""
+        return Traits(*(own | others for own, others in zip(self, other)))
 
 
 class Frame:
@@ -57,12 +73,20 @@ class Frame:
         """Return the table as an object with Arrow's C stream interface."""
         return self.table
 
+    def traits(self) -> Traits:
+        """Look at the columns of a table of pyarrow or pandas."""
+        raise NotImplementedError
+
+    def as_part_of(self, whole: Traits, by: Sequence[str]) -> Any:
+        """Like ``arrow``, for some rows of a frame with these traits. They do not change ``by``."""
+        raise NotImplementedError
+
     def columns(self) -> Columns:
         """Return all cells as JSON values."""
         return {name: _cells.parsed(self._values(name)) for name in self.names}
 
     def _has_header(self) -> bool:
-        markers = [name for name in ("tribunal", "history") if name in self.names]
+        markers = [name for name in _cells.HEADER_MARKERS if name in self.names]
         kinds = [self.fields[field] for field in ("f", "type") if field in self.fields]
         return bool(
             markers
@@ -75,19 +99,23 @@ class Frame:
     def _list(self, name: str) -> list[Any]:
         raise NotImplementedError
 
-    def _corrected(self, rounded: Sequence[str], as_json: Sequence[str]) -> Columns:
+    def _corrected(
+        self, rounded: Collection[str], as_json: Collection[str], with_nulls: Collection[str] = ()
+    ) -> Columns:
         """Return new cells for the columns that the engine would misread.
 
         ``rounded`` have floats that lost digits. ``as_json`` have a type that the engine does not read, or empty strings that
-        are not missing cells.
+        are not missing cells. ``with_nulls`` have missing cells, perhaps only in other rows of their frame.
         """
-        for name in rounded:
-            _cells.warn_of_rounding(name, self.fields)
-        corrected = {name: _cells.parsed(self._values(name)) for name in as_json}
+        corrected = {name: _cells.parsed(self._values(name), name in with_nulls) for name in as_json}
         times = _cells.time_columns(self.fields)
         if set(times) & set(rounded):
-            corrected.update(_cells.aligned_times({name: self._values(name) for name in times}))
+            corrected.update(_cells.rounded_times({name: self._values(name) for name in times}))
         return {name: _cells.as_json(name, values) for name, values in corrected.items()}
+
+    def _warn_of_rounding(self, rounded: Collection[str]) -> None:
+        for name in sorted(rounded):
+            _cells.warn_of_rounding(name, self.fields)
 
 
 class _Arrow(Frame):
@@ -95,10 +123,15 @@ class _Arrow(Frame):
         return list(self.table.column(self.names.index(name)).to_pylist())
 
     def arrow(self) -> Any:
-        import pyarrow
+        traits = self.traits()
+        self._warn_of_rounding(traits.rounded)
+        return self.as_part_of(traits, ())
+
+    def traits(self) -> Traits:
         from pyarrow import compute, types
 
-        rounded, as_json = [], []
+        rounded = set()
+        with_empty_strings = set()
         for name, column in zip(self.names, self.table.columns):
             if types.is_float64(column.type):
                 size = compute.abs(column)
@@ -106,11 +139,18 @@ class _Arrow(Frame):
                     compute.greater(size, ROUNDED[0]), compute.less_equal(size, ROUNDED[1])
                 )
                 if compute.any(is_large).as_py():
-                    rounded.append(name)
+                    rounded.add(name)
             is_text = types.is_string(column.type) or types.is_large_string(column.type)
-            if is_text and column.null_count and compute.any(compute.equal(column, "")).as_py():
-                as_json.append(name)
-        corrected = self._corrected(rounded, as_json)
+            if is_text and compute.min(compute.binary_length(column)).as_py() == 0:
+                with_empty_strings.add(name)
+        with_nulls = (name for name, column in zip(self.names, self.table.columns) if column.null_count)
+        return Traits(frozenset(rounded), frozenset(with_nulls), frozenset(with_empty_strings))
+
+    def as_part_of(self, whole: Traits, by: Sequence[str]) -> Any:
+        import pyarrow
+
+        as_json = (whole.with_nulls & whole.with_empty_strings) - {*by}
+        corrected = self._corrected(whole.rounded, as_json, whole.with_nulls)
         table = pyarrow.table(self.table) if corrected else self.table
         for name, cells in corrected.items():
             table = table.set_column(self.names.index(name), name, pyarrow.array(cells, pyarrow.string()))
@@ -135,6 +175,7 @@ class _Polars(Frame):
                     as_json.append(name)
             elif _is_private_type(kind):
                 as_json.append(name)
+        self._warn_of_rounding(rounded)
         corrected = self._corrected(rounded, as_json)
         return self.table.with_columns(
             polars.Series(name, cells, polars.String) for name, cells in corrected.items()
@@ -184,10 +225,40 @@ class _Pandas(Frame):
         return super().columns()
 
     def arrow(self) -> Any:
+        return self._converted({}).arrow()
+
+    def traits(self) -> Traits:
+        kinds = {name: set(map(type, self._series(name).dropna())) for name in self._objects()}
+        return (
+            self._converted({})
+            .traits()
+            ._replace(
+                with_strings=frozenset(name for name, own in kinds.items() if str in own),
+                with_others=frozenset(name for name, own in kinds.items() if own - {str}),
+            )
+        )
+
+    def as_part_of(self, whole: Traits, by: Sequence[str]) -> Any:
+        texts: Columns = {}
+        for name in self._objects():
+            if name in by and str in map(type, self._list(name)):
+                texts[name] = [None if value is None else str(value) for value in self._values(name)]
+            elif name not in by and name in whole.with_strings & whole.with_others:
+                # A column of several types keeps them, also in a part that has only strings.
+                texts[name] = _cells.as_json(name, self._values(name))
+        return self._converted(texts).as_part_of(whole, by)
+
+    def _objects(self) -> list[str]:
+        return [name for name in self.names if self._series(name).dtype == object]
+
+    def _converted(self, texts: Columns) -> _Arrow:
+        """Convert the frame, with these cells for some columns."""
         import pyarrow
 
-        table = pyarrow.table({name: self._array(name) for name in self.names})
-        return _Arrow(table, self.names, self.reading).arrow()
+        table = pyarrow.table(
+            {name: texts[name] if name in texts else self._array(name) for name in self.names}
+        )
+        return _Arrow(table, self.names, self.reading)
 
     def _array(self, name: str) -> Any:
         import pyarrow

@@ -37,13 +37,6 @@ def judge_groups(
     >>> check = functools.partial(tribunal.judge_groups, by=["run"])
     >>> # Spark: df.groupBy("run").applyInArrow(lambda table: check(table), tribunal.spark.schema(df, ["run"]))
     """
-    return check_groups(table, model, by, options)[0]
-
-
-def check_groups(
-    table: Source, model: str, by: Union[str, Sequence[str], None], options: dict[str, Any]
-) -> tuple[Any, Sequence[Result]]:
-    """Return the table of ``judge_groups``, and the result behind each of its rows."""
     if not is_table(table):
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")
     apart = [by] if isinstance(by, str) else list(by or ())
@@ -55,7 +48,7 @@ def check_groups(
     histories = _native.read_table(frame.arrow(), "table", apart, settled.settings)
     # Without a history, the program would check standard input.
     results = Question(f"{model}").ask(settled, Input("-", histories)) if len(histories) else []
-    rows = [_row(result) for result in results]
+    rows = [as_row(result) for result in results]
     made = histories.table(
         [(name, [row[name] for row in rows]) for name in TEXTS],
         [(name, [row[name] for row in rows]) for name in NUMBERS],
@@ -63,11 +56,12 @@ def check_groups(
     try:
         import pyarrow
     except ImportError:
-        return made, results
-    return pyarrow.table(made), results
+        return made
+    return pyarrow.table(made)
 
 
-def _row(result: Result) -> Mapping[str, Any]:
+def as_row(result: Result) -> Mapping[str, Any]:
+    """Return the cells of a result."""
     error = result.error
     certificate = result.to_dict().get("certificate")
     return {

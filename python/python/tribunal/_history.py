@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Optional, Union
 
@@ -42,6 +43,14 @@ class History(list[dict[str, Any]]):
         """Write the history to a file."""
         with open(path, "w", encoding="utf-8") as file:
             file.write(self.to_jsonl())
+
+
+class HistorySource(ABC):
+    """Something that is checked by the history that it has at the time."""
+
+    @abstractmethod
+    def history(self) -> History:
+        """Return the operations so far."""
 
 
 def decode_lines(lines: Union[str, bytes]) -> Iterator[Any]:

@@ -11,9 +11,8 @@ from tribunal import _cells, _native
 from tribunal._cells import Columns
 from tribunal._errors import UsageError
 from tribunal._frames import Frame, is_table
-from tribunal._history import History, encode
+from tribunal._history import History, HistorySource, encode
 from tribunal._options import Options
-from tribunal._recorder import Recorder
 
 #: A path; bytes, or a text of several lines, in any format; operations as dicts; a recorder; a data frame, or anything else that
 #: speaks Arrow's C stream interface.
@@ -60,7 +59,7 @@ def _first(items: Iterable[Any]) -> list[Any]:
 
 
 def _is_whole(source: Source) -> bool:
-    return isinstance(source, (str, os.PathLike, *_BYTES, History, Recorder)) or is_table(source)
+    return isinstance(source, (str, os.PathLike, *_BYTES, History, HistorySource)) or is_table(source)
 
 
 def _is_history(source: Source) -> bool:
@@ -76,7 +75,9 @@ def _is_columns(source: Mapping[Any, Any]) -> bool:
         hasattr(one, "__len__") and not isinstance(one, (str, Mapping, *_BYTES)) for one in source.values()
     ):
         return False
-    if any(isinstance(one, (History, Recorder)) or hasattr(type(one), "columns") for one in source.values()):
+    if any(
+        isinstance(one, (History, HistorySource)) or hasattr(type(one), "columns") for one in source.values()
+    ):
         return False
     cells = [cell for column in source.values() for cell in _first(column)]
     if not cells:
@@ -125,7 +126,7 @@ def as_bytes(source: Source, reading: Mapping[str, Any]) -> bytes:
         return source.encode()
     if isinstance(source, _BYTES):
         return bytes(source)
-    if isinstance(source, Recorder):
+    if isinstance(source, HistorySource):
         source = source.history()
     if isinstance(source, History):
         return source.to_jsonl().encode()

@@ -10,13 +10,12 @@ import warnings
 import weakref
 from collections.abc import Callable, Mapping
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Optional, TypeVar, Union
+from typing import Any, Optional, TypeVar, Union
 
-from tribunal._history import History, Path, encode
+from tribunal._history import History, HistorySource, Path, encode
+from tribunal._judge import check
 from tribunal._native import returns_value
-
-if TYPE_CHECKING:
-    from tribunal._results import Result
+from tribunal._results import Result
 
 Raised = Union[type[BaseException], tuple[type[BaseException], ...]]
 _Value = TypeVar("_Value")
@@ -32,7 +31,7 @@ def _as_it_is(value: Any) -> Any:
     return json.loads(encode({"value": value}))["value"]
 
 
-class Recorder:
+class Recorder(HistorySource):
     """Records the calls of one test run.
 
     A call is a block: the block runs between the call's start and its end. If the block ends without an exception, the call took
@@ -119,8 +118,6 @@ class Recorder:
 
     def check(self, model: str = "linearizable", **options: Any) -> Result:
         """Check what was recorded: see ``tribunal.check``."""
-        from tribunal._judge import check
-
         return check(self, model, **options)
 
     def save(self, path: Path) -> None:

@@ -1,60 +1,26 @@
 """Checks tables of any size with Dask, which shuffles, spills, and repeats the work of a lost worker.
 
->>> import dask.dataframe, tribunal.dask  # doctest: +SKIP
->>> result = tribunal.dask.check(dask.dataframe.read_parquet("traces/"), "linearizable", by="run")  # doctest: +SKIP
+>>> import tribunal.dask  # doctest: +SKIP
+>>> result = tribunal.dask.check("traces/", "linearizable", by="run")  # doctest: +SKIP
 >>> print(result)  # doctest: +SKIP
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+import uuid
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
-from typing import Any, NamedTuple, Union
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any, Optional, Union
 
-from tribunal._cluster import (
-    PART,
-    SMALL,
-    Columns,
-    Judge,
-    Requirements,
-    Trial,
-    explained,
-    refuse_unsupported,
-    skewed,
-)
-from tribunal._groups import NUMBERS, TEXTS
-
-
-class _Partition(NamedTuple):
-    """What a worker does with a partition: a frame in, a frame out."""
-
-    judge: Judge
-    order: list[str]
-
-    def __call__(self, frame: Any) -> Any:
-        import pyarrow
-
-        if self.order:
-            frame = frame.sort_values(self.order, kind="stable")
-        table = pyarrow.Table.from_pandas(frame, preserve_index=False)
-        made = list(self.judge(table.to_batches())) if len(frame) else []
-        return (
-            pyarrow.Table.from_batches(made).to_pandas(integer_object_nulls=True)
-            if made
-            else _nothing(frame, self.judge.apart)
-        )
-
-
-def _nothing(frame: Any, apart: Sequence[str]) -> Any:
-    """Return a summary without rows."""
-    import pandas
-
-    columns = {name: frame[name].iloc[:0] for name in apart}
-    columns.update({name: pandas.Series([], dtype="object") for name in TEXTS})
-    return pandas.DataFrame(
-        {**columns, **{name: pandas.Series([], dtype="int64") for name in (*NUMBERS, "groups")}}
-    )
+from tribunal._cluster import driver, engine
+from tribunal._cluster.engine import Chunk, Message, Pass, Stage, deliver
+from tribunal._cluster.parquet import Dataset, Task
+from tribunal._cluster.trial import Trial
+from tribunal._frames import Frame
+from tribunal._options import Options
 
 
 def check(
@@ -62,12 +28,12 @@ def check(
 ) -> Trial:
     """Check the histories of a Dask frame, or of the Parquet files that a path names.
 
-    The columns ``by`` tell histories apart. If the model checks each object by itself, its keys are checked separately. A group
-    that would keep one worker busy alone is checked at the end, with all cores of a worker. The options are
-    those of ``tribunal.check``.
+    The columns ``by`` tell histories apart. A large history is split by key where that is exact, and is
+    otherwise checked whole on one worker. The options are those of ``tribunal.check``. The work runs on the
+    current client, or without one on Dask's default scheduler.
 
     Raises:
-        UsageError: if a history cannot be split. The message says how much memory one machine needs for it.
+        UsageError: if a history can neither be split nor fits a worker. The message says why.
 
     """
     workers: AbstractContextManager[None] = nullcontext()
@@ -77,82 +43,80 @@ def check(
 
         workers = tidy()
     with workers:
-        return _check(df, model, by, options)
+        apart = [by] if isinstance(by, str) else list(by or ())
+        return driver.check(_DaskEngine(df, apart, Options(None, options)), model, apart, options)
 
 
-def _check(df: Any, model: str, by: Union[str, Sequence[str], None], options: dict[str, Any]) -> Trial:
-    import dask
-    import dask.dataframe as frames
+class _DaskEngine:
+    def __init__(self, source: Any, by: Sequence[str], options: Options) -> None:
+        self.workers, self.memory = _capacity()
+        self.is_frame = not isinstance(source, (str, os.PathLike))
+        if self.is_frame:
+            self.names = Frame.of(source._meta, options.reading, by).names
+            # Optimising a frame can change its partitions, which must be the same in each pass.
+            self._source = source.optimize()
+        else:
+            self._source = Dataset(os.fspath(source))
+            self.names = self._source.names
 
-    if isinstance(df, (str, os.PathLike)):
-        df = frames.read_parquet(os.fspath(df))
-    refuse_unsupported(options)
-    columns = Columns.of(list(df.columns), by)
-    df = df[columns.used]
-    function = columns.members["f"]
-    found = df.map_partitions(_examples, function, meta=_examples(df._meta, function)).compute()
-    total = int(found["_count"].sum())
-    examples = found.drop(columns="_count").drop_duplicates(function).astype(object)
-    rows = examples.where(examples.notna(), None).to_dict("records")
-    apart = columns.apart(model, options.get("spec"), rows, total)
-    if options.get("spec") is None:
-        options["spec"] = columns.data_type(rows)
+    def run(self, one: Pass) -> list[bytes]:
+        import dask.dataframe
 
-    required = Requirements.of(columns.by, options)
-    workers = _workers()
-    large: list[dict[str, Any]] = []
-    if apart and total / workers > SMALL:
-        sizes = (
-            df.groupby(apart, dropna=False).size().nlargest(workers).compute().reset_index(name="operations")
-        )
-        large = [dict(row) for row in skewed(sizes.to_dict("records"), total, workers)]
+        empty = _as_frame([])
+        read = _Read(one._replace(stages=()), engine.PART)
+        if self.is_frame:
+            messages = self._source.map_partitions(read.partition, meta=empty, clear_divisions=True)
+        else:
+            with dask.config.set({"dataframe.convert-string": False}):
+                messages = dask.dataframe.from_map(read.files, self._source.tasks(), meta=empty)
 
-    # Operations are sorted where a worker cannot know their order.
-    is_sorted = "type" in columns.members or apart == columns.by
-    order = columns.order if is_sorted else []
-    is_large = df[function] != df[function]
-    for row in large:
-        one = df[function] == df[function]
-        for name in apart:
-            one = one & (
-                df[name].isna() if row[name] != row[name] or row[name] is None else df[name] == row[name]
-            )
-        is_large = is_large | one
-    summaries = []
-    try:
-        for some, threads in ((df[~is_large] if large else df, 1), (df[is_large], None)):
-            if threads is None and not large:
-                continue
-            parts = max(workers, total // PART) if threads else len(large)
-            some = some.shuffle(apart, npartitions=int(parts)) if apart else some.repartition(npartitions=1)
-            judge = _Partition(Judge(model, apart, {"threads": threads, **options}, required), order)
-            summaries += dask.compute(some.map_partitions(judge, meta=_nothing(df._meta, apart)))
-    except Exception as error:
-        raise explained(error) from error
-    told = [row for summary in summaries for row in summary.astype(object).to_dict("records")]
-    return Trial(
-        model,
-        apart,
-        [{name: None if cell != cell else cell for name, cell in row.items()} for row in told],
-        large,
-        required,
-    )
+        for stage in one.stages:
+            # With these divisions each task has a partition of its own, which a hash would not promise.
+            inboxes = messages.set_index("task", divisions=list(range(stage.tasks + 1)))
+            messages = inboxes.map_partitions(partial(_deliver, stage), meta=empty, clear_divisions=True)
+        return list(messages.compute()["data"])
 
 
-def _examples(frame: Any, function: str) -> Any:
-    """Return one row of each function, with the number of such rows."""
-    counts = frame.groupby(function, dropna=False)[function].transform("size")
-    is_first = ~frame[function].duplicated()
-    return frame[is_first].assign(_count=counts[is_first])
+@dataclass
+class _Read:
+    """The work before the first shuffle."""
+
+    one: Pass
+    length: int
+    token: uuid.UUID = field(default_factory=uuid.uuid4)
+    """Dask shares the results of equal tasks, although their files may have changed."""
+
+    def files(self, task: Task) -> Any:
+        return _as_frame(self.one.messages(task.chunks(self.one.file_columns, self.length)))
+
+    def partition(self, rows: Any, partition_info: Mapping[str, Any]) -> Any:
+        number = partition_info["number"]
+        firsts = range(0, len(rows), self.length)
+        chunks = (Chunk((number, first), rows.iloc[first : first + self.length]) for first in firsts)
+        return _as_frame(self.one.messages(chunks))
 
 
-def _workers() -> int:
+def _deliver(stage: Stage, inbox: Any) -> Any:
+    return _as_frame(deliver(stage, zip(inbox.index.tolist(), inbox["data"])))
+
+
+def _as_frame(messages: Iterable[Message]) -> Any:
+    """The bytes stay objects, so that sorting and cutting a frame copies none."""
+    import pandas
+
+    return pandas.DataFrame(list(messages), columns=["task", "data"]).astype({"task": "int64"})
+
+
+def _capacity() -> tuple[int, Optional[int]]:
+    """Return how many tasks run at a time, and the least memory of a worker."""
     try:
         from distributed import get_client
 
-        return max(1, sum(get_client().nthreads().values()))
+        client = get_client()
     except (ImportError, ValueError):
-        return os.cpu_count() or 1
+        return os.cpu_count() or 1, None
+    limits = [worker["memory_limit"] for worker in client.scheduler_info()["workers"].values()]
+    return max(1, sum(client.nthreads().values())), min(filter(None, limits), default=None)
 
 
 __all__ = ["check"]

@@ -7,47 +7,43 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import socket
 import sys
-import threading
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
-from functools import reduce
-from typing import Any, Union
+from contextlib import ExitStack, suppress
+from functools import partial
+from operator import itemgetter
+from typing import Any, Optional, Union
 
-from tribunal._cluster import (
-    PART,
-    SMALL,
-    Columns,
-    Judge,
-    Requirements,
-    Trial,
-    explained,
-    judged_here,
-    refuse_unsupported,
-    skewed,
-)
+from tribunal._cluster import driver, engine
+from tribunal._cluster.engine import Chunk, Engine, InProcess, Message, Pass, Stage, file_order
+from tribunal._cluster.parquet import Dataset, Task
+from tribunal._cluster.trial import Trial
 from tribunal._groups import NUMBERS, TEXTS
 
-_COUNT = "operations"
-_PLACE = "_place"
-#: Files or local rows of up to this many bytes are checked in this process. That is some millions of operations.
-_HERE = 32_000_000
-#: Up to this many operations are also checked in this process, once their number is known.
-_FEW = 2_000_000
+#: With a local master, a table of up to this many rows, or bytes in Spark's estimate, needs no workers.
+_FEW = 200_000
+_HERE = 4_000_000
+#: How often a cluster tries a task, by Spark's default.
+_ATTEMPTS = 4
+_MESSAGES = "task long, data binary"
 
 
-def session(master: str = "local[*]", **settings: Any) -> Any:
+def session(master: Optional[str] = None, **settings: Any) -> Any:
     """Start Spark, or take the session that runs. ``settings`` are Spark's, with ``_`` for the dots.
 
+    Without ``master``, it is that of ``spark-submit`` or of Spark's configuration, and else ``local[*]``.
     It sets two environment variables if they are missing: an address of this machine
     (``SPARK_LOCAL_IP``), and the interpreter that has this package (``PYSPARK_PYTHON``).
     """
     from pyspark.sql import SparkSession
 
     _prepare()
-    builder = SparkSession.builder.master(master).appName("tribunal")
+    builder = SparkSession.builder
+    if master is not None:
+        builder = builder.master(master).appName("tribunal")
     for name, value in settings.items():
         builder = builder.config(name.replace("_", "."), value)
     return builder.getOrCreate()
@@ -77,152 +73,180 @@ def check(
 ) -> Trial:
     """Check the histories of a Spark frame, or of the Parquet files that a path names.
 
-    The columns ``by`` tell histories apart. If the model checks each object by itself, its keys are checked separately. A group
-    that would keep one worker busy alone is checked at the end, with all cores of a worker. A table of up to
-    two million operations, or 32 MB of files, is checked in this process, which is faster than starting workers. The options are
-    those of ``tribunal.check``.
+    The columns ``by`` tell histories apart. A large history is split by key where that is exact, and is
+    otherwise checked whole on one worker. The options are those of ``tribunal.check``. The work runs in the
+    frame's session, or for a path in that of ``session()``.
 
     Raises:
-        UsageError: if a history cannot be split. The message says how much memory one machine needs for it.
+        UsageError: if a history can neither be split nor fits a worker. The message says why.
 
     """
-    from pyspark.sql import functions as F  # noqa: N812
-    from pyspark.sql.types import LongType, StructField
+    with ExitStack() as settings:
+        table = (
+            _of_path(os.fspath(df), settings) if isinstance(df, (str, os.PathLike)) else _of_frame(df, True)
+        )
+        return driver.check(table, model, [by] if isinstance(by, str) else list(by or ()), options)
 
-    def quoted(name: str) -> Any:
-        return F.col(f"`{name}`")
 
-    if isinstance(df, (str, os.PathLike)):
-        df = session().read.parquet(os.fspath(df))
-    refuse_unsupported(options)
-    columns = Columns.of(df.columns, by)
-    df = df.select(*columns.used)
-    table = _brought(df) if _is_small(df) else None
-    if table is None:
-        functions = _functions(df, columns.members["f"])
-        total = sum(row[_COUNT] for row in functions)
-        table = _brought(df) if total <= _FEW else None
-    if table is not None:
-        return judged_here(table, columns, model, options)
-    required = Requirements.of(columns.by, options)
-    workers = _workers(df.sparkSession)
-    waking = _wake(df.sparkSession, workers)
-    examples = _examples(df, columns.members["f"], functions)
-    apart = columns.apart(model, options.get("spec"), examples, total)
-    if options.get("spec") is None:
-        options["spec"] = columns.data_type(examples)
+def _of_path(path: str, settings: ExitStack) -> Engine:
+    spark = session()
+    files = _local_files(spark, path)
+    if files is None:
+        # Spark refuses timestamps of nanoseconds, unless it may read them as integers.
+        nanoseconds = "spark.sql.legacy.parquet.nanosAsLong"
+        settings.callback(spark.conf.set, nanoseconds, spark.conf.get(nanoseconds))
+        spark.conf.set(nanoseconds, "true")
+        return _of_frame(spark.read.option("mergeSchema", "true").parquet(path), False)
 
-    large: list[dict[str, Any]] = []
-    if apart and total / workers > SMALL:
-        sizes = df.groupBy(*apart).agg(F.count(F.lit(1)).alias(_COUNT)).orderBy(F.desc(_COUNT))
-        large = [
-            dict(row)
-            for row in skewed([row.asDict() for row in sizes.limit(workers).collect()], total, workers)
-        ]
+    tasks = files.tasks()
+    if _is_local(spark) and files.rows <= _FEW:
+        return InProcess(
+            files.names, (one for task in tasks for one in task.chunks(None, engine.PART)), False
+        )
+    return _SparkEngine(spark.range(0, len(tasks), 1, len(tasks)), files.names, False, tasks)
 
-    made = schema(df, apart).add(StructField("groups", LongType(), True))
-    is_large = reduce(
-        lambda one, other: one | other,
-        (
-            reduce(lambda one, other: one & other, (quoted(name).eqNullSafe(row[name]) for name in apart))
-            for row in large
-        ),
-        F.lit(False),
-    )
-    rows: list[Any] = []
-    waking.join()
-    try:
-        for some, threads in ((df.filter(~is_large), 1), (df.filter(is_large), None)):
-            if threads is None and not large:
-                continue
-            parts = max(workers, total // PART) if threads else len(large)
-            judge = Judge(model, apart, {"threads": threads, **options}, required)
-            some = some.repartition(int(parts), *apart) if apart else some.coalesce(1)
-            if "type" in columns.members or apart == columns.by:
-                # A worker cannot know their order.
-                some = some.sortWithinPartitions(*columns.order)
-            rows += some.mapInArrow(lambda batches, judge=judge: judge(batches), made).collect()
-    except Exception as error:
-        raise explained(error) from error
-    return Trial(model, apart, [row.asDict() for row in rows], large, required)
+
+def _local_files(spark: Any, path: str) -> Optional[Dataset]:
+    """Return ``None`` for a path that only Spark can reach or expand."""
+    context = _context(spark)
+    if context is None:
+        return None
+    system = path if "://" in path else context._jsc.hadoopConfiguration().get("fs.defaultFS")
+    with suppress(FileNotFoundError):
+        return Dataset(path) if system.startswith("file:") else None
+    return None
+
+
+def _of_frame(df: Any, is_users: bool) -> Engine:
+    names = list(df.columns)
+    is_small = _is_local(df.sparkSession) and _is_small(df)
+    if not is_users or _is_plain_scan(df):
+        # Spark reads the largest file first. These columns restore the order in which the rows were written.
+        origin = ["_metadata.file_path AS `(file)`", "_metadata.file_block_start AS `(block)`"]
+        df = df.selectExpr("*", *origin)
+    if is_small:
+        return InProcess(names, _chunks(df.toArrow().to_batches(), len(names), 0, engine.PART), is_users)
+    return _SparkEngine(df, names, is_users)
+
+
+def _is_plain_scan(df: Any) -> bool:
+    """Whether a frame has the rows of files, which nobody has sorted or regrouped."""
+    if _context(df.sparkSession) is None:
+        return False
+    plan = df._jdf.queryExecution().analyzed()
+    has_origin = plan.getMetadataAttributeByNameOpt("_metadata").isDefined() and "_metadata" not in df.columns
+    while plan.nodeName() in ("Project", "Filter"):
+        plan = plan.child()
+    return bool(has_origin and plan.nodeName() == "LogicalRelation")
 
 
 def _is_small(df: Any) -> bool:
     """Ask Spark for the size. It knows the size of files, and of rows that came from this process."""
-    try:
-        stats = df._jdf.queryExecution().optimizedPlan().stats()
-        rows = stats.rowCount()
-        if rows.isDefined():
-            return int(rows.get()) <= _FEW
-        return int(stats.sizeInBytes()) <= _HERE
-    except Exception:  # Spark Connect does not say.
-        return False
+    stats = df._jdf.queryExecution().optimizedPlan().stats()
+    rows = stats.rowCount()
+    return int(rows.get()) <= _FEW if rows.isDefined() else int(stats.sizeInBytes()) <= _HERE
 
 
-def _wake(spark: Any, workers: int) -> threading.Thread:
-    """Start Python on the workers while Spark still reads the table, because the first start in a session takes seconds."""
-
-    def wake() -> None:
-        with suppress(Exception):
-            spark.range(workers).mapInArrow(_nothing, "id long").collect()
-
-    waking = threading.Thread(target=wake, daemon=True)
-    waking.start()
-    return waking
+def _context(spark: Any) -> Any:
+    """Return ``None`` for Spark Connect, which shows neither its workers nor its plans."""
+    return None if ".connect." in type(spark).__module__ else spark.sparkContext
 
 
-def _nothing(batches: Iterable[Any]) -> Iterator[Any]:
-    """Load the checker, and return no rows."""
-    import pyarrow  # noqa: F401
-
-    return (batch for batch in batches if False)
+def _is_local(spark: Any) -> bool:
+    context = _context(spark)
+    return context is not None and context.master.split("[")[0] == "local"
 
 
-def _brought(df: Any) -> Any:
-    """Fetch a small table, because splitting it would cost more than checking it."""
-    try:
-        return df.toArrow()
-    except Exception:  # A table that is well compressed, or has long values, may not fit.
-        return None
+class _SparkEngine:
+    def __init__(self, df: Any, names: list[str], is_frame: bool, tasks: Sequence[Task] = ()) -> None:
+        """With ``tasks``, the frame has only their numbers."""
+        self.names = names
+        self.is_frame = is_frame
+        self.memory: Optional[int] = None
+        self._df = df
+        self._tasks = tasks
+
+        context = _context(df.sparkSession)
+        if context is None:
+            self.workers = int(df.sparkSession.conf.get("spark.sql.shuffle.partitions"))
+            return
+        self.workers = int(context.defaultParallelism)
+        if context.master.startswith("local") and "PYSPARK_PYTHON" not in os.environ:
+            # The workers run on this machine. Without this they would use the first python3 on the path.
+            context.pythonExec = sys.executable
+
+    def run(self, one: Pass) -> list[bytes]:
+        # A local master tries each task only once.
+        attempts = _ATTEMPTS if _is_local(self._df.sparkSession) else 1
+        while True:
+            try:
+                return [bytes(row["data"]) for row in self._messages(one).collect()]
+            except Exception as error:
+                attempts -= 1
+                if not attempts or "Python worker exited unexpectedly" not in str(error):
+                    raise
+
+    def _messages(self, one: Pass) -> Any:
+        from pyspark.sql.functions import col
+
+        spark = self._df.sparkSession
+        is_large = spark.conf.get("spark.sql.execution.arrow.useLargeVarTypes") == "true"
+        read = partial(_read, one._replace(stages=()), self._tasks, len(self.names), engine.PART)
+        messages = self._df.mapInArrow(partial(_as_batches, read, is_large), _MESSAGES)
+        for stage in one.stages:
+            # Before Spark 4.1 there is only a hash, which may give a partition several tasks.
+            repartition = getattr(messages, "repartitionById", messages.repartition)
+            inboxes = repartition(stage.tasks, col("task").cast("int")).sortWithinPartitions("task")
+            messages = inboxes.mapInArrow(partial(_as_batches, partial(_deliver, stage), is_large), _MESSAGES)
+        return messages
 
 
-def _functions(df: Any, function: str) -> list[Any]:
-    """Count the operations of each function, and say where the first of them is."""
-    from pyspark.sql import functions as F  # noqa: N812
+def _as_batches(work: Any, is_large: bool, batches: Iterable[Any]) -> Iterator[Any]:
+    import pyarrow
 
-    counted = _numbered(df).groupBy(f"`{function}`")
-    found = counted.agg(F.count(F.lit(1)).alias(_COUNT), F.min(_PLACE).alias(_PLACE)).collect()
-    return list(found)
-
-
-def _examples(df: Any, function: str, counted: list[Any]) -> list[dict[str, Any]]:
-    """Return one operation of each function."""
-    from pyspark.sql import functions as F  # noqa: N812
-
-    # A second pass finds the rows by their numbers, because carrying them through the first pass would sort the table.
-    places = [row[_PLACE] for row in counted]
-    found = _numbered(df).filter(F.col(_PLACE).isin(places)).drop(_PLACE).collect()
-    if {row[function] for row in found} != {row[function] for row in counted}:
-        # A table that is computed again may have its rows in another order.
-        found = df.dropDuplicates([function]).collect()
-    return [row.asDict(recursive=True) for row in found]
+    kind = pyarrow.large_binary() if is_large else pyarrow.binary()
+    for task, data in work(batches):
+        yield pyarrow.record_batch({"task": [task], "data": pyarrow.array([data], kind)})
 
 
-def _numbered(df: Any) -> Any:
-    from pyspark.sql import functions as F  # noqa: N812
+def _read(
+    one: Pass, tasks: Sequence[Task], width: int, length: int, batches: Iterable[Any]
+) -> Iterator[Message]:
+    from pyspark import TaskContext
 
-    return df.withColumn(_PLACE, F.monotonically_increasing_id())
+    if not tasks:
+        return one.messages(_chunks(batches, width, TaskContext.get().partitionId(), length))
+    own = [tasks[number] for batch in batches for number in batch.column(0).to_pylist()]
+    return one.messages(chunk for task in own for chunk in task.chunks(one.file_columns, length))
 
 
-def _workers(spark: Any) -> int:
-    try:
-        context = spark.sparkContext
-    except Exception:  # Spark Connect does not show its workers.
-        return int(spark.conf.get("spark.sql.shuffle.partitions"))
-    if context.master.startswith("local") and "PYSPARK_PYTHON" not in os.environ:
-        # The workers run on this machine. Without this they would use the first python3 on the path.
-        context.pythonExec = sys.executable
-    return int(context.defaultParallelism)
+def _chunks(batches: Iterable[Any], width: int, partition: int, length: int) -> Iterator[Chunk]:
+    """Cut the rows of a partition into chunks. Columns beyond ``width`` say where each row comes from."""
+    runs = itertools.chain.from_iterable(_by_origin(batch, width) for batch in batches if len(batch))
+    for run, (origin, own) in enumerate(itertools.groupby(runs, itemgetter(0))):
+        for number, table in enumerate(engine.in_lengths((batch for _, batch in own), length)):
+            yield Chunk((*origin, partition, run, number), table)
+
+
+def _by_origin(batch: Any, width: int) -> Iterator[tuple[tuple[Any, ...], Any]]:
+    from pyarrow import compute
+
+    if batch.num_columns == width:
+        yield (), batch
+        return
+    files, blocks = batch.columns[width:]
+    ends = {end for column in (files, blocks) for end in compute.run_end_encode(column).run_ends.to_pylist()}
+    first = 0
+    for end in sorted(ends):
+        origin = (file_order(files[first].as_py()), blocks[first].as_py())
+        yield origin, batch.slice(first, end - first).select(range(width))
+        first = end
+
+
+def _deliver(stage: Stage, batches: Iterable[Any]) -> Iterator[Message]:
+    rows = (row for batch in batches for row in zip(batch["task"].to_pylist(), batch["data"].to_pylist()))
+    for task, own in itertools.groupby(rows, itemgetter(0)):
+        yield from stage.work(task, [data for _, data in own])
 
 
 __all__ = ["check", "schema", "session"]

@@ -21,6 +21,8 @@
 //! # Ok::<(), tribunal_formats::FormatError>(())
 //! ```
 
+#[doc(hidden)]
+pub mod outline;
 mod passes;
 mod plain;
 

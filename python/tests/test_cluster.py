@@ -1,0 +1,209 @@
+"""A cluster says what one machine says. These tests use Dask in this process, with parts of a few rows."""
+
+import random
+import re
+from collections import Counter
+
+import pandas
+import pyarrow
+import pyarrow.parquet
+import pytest
+
+import tables
+import tribunal
+import tribunal.dask
+from tribunal._cluster import driver, engine
+
+dask = pytest.importorskip("dask")
+frames = pytest.importorskip("dask.dataframe")
+
+
+@pytest.fixture(autouse=True)
+def _small_parts(monkeypatch):
+    monkeypatch.setattr(engine, "PART", 3)
+    with dask.config.set(scheduler="synchronous"):
+        yield
+
+
+@pytest.fixture
+def small_workers(monkeypatch):
+    """No history of more than one part fits a worker."""
+    monkeypatch.setattr(tribunal.dask, "_capacity", lambda: (2, 1))
+
+
+def operation(process, f, key, value, start, end, **others):
+    return dict(process=process, f=f, key=key, value=value, start=start, end=end, **others)
+
+
+def saved(rows, path):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    pyarrow.parquet.write_table(tables.as_table(rows), path, compression=None)
+    return path
+
+
+@pytest.mark.filterwarnings("ignore:column .* holds floats")
+def test_random_tables(monkeypatch, tmp_path):
+    seen = Counter()
+    for seed in tables.seeds(300):
+        case = tables.drawn(seed)
+        monkeypatch.setattr(engine, "PART", random.Random(seed).choice([7, 20, 1000]))
+        whole = tables.as_table(case.rows)
+        if seed % 3:
+            source = case.save(tmp_path / str(seed))
+        else:
+            whole = whole.to_pandas()
+            source = frames.from_pandas(whole, npartitions=3)
+
+        trial = tribunal.dask.check(source, case.model, by=case.by, **case.options)
+        tables.assert_same(case, trial, tables.alone(case, whole))
+        seen.update([trial.verdict, *(warning["name"] for warning in trial.warnings)])
+    assert (
+        min(seen[name] for name in ("consistent", "violated", "untested", "no-overlap", "unread-writes")) > 5
+    )
+
+
+#: For each reason of a refusal, the features of which a table must have one.
+REFUSALS = {
+    "clock error": {"clock error"},
+    "weaker level": {"levels"},
+    "the clock does not show": {"coarse clock", "store buffers", "overlap"},
+    "in one notation|written in different ways": {"other times"},
+    "different data types|different meanings|a part of it has an error": {*tables.TYPES, "unused column"}
+    - {"register"},
+    "a length of time|show their order|one index": {"events"},
+}
+
+
+def test_random_tables_that_fit_no_worker(monkeypatch):
+    """Nothing is checked whole here, so each answer is that of the split."""
+    outcomes = Counter()
+    for seed in tables.seeds(600):
+        case = tables.drawn(seed)
+        monkeypatch.setattr(engine, "PART", random.Random(seed).choice([3, 7, 20]))
+        table = tables.as_table(case.rows)
+        chunks = [engine.Chunk((first,), table.slice(first, 11)) for first in range(0, len(table), 11)]
+        workers = engine.InProcess(table.column_names, chunks, is_frame=False)
+        workers.memory = 1
+        results = tables.alone(case)
+
+        try:
+            trial = driver.check(workers, case.model, case.by, case.options)
+        except tribunal.UsageError as refusal:
+            assert_justified(case, str(refusal), results)
+            outcomes["refused"] += 1
+            continue
+        about = tables.assert_same_verdict(case, trial, results)
+        names = {warning["name"] for result in results for warning in result.get("warnings", ())}
+        # A part of three rows has too few values to show the role of a column.
+        given = {warning["name"] for warning in trial.warnings}
+        assert names - given <= {"unused-input"}, about
+        assert given - names <= {"unused-input", "assumption", "coarse-clock"}, about
+        outcomes[trial.verdict] += 1
+    assert outcomes["consistent"] > outcomes["refused"]
+    assert outcomes["violated"] > 50
+
+
+def assert_justified(case, refusal, results):
+    if case.model in tables.OTHERS or "at_most" in case.options or any(one.error for one in results):
+        return
+    causes = [features for reason, features in REFUSALS.items() if re.search(reason, refusal)]
+    assert case.features & set().union(*causes), (case.seed, case.features, refusal)
+
+
+def test_calls_that_touch_join_keys_only_in_a_cycle(small_workers, tmp_path):
+    chain = [operation(0, "write", "a", 1, 0, 5), operation(0, "read", "b", None, 5, 9)]
+    chain += [operation(1, "write", "b", 2, 0, 5)]
+    assert tribunal.dask.check(saved([*chain, operation(1, "read", "c", None, 5, 9)], tmp_path / "chain"))
+
+    cycle = [*chain, operation(1, "read", "a", None, 5, 9)]
+    assert tribunal.check(cycle).verdict == "violated"
+    with pytest.raises(
+        tribunal.UsageError, match=r"rows (1 and 2|3 and 4) are on different keys.*GB of memory"
+    ):
+        tribunal.dask.check(saved(cycle, tmp_path / "cycle"))
+
+    stale = tribunal.dask.check(saved([*cycle, operation(2, "read", "a", None, 20, 21)], tmp_path / "stale"))
+    assert [group["key"] for group in stale.violated] == ["a"]
+
+
+def test_one_key_tests_a_model_for_all(small_workers, tmp_path):
+    unread = [operation(at, "write", f"k{at}", at, 0, 9) for at in range(8)]
+    for key, value, expected in (("k0", 0, []), ("other", None, ["untested"])):
+        path = saved([*unread, operation(9, "read", key, value, 10, 11)], tmp_path / key)
+        trial = tribunal.dask.check(path, deny_warnings=True)
+        assert [warning["name"] for warning in trial.warnings] == expected
+        assert bool(trial) == (not expected)
+    assert "warning: [untested]" in str(trial)
+
+
+@pytest.mark.parametrize("mark", ["index", "time"])
+@pytest.mark.parametrize("memory", [None, 1])
+def test_events_that_have_lost_their_order(mark, memory, monkeypatch, tmp_path):
+    monkeypatch.setattr(tribunal.dask, "_capacity", lambda: (2, memory))
+    steps = [
+        (f, key, value)
+        for key, seen in ("a2", "b1")
+        for f, value in (("write", 1), ("write", 2), ("read", int(seen)))
+    ]
+    events = [
+        {"process": 0, "type": kind, "f": f, "key": key, "value": value}
+        for f, key, value in steps
+        for kind in ("invoke", "ok")
+    ]
+    events = [{**event, mark: at} for at, event in enumerate(events)]
+    for seed in range(5):
+        random.Random(seed).shuffle(events)
+        trial = tribunal.dask.check(saved(events, tmp_path / "events"))
+        assert (trial.counts, trial.violated[0]["key"]) == ({"violated": 1, "consistent": 1}, "b")
+
+
+def test_files_with_other_types_and_folders_that_are_columns(tmp_path):
+    large = (1 << 60) + 1
+    for run, seen in ((1, large), (2, large + 1)):
+        folder = tmp_path / "day=9" / f"run={run}"
+        saved([operation(0, "write", 7, 0.5, 0, 1)], folder / "1.parquet")
+        saved([operation(0, "write", 7, large, 2, 3)], folder / "2.parquet")
+        saved([operation(1, "read", "7", str(seen), 4, 5)], folder / "3")
+        (folder / "_SUCCESS").touch()
+
+    for path in (tmp_path / "day=9", f"{tmp_path}/day=9/*/*", f"file://{tmp_path}/day=9"):
+        trial = tribunal.dask.check(path, by="run")
+        assert (trial.operations, [group["run"] for group in trial.violated]) == (6, [2])
+
+
+def test_files_that_are_not_read_are_named(tmp_path):
+    with pytest.raises(FileNotFoundError):
+        tribunal.dask.check(tmp_path)
+    whole = saved([operation(0, "read", "x", None, 0, 1)], tmp_path / "a.parquet")
+    (tmp_path / "b.csv").write_text("process,f\n")
+    with pytest.warns(RuntimeWarning, match=r"b\.csv"):
+        tribunal.dask.check(tmp_path)
+    (tmp_path / "c.parquet").write_bytes(whole.read_bytes()[:-9])
+    with pytest.raises(tribunal.HistoryError, match=r"c\.parquet"):
+        tribunal.dask.check(f"{tmp_path}/*.parquet")
+
+
+def test_files_of_another_file_system(tmp_path):
+    import fsspec
+
+    rows = [operation(0, "write", "x", 1, 0, 1), operation(1, "read", "x", None, 2, 3)]
+    fsspec.filesystem("memory").pipe("/traces/a.parquet", saved(rows, tmp_path / "a").read_bytes())
+    for path in ("memory://traces", "memory://traces/*.parquet"):
+        assert tribunal.dask.check(path).verdict == "violated"
+
+
+@pytest.mark.parametrize(("written", "seen"), [("", None), ("7", 7)])
+def test_a_cell_means_the_same_in_every_partition(written, seen):
+    rows = [operation(0, "write", "x", written, 0, 1), operation(1, "read", "x", seen, 2, 3)]
+    frame = pandas.DataFrame(rows)
+    assert tribunal.check(frame).verdict == "violated"
+    with dask.config.set({"dataframe.convert-string": False}):
+        assert tribunal.dask.check(frames.from_pandas(frame, npartitions=2)).verdict == "violated"
+
+
+def test_a_frame_that_changes_between_passes_is_refused():
+    frame = pandas.DataFrame(tribunal.generate(20, keys=2))
+    lengths = iter(range(20, 0, -1))
+    changing = frames.from_delayed([dask.delayed(lambda: frame[: next(lengths)])()], meta=frame[:0])
+    with pytest.raises(tribunal.TribunalError, match="persist"):
+        tribunal.dask.check(changing)
