@@ -1,6 +1,7 @@
 //! Versions of typed calls: the position of each call as the system reports it. As in recorded histories, they settle the order
 //! before any search.
 
+use super::by_parts::parts_of;
 use super::{Call, Timing, timings};
 use crate::history::versions::{Claim, Interval, Unplaced, settle};
 use crate::history::{Clash, OpId, Outcome};
@@ -81,8 +82,8 @@ pub(super) fn settle_named<S: SequentialSpec>(
     names: &BTreeMap<u64, String>,
     is_read: &[bool],
 ) -> Option<Result<CallsOf<S>, VersionClash>> {
-    let has_parts = calls.iter().all(|call| spec.partition(&call.op).is_some());
-    let object = |call: usize| spec.partition(&calls[call].op).filter(|_| has_parts).unwrap_or(0);
+    let parts = parts_of(spec, calls);
+    let object = |call: usize| parts[call];
     let observes = |call: usize| {
         let Call { op, ret, outcome, .. } = &calls[call];
         is_read.get(call) == Some(&true)
