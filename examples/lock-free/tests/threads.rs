@@ -56,8 +56,12 @@ fn run() -> Calls<Sequential> {
 
 #[test]
 fn the_stack_is_linearizable() {
+    let calls = run();
+    let found = calls.iter().filter(|call| matches!(call.ret, Some(Some(_)))).count();
+    assert!(found >= 100, "only {found} pops found a value");
+
     let check = Check::new(Model::Linearizable).require_ops(600).deny_warnings();
-    check.calls(&run(), &like_a_vector()).assert_ok();
+    check.calls(&calls, &like_a_vector()).assert_ok();
 }
 
 #[test]

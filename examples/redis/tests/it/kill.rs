@@ -78,6 +78,9 @@ fn what_was_acknowledged_survives_kill_9() {
     let calls = run(Disk::Log, "redis-log");
     let [succeeded, ..] = calls.outcomes();
     assert!(10 * succeeded >= 9 * calls.len(), "only {succeeded} of {} calls succeeded", calls.len());
+    let reads =
+        calls.iter().filter(|call| call.ret.as_ref().is_some_and(|ret| *ret != RegistersRet::Written));
+    assert!(reads.count() >= 100, "too few reads were answered");
 
     Check::new(Model::Linearizable).require_ops(600).calls(&calls, &Store::new()).assert_ok();
 }
