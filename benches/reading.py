@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-OPERATIONS = 100_000
-RUNS = 15
+OPERATIONS = 1_000_000
+RUNS = 7
 
 Operation = dict[str, Any]
 
@@ -23,6 +23,17 @@ fields = { process = "who", f = "cmd", key = "request.k", value = "request.v", r
 functions = { STOW = "write", FETCH = "read" }
 ignore = ["span"]
 rules = [{ when = { code = 503 }, outcome = "info" }]
+"""
+
+# What `inspect` drafts for the nested lines.
+DRAFT = """
+infer = false
+fields = { process = "client", f = "op", key = "input.key", value = "input.value", result = "output.value" }
+functions = { get = "read" }
+"""
+
+PATTERN = r"""
+pattern = 'process=(?<process>\d+) f=(?<f>\S+) key=(?<key>\S+) value=(?<value>\S+) start=(?<start>\d+) end=(?<end>\d+)'
 """
 
 
@@ -52,6 +63,27 @@ def own_names(operations: list[Operation]) -> Iterator[str]:
         yield json.dumps(record, separators=(",", ":"))
 
 
+def nested(operations: list[Operation]) -> Iterator[str]:
+    """Lines with an object for the arguments, and one for the result."""
+    for operation in operations:
+        record = {"client": operation["process"], "op": "get", "input": {"key": operation["key"]}}
+        record["output"] = {}
+        if operation["f"] == "write":
+            record["op"] = "put"
+        record["input" if operation["f"] == "write" else "output"]["value"] = operation["value"]
+        record |= {"start": operation["start"], "end": operation["end"]}
+        yield json.dumps(record, separators=(",", ":"))
+
+
+def text(operations: list[Operation]) -> Iterator[str]:
+    """A text log, with other messages in between."""
+    for number, operation in enumerate(operations):
+        if number % 50 == 0:
+            yield f"{number} INFO raft: heartbeat from node {number % 3}"
+        fields = ("process", "f", "key", "value", "start", "end")
+        yield f"{number} INFO kv: " + " ".join(f"{name}={json.dumps(operation[name])}" for name in fields)
+
+
 def jepsen(operations: list[Operation], more: str = "") -> Iterator[str]:
     """Events of independent keys, with `more` at the end of each."""
     keys: dict[str, int] = {}
@@ -74,7 +106,10 @@ ROWS: list[tuple[str, Callable[[list[Operation]], Iterator[str]], str | None]] =
     ("JSON Lines", standard, None),
     ("JSON Lines with a mapping", own_names, MAPPING),
     ("the same with infer = false", own_names, MAPPING + "infer = false\n"),
+    ("nested JSON", nested, None),
+    ("nested JSON with its draft", nested, DRAFT),
     ("CSV", table, None),
+    ("text with a pattern", text, PATTERN),
     ("EDN", jepsen, None),
     ("EDN with a node in each event", lambda operations: jepsen(operations, ', :node "n1"'), None),
 ]

@@ -243,6 +243,8 @@ pub struct ReadOptions {
     pub(crate) is_strict: bool,
     /// The input is the records of several files, one file after the other.
     pub(crate) is_joined: bool,
+    /// The input is JSON Lines that were made of the records of other files, so a pattern has been applied.
+    pub(crate) is_converted: bool,
     /// A history that cannot be `keyed` is an error.
     pub(crate) insists_on_keys: bool,
     /// The values that the caller gives the keys at first.
@@ -335,8 +337,14 @@ impl ReadOptions {
             ("overlap", self.allows_overlap()),
             ("abandoned", self.mapping.abandoned),
             (REQUEST, self.joins_retries()),
+            ("pattern", self.has_pattern()),
         ];
         entries.into_iter().find_map(|(name, is_set)| is_set.then_some(name))
+    }
+
+    /// Whether a pattern of the mapping makes records of the lines.
+    pub(crate) fn has_pattern(&self) -> bool {
+        !self.mapping.patterns.is_empty() && !self.is_converted
     }
 
     /// Whether the mapping names the id of a request. A data type of the user's may have an argument of that name instead.

@@ -166,7 +166,7 @@ pub(crate) fn shorten(text: &str) -> String {
     one_line(text, SHOWN)
 }
 
-fn one_line(text: &str, shown: usize) -> String {
+pub(crate) fn one_line(text: &str, shown: usize) -> String {
     let mut out = String::new();
     for (i, c) in text.chars().enumerate() {
         if i == shown {

@@ -129,6 +129,12 @@ impl Inspection {
         Some(self.mapping.as_ref()?.draft(&questions))
     }
 
+    /// Whether its draft makes the history readable as it stands.
+    #[doc(hidden)]
+    pub fn is_read_by_draft(&self) -> bool {
+        self.nested.as_deref().unwrap_or(self).recording.history.is_ok()
+    }
+
     fn has_absent_results(&self) -> bool {
         self.recording
             .history

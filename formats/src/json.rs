@@ -43,6 +43,7 @@ impl<'a> Token<'a> {
         }
         let mut scanner = Scanner::new(text);
         match scanner.token() {
+            Ok(Self::Raw(raw)) if cell::is_hexadecimal(raw) => Self::Text(text),
             Ok(token) if scanner.finish().is_ok() => token,
             _ => Self::Text(text),
         }

@@ -5,10 +5,12 @@
 
 mod hint;
 mod parse;
+mod pattern;
 mod print;
 mod units;
 
 pub(crate) use hint::{Hint, SEE_INSPECT, Warning};
+pub(crate) use pattern::Pattern;
 pub(crate) use print::{Questions, inline_key, test as toml_test, value as toml_value};
 pub(crate) use units::{DayOrder, Units};
 
@@ -64,6 +66,8 @@ pub struct Mapping {
     pub(crate) each: Option<Box<str>>,
     /// The names of the columns of a table without a header.
     pub(crate) columns: Vec<Box<str>>,
+    /// The first of them that matches a line of text makes a record of it.
+    pub(crate) patterns: Vec<Pattern>,
     /// Records have all fields, with a zero in those that their function does not use.
     pub(crate) zeros: Option<bool>,
     /// A read without a result found nothing. With `false`, its result was not recorded.
@@ -95,6 +99,9 @@ pub(crate) struct Place {
 
 /// The role of the field that says how long an operation took.
 pub(crate) const DURATION: &str = "duration";
+
+/// The role of the field that says what went wrong.
+pub(crate) const ERROR: &str = "error";
 
 /// The role of the field that says which transaction a statement belongs to.
 pub(crate) const TXN: &str = "txn";

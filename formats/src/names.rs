@@ -45,9 +45,11 @@ macro_rules! members {
             }
 
             /// The member that people call by this name.
-            #[cold]
             pub(crate) fn called(name: &str) -> Option<Self> {
-                match &*plain(name) { $($name $(| $synonym)* => Some(Self::$member),)+ _ => None }
+                with_plain(name, |name| match name {
+                    $($name $(| $synonym)* => Some(Self::$member),)+
+                    _ => None,
+                })
             }
         }
     };
@@ -401,6 +403,20 @@ pub(crate) fn plain(name: &str) -> String {
         return name.to_ascii_lowercase();
     }
     name.chars().filter(|c| !matches!(c, '_' | '-' | ' ' | ':')).flat_map(char::to_lowercase).collect()
+}
+
+/// Looks at the [`plain`] name. Readers do that for each record, so usual names need no allocation.
+fn with_plain<T>(name: &str, look: impl FnOnce(&str) -> T) -> T {
+    let mut buffer = [0; 24];
+    if let Some(lower) = buffer.get_mut(..name.len())
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric())
+    {
+        lower.iter_mut().zip(name.bytes()).for_each(|(own, byte)| *own = byte.to_ascii_lowercase());
+        if let Ok(lower) = std::str::from_utf8(lower) {
+            return look(lower);
+        }
+    }
+    look(&plain(name))
 }
 
 #[cfg(test)]

@@ -205,6 +205,7 @@ fn read_input(
     }
     // People who quote a part of a log mark where they left something out.
     while !input.is_binary()
+        && !options.has_pattern()
         && is_gap(
             input.peek(HEAD)?.trim_ascii_start().split(|&byte| byte == b'\n').next().unwrap_or_default(),
         )
@@ -270,7 +271,9 @@ fn read_input(
             porcupine::picture::read(&mut input, &source, sink)
         }
         Format::Porcupine => objects::read(&mut input, &source, sink),
-        Format::Table if fptlin::begins(input.peek(HEAD)?) => fptlin::read(&mut input, &source, sink),
+        Format::Table if !options.has_pattern() && fptlin::begins(input.peek(HEAD)?) => {
+            fptlin::read(&mut input, &source, sink)
+        }
         Format::Table => table::read(&mut input, &source, sink),
         Format::Kv => kv::read(&mut input, &source, sink),
         Format::Awdit => sheet::read_awdit(&mut input, &source, sink),

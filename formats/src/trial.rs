@@ -38,6 +38,9 @@ impl Alternative {
                 if other.len() == history.len() { other.with_doubts_of(history) } else { other }
             }
             Method::Refused(ops) => with_failed(history, ops),
+            Method::NoEffect(ops) if history.log().is_some() || history.stream().is_some() => {
+                with_failed(history, ops)
+            }
             Method::NoEffect(ops) => history.supposing(ops.iter().map(|&op| (op, Some(false)))),
             Method::Timeouts(changes) => violations::with_timeouts(history, changes)?,
             Method::NoLevels => history.clone().with_levels([]),

@@ -15,6 +15,9 @@ use crate::pipeline::{Case, Pipeline};
 use tribunal_checker::model::Model;
 use tribunal_report::{Answer, Note, Outcome, Remark};
 
+/// A history with fewer operations is an example, whose author sees what it tests.
+pub(crate) const FEWEST: usize = 6;
+
 /// The error that replaces a verdict.
 #[derive(Debug)]
 struct Question {

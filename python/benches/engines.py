@@ -2,8 +2,8 @@
 
     python benches/engines.py dask|spark [--operations N] [--megabytes M] [--kill]
 
-The history has 1,000 keys and one stale read. There are two worker processes. It needs psutil, and the package
-at full speed: `maturin develop --release`.
+The history has 1,000 keys and one stale read. There are two worker processes. It needs psutil, and the
+package at full speed: `maturin develop --release`.
 """
 
 from __future__ import annotations

@@ -32,6 +32,7 @@ mod operation;
 mod provenance;
 mod recorded;
 mod subset;
+mod ties;
 mod value;
 #[doc(hidden)]
 pub mod versions;
@@ -43,7 +44,7 @@ pub use answers::OperationLevel;
 pub use builder::{EventOrder, HistoryBuilder, Response};
 pub use columns::MicroOp;
 #[doc(hidden)]
-pub use columns::Singles;
+pub use columns::{RegisterCounts, Singles};
 pub use crashes::Crash;
 pub(crate) use custom::Defined;
 #[doc(hidden)]

@@ -165,7 +165,8 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
         );
     }
     if let Err(error) = &first.recording.history {
-        _ = writeln!(text, "# Not readable yet: {}", clean(&error.to_string()).replace('\n', " "));
+        let state = if first.is_read_by_draft() { "without this mapping" } else { "yet" };
+        _ = writeln!(text, "# Not readable {state}: {}", clean(&error.to_string()).replace('\n', " "));
     }
     _ = write!(text, "\n{}", first.draft()?);
     inspections.truncate(1);

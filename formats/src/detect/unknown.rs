@@ -120,12 +120,15 @@ fn advice(extension: &str, head: &[u8]) -> String {
         "no format fits these fields"
     } else if table::is_headless(head) {
         table::HELP
+    } else if table::is_spaced(head) {
+        "name the columns with `columns` in a mapping, or describe the lines with `pattern`"
     } else if matches!(extension, "csv" | "tsv") || table::has_rows(head) {
         "these columns do not show one operation in each row, with a function such as read or write"
     } else {
         return "no format fits. Write each operation as a line such as \
                 {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
-                or name one of `tribunal formats` with --input-format"
+                describe a text log with `pattern` in a mapping, or name one of `tribunal formats` with \
+                --input-format"
             .into();
     };
     format!("{fault}; {SEE_INSPECT}")

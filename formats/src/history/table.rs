@@ -11,10 +11,13 @@
 //! (1 row)                          |       0 | write |     1 |
 //! ```
 
+mod skipped;
+mod text;
+
 use crate::error::{Cause, ErrorKind, ReadError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::{Token, typed};
-use crate::mapping::{Mapping, TXN};
+use crate::mapping::{Mapping, TXN, Warning};
 use crate::names::{Member, Verb, nearly};
 use crate::native::{Cell, Rows};
 use crate::recording::{Mode, Sink, Source};
@@ -114,6 +117,16 @@ pub(crate) fn is_headless(head: &[u8]) -> bool {
         .is_some_and(|(separator, cells)| separator != b' ' && cells.len() > 2 && cells.iter().any(is_data))
 }
 
+/// Whether the first lines are rows with single spaces between their cells, and a function among these.
+pub(crate) fn is_spaced(head: &[u8]) -> bool {
+    let is_row = |line: &[u8]| {
+        first_row(line).is_some_and(|(separator, cells)| {
+            separator == b' ' && cells.len() > 2 && cells.iter().any(|cell| Verb::called(cell).is_some())
+        })
+    };
+    head.trim_ascii().split(|&byte| byte == b'\n').take(2).all(is_row)
+}
+
 /// Whether the first two lines have the same number of cells.
 pub(crate) fn has_rows(head: &[u8]) -> bool {
     let width =
@@ -194,6 +207,11 @@ pub(crate) trait Body {
 
     /// Takes a remark about lines that are no rows.
     fn remark(&mut self, note: String);
+
+    /// Takes a reason to think that some of those lines are operations.
+    fn warn(&mut self, text: String) {
+        self.remark(Warning::new(text).note(|_| true));
+    }
 }
 
 impl Body for Rows<'_> {
@@ -211,11 +229,11 @@ impl Body for Rows<'_> {
 /// Reads the history that the input holds.
 ///
 /// # Errors
-/// If the input cannot be read.
+/// If the input cannot be read, or the pattern of the mapping matches none of its lines.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let mut rows = Rows::new(source, "");
     match scan(input, source, &mut rows) {
-        Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
+        Err(error) if matches!(error.kind, ErrorKind::Io(_) | ErrorKind::UnknownFormat) => return Err(error),
         Err(error) => rows.reject(error),
         Ok(()) => {}
     }
@@ -224,7 +242,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-/// Passes on the rows of a table.
+/// Passes on the rows of a table, or the lines of a [`text`] log if the mapping has a pattern.
 ///
 /// # Errors
 /// If it has no header, or is malformed.
@@ -233,6 +251,10 @@ pub(crate) fn scan(
     source: &Source<'_>,
     rows: &mut impl Body,
 ) -> Result<(), ReadError> {
+    if source.options.has_pattern() {
+        return text::scan(input, source, rows);
+    }
+
     let head = input.peek(CHUNK)?;
     let Some(Header { separator, offset, above }) = header_by(head, &source.options.mapping) else {
         return Err(ReadError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP));
@@ -319,13 +341,7 @@ pub(crate) fn scan(
             let cells = cells(&names, fields, text, separator).map_err(|at| {
                 surplus(file, Position { line, column: at as u64 + 1 }, &text[at..], names.len())
             })?;
-            if let Some(cell) = cells.iter().find(|cell| is_rounded(cell)) {
-                let rest = &text.as_bytes()[cell.at..];
-                let expected = "a time with all its digits: this one was rounded";
-                return Err(ReadError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
-                    .kind(ErrorKind::Content)
-                    .help("spreadsheets keep 15 digits of a number; export the table again without one"));
-            }
+            refuse_rounded(&cells, file, line, text)?;
             // Units below the header, and sums below the last row.
             let is_row = cells.iter().any(|cell| kinds.iter().any(|kind| kind == cell.name));
             numbers.add(&cells, source);
@@ -390,12 +406,22 @@ fn cells<'a>(
     Ok(cells)
 }
 
+fn refuse_rounded(cells: &[Cell<'_>], file: &str, line: u64, text: &str) -> Result<(), ReadError> {
+    let Some(cell) = cells.iter().find(|cell| is_rounded(cell)) else { return Ok(()) };
+    let rest = &text.as_bytes()[cell.at..];
+    let expected = "a time with all its digits: this one was rounded";
+    Err(ReadError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
+        .kind(ErrorKind::Content)
+        .help("spreadsheets keep 15 digits of a number; export the table again without one"))
+}
+
 /// Whether a time lost digits, as 1.76621E+18 has. Consecutive operations then seem to be concurrent.
 fn is_rounded(cell: &Cell<'_>) -> bool {
-    let Token::Raw(number) = cell.value else { return false };
+    let (Token::Raw(number) | Token::Text(number)) = cell.value else { return false };
     let Some((digits, exponent)) = number.split_once(['e', 'E']) else { return false };
     let shown = digits.split_once('.').map_or(0, |(_, fraction)| fraction.len());
     exponent.parse().is_ok_and(|exponent: usize| exponent > shown)
+        && digits.parse::<f64>().is_ok()
         && (matches!(Member::called(cell.name), Some(Member::Start | Member::End | Member::Time))
             || crate::words::clock(cell.name).is_some())
 }

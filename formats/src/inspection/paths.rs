@@ -2,15 +2,13 @@
 
 use super::Inspection;
 use crate::format::Format;
-use crate::mapping::{Effect, Mapping, Meaning, Rule, Test, is_within, last_part};
+use crate::mapping::{ERROR, Effect, Mapping, Meaning, Rule, Test, is_within, last_part};
 use crate::names::{Member, is_remark};
 use crate::survey::{Status, Term};
 use crate::words::{self, says_done_by_name, says_found_by_name};
 use crate::write::write;
 use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function};
-
-const ERROR: &str = "error";
 
 impl Inspection {
     /// The mappings that add such paths to the `given` one, the plainest first.

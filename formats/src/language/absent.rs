@@ -17,6 +17,10 @@ const RESULT: usize = 3;
 /// The assumption about the absent results of a history. The reader has made `implied` reads of null out of other operations,
 /// which the file does not spell out.
 pub(crate) fn assumption(history: &History, has_standard_names: bool, implied: usize) -> Option<Assumption> {
+    if !history.has_absent_values() && !history.has(Function::Contains) {
+        return None;
+    }
+
     let (steps, nulls) = absent_and_null(history);
     let &(first, _) = steps.first().filter(|_| nulls <= implied)?;
 

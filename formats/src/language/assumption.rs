@@ -9,7 +9,6 @@ pub use inferences::Inferences;
 pub use kind::AssumptionKind;
 
 use super::risk::Risk;
-use crate::ledger::Refusals;
 use crate::mapping::{Hint, Mapping, Rule, SEE_INSPECT, Warning, is_within};
 use crate::names::Member;
 use crate::recording::Parsed;
@@ -242,6 +241,16 @@ pub(crate) struct Spelling {
     pub(crate) result: Member,
     /// Its fields have the standard names, so its author may know the defaults.
     pub(crate) has_standard_names: bool,
+}
+
+/// The reading in which all calls without success have timed out.
+#[derive(Debug)]
+pub(crate) struct Refusals {
+    /// The operations whose records say so in their own words, in their order.
+    pub(crate) changes: Vec<Change>,
+    pub(crate) rules: Vec<Rule>,
+    /// The rules for any other failed update.
+    pub(crate) of_others: Vec<Rule>,
 }
 
 /// An unused field of one operation.

@@ -73,8 +73,8 @@ pub(crate) fn keep_helpful(error: &mut ReadError, read: &dyn Fn(&Mapping) -> Par
     }
 }
 
-/// Adds the roles of an unused field to its error, because ignoring it could cause a false alarm. Strict options
-/// stop at the first such field, so only a `lenient` reading has seen its values.
+/// Adds the roles of an unused field to its error, because ignoring it could cause a false alarm. Strict
+/// options stop at the first such field, so only a `lenient` reading has seen its values.
 pub(crate) fn offer_roles(error: &mut ReadError, lenient: &Parsed) {
     let Some(ignoring) = error.advice.hints.pop() else { return };
     let paths = Vec::from_iter(ignoring.mapping.all_paths());

@@ -21,7 +21,7 @@ mod variety;
 
 pub(crate) use advice::{Question, event_rules, question};
 pub(crate) use errors::{ErrorReport, Stated};
-pub(crate) use failures::{Failure, Refusals};
+pub(crate) use failures::Failure;
 pub(crate) use fields::{
     OPTIONAL, Seen, is_blank_error, is_ignored, is_placeholder, is_taken, may_matter, says_done,
 };
@@ -142,6 +142,8 @@ pub(crate) struct Ledger {
     errors: Vec<(OpId, ErrorReport)>,
     /// The field that asks for less than linearizability, unless it has the standard name and values.
     pub(crate) lowered_by: Option<Box<str>>,
+    /// What the first record calls its process.
+    pub(crate) process_field: Option<Box<str>>,
     /// Its recorder may mean something else by a failure, or spell nothing as a value.
     pub(crate) may_misuse_words: bool,
     pub(crate) has_standard_names: bool,
@@ -399,6 +401,7 @@ impl Ledger {
         let moved = |op: OpId| OpId::from_index(operations + op.index());
         self.errors.extend(other.errors.into_iter().map(|(op, report)| (moved(op), report)));
         self.lowered_by = self.lowered_by.take().or(other.lowered_by);
+        self.process_field = self.process_field.take().or(other.process_field);
         self.has_moved_results |= other.has_moved_results;
         for entry in other.entries {
             let at = self.entry(source, &entry.column.name);
@@ -435,7 +438,7 @@ impl Ledger {
 
     /// Whether a null in the field for results may say that an update was refused.
     pub(crate) fn has_odd_nulls(&self, has_header: bool) -> bool {
-        self.has_null_results && !self.has_results && !has_header
+        self.has_null_results && !self.has_results && !self.has_moved_results && !has_header
     }
 
     /// The name of an unused field to which the whole history may give a meaning.

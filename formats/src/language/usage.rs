@@ -59,6 +59,7 @@ mod values;
 mod variants;
 mod vectors;
 mod workloads;
+mod written;
 mod zeros;
 
 pub(crate) use frames::may_be_altered;
@@ -74,7 +75,9 @@ pub(crate) use sample::{Origin, Sample};
 pub(crate) use start::begin;
 pub(crate) use steps::Interpretation;
 
-pub(crate) use times::{Converted, Resolutions, convert_alone, has_distant_ends, has_several_units};
+pub(crate) use times::{
+    Converted, Resolutions, convert_alone, has_coarse_ends, has_distant_ends, has_several_units,
+};
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 
 use crate::error::{Cause, ErrorKind, ReadError};
@@ -115,7 +118,7 @@ impl Usage {
     pub(crate) fn new(options: &ReadOptions) -> Self {
         let mut usage = Self::default();
         usage.layouts.is_exact = options.mapping.is_complete;
-        usage.classes.is_surveyed = options.survey.is_some();
+        usage.classes.signer.is_surveyed = options.survey.is_some();
 
         usage
     }

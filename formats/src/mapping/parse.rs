@@ -1,7 +1,8 @@
 //! Reads a mapping from TOML. Every error has the position of the entry that is wrong.
 
 use super::{
-    DURATION, DayOrder, Effect, Mapping, Meaning, Place, REQUEST, Rule, TXN, Test, is_built_in, is_function,
+    DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule, TXN, Test,
+    is_built_in, is_function,
 };
 use crate::format_error::{ErrorKind, FormatError, shorten};
 use crate::json;
@@ -16,9 +17,9 @@ use tribunal_history::spec::SpecKind;
 type Item<'a> = Spanned<DeValue<'a>>;
 
 /// The roles of fields that are not stored with an operation under their own name.
-const ROLES: [&str; 6] = [DURATION, TXN, REQUEST, "error", "expected_version", "new_version"];
+const ROLES: [&str; 6] = [DURATION, TXN, REQUEST, ERROR, "expected_version", "new_version"];
 
-const KEYS: &str = "fields, functions, ignore, rules, each, columns, spec, guards, keyed, zeros, absent, truncated, overlap, abandoned, units, quoted_numbers, write_version or infer";
+const KEYS: &str = "fields, functions, ignore, rules, each, columns, pattern, spec, guards, keyed, zeros, absent, truncated, overlap, abandoned, units, quoted_numbers, write_version or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
 pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
@@ -90,6 +91,7 @@ impl Parser<'_> {
             "overlap" => self.mapping.overlap = self.bool(item)?,
             "abandoned" => self.mapping.abandoned = self.bool(item)?,
             "columns" => self.mapping.columns = self.columns(item)?,
+            "pattern" => self.mapping.patterns = self.patterns(item)?,
             "units" => self.units(item)?,
             "keyed" => self.mapping.keyed = Some(self.bool(item)?),
             "quoted_numbers" => self.mapping.quoted_numbers = Some(self.bool(item)?),
@@ -99,7 +101,24 @@ impl Parser<'_> {
             "infer" => self.mapping.is_complete = !self.bool(item)?,
             _ => return Err(self.error(at, &format!("`{}`", shorten(key)), KEYS)),
         }
+
+        if !self.mapping.columns.is_empty() && !self.mapping.patterns.is_empty() {
+            return Err(self.error(at, "both `columns` and `pattern`", "one of them"));
+        }
         Ok(())
+    }
+
+    /// One regular expression, or a list of them.
+    fn patterns(&self, item: &Item<'_>) -> Result<Vec<Pattern>, FormatError> {
+        match item.get_ref().as_array() {
+            Some(items) if !items.is_empty() => items.iter().map(|item| self.pattern(item)).collect(),
+            _ => Ok(vec![self.pattern(item)?]),
+        }
+    }
+
+    fn pattern(&self, item: &Item<'_>) -> Result<Pattern, FormatError> {
+        Pattern::new(self.string(item)?)
+            .map_err(|fault| self.wrong(item, "a regular expression with named groups").help(fault))
     }
 
     fn columns(&self, item: &Item<'_>) -> Result<Vec<Box<str>>, FormatError> {

@@ -1,6 +1,6 @@
 //! Writes a mapping as TOML, which [`parse`](super::parse) reads back as the same mapping.
 
-use super::{DURATION, Effect, Mapping, Place, Rule, Test, Units};
+use super::{DURATION, Effect, Mapping, Pattern, Place, Rule, Test, Units};
 use std::fmt::{self, Write as _};
 use tribunal_history::history::{Datum, units};
 
@@ -61,6 +61,7 @@ impl Mapping {
                 "columns",
                 (!self.columns.is_empty()).then(|| list(self.columns.iter().map(|name| string(name)))),
             ),
+            ("pattern", (!self.patterns.is_empty()).then(|| one_or_list(self.patterns.iter().map(pattern)))),
             ("zeros", self.zeros.map(|zeros| zeros.to_string())),
             (
                 "absent",
@@ -166,6 +167,12 @@ pub(crate) fn value(value: &Datum) -> String {
         Datum::Bool(_) | Datum::Int(_) => value.to_string(),
         _ => format!("{{ json = {} }}", string(&value.to_string())),
     }
+}
+
+/// In single quotes, its backslashes need no escapes.
+fn pattern(pattern: &Pattern) -> String {
+    let text = pattern.text();
+    if text.contains(|c: char| c == '\'' || c.is_control()) { string(text) } else { format!("'{text}'") }
 }
 
 fn one_or_list(mut items: impl ExactSizeIterator<Item = String>) -> String {

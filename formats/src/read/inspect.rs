@@ -67,6 +67,7 @@ fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspect
 /// Like [`inspect`], for records in JSON, EDN or a table whose names show no format. `error` says that, and stays their error.
 #[doc(hidden)]
 pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError) -> Option<Inspection> {
+    (!options.has_pattern()).then_some(())?;
     let mut input = Input::new(bytes, &error.file).ok()?;
     let whole = input.peek(LIMIT).ok()?.utf8_chunks().next()?.valid().trim_end();
     let (text, mut records) = (whole.trim_start(), Cow::Borrowed(bytes));
@@ -89,7 +90,7 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
         Format::Native
     } else {
         let (_, cells) = table::first_row(text.as_bytes())?;
-        has_header = !table::is_headless(text.as_bytes());
+        has_header = !table::is_headless(text.as_bytes()) && !table::is_spaced(text.as_bytes());
         if has_header && !table::has_rows(text.as_bytes()) {
             return None;
         }

@@ -75,7 +75,12 @@ impl Join {
             text.insert_str(0, &Datum::map(header.into_iter().collect()).to_string());
         }
 
-        let options = ReadOptions { format: format_of_text, is_joined: names.len() > 1, ..options.clone() };
+        let options = ReadOptions {
+            format: format_of_text,
+            is_joined: names.len() > 1,
+            is_converted: true,
+            ..options.clone()
+        };
         Ok(Self { text, files: Arc::new(files), format, options, notes })
     }
 

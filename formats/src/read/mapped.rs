@@ -27,6 +27,9 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
             true
         }
         Format::Native | Format::Table => options.keyed == Some(true) && !options.mapping.is_complete,
+        Format::Porcupine if options.mapping.is_complete && options.keyed != Some(true) => {
+            options.mapping.needs_all_records() || options.mapping.moves_fields()
+        }
         Format::Porcupine => options.rewrites(),
         _ => options.is_mapped && format.has_records(),
     }
@@ -58,6 +61,11 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
         _ => recording.warn(format!("the mapping does not apply to the format {format}")),
     }
 
+    if options.has_pattern() && format != Format::Table {
+        recording
+            .warn(format!("`pattern` in the mapping does not apply to this file of the format {format}"));
+    }
+
     let Ok(history) = &recording.history else { return recording };
     let has_offsets = options.spec.is_none() && is_unused(history, "offset");
     if let Some(line) = has_offsets.then(|| logs::late_poll(history)).flatten() {
@@ -87,12 +95,23 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     recording
 }
 
+/// Whether the pattern of the mapping applies. The same mapping may be in force for the files that we write.
+pub(super) fn is_text_log(input: &mut Input<'_>, options: &ReadOptions) -> Result<bool, ReadError> {
+    if !options.has_pattern() || options.format.is_some() {
+        return Ok(options.has_pattern() && options.format == Some(Format::Table));
+    }
+    Ok(!input.peek(detect::HEAD)?.starts_with(b"{\"tribunal\"") && !input.is_binary())
+}
+
 /// The format of an input whose first record has a field that the mapping names, where the standard names do not show it.
 pub(super) fn detect(
     input: &mut Input<'_>,
     name: &str,
     options: &ReadOptions,
 ) -> Result<Option<Format>, ReadError> {
+    if is_text_log(input, options)? {
+        return Ok(Some(Format::Table));
+    }
     if options.mapping.each.is_some() && options.format.is_none() {
         let head = input.peek(SAMPLE)?.trim_ascii_start();
         let head = head.strip_prefix(b"[").map_or(head, <[u8]>::trim_ascii_start);

@@ -1,10 +1,10 @@
 //! Readings that contradict the words of a recording. A violation stands, but names one that would remove it.
 
 use super::rebuilt;
+use crate::assumption::Refusals;
 use crate::assumption::{Assumption, AssumptionKind, Assumptions, Change, Method, Spelling};
 use crate::error::shorten;
 use crate::language::risk::Risk;
-use crate::ledger::Refusals;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::Member;
 use rustc_hash::FxHashSet;

@@ -1,5 +1,6 @@
 //! What a pass did not test. A history can be consistent because the model's main constraint never applied to it.
 
+use super::FEWEST;
 use super::lost_order::LostOrder;
 use super::written_values::WrittenValues;
 use crate::{clock_error, overlap};
@@ -9,9 +10,6 @@ use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome
 use tribunal_checker::isolation::Strength;
 use tribunal_checker::model::Model;
 use tribunal_report::Note;
-
-/// A history with fewer operations is an example, whose author sees what it tests.
-pub(crate) const FEWEST: usize = 6;
 
 /// Any run ends with a few writes. They matter if they are one operation in this many, or this many at all.
 const UNREAD_ONE_IN: usize = 20;
@@ -40,7 +38,7 @@ pub fn warnings(history: &History, needs_times: bool) -> Vec<Note> {
 
 /// The warning about a clock that has lost all order, or much of it.
 pub(crate) fn coarse_clock(history: &History) -> Option<Note> {
-    if clock_stands_still(history) { Some(Note::CoarseClock) } else { LostOrder::of(history).warning() }
+    if clock_stands_still(history) { Some(Note::CoarseClock) } else { LostOrder::warning_for(history) }
 }
 
 /// The warnings about orders that a clock error, or calls in flight, have kept a model from testing.
@@ -216,13 +214,5 @@ pub(crate) fn has_result(history: &History, op: OpId) -> bool {
 }
 
 pub(crate) fn changes(history: &History, op: OpId) -> bool {
-    history.micros(op).any(|micro| is_change(micro.function, history.shared(op)))
-}
-
-pub(super) fn is_change(step: Function, is_read_only: bool) -> bool {
-    match step {
-        Function::Call => !is_read_only,
-        Function::Contains | Function::Echo | Function::Ack => false,
-        function => !function.returns_value() && !function.is_sync(),
-    }
+    history.micros(op).any(|micro| micro.function.is_change(history.shared(op)))
 }

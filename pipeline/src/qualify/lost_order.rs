@@ -4,9 +4,9 @@
 //! of such reads is the fraction of stale reads that a pass would hide.
 //!
 //! # Complexity
-//! One sort of the updates, and a binary search for each read.
+//! Linear if few reads are tied. Otherwise one sort of the updates, and a binary search for each read.
 
-use super::coverage::{FEWEST, is_change};
+use super::FEWEST;
 use serde::{Deserialize, Serialize};
 use std::ops::AddAssign;
 use tribunal_base::csr::Csr;
@@ -34,8 +34,7 @@ pub(crate) struct LostOrder {
 impl LostOrder {
     pub(crate) fn of(history: &History) -> Self {
         let mut counts = Self::default();
-        // No two events of a list have one position.
-        if !history.is_timed() || history.is_picture() || history.counts_events() || history.has_clock() {
+        if !may_have_ties(history) {
             return counts;
         }
 
@@ -64,6 +63,15 @@ impl LostOrder {
         counts
     }
 
+    /// The [`warning`](Self::warning) of a whole history. A bound spares most of them the exact counts.
+    pub(crate) fn warning_for(history: &History) -> Option<Note> {
+        let has_bound = may_have_ties(history) && history.widened_by().is_none();
+        match has_bound.then(|| history.tied_reads()).flatten() {
+            Some((tied, reads)) if tied < FEWEST || tied * UNORDERED_ONE_IN < reads => None,
+            _ => Self::of(history).warning(),
+        }
+    }
+
     /// The warning for a pass of a model that needs times.
     pub(crate) fn warning(self) -> Option<Note> {
         // The author of a small example sees which calls touch, but not which were widened.
@@ -88,6 +96,11 @@ impl AddAssign for LostOrder {
     }
 }
 
+/// No two events of a list have one position.
+fn may_have_ties(history: &History) -> bool {
+    history.is_timed() && !history.is_picture() && !history.counts_events() && !history.has_clock()
+}
+
 /// The successful updates and reads of each key.
 fn accesses(history: &History) -> (Csr<OpId>, Csr<OpId>) {
     let mut updates = Vec::new();
@@ -97,9 +110,7 @@ fn accesses(history: &History) -> (Csr<OpId>, Csr<OpId>) {
         let steps = if history.function(op) == Function::Txn { usize::MAX } else { 1 };
         for step in history.micros(op).take(steps) {
             let Some(key) = step.key() else { continue };
-            let is_update =
-                history.function(op) == Function::Cas || is_change(step.function, history.shared(op));
-            if is_update && !history.was_refused(op) {
+            if history.updates_by(op, step.function) {
                 updates.push((key.0, op));
             } else if step.value.is_known() {
                 reads.push((key.0, op));

@@ -9,6 +9,12 @@ use tribunal_report::Reads;
 /// The reads of a history, and the number of its operations that succeeded.
 pub(crate) fn of(history: &History) -> (Reads, usize) {
     let (mut reads, mut succeeded) = (Reads::default(), 0);
+    if let Some(counts) = history.singles().and_then(|singles| singles.register_counts()) {
+        reads.checked = counts.results;
+        reads.total = counts.reads;
+        return (reads, counts.successes);
+    }
+
     for op in history.ops() {
         let steps = history.micros(op).map(|step| (step.function, step.value));
         let has_answer = || history.answer(op).is_some() || history.returned(op).is_known();

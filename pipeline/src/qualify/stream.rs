@@ -64,7 +64,7 @@ impl StreamCoverage {
         if self.reads.checked > checked {
             (self.last_result, self.unread_writes) = (self.now, 0);
         } else if start > self.last_result
-            && stream.micros(op).any(|step| coverage::is_change(step.function, stream.is_shared(op)))
+            && stream.micros(op).any(|step| step.function.is_change(stream.is_shared(op)))
         {
             self.unread_writes += 1;
         }

@@ -1,7 +1,7 @@
-//! Whether the writes of a run can be told apart. If each key only ever gets one value, as when a logger prints
-//! `[object Object]`, a stale read looks like a fresh one.
+//! Whether the writes of a run can be told apart. If each key only ever gets one value, as when a logger
+//! prints `[object Object]`, a stale read looks like a fresh one.
 
-use super::coverage::{FEWEST, is_change};
+use super::FEWEST;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 use std::ops::AddAssign;
@@ -64,7 +64,7 @@ impl ValueCounter {
             if function == Function::Txn { 0 } else { history.micros(op).count().saturating_sub(1) };
 
         for step in history.micros(op).skip(skipped) {
-            let Some(key) = step.key().filter(|_| is_change(step.function, history.shared(op))) else {
+            let Some(key) = step.key().filter(|_| step.function.is_change(history.shared(op))) else {
                 continue;
             };
             if matches!(step.function, Function::Write | Function::Put | Function::Cas) {

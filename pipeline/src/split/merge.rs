@@ -2,6 +2,7 @@
 
 use super::{Obstacle, PartFacts, SliceFacts};
 use crate::conclude::Requirements;
+use crate::qualify::FEWEST;
 use crate::qualify::coverage::{self, Lifetime};
 use crate::qualify::lost_order::LostOrder;
 use crate::qualify::written_values::WrittenValues;
@@ -140,8 +141,7 @@ fn warnings_of_parts(gravest: &Record, parts: &[PartFacts]) -> Vec<Note> {
 
 fn warnings_of_slices(slices: &[SliceFacts], operations: usize, model: Model) -> Vec<Note> {
     let mut notes = Vec::new();
-    if model.needs_times() && operations >= coverage::FEWEST && !slices.iter().any(|slice| slice.has_overlap)
-    {
+    if model.needs_times() && operations >= FEWEST && !slices.iter().any(|slice| slice.has_overlap) {
         notes.push(Note::NoOverlap);
     }
 

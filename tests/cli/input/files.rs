@@ -196,7 +196,7 @@ fn only_a_file_that_is_named_must_be_a_history() {
     assert!(ran.err.contains("README.md, app.log, config.json, run.yaml"), "{}", ran.err);
     let (told, ran) = verdicts(&["app.log"]);
     assert_eq!((told, ran.code), (vec!["app.log error".to_owned()], 2));
-    assert!(ran.out.contains("Write each operation as a line"), "{}", ran.out);
+    assert!(ran.out.contains("describe the lines with `pattern`"), "{}", ran.out);
     let converted = run_in(folder.path(), &["convert", "."]);
     assert!(
         converted.err.contains("README.md, app.log") && converted.out.contains("ops.csv"),

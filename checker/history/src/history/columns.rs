@@ -24,10 +24,7 @@ pub(super) struct Columns {
 impl Columns {
     #[inline]
     pub(super) fn answer(&self, op: OpId) -> Option<bool> {
-        match self.flags[op.index()] >> 2 & 3 {
-            0 => None,
-            bits => Some(bits == 2),
-        }
+        answer(self.flags[op.index()])
     }
 
     /// Drops all rows, but keeps the capacity.
@@ -96,6 +93,16 @@ pub struct Singles<'a> {
     pub end: &'a [i64],
 }
 
+/// The operations of a history of reads and writes.
+#[derive(Clone, Copy, Default, Debug)]
+#[doc(hidden)]
+pub struct RegisterCounts {
+    pub reads: usize,
+    /// The successful reads whose value is known.
+    pub results: usize,
+    pub successes: usize,
+}
+
 impl Singles<'_> {
     #[doc(hidden)]
     pub fn len(&self) -> usize {
@@ -111,6 +118,22 @@ impl Singles<'_> {
     #[doc(hidden)]
     pub fn outcome(&self, op: usize) -> Outcome {
         outcome(self.flags[op])
+    }
+
+    /// `None` unless all operations are reads and writes.
+    #[doc(hidden)]
+    pub fn register_counts(&self) -> Option<RegisterCounts> {
+        let mut counts = RegisterCounts::default();
+        let mut writes = 0;
+        for ((&function, &flags), value) in self.function.iter().zip(self.flags).zip(self.value) {
+            let is_read = function == Function::Read;
+            let is_ok = outcome(flags) == Outcome::Ok;
+            writes += usize::from(function == Function::Write);
+            counts.reads += usize::from(is_read);
+            counts.results += usize::from(is_read & is_ok & value.is_known());
+            counts.successes += usize::from(is_ok);
+        }
+        (counts.reads + writes == self.len()).then_some(counts)
     }
 
     /// When an operation ended: [`NEVER`] for `info` operations.
@@ -129,6 +152,20 @@ pub(super) fn outcome(flags: u8) -> Outcome {
         1 => Outcome::Fail,
         _ => Outcome::Info,
     }
+}
+
+/// The yes or no in an operation's flags.
+#[inline]
+pub(super) fn answer(flags: u8) -> Option<bool> {
+    match flags >> 2 & 3 {
+        0 => None,
+        bits => Some(bits == 2),
+    }
+}
+
+#[inline]
+pub(super) fn is_shared(flags: u8) -> bool {
+    flags & 16 != 0
 }
 
 /// A micro-operation of a history.
@@ -197,6 +234,12 @@ impl History {
         function.is_in(&self.columns.function)
     }
 
+    /// Whether the value of some step was not recorded.
+    #[doc(hidden)]
+    pub fn has_absent_values(&self) -> bool {
+        self.columns.micro_value.contains(&Value::ABSENT)
+    }
+
     /// What is known about an operation's effect.
     #[inline]
     #[must_use]
@@ -214,7 +257,7 @@ impl History {
     /// True for an `acquire` (and its `release`) in shared mode.
     #[must_use]
     pub fn shared(&self, op: OpId) -> bool {
-        self.columns.flags[op.index()] & 16 != 0
+        is_shared(self.columns.flags[op.index()])
     }
 
     /// The micro-operations of an operation.

@@ -78,7 +78,10 @@ impl History {
         let mut history = self.clone();
         for (op, latest) in ended {
             history.set_outcome(op, Outcome::Info);
-            history.columns.end[op.index()] = NEVER;
+            // A history without times has no such column.
+            if let Some(end) = history.columns.end.get_mut(op.index()) {
+                *end = NEVER;
+            }
             match latest {
                 Some(latest) => drop(history.latest.insert(op, latest)),
                 None => drop(history.latest.remove(&op)),

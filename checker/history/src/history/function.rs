@@ -109,6 +109,17 @@ impl Function {
     pub fn returns_value(self) -> bool {
         matches!(self, Self::Read | Self::Dequeue | Self::Pop | Self::Poll | Self::Generate | Self::Keys)
     }
+
+    /// Whether a step with this function may change its key. A call by name says itself if it `is_read_only`.
+    #[doc(hidden)]
+    #[inline]
+    pub fn is_change(self, is_read_only: bool) -> bool {
+        match self {
+            Self::Call => !is_read_only,
+            Self::Contains | Self::Echo | Self::Ack => false,
+            function => !function.returns_value() && !function.is_sync(),
+        }
+    }
 }
 
 impl fmt::Display for Function {

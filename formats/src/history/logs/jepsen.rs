@@ -196,7 +196,7 @@ impl Reader {
     pub(super) fn whole(&mut self, mut record: Fields, f: String, source: &Source<'_>) -> Expected {
         let impossible = record.take_impossible();
         let node = self.picture.is_of_run().then(|| record.take_text("replica")).flatten();
-        let Frame { process, start, end, outcome } = record.frame(&mut self.unit)?;
+        let Frame { process, start, end, outcome } = record.frame(&f, &mut self.unit)?;
         let event = Event::new(record, f, self.client(&process))?;
         self.has_known = true;
         self.operation(&event, outcome, start, end)?;

@@ -2,7 +2,8 @@
 
 use crate::clock::{Timed, Typed, Unit};
 use crate::error::ReadError;
-use crate::ledger::{self, Ledger};
+use crate::language::error_texts::Gist;
+use crate::ledger::{self, ErrorReport, Ledger, Stated};
 use crate::mapping::Mapping;
 use crate::names::{self, Member, plain};
 use crate::recording::{Parsed, Source};
@@ -47,6 +48,8 @@ struct Field {
 pub(super) struct Record {
     pub(super) line: u64,
     fields: Vec<Field>,
+    /// An error is all that it says about its outcome.
+    has_only_error: bool,
 }
 
 /// Who did an operation, when, and how it went.
@@ -111,7 +114,7 @@ pub(super) fn name(partition: &Datum) -> String {
 
 impl Record {
     pub(super) fn new(line: u64) -> Self {
-        Self { line, fields: Vec::with_capacity(8) }
+        Self { line, fields: Vec::with_capacity(8), has_only_error: false }
     }
 
     /// Adds a field. Of two with one role, the one with the standard name is taken, or else the first.
@@ -256,10 +259,30 @@ impl Record {
         self.rest().any(|(name, value)| crate::words::is_error(name) && !ledger::is_blank_error(value))
     }
 
+    /// Whether it has an error, and nothing else that could be an answer to `function`.
+    fn lacks_answer(&self, function: &str) -> bool {
+        // These may mean by an error that nothing was there, and no check could try that reading.
+        let may_find_nothing = !matches!(function, "send" | "append" | "poll" | "txn" | "commit");
+        let leaves_open = |(name, value): (&str, &Datum)| {
+            // An update may have a `reason`, and clients list the errors of attempts that they repeated.
+            let is_remark = ledger::is_ignored(name) || matches!(value, Datum::List(_));
+            let is_error = crate::words::is_error(name) && !ledger::is_blank_error(value) && !is_remark;
+            is_error && (!may_find_nothing || Gist::of(value, function, None).is_timeout())
+        };
+        let has_result = matches!(function, "poll" | "committed" | "read") && self.has("value");
+
+        self.rest().any(leaves_open)
+            && !has_result
+            && !["outcome", "ok", "result", "offset", "tail"].iter().any(|role| self.has(role))
+    }
+
     /// Takes the client, the outcome and the times of a whole operation. One that is not `ok` may lack an end, and then ends at its
     /// start.
-    pub(super) fn frame(&mut self, unit: &mut Unit) -> Expected<Frame> {
-        let outcome = self.outcome()?.unwrap_or(if self.has("end") { Outcome::Ok } else { Outcome::Info });
+    pub(super) fn frame(&mut self, function: &str, unit: &mut Unit) -> Expected<Frame> {
+        let stated = self.outcome()?;
+        self.has_only_error = stated.is_none() && self.lacks_answer(function);
+        let has_ended = self.has("end") && !self.has_only_error;
+        let outcome = stated.unwrap_or(if has_ended { Outcome::Ok } else { Outcome::Info });
 
         let start = self.time("start", unit)?.ok_or("a \"start\"")?;
         let end = match (self.time("end", unit)?, outcome) {
@@ -301,6 +324,12 @@ impl Account {
             has_value: true,
             is_followed: false,
         };
+        if record.has_only_error {
+            let unused = record.rest().map(|(name, value)| (name, value.clone()));
+            if let Some(report) = ErrorReport::new(function, Stated::Not, None, unused) {
+                self.ledger.error(report, Some(op));
+            }
+        }
         for (name, value) in record.rest() {
             if self.error.is_none() {
                 self.error = self.ledger.left_over(source, picture, of, name, &|| value.clone()).err();

@@ -75,7 +75,9 @@ pub(super) fn records(
             objects::edn::each(input, source.name, &mut |line, text, map| scan.map(line, text, map))
         }
         Format::JepsenLog => scan.lines(input),
-        _ if is_json => objects::each(input, source.name, &mut |line, text| scan.object(line, text)),
+        _ if is_json && !(source.options.has_pattern() && source.format == Format::Table) => {
+            objects::each(input, source.name, &mut |line, text| scan.object(line, text))
+        }
         _ => table::scan(input, source, &mut scan),
     };
 

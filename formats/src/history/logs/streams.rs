@@ -83,7 +83,7 @@ impl Streams {
     /// # Errors
     /// What was expected.
     pub(super) fn operation(&mut self, mut record: Record, f: &str, source: &Source<'_>) -> Expected {
-        let Frame { process, start: call, end, outcome: became } = record.frame(&mut self.unit)?;
+        let Frame { process, start: call, end, outcome: became } = record.frame(f, &mut self.unit)?;
         let key = match record.take("key") {
             Datum::Null => String::new(),
             key => name(&key),

@@ -365,6 +365,11 @@ impl<'s> Table<'s> {
                 error.kind(ErrorKind::Unexplained).help("check the rows of each data type by themselves"),
             );
         }
+        if options.has_pattern() {
+            let expected = "no such entry for a table, which has no lines of text";
+            let error = ReadError::new(self.source.name, 0, 0, "`pattern` in the mapping", expected);
+            self.draft.reject(error.kind(ErrorKind::Mapping));
+        }
         if let Err(error) = options.confirm(&options.mapping) {
             self.draft.reject(error.into());
         }

@@ -12,8 +12,8 @@ use crate::names::{self, Called, Means};
 use crate::scan::Known;
 pub(super) use call::{Any, PlainCall};
 pub(super) use extra::{Extra, Purpose};
-pub(super) use simple::{Simple, skip};
-use simple::{simple, text, typed};
+pub(super) use simple::{Simple, simple, skip};
+use simple::{text, typed};
 use std::ops::Range;
 use tribunal_history::history::{Function, HistoryBuilder, Micro, Outcome, Value};
 

@@ -21,8 +21,8 @@ mod repeats;
 
 use super::layouts::{Plain, Simple, Step};
 use super::line::{Draft, Scratch};
-use super::mapped::Mapped;
-use tribunal_history::history::{Function, OpId, Operation, Outcome, Value};
+use super::mapped::{Mapped, MappedLine};
+use tribunal_history::history::{Datum, Function, OpId, Operation, Outcome, Value};
 
 impl Draft<'_> {
     /// Processes the plain lines at the start of `bytes`, the first of which has the number `first` and this offset. Returns the number of bytes
@@ -146,9 +146,14 @@ impl Draft<'_> {
     /// Like [`plain`](Self::plain), for mapped lines.
     fn plain_mapped(&mut self, bytes: &[u8], first: u64, mapped: &mut Mapped) -> (usize, u64) {
         let (mut at, mut line) = (0, first);
-        while let Some((length, plain)) = mapped.read(&bytes[at..])
-            && self.push(&plain, line).is_some()
+        while !self.is_wrong()
+            && let Some(MappedLine { length, plain, names, values }) = mapped.read(&bytes[at..])
+            && let Some(op) = self.push(&plain, line)
         {
+            for (name, place) in names.iter().zip(values) {
+                let value = || extras::token(&bytes[at..][place.clone()]).datum().unwrap_or(Datum::Null);
+                self.left_field(plain.record(op, line), name, &value);
+            }
             at += length;
             line += 1;
         }

@@ -17,6 +17,7 @@ pub struct Inferences {
 }
 
 impl Inferences {
+    /// Those of the reading that made this history.
     pub fn of(history: &History) -> Self {
         let mut found = Self::default();
         let Some(assumptions) = Assumptions::of(history) else { return found };

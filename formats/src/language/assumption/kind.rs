@@ -26,7 +26,7 @@ kinds! {
     FieldName:
         "a field with another name, such as `started_at`, or whose values are functions or statuses",
         "the standard field",
-        "none";
+        "without times, an unused field names the client, and not `thread` or the like";
     FunctionName:
         "`upsert`, `select` or `incrby`; `put` beside `take`; `lpush` beside `lpop`",
         "the functions of a store, a queue or a stack",
@@ -42,7 +42,7 @@ kinds! {
     Status:
         "an HTTP status",
         "2xx is ok, 404 and 410 found nothing, 408 and 499 are unknown, other 4xx are refusals, and the rest is unknown",
-        "a redirect succeeded or failed; a cas with 403 or 429 was never tried";
+        "a redirect succeeded or failed; a cas with 403, 429 or a word such as `busy` was never tried";
     KeyPart:
         "`queue`, `topic`, `table` or `bucket`; a name such as `db` or `account`; `addr`, if nothing else is the key",
         "part of the key",

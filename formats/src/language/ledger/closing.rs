@@ -70,6 +70,7 @@ impl Ledger {
 
         let mut context = Context::new(history, mapping, &source.options.initial);
         context.has_statements = self.has_statements;
+        context.guesses_client = self.guesses_client(mapping, &source.options.mapping);
         let Proposals { roles, refusals, warnings, key_parts } = self.propose(&context);
         attached.list.extend(with_joined_keys(roles).into_iter().chain(with_joined_refusals(refusals)));
         if mapping.truncated == Some(true) && matches!(source.mode, Mode::Together) {
@@ -86,6 +87,13 @@ impl Ledger {
             parsed.history = parsed.history.map(|history| history.with_doubts(Arc::new(attached)));
         }
         parsed
+    }
+
+    /// Whether the process is in a field that the user has not named, and whose name does not say "client".
+    fn guesses_client(&self, inferred: &Mapping, given: &Mapping) -> bool {
+        let mut names = inferred.paths(Member::Process).iter().chain(&self.process_field);
+        given.paths(Member::Process).is_empty()
+            && names.any(|name| **name != *Member::Process.name() && !name.to_lowercase().contains("client"))
     }
 
     fn propose(&mut self, context: &Context<'_>) -> Proposals {
@@ -189,6 +197,9 @@ impl Entry {
                 proposals.roles.push(unused);
             }
             if let Some(client) = roles::client(column, context) {
+                if context.guesses_client {
+                    proposals.roles.push(rival_client(column, client.clone(), context.history));
+                }
                 proposals.roles.push(unused_field(column, vec![client], context.history));
             }
         }
@@ -243,6 +254,13 @@ fn unused_field(column: &Column, roles: Vec<Reading>, history: &History) -> Assu
     roles
         .into_iter()
         .fold(Assumption::about(AssumptionKind::UnusedField, quoted(&column.name), line, taken), with_role)
+}
+
+/// The doubt about a pass. Most wrong groupings of calls violate a model, so it gives a warning and no error.
+fn rival_client(column: &Column, client: Reading, history: &History) -> Assumption {
+    let mut rival = unused_field(column, vec![Reading { risk: Risk::MayHide, ..client }], history);
+    rival.kind = AssumptionKind::FieldName;
+    rival
 }
 
 fn with_role(unused: Assumption, role: Reading) -> Assumption {

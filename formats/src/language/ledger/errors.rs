@@ -24,7 +24,7 @@ use crate::words::answers::{finds_nothing, is_error, may_be_error};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome};
-use tribunal_history::spec::named::{Definition, Returns};
+use tribunal_history::spec::named::{Call, Definition, Returns};
 use tribunal_history::spec::{Answer, answers};
 
 /// A hint has rules for at most this many kinds of errors.
@@ -287,7 +287,8 @@ impl Occurrence<'_> {
         matches!(self.report.stated, Stated::Not | Stated::Unexplained)
     }
 
-    /// A lock or a set has no unconditional update to compare with, so any recorded outcome is believed there.
+    /// A lock or a set has no unconditional update to compare with, so any recorded outcome is believed
+    /// there.
     fn may_be_no(&self) -> bool {
         match self.ability {
             Ability::Mismatches => self.lacks_outcome() || self.report.stated == Stated::InOwnWords,
@@ -310,7 +311,7 @@ fn ability(history: &History, op: OpId, recorded: &str, definition: Option<&Defi
         (_, Some(Returns::Conditional)) => Ability::Mismatches,
         (_, Some(Returns::YesOrNo | Returns::Done)) => Ability::Declines,
         _ if answers(function).contains(&Answer::Done) => Ability::Declines,
-        _ if function.returns_value() || call.is_some_and(|call| call.looks()) => Ability::Looks,
+        _ if function.returns_value() || call.is_some_and(Call::looks) => Ability::Looks,
         // A delete under any other name is stored as a write of null.
         (Function::Write, _) if history.values().get(history.micro(op).value) == Some(Datum::Null) => {
             Ability::Mismatches

@@ -9,7 +9,7 @@
 //! Neither is a no without an error. These are [`Refusals`].
 
 use super::fields::is_blank_error;
-use crate::assumption::{Assumption, AssumptionKind, Change, Method};
+use crate::assumption::{Assumption, AssumptionKind, Change, Method, Refusals};
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
@@ -88,16 +88,6 @@ impl Failure {
             false => (Member::Ok.name(), Datum::Bool(false)),
         }
     }
-}
-
-/// The reading in which all calls without success have timed out.
-#[derive(Debug)]
-pub(crate) struct Refusals {
-    /// The operations whose records say so in their own words, in their order.
-    pub(crate) changes: Vec<Change>,
-    pub(crate) rules: Vec<Rule>,
-    /// The rules for any other failed update.
-    pub(crate) of_others: Vec<Rule>,
 }
 
 /// The failures of a history.

@@ -181,7 +181,7 @@ fn a_delete_leaves_nothing() {
 fn what_would_change_a_verdict_is_asked_about() {
     for (line, expected) in [
         (r#"{"process":1,"f":"acquire","value":3}"#, "a number may be a lock's name"),
-        (r#"{"process":1,"f":"read","value":1,"result":2}"#, "the result of the read once"),
+        (r#"{"process":1,"f":"read","value":1,"result":2}"#, "its value and its result differ"),
         (
             r#"{"process":1,"f":"read","value":1,"outcome":"ok","status":"timeout"}"#,
             "leave the wrong one out",

@@ -45,6 +45,9 @@ pub(crate) struct Context<'a> {
     pub(super) initial: &'a [Datum],
     /// Its transactions were made of statements, so a field may have a value for each step.
     pub(crate) has_statements: bool,
+    /// Nothing says that the field which was taken for the process names the client. It may name a thread of
+    /// a pool.
+    pub(crate) guesses_client: bool,
     is_map: bool,
     by_start: OnceCell<Vec<OpId>>,
 }
@@ -52,7 +55,15 @@ pub(crate) struct Context<'a> {
 impl<'a> Context<'a> {
     pub(crate) fn new(history: &'a History, mapping: &'a Mapping, initial: &'a [Datum]) -> Self {
         let is_map = history.declared_spec() == Some(SpecKind::Map.name());
-        Self { history, mapping, initial, has_statements: false, is_map, by_start: OnceCell::new() }
+        Self {
+            history,
+            mapping,
+            initial,
+            has_statements: false,
+            guesses_client: false,
+            is_map,
+            by_start: OnceCell::new(),
+        }
     }
 
     /// The operations in the order of their starts, or else of their records.

@@ -18,10 +18,11 @@ mod statuses;
 pub(super) use crate::words::answers::{is_error, yes_or_no};
 pub(super) use nested::of_nested_previous;
 pub(super) use results::of_results;
-pub(super) use statuses::{coded, of_outcomes, of_refusing_errors, of_unclear_statuses};
+pub(super) use statuses::{coded, of_outcomes, of_refusing_errors, of_refusing_words, of_unclear_statuses};
 
 use crate::assumption::{Assumption, AssumptionKind};
 
+use super::written::written;
 use super::{Field, Op, Record};
 use crate::error::{ErrorKind, ReadError};
 
@@ -147,27 +148,6 @@ fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
             value.filter(differs).filter(|_| !matches!(function, Function::Txn | Function::Echo))
         }
     }
-}
-
-/// All values that were written anywhere.
-pub(super) fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
-    let mut known = BTreeSet::new();
-    for row in ops.iter().map(|op| &rows[op.call]) {
-        let Some(verb) = row.verb() else { continue };
-        let function = verb.function();
-        if function.returns_value() || function.is_sync() || function == Function::Inc {
-            continue;
-        }
-        for value in
-            [Member::Value, Member::Old, Member::New].into_iter().filter_map(|member| row.some(member))
-        {
-            match value {
-                Datum::List(two) if verb == Verb::Is(Function::Cas) => known.extend(two),
-                value => _ = known.insert(value),
-            }
-        }
-    }
-    known
 }
 
 /// The rules for results that are objects, as the clients of databases return them.

@@ -132,6 +132,16 @@ pub(super) fn inside<'v>(mut value: &'v Datum, mut path: Option<&str>) -> Option
     Some(value)
 }
 
+pub(super) fn inside_mut<'v>(value: &'v mut Datum, path: Option<&str>) -> Option<&'v mut Datum> {
+    let Some(path) = path else { return Some(value) };
+    let (at, rest) = step(value, path)?;
+    match value {
+        Datum::Map(fields) => inside_mut(&mut fields[at].1, rest),
+        Datum::List(items) => inside_mut(&mut items[at], rest),
+        _ => None,
+    }
+}
+
 /// Takes a value out of an object. In a list it leaves null, so that the other items keep their index.
 fn take_inside(value: &mut Datum, path: &str) -> Option<Datum> {
     let (at, rest) = step(value, path)?;

@@ -1,7 +1,7 @@
 //! An entry of the user's mapping acts on the records that it concerns, or is refused.
 //!
-//! One mapping serves many files, so an entry that concerns no record is no fault. A previous value that cannot
-//! be checked is an error. Any other [`IdleEntry`] is a warning, and an error under strict options.
+//! One mapping serves many files, so an entry that concerns no record is no fault. A previous value that
+//! cannot be checked is an error. Any other [`IdleEntry`] is a warning, and an error under strict options.
 
 use super::answers::{is_error, may};
 use super::apply::{Recorded, inside};

@@ -3,10 +3,12 @@
 //! That reading causes no false alarm, so it is a default of the formats, and holds without inference too.
 //! The [ledger](crate::ledger) gets the errors, and proposes their other readings.
 
+use super::written::written;
 use super::zeros::{is_zero, reads, result};
-use super::{Field, Record};
+use super::{Field, Op, Record};
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::ledger::{ErrorReport, Stated, is_blank_error, is_ignored, says_done};
-use crate::mapping::Mapping;
+use crate::mapping::{ERROR, Mapping, is_within};
 use crate::names::Member;
 use crate::recording::Source;
 use crate::words::answers::{is_error, is_timeout, is_unexplained_status, yes_or_no};
@@ -44,6 +46,30 @@ fn report(row: &Record, source: &Source<'_>) -> Option<ErrorReport> {
     ErrorReport::new(function, stated, status, unused.map(|field| (&*field.name, field.value.clone())))
 }
 
+/// The entries that take the errors out of the objects that are results, if there are any.
+pub(super) fn in_results(rows: &[Record], ops: &[Op], known: &Mapping) -> Option<Assumption> {
+    let (result, path) = rows.iter().find_map(|row| {
+        let result = row.field(Member::Result)?;
+        let Datum::Map(fields) = &result.value else { return None };
+        let (name, _) = fields.iter().find(|(name, value)| is_error(name) && !is_blank_error(value))?;
+        Some((&*result.name, format!("{}.{name}", &*result.name)))
+    })?;
+
+    // A stored document may have such a field too.
+    let stores_objects = written(rows, ops).iter().any(|value| matches!(value, Datum::Map(_)));
+    let has_others = rows.iter().any(|row| error(row).is_some());
+    let is_explained = known.has_role(ERROR) || known.all_paths().any(|own| is_within(own, &path));
+    if stores_objects || has_others || is_explained {
+        return None;
+    }
+
+    let mut mapping = Mapping::default();
+    known.paths(Member::Result).iter().for_each(|own| mapping.add_field(Member::Result.name(), own));
+    mapping.add_field(Member::Result.name(), result);
+    mapping.add_field(ERROR, &path);
+    Some(Assumption::new(AssumptionKind::Layout, mapping))
+}
+
 /// Whether only the steps for all records can give the status of this one a meaning.
 pub(super) fn has_open_status(row: &Record, mapping: &Mapping) -> bool {
     let Some(status) = row.field(Member::Outcome).filter(|_| row.outcome() == Some(Outcome::Ok)) else {
@@ -74,8 +100,9 @@ pub(super) fn make_unknown(rows: &mut [Record], mapping: &Mapping) -> u64 {
     count
 }
 
-/// The unexplained statuses that are no errors, and are left to the ledger: those beside the result of a read, and
-/// the only one of a function in a field that a mapping has placed. Such a mapping lists only the failures.
+/// The unexplained statuses that are no errors, and are left to the ledger: those beside the result of a
+/// read, and the only one of a function in a field that a mapping has placed. Such a mapping lists only the
+/// failures.
 fn statuses_of_success(rows: &[Record]) -> BTreeSet<Datum> {
     if rows.iter().all(|row| unexplained_status(row).is_none()) {
         return BTreeSet::new();
@@ -148,5 +175,11 @@ fn lacks_answer(row: &Record, mapping: &Mapping) -> bool {
 /// A zero is none, because Go returns one beside each error.
 pub(super) fn has_result(row: &Record) -> bool {
     let found = if reads(row) { result(row) } else { row.some(Member::Result) };
-    found.is_some_and(|found| !is_zero(found) && !matches!(found, Datum::Map(fields) if fields.is_empty()))
+    match found {
+        // A no in an object is an answer.
+        Some(Datum::Map(fields)) => fields
+            .iter()
+            .any(|(_, value)| matches!(value, Datum::Bool(_)) || !is_zero(value) && *value != Datum::Null),
+        found => found.is_some_and(|found| !is_zero(found)),
+    }
 }

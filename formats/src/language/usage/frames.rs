@@ -49,8 +49,12 @@ pub(super) fn restore(rows: &mut [Record], format: Format, has_zeros: bool, note
 fn integers(rows: &mut [Record], format: Format) -> Option<(Name, i64)> {
     // In JSON, `1` and `1.0` differ. But a frame has one type for a column, so a field with both did not come from one.
     let all = rows.iter().flat_map(|row| &row.fields);
-    let is_integer = |field: &&Field| format != Format::Table && matches!(field.value, Datum::Int(_));
-    let exact: FxHashSet<Name> = all.filter(is_integer).map(|field| field.name.clone()).collect();
+    let is_exact = |field: &&Field| match (&field.value, format) {
+        // Nor did a column of addresses, in which `1e3` is not `1000`.
+        (Datum::Text(text), Format::Table) => is_address(text),
+        (value, _) => format != Format::Table && matches!(value, Datum::Int(_)),
+    };
+    let exact: FxHashSet<Name> = all.filter(is_exact).map(|field| field.name.clone()).collect();
 
     let mut first = None;
     for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
@@ -71,6 +75,10 @@ fn integers(rows: &mut [Record], format: Format) -> Option<(Name, i64)> {
         }
     }
     first
+}
+
+fn is_address(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_hexdigit()) && text.bytes().any(|byte| byte.is_ascii_digit())
 }
 
 /// Takes out the nulls that cannot be meant: the end of a lease, and the result of a read if reads have theirs in `value`.

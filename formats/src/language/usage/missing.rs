@@ -6,8 +6,9 @@ use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
 use crate::error::{Cause, ErrorKind, ReadError};
 use crate::ledger;
-use crate::mapping::{Effect, Hint, Mapping, Place, Rule, TXN, Test};
+use crate::mapping::{DURATION, Effect, Hint, Mapping, Place, Rule, TXN, Test};
 use crate::names::{self, Member, Verb};
+use crate::words::fields::{Word, word};
 use crate::words::may_be_key;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -104,7 +105,14 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
                 groups.iter().filter(|field| !ledger::is_ignored(&field.name)).map(|field| entry(TXN, field)),
             );
         }
-        () if lacks(Member::Start) && !lacks(Member::End) => wanted("start", &is_time),
+        () if lacks(Member::Start) && !lacks(Member::End) => {
+            let lasts =
+                |field: &&Field| matches!(word(&field.name), Some(Word::Lasts)) && is_time(&field.value);
+            match row.open_fields().find(lasts) {
+                Some(duration) => offers.push(entry(DURATION, duration)),
+                None => wanted("start", &is_time),
+            }
+        }
         () if !is_about_end && (argument.is_some() || lacks(Member::Value) && needs_value) => {
             // The value may hold all arguments of a call.
             let value = Some("value").filter(|_| lacks(Member::Value) && argument != Some("value"));

@@ -69,6 +69,10 @@ pub(crate) struct Standard {
     pub(crate) meaning: Option<Meaning>,
     /// It has an argument or a result.
     pub(crate) has_value: bool,
+    /// Of a cas: its yes or no, and whether its arguments have fields of their own.
+    pub(crate) answer: Option<bool>,
+    pub(crate) has_old: bool,
+    pub(crate) has_new: bool,
 }
 
 impl Record {
@@ -122,6 +126,12 @@ impl Record {
             && self.verb().is_some_and(|verb| verb.function().returns_value());
         (is_failed_read || self.meaning == Some(Meaning::Previous))
             && self.get(Member::Value) == Some(&Datum::Null)
+    }
+
+    /// Whether it stores a value, and has no answer.
+    pub(crate) fn is_plain_update(&self) -> bool {
+        use Function::{Enqueue, Push, Put, Write};
+        matches!(self.verb(), Some(Verb::Is(Write | Put | Enqueue | Push)))
     }
 
     /// Whether it is a read whose result a rule ignores.
@@ -255,8 +265,14 @@ impl Record {
         use Member::{End, F, Index, Key, Process, Start, Time, Type, Value};
         let function = Function::from_name(self.function()?)?;
         let (reads, event) = (function.returns_value(), self.event());
+        let is_whole_cas =
+            function == Function::Cas && event.is_none() && self.outcome() == Some(Outcome::Ok);
         let is_plain = |field: &Field| match field.member {
-            None | Some(Process | F | Key | Value) => true,
+            None => true,
+            Some(_) if matches!(field.value, Datum::Map(_)) => false,
+            Some(Process | F | Key | Value) => true,
+            Some(Member::Old | Member::New) => is_whole_cas && self.get(Member::Old).is_some(),
+            Some(Member::Ok) => is_whole_cas && matches!(field.value, Datum::Bool(_)),
             Some(Start | End | Member::Outcome) => event.is_none(),
             Some(Type | Time | Index) => event.is_some(),
             Some(Member::Result) => reads || field.value == Datum::Null,
@@ -270,6 +286,9 @@ impl Record {
             outcome,
             meaning: self.meaning,
             has_value,
+            answer: self.get(Member::Ok).map(|answer| *answer == Datum::Bool(true)),
+            has_old: self.get(Member::Old).is_some(),
+            has_new: self.get(Member::New).is_some(),
         })
     }
 

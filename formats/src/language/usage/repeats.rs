@@ -10,17 +10,22 @@
 //! all later ones. So a record with a new field, word or type is always kept whole, wherever it stands.
 
 mod events;
+mod roles;
 mod signature;
 
-pub(super) use signature::{Classes, Role, is_word};
+pub(super) use roles::Role;
+pub(super) use signature::{Classes, is_word};
 
 use super::EXAMPLES;
+use super::apply::{inside, inside_mut};
 use super::field::Name;
 use super::{Field, Record, Usage};
 use crate::clock::Typed;
 use crate::json::{Cell, Token};
 use crate::mapping::Mapping;
 use crate::names::Member;
+use roles::OUTERMOST;
+use rustc_hash::FxHashSet;
 use signature::{Kind, Slot};
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -68,8 +73,46 @@ pub(super) struct Model {
 #[derive(Clone, Debug)]
 pub(super) struct Hole {
     pub(super) slot: Slot,
-    /// The field of the model, as it was scanned.
+    /// The field of the model, as it was scanned. A nested one has its path as its name.
     pub(super) said: Field,
+}
+
+impl Hole {
+    /// The hole that a record has in a slot. `None` if an object has that name twice.
+    fn new(row: &Record, slot: Slot, path: &str) -> Option<Self> {
+        let outer = &row.fields[slot.cell];
+        if slot.inner == OUTERMOST {
+            return Some(Self { slot, said: outer.clone() });
+        }
+
+        let value = inside(&outer.value, path.get(outer.name.len() + 1..))?;
+        let is_own = slot.token(&row.text).datum().is_ok_and(|own| own == *value);
+        is_own.then(|| Self { slot, said: Field::named(path, value.clone(), outer.at) })
+    }
+
+    /// The same hole in a repeat that was restored.
+    fn in_record(&self, row: &Record) -> Self {
+        let outer = &row.fields[self.slot.cell];
+        let value = inside(&outer.value, self.path_within(&outer.name));
+        let said = Field { value: value.cloned().unwrap_or(Datum::Null), at: outer.at, ..self.said.clone() };
+        Self { slot: self.slot, said }
+    }
+
+    pub(super) fn is_nested(&self) -> bool {
+        self.slot.inner != OUTERMOST
+    }
+
+    /// Its path within a field of this name, if it is inside that field.
+    pub(super) fn path_within(&self, name: &str) -> Option<&str> {
+        self.said.name.strip_prefix(name)?.strip_prefix('.')
+    }
+
+    /// Puts the data of a repeat into the value of a field that is this hole, or has it inside.
+    pub(super) fn fill(&self, name: &str, value: &mut Datum, token: Token<'_>) {
+        if let Some(value) = inside_mut(value, self.path_within(name)) {
+            *value = token.datum().unwrap_or(Datum::Null);
+        }
+    }
 }
 
 impl Entry {
@@ -104,11 +147,21 @@ impl Usage {
         self.add(record);
 
         if is_model {
-            let said = &self.rows[row].fields;
-            let hole = |&slot: &Slot| Hole { slot, said: said[slot.cell].clone() };
-            Arc::make_mut(&mut self.repeats).models[row].holes =
-                self.classes.slots.iter().map(hole).collect();
+            match self.holes_of(row) {
+                Some(holes) => Arc::make_mut(&mut self.repeats).models[row].holes = holes,
+                None => self.classes.forget_model(),
+            }
         }
+    }
+
+    /// Those of the record that was classified last. `None` unless each has a name of its own.
+    fn holes_of(&self, row: usize) -> Option<Vec<Hole>> {
+        let hole = |slot: &Slot| Hole::new(&self.rows[row], *slot, self.classes.path(slot));
+        let holes = self.classes.slots().iter().map(hole).collect::<Option<Vec<_>>>()?;
+
+        let names = FxHashSet::from_iter(holes.iter().map(|hole| &*hole.said.name));
+        (names.len() == holes.len()).then_some(())?;
+        Some(holes)
     }
 
     /// Adds the record of these cells if its class has a model.
@@ -125,8 +178,8 @@ impl Usage {
 
         repeats.entries.push(Entry { line, offset, row: row as u32, data });
         repeats.models[row].repeats += 1;
-        for &Slot { cell, start, end, .. } in &self.classes.slots {
-            if let Token::Int(int) = cells[cell].value {
+        for &Slot { kind, start, end, int, .. } in self.classes.slots() {
+            if let Kind::Int = kind {
                 repeats.data.push(int);
             } else {
                 repeats.data.push((repeats.strings.len() as i64) << LENGTH_BITS | (end - start) as i64);
@@ -180,6 +233,19 @@ impl Repeats {
         }
     }
 
+    /// The value that any record passes or returns, also if an object has it among other arguments.
+    pub(super) fn argument<'r>(&self, rows: &'r [Record], entry: &Entry) -> Option<Cow<'r, Datum>> {
+        let said = rows[entry.row()].field(Member::Value)?;
+        let Datum::Map(fields) = &said.value else { return self.get(rows, entry, Member::Value) };
+        let (name, value) = fields.iter().find(|field| Member::called(&field.0) == Some(Member::Value))?;
+
+        let mut holes = self.models[entry.row()].holes.iter();
+        match holes.position(|hole| hole.path_within(&said.name) == Some(name)) {
+            Some(hole) if entry.is_repeat() => self.token(entry, hole).datum().ok().map(Cow::Owned),
+            _ => Some(Cow::Borrowed(value)),
+        }
+    }
+
     /// The hole that a whole record has for the field of this name.
     pub(super) fn hole(&self, row: usize, name: &Name) -> Option<usize> {
         self.models[row].holes.iter().position(|hole| hole.said.name == *name)
@@ -210,18 +276,18 @@ impl Repeats {
 
         for (cell, said) in fields.iter_mut().enumerate() {
             said.at = said.at + text.len() - copied;
-            let Some((hole, Hole { slot, .. })) = holes.next_if(|hole| hole.1.slot.cell == cell) else {
-                continue;
-            };
-            let token = self.token(repeat, hole);
-            said.value = token.datum().unwrap_or(Datum::Null);
+            while let Some((number, hole)) = holes.next_if(|hole| hole.1.slot.cell == cell) {
+                let token = self.token(repeat, number);
+                hole.fill(&said.name, &mut said.value, token);
 
-            text.push_str(&model.text[copied..slot.start]);
-            match token {
-                Token::Text(string) | Token::Raw(string) => text.push_str(string),
-                _ => _ = write!(text, "{}", said.value),
+                text.push_str(&model.text[copied..hole.slot.start]);
+                match token {
+                    Token::Text(string) | Token::Raw(string) => text.push_str(string),
+                    Token::Int(int) => _ = write!(text, "{int}"),
+                    _ => {}
+                }
+                copied = hole.slot.end;
             }
-            copied = slot.end;
         }
 
         text.push_str(&model.text[copied..]);

@@ -8,6 +8,7 @@
 //! | the previous value | a write, a delete | a cas that matched |
 //! | the previous value | a cas, a put-if-absent | it matched, if that is the expected value; else a read of that value |
 
+use super::written::arguments;
 use super::zeros::is_zero;
 use super::{Op, Record};
 use crate::clock::is_never;
@@ -205,7 +206,7 @@ fn with_previous(rows: &mut [Record], op: Op, verb: Verb, found: Datum) {
         Verb::Delete => {
             return become_one(rows, op, "cas", Some(Datum::List(vec![found, Datum::Null])), None);
         }
-        Verb::PutIfAbsent | Verb::Is(Function::Cas) => super::swaps::arguments(call),
+        Verb::PutIfAbsent | Verb::Is(Function::Cas) => arguments(call),
         _ => return become_one(rows, op, "cas", Some(Datum::List(vec![found, argument])), None),
     };
 

@@ -7,17 +7,19 @@
 //! | asks whether some, all or the first records have a field, a word or a sort of data | gets the same answer, because each class has its first records there |
 //! | counts records | adds their [weights](Record::weight) |
 //! | decides about [times](super::times) | gets the columns of all records |
-//! | compares the data of records, or adds, drops or moves records | is ruled out by [`fits_options`], [`fits_fields`], [`fits_type`] and [`fits_operations`] |
+//! | compares the data of records, or adds, drops or moves records | is ruled out by [`fits_options`], [`fits_fields`], [`fits_type`], [`fits_operations`] and [`fits_results`] |
 //! | changes data | is found out by [`Sample::new`] |
 //!
 //! In the last two cases, and after an error, the repeats are restored and inference begins again. A new step must fit this table.
 
+use super::apply::inside;
+use super::field::Layouts;
 use super::repeats::{Entry, Hole, Repeats, Role, is_word};
 use super::times::Interval;
-use super::{Field, Op, Record, Usage, named, statements};
+use super::{Field, Op, Record, Usage, named, statements, variants};
 use crate::format::Format;
 use crate::json::Token;
-use crate::mapping::{Mapping, Meaning, TXN};
+use crate::mapping::{Mapping, Meaning, TXN, is_within, last_part};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::words;
@@ -38,6 +40,8 @@ pub(crate) struct Sample {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Origin {
     Hole(usize),
+    /// The field is an unused object with holes in it.
+    Inside,
     Start,
     End,
 }
@@ -73,14 +77,32 @@ impl Sample {
         &self.origins[row]
     }
 
-    /// A value of the repeat with this place among all records.
+    /// A value of the repeat with this place among all records. An object has no token.
     #[inline]
     pub(crate) fn token(&self, at: usize, origin: Origin) -> Token<'_> {
         match origin {
+            Origin::Inside => Token::Absent,
             Origin::Hole(hole) => self.repeats.token(&self.entries()[at], hole),
             Origin::Start => Token::Int(self.intervals[at].start),
             Origin::End => Token::Int(self.intervals[at].end),
         }
+    }
+
+    /// What that repeat has in a field of its model.
+    pub(crate) fn value(&self, at: usize, name: &str, of_model: &Datum, origin: Option<Origin>) -> Datum {
+        match origin {
+            None => of_model.clone(),
+            Some(Origin::Inside) => self.object(at, name, of_model.clone()),
+            Some(origin) => self.token(at, origin).datum().unwrap_or(Datum::Null),
+        }
+    }
+
+    fn object(&self, at: usize, name: &str, mut object: Datum) -> Datum {
+        let holes = self.repeats.models[self.entries()[at].row()].holes.iter().enumerate();
+        for (number, hole) in holes.filter(|(_, hole)| hole.path_within(name).is_some()) {
+            hole.fill(name, &mut object, self.token(at, Origin::Hole(number)));
+        }
+        object
     }
 
     /// Gives a copy of a model the data of a repeat. Its text stays that of the model, so its errors must not be shown.
@@ -89,8 +111,8 @@ impl Sample {
         (copy.line, copy.offset) = (entry.line, entry.offset);
 
         for (said, &origin) in copy.fields.iter_mut().zip(self.origins(entry.row())) {
-            if let Some(origin) = origin {
-                said.value = self.token(at, origin).datum().unwrap_or(Datum::Null);
+            if origin.is_some() {
+                said.value = self.value(at, &said.name, &said.value, origin);
             }
         }
     }
@@ -99,7 +121,7 @@ impl Sample {
 /// The whole records with their weights, and the others. `None` if it is already clear that all are needed, or little would be saved.
 pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, Arc<Repeats>)> {
     let (Usage { rows, repeats, .. }, mapping) = (usage, &source.options.mapping);
-    (repeats.count() > rows.len() && fits_options(source) && fits_fields(rows, mapping)).then_some(())?;
+    (repeats.count() > rows.len() && fits_options(source)).then_some(())?;
 
     let (mut rows, repeats) = if rows.iter().any(|row| row.event().is_some()) {
         // A mapping may pair events in another way.
@@ -108,6 +130,11 @@ pub(super) fn draw(usage: &Usage, source: &Source<'_>) -> Option<(Vec<Record>, A
     } else {
         (rows.clone(), Arc::clone(repeats))
     };
+
+    let mut layouts = Layouts::default();
+    layouts.is_exact = usage.layouts.is_exact;
+    variants::flatten(&mut rows, mapping, &mut layouts);
+    fits_fields(&rows, mapping).then_some(())?;
 
     for (row, model) in rows.iter_mut().zip(&repeats.models) {
         row.weight += model.repeats;
@@ -127,17 +154,22 @@ fn fits_options(source: &Source<'_>) -> bool {
 }
 
 /// Whether the scanned records lack the fields by which steps relate them: vector clocks, versions, ids of transactions, marks of final
-/// reads, remarks that may be keys, and objects that may be variants or arguments.
+/// reads, and remarks that may be keys.
 fn fits_fields(rows: &[Record], mapping: &Mapping) -> bool {
     let fields = rows.iter().flat_map(|row| &row.fields);
-    let names: FxHashSet<(&str, bool)> =
-        fields.map(|said| (&*said.name, matches!(said.value, Datum::Map(_)))).collect();
+    let mut names: FxHashSet<&str> = fields.map(|said| &*said.name).collect();
+    // A nested field gets the name of its role.
+    names.extend(
+        mapping
+            .places()
+            .filter(|place| place.paths.iter().any(|path| path.contains('.')))
+            .map(|place| &*place.role),
+    );
     let has_key = |row: &Record| row.function().is_some() && row.get(Member::Key).is_some();
     let has_keys = !mapping.rewrites() && rows.iter().any(has_key);
 
-    names.into_iter().all(|(name, is_object)| match mapping.member_of(name) {
+    names.into_iter().all(|name| match mapping.member_of(name) {
         Some(Member::Clock | Member::Version | Member::Until) => false,
-        Some(_) if is_object => false,
         _ => {
             ![TXN, words::FINAL].contains(&name)
                 && !words::is_version(name)
@@ -154,6 +186,7 @@ pub(super) fn fits_type(rows: &[Record], ops: &[Op], spec: Option<&str>) -> bool
 }
 
 /// Whether the results of records with standard functions are understood without a look at the data of others.
+/// A read may return an object, as long as [`fits_results`] holds later.
 pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool {
     use Function::{Append, Call, Cas, Echo, Transfer, Txn};
 
@@ -175,11 +208,37 @@ pub(super) fn fits_operations(rows: &[Record], ops: &[Op], infers: bool) -> bool
             };
 
             let (value, result) = (row.get(Member::Value), row.get(Member::Result));
-            let is_scalar = |value: &Datum| !matches!(value, Datum::List(_) | Datum::Map(_));
-            let is_read = |result| function.returns_value() && is_scalar(result) && value.is_none_or(is_word);
-            (value.is_none_or(is_scalar) || function == Cas && !super::keys::has_steps(row))
-                && result.is_none_or(|result| is_word(result) || is_read(result))
+            let is_read = |result: &Datum| {
+                function.returns_value() && !matches!(result, Datum::List(_)) && value.is_none_or(is_word)
+            };
+            let is_cas = function == Cas && !super::keys::has_steps(row);
+            (value.is_none_or(is_scalar) || is_cas)
+                && row.fields.iter().all(|said| !is_object(said) || said.member == Some(Member::Result))
+                && result.is_none_or(|result| has_only_words(result) || is_read(result))
         })
+}
+
+/// Whether the data has been taken out of all objects that are results.
+pub(super) fn fits_results(rows: &[Record]) -> bool {
+    let is_taken = |result: &Datum| is_scalar(result) || has_only_words(result);
+    rows.iter().filter_map(|row| row.get(Member::Result)).all(is_taken)
+}
+
+fn is_scalar(value: &Datum) -> bool {
+    !matches!(value, Datum::List(_) | Datum::Map(_))
+}
+
+/// Whether a standard field holds an object.
+fn is_object(said: &Field) -> bool {
+    said.member.is_some() && matches!(said.value, Datum::Map(_))
+}
+
+/// Whether a value is a word, or an object of words, such as `{"ok":true}`. The parsers limit its depth.
+fn has_only_words(value: &Datum) -> bool {
+    match value {
+        Datum::Map(fields) => fields.iter().all(|(_, value)| has_only_words(value)),
+        value => is_word(value),
+    }
 }
 
 /// Finds the holes of a model in its standard form. `None` unless each is unchanged, or was dropped whatever it held.
@@ -192,6 +251,7 @@ fn origins(
     let origin = |said: &Field| match (said.member, &said.value) {
         (Some(Member::Start), Datum::Int(_)) if is_converted => Some(Origin::Start),
         (Some(Member::End), Datum::Int(_)) if is_converted => Some(Origin::End),
+        (None, Datum::Map(_)) => holes.iter().any(|hole| is_inside(hole, said)).then_some(Origin::Inside),
         _ => holes.iter().position(|hole| has_become(hole, said)).map(Origin::Hole),
     };
     let origins: Vec<_> = row.fields.iter().map(origin).collect();
@@ -199,8 +259,13 @@ fn origins(
     let is_dropped = |hole: &Hole| {
         let rest = row.fields.iter().find(|said| said.name == hole.said.name);
         let is_ignored = rest.is_none() && mapping.ignores(&hole.said.name);
+        let mut placed = mapping.places().flat_map(|place| &place.paths);
         match hole.slot.role {
+            _ if hole.is_nested() && !placed.any(|path| is_within(&hole.said.name, path)) => {
+                rest.is_none() && mapping.ignore.iter().any(|path| is_within(&hole.said.name, path))
+            }
             Role::Time if is_converted => rest.is_none_or(|said| origin(said).is_some()),
+            _ if hole.is_nested() => false,
             Role::Value(Member::Value | Member::Result) => {
                 matches!(row.meaning, Some(Meaning::None | Meaning::Ignored))
                     && super::zeros::reads(row)
@@ -210,14 +275,26 @@ fn origins(
             _ => is_ignored,
         }
     };
-    let is_known = |(at, hole)| origins.contains(&Some(Origin::Hole(at))) || is_dropped(hole);
+    let is_known = |(at, hole)| {
+        origins.contains(&Some(Origin::Hole(at)))
+            || row.fields.iter().any(|said| is_inside(hole, said))
+            || is_dropped(hole)
+    };
     holes.iter().enumerate().all(is_known).then_some(origins)
+}
+
+/// Whether an unused object still has the data of a hole.
+fn is_inside(hole: &Hole, said: &Field) -> bool {
+    let path = hole.path_within(&said.name);
+    said.member.is_none() && path.is_some() && inside(&said.value, path) == Some(&hole.said.value)
 }
 
 /// Whether a field of the standard form has the data of a hole, in the role for which it was taken.
 fn has_become(hole: &Hole, said: &Field) -> bool {
     use Member::{End, Start, StartTs, Time};
-    let is_named = said.name == hole.said.name;
+    // The fields of a variant keep only their own names.
+    let is_named =
+        said.name == hole.said.name || hole.is_nested() && *said.name == *last_part(&hole.said.name);
 
     said.value == hole.said.value
         && match hole.slot.role {

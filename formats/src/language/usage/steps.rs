@@ -362,6 +362,9 @@ impl Interpretation {
         calls::complete(&mut self.rows, &ops);
 
         self.infer_functions(source, &ops, header, spec)?;
+        if header.is_none() && !source.is_jepsen() {
+            self.infer_nested_errors(source, &ops);
+        }
         self.is_sample = self.is_sample && sample::fits_operations(&self.rows, &ops, self.meanings.infers());
         self.settle_results(source, &ops, header.is_some(), spec)?;
         if !accounts.is_empty() {
@@ -373,6 +376,17 @@ impl Interpretation {
         }
         self.initial_of.extend(begun_with);
         Ok(())
+    }
+
+    /// An error inside a result counts like one beside it.
+    fn infer_nested_errors(&mut self, source: &Source<'_>, ops: &[Op]) {
+        let mut is_found = false;
+        self.meanings.infer(&mut self.rows, |rows, known| {
+            errors::in_results(rows, ops, known).inspect(|_| is_found = true)
+        });
+        if is_found {
+            self.rows.iter_mut().for_each(|row| errors::mark(row, source));
+        }
     }
 
     fn settle_results(
@@ -436,11 +450,12 @@ impl Interpretation {
     }
 
     fn infer_results(&mut self, source: &Source<'_>, ops: &[Op], has_header: bool) -> Result<(), ReadError> {
-        let Self { rows, meanings, initial, notes, .. } = self;
+        let Self { rows, meanings, initial, notes, is_sample, .. } = self;
 
         // In Jepsen's and Maelstrom's workloads of independent keys, `:fail` is all that counts.
         let trusts_failures = meanings.mapping().keyed == Some(true);
         meanings.infer(rows, |rows, _| answers::of_unclear_statuses(rows, ops));
+        meanings.infer(rows, |rows, _| answers::of_refusing_words(rows, ops));
         meanings.infer(rows, |rows, _| answers::of_outcomes(rows, ops, trusts_failures));
         meanings.infer(rows, answers::of_refusing_errors);
         let unknown = errors::make_unknown(rows, meanings.mapping());
@@ -454,6 +469,7 @@ impl Interpretation {
 
         meanings.infer(rows, |rows, _| answers::of_nested_previous(rows, ops));
         meanings.infer(rows, |rows, _| [answers::of_objects(rows, ops)]);
+        *is_sample = *is_sample && sample::fits_results(rows);
         meanings.try_infer(rows, |rows| answers::of_results(rows, ops, source, (has_header, initial)))?;
         if !has_header {
             meanings.infer(rows, |rows, _| flags::omitted(rows, ops));

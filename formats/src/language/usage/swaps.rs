@@ -1,7 +1,8 @@
 //! Conditional updates that have both a flag and a result, where one of them would be lost.
 
-use super::answers::{may, means, ok, responses, rule_for, written};
+use super::answers::{may, means, ok, responses, rule_for};
 use super::results::found;
+use super::written::{arguments, written};
 use super::{Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, ReadError};
@@ -15,16 +16,6 @@ use tribunal_history::spec::Answer;
 
 const YES: &Datum = &Datum::Bool(true);
 const NO: &Datum = &Datum::Bool(false);
-
-/// What a cas or a put-if-absent expects, and what it writes.
-pub(super) fn arguments(call: &Record) -> [Option<&Datum>; 2] {
-    match (call.get(Member::Old), call.get(Member::Value).unwrap_or(&Datum::Null)) {
-        (_, value) if call.verb() == Some(Verb::PutIfAbsent) => [Some(&Datum::Null), Some(value)],
-        (Some(old), value) => [Some(old), call.get(Member::New).or(Some(value))],
-        (None, Datum::List(parts)) => [parts.get(parts.len().saturating_sub(2)), parts.last()],
-        (None, _) => [None, None],
-    }
-}
 
 /// The rule for `"ok":true,"result":false`, where the first is about the request.
 pub(super) fn beside_success(rows: &[Record], ops: &[Op]) -> Option<Assumption> {

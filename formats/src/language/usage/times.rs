@@ -13,11 +13,13 @@ mod numbers;
 mod records;
 mod resolution;
 mod stated;
+mod uneven;
 mod widening;
 
 pub(crate) use numbers::{has_distant_ends, has_several_units};
 pub(super) use records::{Interval, Records};
 pub(crate) use stated::{Resolutions, convert_alone};
+pub(crate) use uneven::has_coarse_ends;
 
 use super::meanings::Meanings;
 use crate::assumption::{Assumption, AssumptionKind};
@@ -96,7 +98,16 @@ fn decide(
 
     let has_moved = days::place(&mut instants, records, &mut assumed.taken.mapping.units, notes)?;
     let are_mixed = numbers::give_units(&mut instants, mapping.units, notes)?;
-    if instants.is_empty() || !has_moved && !are_mixed && lengths.is_empty() {
+    if instants.is_empty() {
+        return Ok(None);
+    }
+
+    // Where no unit is known, all columns have the same.
+    let has_fractions = instants.iter().chain(&lengths).any(Column::has_fractions);
+    let common = if has_fractions { factor(instants[0].greatest()) } else { 1 };
+    let coarse = uneven::coarse_column(&instants, common);
+    let needs_widening = are_mixed || coarse.is_some() || !lengths.is_empty();
+    if !has_moved && !needs_widening {
         return Ok(None);
     }
 
@@ -127,9 +138,6 @@ fn decide(
         });
     }
 
-    // Where no unit is known, all columns have the same.
-    let has_fractions = instants.iter().chain(&lengths).any(Column::has_fractions);
-    let common = if has_fractions { factor(instants[0].greatest()) } else { 1 };
     write(records, &instants, &lengths, common)?;
 
     let unit = instants.iter().filter_map(|column| column.unit).min();
@@ -137,9 +145,9 @@ fn decide(
     let mut converted =
         if has_dates { Converted::DATES } else { Converted::numbers(unit.unwrap_or(common), unit) };
 
-    if are_mixed || !lengths.is_empty() {
+    if needs_widening {
         instants.append(&mut lengths);
-        converted.widened_by = resolution::widen(records, instants, common, mapping);
+        converted.widened_by = resolution::widen(records, instants, common, coarse, mapping);
     }
     Ok(Some(converted))
 }

@@ -41,8 +41,8 @@ pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) {
     }
 }
 
-/// Whether the field for types cannot tell invocations from responses: no client returns to an earlier value of
-/// it, and each value that reads have stands beside some result.
+/// Whether the field for types cannot tell invocations from responses: no client returns to an earlier value
+/// of it, and each value that reads have stands beside some result.
 fn are_stages(rows: &[Record]) -> bool {
     let mut current = FxHashMap::default();
     let mut seen = FxHashSet::default();

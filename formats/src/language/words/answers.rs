@@ -212,7 +212,7 @@ pub(crate) fn is_error(name: &str) -> bool {
 }
 
 /// Whether a field may say what went wrong: by the beginning of its name, as `errorType` does, by a part of its text, or as a code.
-pub(in crate::language) fn may_be_error(name: &str, value: &Datum) -> bool {
+pub(crate) fn may_be_error(name: &str, value: &Datum) -> bool {
     let begins = |error: &&str| name.get(..error.len()).is_some_and(|own| own.eq_ignore_ascii_case(error));
     ERRORS.iter().any(begins)
         || match value {

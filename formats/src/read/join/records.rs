@@ -229,6 +229,10 @@ impl table::Body for File<'_, '_> {
     fn remark(&mut self, note: String) {
         self.records.notes.push(format!("{}: {note}", self.name));
     }
+
+    fn warn(&mut self, text: String) {
+        self.records.notes.push(Warning::new(format!("{}: {text}", self.name)).note(|_| true));
+    }
 }
 
 /// Whether the input ends within its last line.

@@ -24,7 +24,7 @@ impl Simple<'_> {
 
 /// The next number, text or keyword, if it is plain. The layout checks what follows it.
 #[inline]
-pub(super) fn simple<'a>(glance: &mut Glance<'a>) -> Option<Simple<'a>> {
+pub(in crate::history::native) fn simple<'a>(glance: &mut Glance<'a>) -> Option<Simple<'a>> {
     let first = *glance.bytes.get(glance.at)?;
     if first == b'"' {
         return text(glance).map(Simple::Text);

@@ -26,6 +26,9 @@ impl Draft<'_> {
         if op.index() == 0 || self.is_joined() {
             self.note_unit(row, op, found);
         }
+        if op.index() == 0 {
+            self.ledger.process_field = Some(row.name(Field::Process, found).into());
+        }
 
         let event = self.last.filter(|_| row.has(Field::Type)).map(|(_, is_answer)| !is_answer);
         for field in
@@ -116,8 +119,8 @@ impl Draft<'_> {
         self.failed(op, &function, (&word, is_standard), left.chain(scanned));
     }
 
-    /// Accounts for the unused fields of an operation without success, or with a no. `word` is its outcome as it was recorded, and
-    /// `is_standard` means that this field has the standard name.
+    /// Accounts for the unused fields of an operation without success, or with a no. `word` is its outcome as
+    /// it was recorded, and `is_standard` means that this field has the standard name.
     pub(in crate::history::native) fn failed<'n>(
         &mut self,
         op: OpId,

@@ -7,7 +7,7 @@ use crate::error::{ErrorKind, ReadError};
 use crate::json::Token;
 use crate::mapping::Mapping;
 use crate::names::units::time_unit;
-use crate::usage::{Record, convert_alone, has_distant_ends, has_several_units};
+use crate::usage::{Record, convert_alone, has_coarse_ends, has_distant_ends, has_several_units};
 use tribunal_history::history::History;
 
 impl Draft<'_> {
@@ -81,10 +81,12 @@ impl Draft<'_> {
         Err(error.kind(ErrorKind::Unexplained))
     }
 
-    /// Whether the times of a history may be in several units, which only whole columns can show.
+    /// Whether the times of a history may differ in unit or resolution, which only whole columns can show.
     pub(super) fn may_mix_units(&self, history: &History, mapping: &Mapping) -> bool {
         let may_name_units = self.has_own_names || !mapping.fields.is_empty();
-        has_several_units(history.recorded_times()) || may_name_units && has_distant_ends(history)
+        has_several_units(history.recorded_times())
+            || may_name_units && has_distant_ends(history)
+            || self.header.is_none() && self.converted.is_none() && has_coarse_ends(history)
     }
 
     /// The unit of its times, as far as the mapping or the names of the fields say.

@@ -72,7 +72,7 @@ impl<'a> Plain<'a> {
 
 /// A value that was passed over before.
 #[inline]
-fn token(bytes: &[u8]) -> Token<'_> {
+pub(super) fn token(bytes: &[u8]) -> Token<'_> {
     Token::of_digits(bytes).unwrap_or_else(|| {
         Scanner::new(std::str::from_utf8(bytes).unwrap_or_default()).token_inline().unwrap_or_default()
     })

@@ -82,8 +82,7 @@ impl Draft<'_> {
         let line = sample.entries()[at].line;
         let op = self.push(&plain, line)?;
         for &(name, of_model, origin) in &template.unused {
-            let own = || sample.token(at, origin?).datum().ok();
-            self.left_field(plain.record(op, line), name, &|| own().unwrap_or_else(|| of_model.clone()));
+            self.left_field(plain.record(op, line), name, &|| sample.value(at, name, of_model, origin));
         }
         Some(())
     }
@@ -103,6 +102,10 @@ impl<'a> Template<'a> {
         let mut template = Self { plain: Plain::EMPTY, data: Vec::new(), unused: Vec::new() };
         for ((field, name, value, _), &origin) in model.fields().zip(origins) {
             match (field, origin) {
+                // An update has no place for a result such as `{}`.
+                (Some(Field::Result), None) if matches!(value, Datum::Map(_)) && model.is_plain_update() => {
+                    template.unused.push((name, value, origin));
+                }
                 (None, _) => template.unused.push((name, value, origin)),
                 (Some(field), Some(origin)) => template.data.push((field, origin)),
                 (Some(field), None) => template.plain.set_cell(field, scalar(value)?)?,

@@ -1,5 +1,6 @@
 //! The fast path gives the same result as the general path.
 
+mod nested;
 mod repeats;
 
 use super::super::line::Scratch;

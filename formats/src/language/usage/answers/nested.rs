@@ -2,13 +2,14 @@
 
 use super::super::apply::inside;
 use super::super::{Op, Record};
-use super::{may, means, reply, responses, rule_for, written};
+use super::{may, means, reply, responses, rule_for};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Test};
 use crate::names::Member;
 use crate::names::units::words;
+use crate::usage::written::written;
 use crate::words::fields::{Word, word};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::Answer;

@@ -2,7 +2,7 @@
 
 use super::super::functions::{gives_back, plain};
 use super::super::{Field, Op, Record};
-use super::{Rules, is_built_of, may, means, ok, outcome, reply, responses, rule_for, written};
+use super::{Rules, is_built_of, may, means, ok, outcome, reply, responses, rule_for};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::ReadError;
 use crate::language::quoted;
@@ -11,6 +11,7 @@ use crate::ledger::{Question, question};
 use crate::mapping::{Effect, Hint, Meaning, Test, Warning};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
+use crate::usage::written::written;
 use crate::words::answers::{Tells, as_result, may_be_void, tells, yes_or_no};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};

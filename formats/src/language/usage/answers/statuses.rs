@@ -11,6 +11,7 @@ use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{self, Member, Verb};
 use crate::words::answers::{Tells, error_tells, status, tells};
 use crate::words::fields::{Word, word};
+use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::Answer;
 
@@ -75,6 +76,40 @@ pub(in crate::language::usage) fn of_unclear_statuses(rows: &[Record], ops: &[Op
             .push(no.or(refusals.hint("the call was not tried", outcome(Outcome::Fail)), Risk::MayAccuse));
     }
     assumptions
+}
+
+/// The other reading of a word such as `busy` on a call that may be refused: the server did not try the call.
+pub(in crate::language::usage) fn of_refusing_words(rows: &[Record], ops: &[Op]) -> Option<Assumption> {
+    let conditional = responses(rows, ops).filter(|&(_, row, verb)| {
+        may(verb, Answer::Done) && !row.is_decided && row.outcome() == Some(Outcome::Ok)
+    });
+    let refused = Vec::from_iter(conditional.filter_map(|(_, row, _)| Some((row, refusing_word(row)?))));
+    let &(first, (_, word)) = refused.first()?;
+
+    let hint = |case: &str, then: Effect| {
+        let mut by_field: BTreeMap<&str, (Vec<&Record>, BTreeSet<Datum>)> = BTreeMap::new();
+        for &(row, (name, word)) in &refused {
+            let (rows, words) = by_field.entry(name).or_default();
+            rows.push(row);
+            words.insert(word.clone());
+        }
+        let rules = by_field
+            .into_iter()
+            .map(|(name, (rows, words))| rule_for(rows, name, Test::OneOf(words), then.clone()));
+        Hint::new(case, Mapping::of_rules(rules))
+    };
+    let taken = hint("the object says no", Effect { ok: Some(false), ..outcome(Outcome::Ok) });
+    let assumption = Assumption::about(AssumptionKind::Status, word.to_string(), first.line, taken);
+    Some(assumption.or(hint("the call was not tried", outcome(Outcome::Fail)), Risk::Explains).by_default())
+}
+
+/// The name of the field in which a response has a word for a refusal, and that word.
+fn refusing_word(row: &Record) -> Option<(&str, &Datum)> {
+    let fields = [row.field(Member::Outcome), error(row), row.field(Member::Result)];
+    fields.into_iter().flatten().find_map(|field| match error_tells(&field.value)? {
+        (word, Tells::No) => Some((&*field.name, word)),
+        _ => None,
+    })
 }
 
 /// The rules for statuses and errors. With `trusts_failures`, a read that failed stays failed whatever its error says.

@@ -16,7 +16,7 @@ impl Repeats {
         for (at, entry) in self.entries.iter().enumerate().filter(|&(at, _)| models[at] as usize == at) {
             let row = &rows[entry.row()];
             let row = if entry.is_repeat() { self.fill(row, entry) } else { row.clone() };
-            let own = |hole: &Hole| Hole { slot: hole.slot, said: row.fields[hole.slot.cell].clone() };
+            let own = |hole: &Hole| hole.in_record(&row);
 
             paired
                 .models
@@ -45,7 +45,7 @@ impl Repeats {
                 continue;
             }
 
-            let is_echo = self.get(rows, first, Member::Value) == self.get(rows, second, Member::Value);
+            let is_echo = self.argument(rows, first) == self.argument(rows, second);
             let (examples, model) = classes.entry((first.row, second.row, is_echo)).or_insert((0, (0, 0)));
             if *examples < EXAMPLES {
                 (*examples, *model) = (*examples + 1, (call, answer));

@@ -1,16 +1,16 @@
 //! The signature of a record is its text, with the [`Sort`] of each piece of data in the place of that data.
 //!
 //! A value is data if no step of inference and no rule of the user's can tell it from another of its sort, except by comparing records.
-//! Every other value stays in the signature.
+//! Every other value stays in the signature. The fields inside an object are treated like those beside it.
 
 use super::EXAMPLES;
+use super::roles::{FieldRoles, OUTERMOST, Role};
 use crate::clock::Typed;
-use crate::json::{Cell, Token, python};
-use crate::mapping::{DURATION, Mapping, is_within};
+use crate::json::{Cell, Scanner, Token, python};
+use crate::mapping::Mapping;
 use crate::names::{self, Member};
 use crate::survey::token_may_be_word;
-use crate::words::answers::{may_be_error, mentions_error, status, tells};
-use crate::words::fields::{Word, word};
+use crate::words::answers::{mentions_error, status, tells};
 use rustc_hash::FxHashMap;
 use tribunal_history::history::Datum;
 
@@ -25,29 +25,23 @@ const LITERAL: u8 = 0xfe;
 /// The classes of the records so far.
 #[derive(Default, Debug)]
 pub(in crate::language::usage) struct Classes {
-    /// A survey lists the words of every field, so none of them is data.
-    pub(in crate::language::usage) is_surveyed: bool,
-    layouts: Vec<Vec<(Box<str>, Role)>>,
+    layouts: Vec<Vec<FieldRoles>>,
     /// The number of examples with each signature, and the place of the last.
     examples: FxHashMap<Box<[u8]>, (usize, usize)>,
     bytes: usize,
-    /// The signature of the last record, and where its data is.
-    signature: Vec<u8>,
-    pub(super) slots: Vec<Slot>,
+    pub(in crate::language::usage) signer: Signer,
 }
 
-/// What a field may hold, by its name.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::language::usage) enum Role {
-    /// A process, a key or another identifier.
-    Name(Member),
-    /// An argument or a result.
-    Value(Member),
-    /// An instant or a duration.
-    Time,
-    Unused,
-    /// Each of its values may have a meaning.
-    Word,
+/// The signature of the last record, and where its data is.
+#[derive(Default, Debug)]
+pub(in crate::language::usage) struct Signer {
+    /// A survey lists the words of every field, so none of them is data.
+    pub(in crate::language::usage) is_surveyed: bool,
+    signature: Vec<u8>,
+    slots: Vec<Slot>,
+    /// The cell that is being added, and how much of the text is in the signature.
+    cell: usize,
+    copied: usize,
 }
 
 /// A piece of data: its place among the cells, and in the text.
@@ -56,8 +50,23 @@ pub(in crate::language::usage) struct Slot {
     pub(in crate::language::usage) role: Role,
     pub(super) kind: Kind,
     pub(super) cell: usize,
+    /// The number of its field within the cell.
+    pub(super) inner: usize,
     pub(super) start: usize,
     pub(super) end: usize,
+    /// Its value, if that is an integer.
+    pub(super) int: i64,
+}
+
+impl Slot {
+    /// Its value in the text of its record.
+    pub(super) fn token<'t>(&self, text: &'t str) -> Token<'t> {
+        match self.kind {
+            Kind::Int => Token::Int(self.int),
+            Kind::Text => Token::Text(&text[self.start..self.end]),
+            Kind::Raw => Token::Raw(&text[self.start..self.end]),
+        }
+    }
 }
 
 /// The variant of its [`Token`].
@@ -86,7 +95,7 @@ impl Classes {
     #[inline]
     pub(super) fn model(&mut self, text: &str, cells: &[Cell<'_>]) -> Option<usize> {
         self.sign(self.layout(cells)?, text, cells)?;
-        let &(count, last) = self.examples.get(&self.signature[..])?;
+        let &(count, last) = self.examples.get(&self.signer.signature[..])?;
         (count == EXAMPLES).then_some(last)
     }
 
@@ -100,20 +109,39 @@ impl Classes {
     ) -> Option<usize> {
         (self.bytes < BYTES).then_some(())?;
         let layout = self.layout(cells).or_else(|| self.learn(cells, mapping))?;
+        for (field, cell) in self.layouts[layout].iter_mut().zip(cells) {
+            field.learn(cell.value, mapping);
+        }
         self.sign(layout, text, cells)?;
-        self.bytes += self.signature.len();
+        self.bytes += self.signer.signature.len();
 
-        let examples = self.examples.entry(self.signature[..].into()).or_default();
+        let examples = self.examples.entry(self.signer.signature[..].into()).or_default();
         (examples.0 < EXAMPLES).then_some(())?;
         *examples = (examples.0 + 1, row);
         Some(examples.0)
+    }
+
+    /// Lets the class of the last record have no model, so that all its records stay whole.
+    pub(super) fn forget_model(&mut self) {
+        self.examples.insert(self.signer.signature[..].into(), (usize::MAX, 0));
+    }
+
+    /// Where the data of the last record is.
+    #[inline]
+    pub(super) fn slots(&self) -> &[Slot] {
+        &self.signer.slots
+    }
+
+    /// The path of the field that the last record has in a slot.
+    pub(super) fn path(&self, slot: &Slot) -> &str {
+        self.layouts[usize::from(self.signer.signature[0])][slot.cell].path_of(slot.inner)
     }
 
     #[inline]
     fn layout(&self, cells: &[Cell<'_>]) -> Option<usize> {
         self.layouts.iter().position(|layout| {
             layout.len() == cells.len()
-                && layout.iter().zip(cells).all(|(field, cell)| *field.0 == *cell.name)
+                && layout.iter().zip(cells).all(|(field, cell)| field.name() == cell.name)
         })
     }
 
@@ -122,69 +150,78 @@ impl Classes {
         let mut names = rustc_hash::FxHashSet::default();
         (self.layouts.len() < LAYOUTS && cells.iter().all(|cell| names.insert(cell.name))).then_some(())?;
 
-        self.layouts
-            .push(cells.iter().map(|cell| (cell.name.into(), Role::of(cell.name, mapping))).collect());
+        self.layouts.push(cells.iter().map(|cell| FieldRoles::new(cell.name, mapping)).collect());
         Some(self.layouts.len() - 1)
     }
 
     /// Finds the signature and the slots of a record. `None` if its cells do not follow its text.
     #[inline]
     fn sign(&mut self, layout: usize, text: &str, cells: &[Cell<'_>]) -> Option<()> {
-        let Self { signature, slots, .. } = self;
-        let (text, mut copied) = (text.as_bytes(), 0);
-        signature.clear();
-        signature.push(layout as u8);
-        slots.clear();
+        let signer = &mut self.signer;
+        signer.signature.clear();
+        signer.signature.push(layout as u8);
+        signer.slots.clear();
+        signer.copied = 0;
 
-        for (cell, (own, &(_, role))) in cells.iter().zip(&self.layouts[layout]).enumerate() {
-            (own.at >= copied && !matches!(own.value, Token::Absent)).then_some(())?;
-            let sort = role.sort(own.value).or_else(|| role.pair(own.value, signature));
-
-            if let Some(sort) = sort
-                && !(self.is_surveyed && token_may_be_word(own.value))
-                && let Some((kind, start, end)) = spelling(own, text)
-            {
-                signature.extend_from_slice(&text[copied..start]);
-                signature.extend_from_slice(&[DATA, kind as u8, sort as u8]);
-                slots.push(Slot { role, kind, cell, start, end });
-                copied = end;
-            } else {
-                push_literal(own.value, signature);
-            }
+        for (cell, (own, roles)) in cells.iter().zip(&self.layouts[layout]).enumerate() {
+            (own.at >= signer.copied && !matches!(own.value, Token::Absent)).then_some(())?;
+            signer.cell = cell;
+            signer.add(own, roles, OUTERMOST, text)?;
         }
 
-        signature.extend_from_slice(&text[copied..]);
+        signer.signature.extend_from_slice(&text.as_bytes()[signer.copied..]);
+        Some(())
+    }
+}
+
+impl Signer {
+    /// Adds the value of the field that has this number among the `roles` of its cell.
+    #[inline]
+    fn add(&mut self, own: &Cell<'_>, roles: &FieldRoles, inner: usize, text: &str) -> Option<()> {
+        if let Token::Raw(raw) = own.value
+            && raw.starts_with('{')
+            && roles.is_entered(inner)
+            && let Some((_, start, _)) = spelling(own, text.as_bytes())
+        {
+            return self.add_object(start, roles, inner, text);
+        }
+
+        let role = roles.role(inner);
+        let sort = role.sort(own.value).or_else(|| role.pair(own.value, &mut self.signature));
+        if let Some(sort) = sort
+            && !(self.is_surveyed && token_may_be_word(own.value))
+            && let Some((kind, start, end)) = spelling(own, text.as_bytes())
+        {
+            self.signature.extend_from_slice(&text.as_bytes()[self.copied..start]);
+            self.signature.extend_from_slice(&[DATA, kind as u8, sort as u8]);
+            let int = if let Token::Int(int) = own.value { int } else { 0 };
+            self.slots.push(Slot { role, kind, cell: self.cell, inner, start, end, int });
+            self.copied = end;
+        } else {
+            push_literal(own.value, &mut self.signature);
+        }
+        Some(())
+    }
+
+    /// Adds the fields of the valid object that begins there. Its names stay in the signature as text.
+    fn add_object(&mut self, start: usize, roles: &FieldRoles, object: usize, text: &str) -> Option<()> {
+        let mut scanner = Scanner::new(&text[start..]);
+        scanner.take(b'{');
+        while !scanner.take(b'}') {
+            let name = scanner.name().ok()?;
+            scanner.peek();
+            let own = Cell { name, at: start + scanner.at(), value: scanner.token_inline().ok()? };
+            match roles.find(object, name) {
+                Some(inner) => self.add(&own, roles, inner, text)?,
+                None => push_literal(own.value, &mut self.signature),
+            }
+            scanner.take(b',');
+        }
         Some(())
     }
 }
 
 impl Role {
-    fn of(name: &str, mapping: &Mapping) -> Self {
-        use Member::{
-            End, Hint, Id, Index, Key, Lock, New, Old, Process, Replica, Result, Start, StartTs, Time, Value,
-        };
-
-        let member = mapping.member_of(name);
-        let is_duration = mapping.durations().any(|path| path == name);
-        let standard = member.map(Member::name).or(is_duration.then_some(DURATION));
-        let paths: Vec<&str> = mapping.all_paths().filter(|path| is_within(path, name)).collect();
-        let is_used_whole = paths.is_empty() || paths == [name];
-
-        if !is_used_whole || standard.into_iter().chain([name]).any(|name| mapping.tests(name)) {
-            return Self::Word;
-        }
-        match (member, word(name)) {
-            (Some(member @ (Process | Key | Lock | Id | Index | Replica | Hint)), _) => Self::Name(member),
-            (Some(member @ (Value | Result | Old | New)), _) => Self::Value(member),
-            (Some(Start | End | Time), _) | (None | Some(StartTs), Some(Word::Clock(..) | Word::Lasts)) => {
-                Self::Time
-            }
-            (None, _) if is_duration => Self::Time,
-            (None, None) if !may_be_error(name, &Datum::Int(0)) => Self::Unused,
-            _ => Self::Word,
-        }
-    }
-
     /// `None` if the value is no data.
     #[inline]
     fn sort(self, value: Token<'_>) -> Option<Sort> {

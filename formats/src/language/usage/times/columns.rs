@@ -1,6 +1,6 @@
 //! The times of records, column by column.
 
-use super::{Unclear, resolution};
+use super::Unclear;
 use crate::clock::Typed;
 use crate::error::shorten;
 use crate::mapping::Mapping;
@@ -20,7 +20,7 @@ pub(super) struct Column {
     pub(super) cells: Vec<(usize, Typed)>,
     /// The nanoseconds in its unit, once that is known.
     pub(super) unit: Option<i64>,
-    /// The [decimal places](resolution::decimals) of its first time.
+    /// The [decimal places](decimals) of its first time.
     pub(super) decimals: usize,
 }
 
@@ -79,6 +79,27 @@ pub(super) fn is_placeholder(time: i64) -> bool {
     matches!(time, -1 | 0 | i64::MAX)
 }
 
+/// The decimal places with which a time is printed in the text of its record, including zeros.
+pub(super) fn decimals(field: &Field, record: &str) -> usize {
+    let fraction = match &field.value {
+        Datum::Text(text) => {
+            // A date may have points before its time of day.
+            let clock = text.split_once(':').map_or(&**text, |(_, rest)| rest);
+            clock.trim_start_matches(|c: char| c.is_ascii_digit() || c == ':')
+        }
+        Datum::Float(_) => {
+            let number = record.get(field.at..).unwrap_or_default();
+            number.trim_start_matches(|c: char| c.is_ascii_digit() || c == '"' || c == ' ')
+        }
+        _ => return 0,
+    };
+    let digits = fraction.strip_prefix(['.', ',']).unwrap_or_default();
+    let rest = digits.trim_start_matches(|c: char| c.is_ascii_digit());
+
+    // A single zero is how many programs print a whole number, and any other digit shows in the value.
+    Some(digits.len() - rest.len()).filter(|&count| count > 1 && !rest.starts_with(['e', 'E'])).unwrap_or(0)
+}
+
 fn add(columns: &mut Vec<Column>, row: usize, said: &Field, text: &str) {
     let Some(typed) = Typed::of(&said.value) else { return };
     let is_own = |column: &&mut Column| {
@@ -92,7 +113,7 @@ fn add(columns: &mut Vec<Column>, row: usize, said: &Field, text: &str) {
             member: said.member,
             cells: vec![(row, typed)],
             unit: (!typed.is_number()).then_some(1),
-            decimals: resolution::decimals(said, text),
+            decimals: decimals(said, text),
         }),
     }
 }

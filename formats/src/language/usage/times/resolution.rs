@@ -2,35 +2,13 @@
 
 use super::Records;
 use super::columns::{Column, is_placeholder};
+use super::uneven::CoarseColumn;
 use super::widening::{self, Ending, Resolution, TimedCall};
 use crate::clock::Typed;
 use crate::mapping::Mapping;
 use crate::names::Member;
-use crate::usage::field::Field;
 use rustc_hash::FxHashMap;
-use tribunal_history::history::Datum;
 use tribunal_history::history::units::SECOND;
-
-/// The decimal places with which a time is printed in the text of its record, including zeros.
-pub(super) fn decimals(field: &Field, record: &str) -> usize {
-    let fraction = match &field.value {
-        Datum::Text(text) => {
-            // A date may have points before its time of day.
-            let clock = text.split_once(':').map_or(&**text, |(_, rest)| rest);
-            clock.trim_start_matches(|c: char| c.is_ascii_digit() || c == ':')
-        }
-        Datum::Float(_) => {
-            let number = record.get(field.at..).unwrap_or_default();
-            number.trim_start_matches(|c: char| c.is_ascii_digit() || c == '"' || c == ' ')
-        }
-        _ => return 0,
-    };
-    let digits = fraction.strip_prefix(['.', ',']).unwrap_or_default();
-    let rest = digits.trim_start_matches(|c: char| c.is_ascii_digit());
-
-    // A single zero is how many programs print a whole number, and any other digit shows in the value.
-    Some(digits.len() - rest.len()).filter(|&count| count > 1 && !rest.starts_with(['e', 'E'])).unwrap_or(0)
-}
 
 /// The resolution that the notation of a time allows. `unit` has the ticks in the unit of a number.
 pub(super) fn of_notation(time: Typed, unit: i64, decimals: usize) -> Resolution {
@@ -48,6 +26,7 @@ pub(super) fn widen(
     records: &mut Records<'_>,
     columns: Vec<Column>,
     common: i64,
+    coarse: Option<CoarseColumn>,
     mapping: &Mapping,
 ) -> Option<i64> {
     // Operations that are known by their ends look the same if time runs backwards.
@@ -58,7 +37,8 @@ pub(super) fn widen(
 
     let mut written = vec![(None, Ending::Unknown); records.len()];
     for column in columns {
-        let resolution = of_column(&column, common);
+        let padded = coarse.filter(|coarse| column.member == Some(coarse.member));
+        let resolution = of_column(&column, common).max(padded.map(|own| own.resolution).unwrap_or_default());
         for (at, time) in column.cells {
             match column.member {
                 None if time.rank().0 >= 0 => written[at].1 = Ending::Duration(resolution),

@@ -1,7 +1,8 @@
 //! Where a mapping states the units of the start and the duration, no column has anything to decide, and no record need be held.
 
 use super::Converted;
-use super::resolution::{decimals, of_notation};
+use super::columns::decimals;
+use super::resolution::of_notation;
 use super::widening::{self, Ending, Resolution, TimedCall};
 use crate::clock::Typed;
 use crate::mapping::Mapping;

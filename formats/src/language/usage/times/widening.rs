@@ -95,10 +95,11 @@ fn remove_padding(calls: &mut [TimedCall], shares_ticks: bool) {
 }
 
 /// The largest unit of which all these times are multiples. `None` if they are all equal.
-fn common_unit(times: impl Iterator<Item = i64> + Clone) -> Option<Resolution> {
-    let first = times.clone().next()?;
-    times.clone().find(|&time| time != first)?;
-    [9, 6, 3].map(Resolution).into_iter().find(|unit| times.clone().all(|time| time % unit.ticks() == 0))
+pub(super) fn common_unit(mut times: impl Iterator<Item = i64> + Clone) -> Option<Resolution> {
+    let divides_all = |unit: &Resolution| times.clone().all(|time| time % unit.ticks() == 0);
+    let unit = [9, 6, 3].map(Resolution).into_iter().find(divides_all)?;
+    let first = times.next()?;
+    times.any(|time| time != first).then_some(unit)
 }
 
 /// Where a call of a coarse clock may end in the tick in which its client goes on, it cannot be widened. So

@@ -5,9 +5,10 @@ use fastrand::Rng;
 use serde_json::{Value, json};
 use tribunal::formats::{Mapping, ReadOptions};
 use tribunal::report::WarningKind;
-use tribunal::{Check, Model};
+use tribunal::{Check, History, Model};
 
-const UNITS: [(&str, i64); 4] = [("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000)];
+const SECOND: i64 = 1_000_000_000;
+const UNITS: [(&str, i64); 4] = [("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", SECOND)];
 
 /// The client, start and end of each call in nanoseconds, in the order of their ends.
 fn exact_calls(rng: &mut Rng) -> Vec<[i64; 3]> {
@@ -82,21 +83,65 @@ fn no_resolution_invents_an_order_or_loses_a_clear_one() {
         let options = ReadOptions::new().mapping(Mapping::from_toml(mapping, "").unwrap());
         let history = read(&text, &options).history.unwrap_or_else(|error| panic!("seed {seed}: {error}"));
 
-        assert_eq!(history.len(), calls.len());
         let clear = 2 * (first.resolution + second.resolution);
-        for (a, [client, _, end]) in history.ops().zip(&calls) {
-            for (b, [other, start, _]) in history.ops().zip(&calls) {
-                let is_right = if client == other {
-                    (history.program_rank(a) < history.program_rank(b)) == (end < start)
-                } else if history.end(a) < history.start(b) {
-                    end < start
-                } else {
-                    start - end <= clear
-                };
-                assert!(is_right, "seed {seed}: {a:?} and {b:?} by {mapping}\n{text}");
-            }
+        assert_order(&history, &calls, clear, &format!("seed {seed}, by {mapping}\n{text}"));
+    }
+}
+
+/// The history has no order that the exact calls lack, and that of all calls which are `clear` ticks apart.
+fn assert_order(history: &History, calls: &[[i64; 3]], clear: i64, context: &str) {
+    assert_eq!(history.len(), calls.len());
+    for (a, [client, _, end]) in history.ops().zip(calls) {
+        for (b, [other, start, _]) in history.ops().zip(calls) {
+            let is_right = if client == other {
+                (history.program_rank(a) < history.program_rank(b)) == (end < start)
+            } else if history.end(a) < history.start(b) {
+                end < start
+            } else {
+                start - end <= clear
+            };
+            assert!(is_right, "{a:?} and {b:?} with {context}");
         }
     }
+}
+
+#[test]
+fn a_start_and_an_end_of_one_notation_may_differ_in_resolution() {
+    let notations: [fn(i64, usize) -> String; 3] = [
+        |time, _| time.to_string(),
+        |time, digits| format!("{}.{}", time / SECOND, fraction(time, digits)),
+        |time, digits| {
+            let seconds = time / SECOND;
+            format!("\"2026-01-01T10:{:02}:{:02}.{}Z\"", seconds / 60, seconds % 60, fraction(time, digits))
+        },
+    ];
+    for (seed, mut rng) in seeds() {
+        let calls = exact_calls(&mut rng);
+        let notation = rng.choice(notations).unwrap();
+        let digits = rng.choice([[9, 6], [6, 3], [9, 3], [3, 6], [3, 9]]).unwrap();
+        let ticks = digits.map(|digits| 10_i64.pow(9 - digits as u32));
+        let coarse = ticks[0].max(ticks[1]);
+        // Few calls, or calls within one tick, do not show a resolution.
+        if calls.len() < 100 || calls[calls.len() - 1][2] - calls[0][1] < 10 * coarse {
+            continue;
+        }
+
+        let text = String::from_iter(calls.iter().map(|&[client, start, end]| {
+            let start = notation(start - start % ticks[0], digits[0]);
+            let end = notation(end - end % ticks[1], digits[1]);
+            format!(
+                "{{\"process\":{client},\"f\":\"read\",\"value\":null,\"start\":{start},\"end\":{end}}}\n"
+            )
+        }));
+        let history = read(&text, &ReadOptions::new()).history;
+        let history = history.unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+        assert_order(&history, &calls, 4 * coarse, &format!("seed {seed}\n{text}"));
+    }
+}
+
+/// The first decimal places of a time in seconds.
+fn fraction(time: i64, digits: usize) -> String {
+    format!("{:09}", time % SECOND)[..digits].into()
 }
 
 /// One client writes, and another then reads the value of `lag` rounds before. A round takes 100 ticks.
@@ -135,4 +180,50 @@ fn a_clock_that_hides_stale_reads_is_coarse() {
 fn writes_of_one_value_test_nothing() {
     assert_eq!(exit_denying(WarningKind::Untested, &rounds(0, 1, |_| json!("<redacted>"))), 4);
     assert_eq!(exit_denying(WarningKind::Untested, &rounds(0, 1, |round| json!(round % 2))), 0);
+}
+
+/// A call of a client of its own.
+#[derive(Clone, Copy)]
+struct TickedCall {
+    is_write: bool,
+    key: u8,
+    start: u64,
+    end: u64,
+}
+
+#[test]
+fn a_clock_is_coarse_exactly_if_a_third_of_the_reads_are_tied() {
+    let mut coarse = 0;
+    for seed in 0..60 {
+        let mut rng = Rng::with_seed(seed);
+        let mut calls = Vec::new();
+        let mut text = String::new();
+        for process in 0..rng.usize(30..120) {
+            let start = rng.u64(..5 + seed);
+            let call =
+                TickedCall { is_write: rng.bool(), key: rng.u8(..3), start, end: start + rng.u64(..3) };
+            let f = if call.is_write { "write" } else { "read" };
+            let line = json!({"process": process, "f": f, "key": call.key, "value": process, "start": start, "end": call.end});
+            text += &format!("{line}\n");
+            calls.push(call);
+        }
+
+        let reads_with = |fits: fn(u64, u64) -> bool| {
+            let has_write = |read: &&TickedCall| {
+                calls
+                    .iter()
+                    .any(|write| write.is_write && write.key == read.key && fits(write.end, read.start))
+            };
+            calls.iter().filter(|call| !call.is_write).filter(has_write).count()
+        };
+        let tied = reads_with(|end, start| end == start);
+        let reads = reads_with(|end, start| end <= start);
+        let is_coarse = tied >= 6 && 3 * tied >= reads;
+        coarse += usize::from(is_coarse);
+
+        let said = crate::support::pipe_in(std::path::Path::new("."), &["inspect", "-"], &text).out;
+        assert_eq!(said.contains("[coarse-clock]"), is_coarse, "{said}");
+        assert_eq!(said.contains(&format!("whether {tied} of {reads} reads")), is_coarse, "{said}");
+    }
+    assert!((10..50).contains(&coarse), "{coarse}");
 }

@@ -5,6 +5,7 @@ use super::trials::{check, in_turn};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::SpecKind;
+use tribunal::checker::spec::named::Call;
 use tribunal::formats::{Mapping, ReadOptions, returns_value};
 
 /// These decide how text becomes records, or are options of a check. No data type sees them.
@@ -48,10 +49,10 @@ fn settings(spec: &str, records: &[Record]) -> Vec<Use> {
         with(records, "fields = { process = \"zq\" }", move_process),
         with(records, "ignore = [\"start\", \"end\"]", |_| {}),
         with(&records[..1], &format!("functions = {{ zq = {first} }}"), |record| {
-            set(record, "f", json!("zq"))
+            set(record, "f", json!("zq"));
         }),
         with(records, "each = \"calls\"", |record| {
-            *record = Record::from_iter([("calls".into(), json!([record]))])
+            *record = Record::from_iter([("calls".into(), json!([record]))]);
         }),
         with(records, "units = { start = \"ms\", end = \"s\" }", |record| {
             record["start"] = json!(1_000 * record["start"].as_u64().unwrap());
@@ -71,7 +72,7 @@ fn of_operation(spec: &str, record: &Record) -> Vec<Use> {
     let call = SpecKind::named(spec).and_then(|kind| kind.definition()?.call(name));
     let returns = call.map(|call| call.returns.description());
     let finds = field == "value" || returns.is_some_and(|returns| returns.ends_with("or null"));
-    let looks = finds || result.is_array() || call.is_some_and(|call| call.looks());
+    let looks = finds || result.is_array() || call.is_some_and(Call::looks);
 
     let one = std::slice::from_ref(record);
     let rule = |effect: &str| format!("rules = [{{ when = {{ f = {name:?} }}, {effect} }}]");
@@ -81,7 +82,7 @@ fn of_operation(spec: &str, record: &Record) -> Vec<Use> {
     uses.push(with(one, &rule("fields = { process = \"zq\" }"), move_process));
     uses.push(with(one, &rule("each = \"value\""), |record| set(record, "value", json!([5, 6]))));
     uses.push(with(one, &rule("ok = false"), |record| {
-        record.retain(|name, _| name != field && name != "ok")
+        record.retain(|name, _| name != field && name != "ok");
     }));
     uses.push(with(one, &rule("take = \"zq\""), |record| set(record, field, json!({ "other": 5 }))));
     if name == "txn" {
@@ -91,7 +92,7 @@ fn of_operation(spec: &str, record: &Record) -> Vec<Use> {
     let mut keyed = record.clone();
     keyed.remove("key");
     uses.push(with(&[keyed], "keyed = true", |record| {
-        set(record, "value", json!(["k", record.get("value")]))
+        set(record, "value", json!(["k", record.get("value")]));
     }));
     if !looks {
         uses.push(with(one, &rule("result = \"previous\""), |record| set(record, field, json!(41))));

@@ -62,6 +62,24 @@ fn an_update_with_an_error_may_have_taken_effect() {
 }
 
 #[test]
+fn an_append_to_a_log_with_an_error_may_have_taken_effect() {
+    let of_log = json!([
+        {"f": "send", "key": "t", "value": 5},
+        {"f": "poll", "value": {"t": [[0, 5]]}},
+    ]);
+    let of_stream = json!([
+        {"f": "append", "key": "t", "value": [5]},
+        {"f": "read", "key": "t", "from": 0, "value": [5], "tail": 1},
+    ]);
+    for calls in [of_log, of_stream] {
+        for (error, by_entries) in [("leader moved", &[0, 1][..]), ("timeout", &[])] {
+            let records = calls_with(&calls, 0, &json!({"error": error}));
+            assert_codes(&records, Form::Lines, &["--spec", "log"], 0, by_entries);
+        }
+    }
+}
+
+#[test]
 #[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn an_error_that_only_reads_get_may_mean_that_nothing_was_there() {
     let errors = json!([
@@ -182,6 +200,67 @@ fn a_violation_names_the_entry_for_a_cas_whose_flag_says_too_little() {
         records[0].extend(of_write.as_object().unwrap().clone());
         assert_codes(&records, Form::Lines, &[], 1, &[0]);
     }
+}
+
+#[test]
+fn a_violation_without_times_names_the_entry_for_a_failure() {
+    for failure in [json!({"status": "failed"}), json!({"outcome": "fail"}), json!({"ok": false})] {
+        let mut records = super::trials::records(&json!([
+            {"process": 0, "f": "put", "value": 5},
+            {"process": 1, "f": "get", "value": 5},
+            {"process": 1, "f": "put", "value": 6},
+            {"process": 1, "f": "get", "value": 6},
+        ]));
+        records[0].extend(failure.as_object().unwrap().clone());
+        assert_codes(&records, Form::Lines, &["-m", "causal"], 1, &[0]);
+    }
+}
+
+#[test]
+fn a_violation_names_the_entry_for_a_cas_that_was_not_tried() {
+    for field in ["status", "outcome", "error", "result"] {
+        for word in ["busy", "Conflict", "denied"] {
+            // The entry cannot explain a read of a value that nobody wrote.
+            for (found, by_entries) in [(4, &[0][..]), (7, &[])] {
+                let calls = json!([
+                    {"op": "put", "value": 4},
+                    {"op": "cas", "old": 4, "new": 6},
+                    {"op": "get", "value": found},
+                ]);
+                assert_codes(&calls_with(&calls, 1, &json!({field: word})), Form::Lines, &[], 1, by_entries);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_pass_is_questioned_if_its_process_may_be_a_thread_of_a_pool() {
+    for (field, by_entries) in
+        [("thread", &[0, 1][..]), ("workerId", &[0, 1]), ("client", &[]), ("process", &[])]
+    {
+        let calls = json!([
+            {field: 1, "zq": "a", "f": "put", "value": 5},
+            {field: 1, "zq": "b", "f": "get", "value": 5},
+            {field: 1, "zq": "a", "f": "put", "value": 6},
+            {field: 2, "zq": "a", "f": "get", "value": 5},
+            {field: 2, "zq": "b", "f": "get", "value": 6},
+        ]);
+        for form in TABLES {
+            assert_codes(&super::trials::records(&calls), form, &["-m", "causal"], 0, by_entries);
+        }
+    }
+}
+
+#[test]
+fn a_duration_beside_an_end_is_not_offered_as_the_start() {
+    let calls = super::trials::records(&json!([
+        {"client": 1, "op": "put", "value": 5, "end": "2026-01-01T10:00:01.500Z", "duration_ms": 3},
+        {"client": 1, "op": "get", "value": 5, "end": "2026-01-01T10:00:01.600Z", "duration_ms": 4},
+    ]));
+    let checked = check(&calls, Form::Lines, "", &[]);
+    let followed =
+        entries_in(&checked.message).into_iter().map(|entry| check(&calls, Form::Lines, entry, &[]).code);
+    assert_eq!(Vec::from_iter(followed), [0], "{checked:?}");
 }
 
 #[test]

@@ -86,7 +86,7 @@ fn table(records: &[Record]) -> String {
 }
 
 /// All that a reading finds.
-fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
+pub(super) fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     LONG_WAY.set(holds_all);
     let found = read_bytes(text.as_bytes(), "a", options).unwrap().remove(0);
     LONG_WAY.set(false);
@@ -96,7 +96,7 @@ fn read(text: &str, options: &ReadOptions, holds_all: bool) -> String {
 }
 
 /// All that an inspection finds.
-fn inspected(text: &str, options: &ReadOptions, holds_all: bool) -> String {
+pub(super) fn inspected(text: &str, options: &ReadOptions, holds_all: bool) -> String {
     LONG_WAY.set(holds_all);
     let found = inspect(text.as_bytes(), "a", options).unwrap();
     LONG_WAY.set(false);
@@ -134,23 +134,29 @@ fn usual_logs_are_surveyed_from_few_records() {
 }
 
 fn assert_few_records_suffice(options: &ReadOptions, first: usize, limit: usize) {
-    let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
-
     for times in TIMES.iter().map(Some).chain([None]) {
-        let mut usage = Usage::new(options);
-        for (line, text) in (1..).zip(log(times, true, first).iter().map(json)) {
-            let cells = members(&text).unwrap();
-            if usage.add_repeat((line, 0), &text, &cells).is_none() {
-                let record = usage.record(line, 0, &text, &cells).unwrap();
-                usage.add_example(record, &cells, &options.mapping);
-            }
-        }
-
-        let refusal = || ReadError::new("a", 0, 0, "an example", "none");
-        let sample = usage.interpret_sample(&source, (None, Vec::new()), "", &|_, _| Err(refusal()));
-        let (interpretation, _) = sample.expect("a sample is enough");
-        assert!(interpretation.rows.len() < limit, "{times:?}: {}", interpretation.rows.len());
+        let text = String::from_iter(log(times, true, first).iter().map(json));
+        let size = size_of_sample(&text, options).expect("a sample is enough");
+        assert!(size < limit, "{times:?}: {size}");
     }
+}
+
+/// How many of these lines are held whole. `None` if inference needs all.
+pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize> {
+    let mut usage = Usage::new(options);
+    for (line, text) in (1..).zip(lines.lines()) {
+        let cells = members(text).unwrap();
+        if usage.add_repeat((line, 0), text, &cells).is_none() {
+            let record = usage.record(line, 0, text, &cells).unwrap();
+            usage.add_example(record, &cells, &options.mapping);
+        }
+    }
+
+    let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
+    let refusal = || ReadError::new("a", 0, 0, "an example", "none");
+    let (interpretation, _) =
+        usage.interpret_sample(&source, (None, Vec::new()), "", &|_, _| Err(refusal()))?;
+    Some(interpretation.rows.len())
 }
 
 proptest! {

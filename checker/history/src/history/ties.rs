@@ -1,0 +1,108 @@
+//! A quick bound on how many reads begin in the very tick in which an update of their key ends.
+//!
+//! The ends of the updates go into a Bloom filter with one hash, so a tie may be counted that is none. Reads
+//! and writes alternate at random, so both passes work without a branch on the function.
+//!
+//! # Complexity
+//! Two passes over the columns, and up to two bytes for each operation.
+
+use super::columns::{Columns, answer, is_shared, outcome};
+use super::{Function, History, NEVER, OpId, Outcome};
+use std::hint::select_unpredictable;
+
+const BITS_PER_OPERATION: usize = 8;
+
+/// The number of values that the flags of an operation can have.
+const FLAGS: usize = 32;
+
+impl History {
+    /// At most how many reads have such a tie, and how many begin no earlier than the first end of an update
+    /// of their key. `None` for transactions, whose steps are on several keys.
+    #[doc(hidden)]
+    pub fn tied_reads(&self) -> Option<(usize, usize)> {
+        if self.has(Function::Txn) {
+            return None;
+        }
+        let bits = (self.len() * BITS_PER_OPERATION).next_power_of_two().max(u64::BITS as usize);
+        let mut filter = vec![0_u64; bits / 64];
+        // The last one takes the ends of all other operations.
+        let keys = self.key_count();
+        let mut first_ends = vec![NEVER; keys + 1];
+        let accesses = Accesses::of(self);
+
+        for (op, &end) in self.columns.end.iter().enumerate() {
+            let (key, Access { is_update, .. }) = accesses.get(op);
+            let bit = place(key, end, bits);
+            filter[bit / 64] |= u64::from(is_update) << (bit % 64);
+            let first = &mut first_ends[select_unpredictable(is_update, key, keys)];
+            *first = end.min(*first);
+        }
+
+        let mut tied = 0;
+        let mut reads = 0;
+        for (op, &start) in self.columns.start.iter().enumerate() {
+            let (key, Access { is_read, .. }) = accesses.get(op);
+            let bit = place(key, start, bits);
+            let first = first_ends[key.min(keys)];
+            tied += usize::from(is_read & (filter[bit / 64] >> (bit % 64) & 1 == 1));
+            reads += usize::from(is_read & (first <= start) & (first != NEVER));
+        }
+        Some((tied, reads))
+    }
+
+    /// Whether a step of an operation is a part of an update that was not refused.
+    #[doc(hidden)]
+    #[inline]
+    pub fn updates_by(&self, op: OpId, step: Function) -> bool {
+        ((self.function(op) == Function::Cas) | step.is_change(self.shared(op))) & !self.was_refused(op)
+    }
+}
+
+/// What an operation does with its key. One that has no success or no key does neither.
+#[derive(Clone, Copy, Default)]
+struct Access {
+    is_update: bool,
+    is_read: bool,
+}
+
+/// Looks up the accesses of a history without transactions.
+struct Accesses<'h> {
+    columns: &'h Columns,
+    /// By the function of the first step, and the operation's flags.
+    kinds: Vec<[Access; FLAGS]>,
+}
+
+impl<'h> Accesses<'h> {
+    fn of(history: &'h History) -> Self {
+        let of_flags = |step: Function, flags: u8| {
+            let is_access = outcome(flags) == Outcome::Ok && !step.is_sync();
+            let is_update = is_access && step.is_change(is_shared(flags)) && answer(flags) != Some(false);
+            Access { is_update, is_read: is_access && !is_update }
+        };
+        let steps = Function::ALL.iter().chain([&Function::Call]);
+        let kinds = steps.map(|&step| std::array::from_fn(|flags| of_flags(step, flags as u8))).collect();
+        Self { columns: &history.columns, kinds }
+    }
+
+    /// The key of an operation, and its access.
+    #[inline(always)]
+    fn get(&self, op: usize) -> (usize, Access) {
+        let columns = self.columns;
+        let step = columns.first_micro(OpId(op as u32));
+        let Some(&first) = columns.micro_function.get(step) else { return (0, Access::default()) };
+        // A cas begins with a read, but counts as an update.
+        let function = select_unpredictable(columns.function[op] == Function::Cas, Function::Cas, first);
+
+        let mut access = self.kinds[function as usize][usize::from(columns.flags[op]) % FLAGS];
+        access.is_read &= columns.micro_value[step].is_known();
+        (columns.micro_object[step] as usize, access)
+    }
+}
+
+/// `bits` is a power of two.
+#[inline]
+fn place(key: usize, time: i64, bits: usize) -> usize {
+    const ODD: u64 = 0x9e37_79b9_7f4a_7c15;
+    let hash = (time.cast_unsigned() ^ (key as u64) << 40).wrapping_mul(ODD);
+    (hash >> (u64::BITS - bits.ilog2())) as usize
+}

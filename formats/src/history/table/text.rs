@@ -1,0 +1,138 @@
+//! Text logs. Each line that a pattern of the mapping matches is a row, and its named groups are the cells.
+//!
+//! ```text
+//! pattern   client (?<process>\d+): (?<f>\w+) (?<key>\S+) = (?<value>\S+)
+//! line      12:00:07 INFO client 3: put k1 = 17
+//! row                            3  put k1   17
+//! ```
+//!
+//! A row has blanks for what no group has captured. So its cells keep their columns, and rows that differ
+//! only in their data still [repeat](crate::usage) each other. Matching takes time linear in the line.
+
+use super::skipped::Skipped;
+use super::{Body, Numbers, refuse_rounded};
+use crate::error::ReadError;
+use crate::input::{Input, LineEnd};
+use crate::json::{Cell, Token, typed};
+use crate::mapping::Pattern;
+use crate::recording::Source;
+use regex::CaptureLocations;
+use std::borrow::Cow;
+use std::ops::Range;
+
+/// A pattern, and what it has found.
+struct LineMatcher<'m> {
+    pattern: &'m Pattern,
+    /// The numbers and names of its named groups.
+    groups: Vec<(usize, &'m str)>,
+    locations: CaptureLocations,
+    has_matched: bool,
+}
+
+/// Passes on the rows of a text log.
+///
+/// # Errors
+/// If no line matches, or a line that matches is malformed.
+pub(super) fn scan(
+    input: &mut Input<'_>,
+    source: &Source<'_>,
+    rows: &mut impl Body,
+) -> Result<(), ReadError> {
+    let mut matchers = Vec::from_iter(source.options.mapping.patterns.iter().map(LineMatcher::new));
+    let mut skipped = Skipped::new(source);
+    let mut numbers = Numbers::default();
+    let mut row = String::new();
+
+    while let Some(line) = input.next_line()? {
+        // Only a line that matches must be UTF-8, because other programs may write to the same log.
+        let exact = line.text(source.name);
+        let text = &*match &exact {
+            Ok(text) => Cow::Borrowed(*text),
+            Err(error) if line.end == LineEnd::TooLong => return Err(error.clone()),
+            Err(_) => String::from_utf8_lossy(line.bytes),
+        };
+        if text.trim().is_empty() {
+            continue;
+        }
+
+        let Some(found) = matchers.iter_mut().position(|matcher| matcher.search(text)) else {
+            skipped.add(line.number, text);
+            continue;
+        };
+        let matcher = &matchers[found];
+        let cells = matcher.cells(exact?);
+        refuse_rounded(&cells, source.name, line.number, text)?;
+        numbers.add(&cells, source);
+        skipped.note_row(&cells);
+
+        // Threads that share a log may write two records before a line end.
+        let rest = matcher.rest(text);
+        if !rest.is_empty() && matchers.iter().any(|other| other.pattern.regex().is_match(rest)) {
+            skipped.add_part(line.number, rest);
+        }
+
+        matcher.write_row(text, &mut row);
+        if !rows.row(line.number, line.offset, &row, &cells) {
+            return Ok(());
+        }
+    }
+
+    let idle = matchers.iter().find(|matcher| !matcher.has_matched).map(|matcher| matcher.pattern);
+    skipped.report(idle, rows)
+}
+
+impl<'m> LineMatcher<'m> {
+    fn new(pattern: &'m Pattern) -> Self {
+        let names = pattern.regex().capture_names().enumerate();
+        Self {
+            pattern,
+            groups: names.filter_map(|(group, name)| Some((group, name?))).collect(),
+            locations: pattern.regex().capture_locations(),
+            has_matched: false,
+        }
+    }
+
+    /// Whether the pattern finds some field in a line.
+    fn search(&mut self, line: &str) -> bool {
+        let is_match = self.pattern.regex().captures_read(&mut self.locations, line).is_some()
+            && self.captures().any(|(_, place)| !line[place].trim().is_empty());
+        self.has_matched |= is_match;
+        is_match
+    }
+
+    /// The named groups that took part in the last match.
+    fn captures(&self) -> impl Iterator<Item = (&'m str, Range<usize>)> {
+        self.groups
+            .iter()
+            .filter_map(|&(group, name)| self.locations.get(group).map(|(start, end)| (name, start..end)))
+    }
+
+    fn cells<'l>(&self, line: &'l str) -> Vec<Cell<'l>>
+    where
+        'm: 'l,
+    {
+        let mut cells = Vec::with_capacity(self.groups.len());
+        for (name, place) in self.captures() {
+            cells.push(Cell { name, at: place.start, value: typed(&line[place]) });
+        }
+        cells.retain(|cell| cell.value != Token::Absent);
+        cells
+    }
+
+    /// What follows the last match.
+    fn rest<'l>(&self, line: &'l str) -> &'l str {
+        self.locations.get(0).map_or("", |(_, end)| line[end..].trim())
+    }
+
+    fn write_row(&self, line: &str, row: &mut String) {
+        row.clear();
+        for (_, place) in self.captures() {
+            // A group may lie inside another, or before it if both are repeated.
+            if place.start < row.len() {
+                return line.clone_into(row);
+            }
+            row.extend(std::iter::repeat_n(' ', place.start - row.len()));
+            row.push_str(&line[place]);
+        }
+    }
+}

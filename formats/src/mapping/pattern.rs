@@ -1,0 +1,40 @@
+//! A regular expression of the entry `pattern`.
+
+use regex::Regex;
+use std::sync::Arc;
+
+/// Its named groups are the fields of a record. Copies share the compiled form and its caches.
+#[derive(Clone, Debug)]
+pub(crate) struct Pattern(Arc<Regex>);
+
+impl Pattern {
+    /// # Errors
+    /// What is wrong with the expression, in one line.
+    pub(super) fn new(text: &str) -> Result<Self, String> {
+        let regex = Regex::new(text).map_err(|error| {
+            // The lines before the last one draw the expression.
+            let message = error.to_string();
+            message.lines().last().unwrap_or_default().trim_start_matches("error: ").to_owned()
+        })?;
+        if regex.capture_names().flatten().next().is_none() {
+            return Err(r"name a group for each field, as in (?<process>\d+)".into());
+        }
+        Ok(Self(Arc::new(regex)))
+    }
+
+    pub(crate) fn regex(&self) -> &Regex {
+        &self.0
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        self.0.as_str()
+    }
+}
+
+impl PartialEq for Pattern {
+    fn eq(&self, other: &Self) -> bool {
+        self.text() == other.text()
+    }
+}
+
+impl Eq for Pattern {}
