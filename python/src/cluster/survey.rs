@@ -42,7 +42,7 @@ impl Survey {
                 RowKind::Special => survey.has_special_rows = true,
                 RowKind::Remark => survey.events.remark(index(), time()),
                 RowKind::Invocation => {
-                    survey.events.invocation(outline.process(cells), object, index(), time())
+                    survey.events.invocation(outline.process(cells), object, index(), time());
                 }
                 RowKind::Response => {
                     object =
