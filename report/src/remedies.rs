@@ -5,16 +5,19 @@
 /// What comes before the entries of a mapping.
 const ENTRIES: &str = "add to [read] in tribunal.toml or --mapping FILE";
 
-/// The message with each clause after the first on a line of its own, if it points to a mapping.
+/// The message with each clause after the first on a line of its own, if it points to a mapping or has
+/// several remedies.
 #[doc(hidden)]
 #[must_use]
 pub fn with_remedies(message: &str) -> String {
-    if !message.contains("`tribunal inspect`") && !message.contains(ENTRIES) {
+    let clauses = clauses(message);
+    let has_choice = clauses[1..].iter().any(|clause| clause.starts_with("or "));
+    if !has_choice && !message.contains("`tribunal inspect`") && !message.contains(ENTRIES) {
         return message.into();
     }
 
     // Each line begins with our own words, so that recorded text cannot become a command for GitHub.
-    let mut clauses = clauses(message).into_iter();
+    let mut clauses = clauses.into_iter();
     let mut text = clauses.next().unwrap_or_default().to_owned();
     let mut is_entry = false;
     for clause in clauses {

@@ -125,9 +125,9 @@ fn advice(extension: &str, head: &[u8]) -> String {
     } else if matches!(extension, "csv" | "tsv") || table::has_rows(head) {
         "these columns do not show one operation in each row, with a function such as read or write"
     } else {
-        return "no format fits. Write each operation as a line such as \
-                {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}, \
-                describe a text log with `pattern` in a mapping, or name one of `tribunal formats` with \
+        return "no format fits; write each operation as a line such as \
+                {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}; \
+                or describe a text log with `pattern` in a mapping; or name one of `tribunal formats` with \
                 --input-format"
             .into();
     };
