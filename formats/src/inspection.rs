@@ -3,6 +3,7 @@
 mod paths;
 
 use crate::assumption::{Assumption, AssumptionKind};
+use crate::format::Format;
 use crate::ledger::says_done;
 use crate::mapping::{Mapping, Questions, Test, inline_key, last_part, toml_test, toml_value};
 use crate::names::Member;
@@ -133,6 +134,16 @@ impl Inspection {
     #[doc(hidden)]
     pub fn is_read_by_draft(&self) -> bool {
         self.nested.as_deref().unwrap_or(self).recording.history.is_ok()
+    }
+
+    /// What its format is called. A text log is read like a table, but is none.
+    #[doc(hidden)]
+    pub fn format_name(&self) -> &'static str {
+        let has_pattern = self.mapping.as_ref().is_some_and(|mapping| !mapping.patterns.is_empty());
+        match self.recording.format {
+            Format::Table if has_pattern => "text, by `pattern`",
+            format => format.name(),
+        }
     }
 
     fn has_absent_results(&self) -> bool {

@@ -173,13 +173,10 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
     Some(text)
 }
 
-fn describe(
-    Inspection { recording, fields, functions, shapes, .. }: &Inspection,
-    read: &ReadArgs,
-    text: &mut String,
-) {
+fn describe(inspection: &Inspection, read: &ReadArgs, text: &mut String) {
+    let Inspection { recording, fields, functions, shapes, .. } = inspection;
     let history = recording.history.clone().ok().map(|history| read.reader().adapt(history));
-    let mut facts = vec![("format", recording.format.name().to_owned())];
+    let mut facts = vec![("format", inspection.format_name().to_owned())];
     facts.extend(history.iter().flat_map(self::facts));
 
     _ = writeln!(text, "{}{}", if text.is_empty() { "" } else { "\n" }, clean(&recording.name));

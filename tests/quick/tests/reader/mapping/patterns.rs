@@ -93,6 +93,7 @@ fn skipped_lines_are_counted_and_inspect_shows_each_kind() {
     assert!(ran.code == 0 && said(&ran).contains("skipped 3 lines"), "{}", said(&ran));
 
     let ran = run(LOG, MAPPING, &["inspect"]);
+    assert!(ran.out.contains("format      text"), "{}", ran.out);
     let examples = Vec::from_iter(ran.out.lines().filter(|line| line.contains("skipped line")));
     assert!(examples.len() == 2 && examples[1].contains("line 5: `12:00:02 node 2 paused`"), "{}", ran.out);
 
