@@ -96,6 +96,21 @@ pub(super) fn rules<'m>(row: &mut Record, mapping: &'m Mapping, mut recorded: Re
         recorded.watch(row, &rule.then, mapping, |row| follow(row, rule, mapping, is_invocation));
     }
     ignore(row, mapping.ignore.iter().filter(|path| is_for_rules(path, mapping)));
+    mapping.places().flat_map(|place| &place.paths).for_each(|path| drop_empty_parent(row, path));
+}
+
+/// Drops the object that would hold a path, if it is empty or null, as the response to a write often is.
+/// Otherwise it would count as an unused field.
+fn drop_empty_parent(row: &mut Record, path: &str) {
+    let is_empty = |parent: &&str| {
+        let Some((at, rest)) = locate(row, parent) else { return false };
+        let field = &row.fields[at];
+        field.member.is_none()
+            && inside(&field.value, rest).is_some_and(|value| *value == Datum::Null || is_emptied(value))
+    };
+    if let Some(parent) = path.rmatch_indices('.').map(|(dot, _)| &path[..dot]).find(is_empty) {
+        take(row, parent);
+    }
 }
 
 /// The field in which a path begins, and the rest of the path.
@@ -168,6 +183,12 @@ fn is_emptied(value: &Datum) -> bool {
     }
 }
 
+/// Whether it is an object that has only nulls and other such objects.
+fn is_hollow(value: &Datum) -> bool {
+    let Datum::Map(fields) = value else { return false };
+    fields.iter().all(|(_, inner)| *inner == Datum::Null || is_hollow(inner))
+}
+
 /// Takes the value at a path out of a record, with its position.
 pub(super) fn take(row: &mut Record, path: &str) -> Option<(Datum, usize)> {
     let (at, rest) = locate(row, path)?;
@@ -205,6 +226,14 @@ fn assign(row: &mut Record, place: &Place, path: &str) -> bool {
             row.fields.len() - 1
         }
     };
+
+    // Beside `a.b.c`, the path `a` is for the records that have a plain value there.
+    let is_parent = |inner: &str| inner != path && is_within(inner, path);
+    if is_hollow(&row.fields[at].value) && place.paths.iter().any(|inner| is_parent(inner)) {
+        row.fields.remove(at);
+        return false;
+    }
+
     match place.member {
         Some(member) => row.release(member),
         // Its name may have its unit.
