@@ -3,12 +3,13 @@
 use super::Inspection;
 use crate::format::Format;
 use crate::mapping::{ERROR, Effect, Mapping, Meaning, Rule, Test, is_within, last_part};
-use crate::names::{Member, is_remark};
-use crate::survey::{Status, Term};
+use crate::names::{Member, is_remark, returns_value};
+use crate::survey::{Shape, Status, Term};
 use crate::words::{self, says_done_by_name, says_found_by_name};
 use crate::write::write;
+use rustc_hash::FxHashSet;
 use std::collections::BTreeMap;
-use tribunal_history::history::{Datum, Function};
+use tribunal_history::history::{Datum, Function, History, Value};
 
 impl Inspection {
     /// The mappings that add such paths to the `given` one, the plainest first.
@@ -38,6 +39,8 @@ impl Inspection {
     /// Whether the reading by paths may be drafted in place of this one.
     pub(crate) fn agrees_with(&self, by_paths: &Self) -> bool {
         match (&self.recording.history, &by_paths.recording.history) {
+            // Inference has taken the object around a result for the result.
+            (Ok(own), Ok(other)) if !reads_a_written_value(own) && reads_a_written_value(other) => true,
             (Ok(_), Ok(_)) => self.content().is_some_and(|own| Some(own) == by_paths.content()),
             (Ok(_), Err(_)) => false,
             (Err(_), _) => by_paths.mapping.is_some(),
@@ -55,6 +58,15 @@ impl Inspection {
         let objects = Vec::from_iter(self.fields.iter().filter_map(|field| field.name.rsplit_once('.')));
         let is_leaf = |field: &&Term| objects.iter().all(|(object, _)| *object != field.name);
         let leaves = Vec::from_iter(self.fields.iter().take(super::FIELDS).filter(is_leaf));
+
+        let function = leaves.iter().find(|field| field.is(Member::F));
+        let function = function.or_else(|| leaves.iter().find(|field| role(field) == Some(Member::F.name())));
+        let role = |field: &Term| match role(field)? {
+            role if role == Member::Value.name() && self.is_only_in_reads(field, function.copied()) => {
+                Some(Member::Result.name())
+            }
+            role => Some(role),
+        };
 
         let mut by_role: BTreeMap<_, Vec<&str>> = BTreeMap::new();
         for field in leaves.iter().filter(|field| field.status != Status::Ignored) {
@@ -92,6 +104,34 @@ impl Inspection {
         }
         by_role
     }
+
+    /// Whether all records with this field return a value. It then holds their result, whatever its object
+    /// is called. `function` is the field that names the function.
+    fn is_only_in_reads(&self, field: &Term, function: Option<&Term>) -> bool {
+        let Some(function) = function else { return false };
+        let is_read = |shape: &Shape| {
+            let Some(Datum::Text(name)) = value_at(shape, function) else { return false };
+            let mapped = self.functions.iter().find(|known| known.name == **name);
+            returns_value(mapped.and_then(Term::standard_name).unwrap_or(name))
+        };
+
+        let mut holders = self.shapes.iter().filter(|shape| value_at(shape, field).is_some()).peekable();
+        holders.peek().is_some() && holders.all(is_read)
+    }
+}
+
+fn reads_a_written_value(history: &History) -> bool {
+    let values_of = |functions: &'static [Function]| {
+        let ops = history.ops().filter(move |&op| functions.contains(&history.function(op)));
+        let values = ops.filter_map(|op| Some(history.micros(op).last()?.value));
+        values.filter(|&value| value != Value::ABSENT && value != Value::NULL)
+    };
+    let written: FxHashSet<Value> = values_of(&[Function::Write, Function::Put]).collect();
+    values_of(&[Function::Read]).any(|value| written.contains(&value))
+}
+
+fn value_at<'s>(shape: &'s Shape, field: &Term) -> Option<&'s Datum> {
+    shape.example.iter().find(|(path, _)| *path == field.name).map(|(_, value)| value)
 }
 
 /// The rule for reads that say with this flag whether something was there.

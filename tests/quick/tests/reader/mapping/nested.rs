@@ -68,3 +68,52 @@ fn an_error_inside_a_result_counts_like_one_beside_it() {
     }
     assert!([0, 1, 4].iter().all(|code| codes.contains(code)), "{codes:?}");
 }
+
+/// Puts a value at a path, and makes the objects on the way.
+fn put(record: &mut Value, path: &str, value: Value) {
+    *path.split('.').fold(record, |object, name| &mut object[name]) = value;
+}
+
+#[test]
+fn the_depth_and_the_names_of_objects_do_not_matter() {
+    let strict = [OPTIONS[0], OPTIONS[1], "--strict"];
+    for seed in 0..tribunal_tiers::cases(20, 200) {
+        let mut random = Random(seed);
+        let mut flat = calls(&mut random);
+        flat.iter_mut().for_each(|record| _ = record.remove("error"));
+        flat.retain(|record| record["f"] == "put" || record.contains_key("result"));
+        let expected = check(&flat, Form::Lines, "", &strict);
+
+        let outer = random.pick(&["", "rpc.", "span.call."]);
+        let [request, response] = random
+            .pick(&[["ask", "answer"], ["req", "resp"], ["input", "output"]])
+            .map(|name| format!("{outer}{name}"));
+        let body = format!("{response}{}", random.pick(&["", ".body"]));
+        let paths = [
+            ("f", format!("{outer}method")),
+            ("key", format!("{request}.key")),
+            ("value", format!("{request}.value")),
+            ("result", format!("{body}.value")),
+        ];
+
+        let mut records = Vec::new();
+        for mut record in flat {
+            let values = paths.each_ref().map(|(name, _)| record.remove(*name));
+            let mut record = Value::Object(record);
+            let empty = if random.below(2) == 0 { json!({}) } else { Value::Null };
+            put(&mut record, random.pick(&[&response, &body]), empty);
+            for ((_, path), value) in paths.iter().zip(values) {
+                value.into_iter().for_each(|value| put(&mut record, path, value));
+            }
+            records.push(record.as_object().unwrap().clone());
+        }
+
+        let log = text(&records, Form::Lines);
+        let named = paths.iter().map(|(name, path)| format!("fields.{name} = '{path}'\n"));
+        let named = format!("[read]\n{}", String::from_iter(named));
+        for mapping in [named, super::run(&log, "", &["inspect", "--format=toml"]).out] {
+            let checked = check(&records, Form::Lines, &mapping, &strict);
+            assert_eq!(checked.code, expected.code, "{log}\n{mapping}\n{checked:?}\n{expected:?}");
+        }
+    }
+}
