@@ -398,6 +398,11 @@ pub(crate) fn is_within(path: &str, name: &str) -> bool {
     path.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
+/// Whether a path leads into this field, and is not the field itself.
+pub(crate) fn is_below(path: &str, name: &str) -> bool {
+    path != name && is_within(path, name)
+}
+
 /// The last part of a name, because data frames flatten objects into columns such as `options.nx`.
 pub(crate) fn last_part(path: &str) -> &str {
     path.rsplit('.').next().unwrap_or(path)

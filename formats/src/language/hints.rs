@@ -3,7 +3,7 @@
 use crate::assumption::{Assumption, AssumptionKind, is_unused};
 use crate::error::{Advice, Cause, ErrorKind, ReadError};
 use crate::format::ReadOptions;
-use crate::mapping::{Hint, Mapping, is_within};
+use crate::mapping::{Hint, Mapping, is_below, is_within};
 use crate::names::Member;
 use crate::recording::Parsed;
 use tribunal_history::history::{History, HistoryError, Outcome};
@@ -47,7 +47,7 @@ impl Complaint<'_> {
             }
             (Self::Unused { name, history: before }, Ok(history)) => {
                 // A hint about a part of an object leaves its other parts unused.
-                let is_partial = entries.all_paths().any(|path| path != name && is_within(path, name));
+                let is_partial = entries.all_paths().any(|path| is_below(path, name));
                 is_partial
                     || !is_unused(history, name)
                     || has_suspect_field(before) && !has_suspect_field(history)

@@ -96,7 +96,7 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
 }
 
 /// Whether the pattern of the mapping applies. The same mapping may be in force for the files that we write.
-pub(super) fn is_text_log(input: &mut Input<'_>, options: &ReadOptions) -> Result<bool, ReadError> {
+fn is_text_log(input: &mut Input<'_>, options: &ReadOptions) -> Result<bool, ReadError> {
     if !options.has_pattern() || options.format.is_some() {
         return Ok(options.has_pattern() && options.format == Some(Format::Table));
     }

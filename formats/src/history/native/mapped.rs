@@ -11,7 +11,7 @@ use super::row::Field;
 use crate::glance::Glance;
 use crate::json::Scanner;
 use crate::ledger;
-use crate::mapping::{Mapping, Meaning, Test, is_within};
+use crate::mapping::{Mapping, Meaning, Test, is_below, is_within};
 use crate::scan::Known;
 use crate::usage::{Record, Standard};
 use crate::words::may_be_error;
@@ -305,7 +305,7 @@ fn leaves(
 }
 
 fn has_paths_into(path: &str, mapping: &Mapping) -> bool {
-    mapping.all_paths().any(|inner| inner != path && is_within(inner, path))
+    mapping.all_paths().any(|inner| is_below(inner, path))
 }
 
 /// Whether a rule may see an object as a whole: by its path, or by the standard field that it is.

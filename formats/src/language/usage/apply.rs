@@ -7,7 +7,7 @@ pub(super) use conditions::Recorded;
 use super::field::Name;
 use super::{Field, Record};
 use crate::ledger::says_done;
-use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, is_within};
+use crate::mapping::{DURATION, Effect, Mapping, Meaning, Place, Rule, is_below, is_within};
 use crate::names::{self, Member, Verb};
 use crate::words::fields::{Word, word};
 use conditions::{Tested, tested};
@@ -228,8 +228,7 @@ fn assign(row: &mut Record, place: &Place, path: &str) -> bool {
     };
 
     // Beside `a.b.c`, the path `a` is for the records that have a plain value there.
-    let is_parent = |inner: &str| inner != path && is_within(inner, path);
-    if is_hollow(&row.fields[at].value) && place.paths.iter().any(|inner| is_parent(inner)) {
+    if is_hollow(&row.fields[at].value) && place.paths.iter().any(|inner| is_below(inner, path)) {
         row.fields.remove(at);
         return false;
     }

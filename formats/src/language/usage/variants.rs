@@ -12,7 +12,7 @@
 use super::field::Layouts;
 use super::zeros::reads;
 use super::{Field, Record};
-use crate::mapping::{Mapping, Test, is_within};
+use crate::mapping::{Mapping, Test, is_below};
 use crate::names::{Member, Verb};
 use crate::words::{finds_nothing, is_done, is_error};
 use std::collections::BTreeSet;
@@ -90,8 +90,7 @@ pub(super) fn flatten(rows: &mut [Record], mapping: &Mapping, layouts: &mut Layo
 
 /// Whether the mapping looks into a field, or compares it with an object.
 fn is_explained(name: &str, member: Member, mapping: &Mapping) -> bool {
-    let is_inside =
-        |path: &str| [name, member.name()].iter().any(|name| path != *name && is_within(path, name));
+    let is_inside = |path: &str| [name, member.name()].iter().any(|name| is_below(path, name));
     let is_object = |value: &Datum| matches!(value, Datum::Map(_));
 
     mapping.all_paths().any(is_inside)
