@@ -110,7 +110,9 @@ fn accesses(history: &History) -> (Csr<OpId>, Csr<OpId>) {
         let steps = if history.function(op) == Function::Txn { usize::MAX } else { 1 };
         for step in history.micros(op).take(steps) {
             let Some(key) = step.key() else { continue };
-            if history.updates_by(op, step.function) {
+            let is_update =
+                history.function(op) == Function::Cas || step.function.is_change(history.shared(op));
+            if is_update && !history.was_refused(op) {
                 updates.push((key.0, op));
             } else if step.value.is_known() {
                 reads.push((key.0, op));

@@ -28,10 +28,10 @@ impl History {
         // The last one takes the ends of all other operations.
         let keys = self.key_count();
         let mut first_ends = vec![NEVER; keys + 1];
-        let accesses = Accesses::of(self);
+        let accesses = KeyUseTable::of(self);
 
         for (op, &end) in self.columns.end.iter().enumerate() {
-            let (key, Access { is_update, .. }) = accesses.get(op);
+            let (key, KeyUse { is_update, .. }) = accesses.get(op);
             let bit = place(key, end, bits);
             filter[bit / 64] |= u64::from(is_update) << (bit % 64);
             let first = &mut first_ends[select_unpredictable(is_update, key, keys)];
@@ -41,7 +41,7 @@ impl History {
         let mut tied = 0;
         let mut reads = 0;
         for (op, &start) in self.columns.start.iter().enumerate() {
-            let (key, Access { is_read, .. }) = accesses.get(op);
+            let (key, KeyUse { is_read, .. }) = accesses.get(op);
             let bit = place(key, start, bits);
             let first = first_ends[key.min(keys)];
             tied += usize::from(is_read & (filter[bit / 64] >> (bit % 64) & 1 == 1));
@@ -49,35 +49,28 @@ impl History {
         }
         Some((tied, reads))
     }
-
-    /// Whether a step of an operation is a part of an update that was not refused.
-    #[doc(hidden)]
-    #[inline]
-    pub fn updates_by(&self, op: OpId, step: Function) -> bool {
-        ((self.function(op) == Function::Cas) | step.is_change(self.shared(op))) & !self.was_refused(op)
-    }
 }
 
 /// What an operation does with its key. One that has no success or no key does neither.
 #[derive(Clone, Copy, Default)]
-struct Access {
+struct KeyUse {
     is_update: bool,
     is_read: bool,
 }
 
 /// Looks up the accesses of a history without transactions.
-struct Accesses<'h> {
+struct KeyUseTable<'h> {
     columns: &'h Columns,
     /// By the function of the first step, and the operation's flags.
-    kinds: Vec<[Access; FLAGS]>,
+    kinds: Vec<[KeyUse; FLAGS]>,
 }
 
-impl<'h> Accesses<'h> {
+impl<'h> KeyUseTable<'h> {
     fn of(history: &'h History) -> Self {
         let of_flags = |step: Function, flags: u8| {
             let is_access = outcome(flags) == Outcome::Ok && !step.is_sync();
             let is_update = is_access && step.is_change(is_shared(flags)) && answer(flags) != Some(false);
-            Access { is_update, is_read: is_access && !is_update }
+            KeyUse { is_update, is_read: is_access && !is_update }
         };
         let steps = Function::ALL.iter().chain([&Function::Call]);
         let kinds = steps.map(|&step| std::array::from_fn(|flags| of_flags(step, flags as u8))).collect();
@@ -86,10 +79,10 @@ impl<'h> Accesses<'h> {
 
     /// The key of an operation, and its access.
     #[inline(always)]
-    fn get(&self, op: usize) -> (usize, Access) {
+    fn get(&self, op: usize) -> (usize, KeyUse) {
         let columns = self.columns;
         let step = columns.first_micro(OpId(op as u32));
-        let Some(&first) = columns.micro_function.get(step) else { return (0, Access::default()) };
+        let Some(&first) = columns.micro_function.get(step) else { return (0, KeyUse::default()) };
         // A cas begins with a read, but counts as an update.
         let function = select_unpredictable(columns.function[op] == Function::Cas, Function::Cas, first);
 
