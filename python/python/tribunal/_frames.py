@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple, Optional, Union
 
 from tribunal import _cells
 from tribunal._cells import ROUNDED, Columns
@@ -25,6 +25,11 @@ def _is_pandas(source: Any) -> bool:
 
 def _is_polars(source: Any) -> bool:
     return _comes_from(source, "polars") and hasattr(source, "lazy")
+
+
+def column_names(by: Union[str, Sequence[str], None]) -> list[str]:
+    """Return the columns that an argument ``by`` names."""
+    return [by] if isinstance(by, str) else list(by or ())
 
 
 class Traits(NamedTuple):

@@ -8,7 +8,7 @@ from typing import Any, Union
 
 from tribunal import _native
 from tribunal._errors import UsageError
-from tribunal._frames import Frame, is_table
+from tribunal._frames import Frame, column_names, is_table
 from tribunal._inputs import Input, Source
 from tribunal._judge import Question
 from tribunal._options import Options
@@ -39,7 +39,7 @@ def judge_groups(
     """
     if not is_table(table):
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")
-    apart = [by] if isinstance(by, str) else list(by or ())
+    apart = column_names(by)
     settled = Options(table, options)
     frame = Frame.of(table, settled.reading, apart)
     obstacle = frame.obstacle()

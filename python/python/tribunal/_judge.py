@@ -12,6 +12,7 @@ from typing import Any, NamedTuple, Optional, Union
 
 from tribunal import _native, _progress
 from tribunal._errors import HistoryError, UsageError
+from tribunal._frames import column_names
 from tribunal._history import History, Path, decode_lines
 from tribunal._inputs import Input, Source, as_bytes, is_path, prepare, prepare_groups, reusable, several
 from tribunal._mapping import MappingSource
@@ -169,7 +170,7 @@ def _run_on_all(
     """Check each history of a source, and return the results in the order of the histories."""
     options = dict(options)
     name = options.pop("name", "history")
-    apart = [by] if isinstance(by, str) else list(by or ())
+    apart = column_names(by)
 
     def run(source: Source, name: str) -> list[Result]:
         settled = Options(source, options)

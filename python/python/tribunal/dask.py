@@ -19,7 +19,7 @@ from tribunal._cluster import driver, engine
 from tribunal._cluster.engine import Chunk, Message, Pass, Stage, deliver
 from tribunal._cluster.parquet import Dataset, Task
 from tribunal._cluster.trial import Trial
-from tribunal._frames import Frame
+from tribunal._frames import Frame, column_names
 from tribunal._options import Options
 
 
@@ -43,7 +43,7 @@ def check(
 
         workers = tidy()
     with workers:
-        apart = [by] if isinstance(by, str) else list(by or ())
+        apart = column_names(by)
         return driver.check(_DaskEngine(df, apart, Options(None, options)), model, apart, options)
 
 

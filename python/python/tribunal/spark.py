@@ -21,6 +21,7 @@ from tribunal._cluster import driver, engine
 from tribunal._cluster.engine import Chunk, Engine, InProcess, Message, Pass, Stage, file_order
 from tribunal._cluster.parquet import Dataset, Task
 from tribunal._cluster.trial import Trial
+from tribunal._frames import column_names
 from tribunal._groups import NUMBERS, TEXTS
 
 #: With a local master, a table of up to this many rows, or bytes in Spark's estimate, needs no workers.
@@ -85,7 +86,7 @@ def check(
         table = (
             _of_path(os.fspath(df), settings) if isinstance(df, (str, os.PathLike)) else _of_frame(df, True)
         )
-        return driver.check(table, model, [by] if isinstance(by, str) else list(by or ()), options)
+        return driver.check(table, model, column_names(by), options)
 
 
 def _of_path(path: str, settings: ExitStack) -> Engine:
