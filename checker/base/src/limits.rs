@@ -27,6 +27,7 @@ pub use saved::Running;
 pub use saved::SavedSearches;
 #[doc(hidden)]
 pub use scope::apart;
+pub(crate) use scope::is_alone;
 #[doc(hidden)]
 pub use scope::{Here, ask, ask_at, ask_for, within};
 
@@ -200,6 +201,15 @@ impl Meter {
     pub fn spend(&self, work: usize) -> Result<(), Stop> {
         self.work.0.fetch_add(work as u64, Ordering::Relaxed);
         if self.worked() > self.work.1 { Err(Stop::Budget) } else { self.check() }
+    }
+
+    /// Tells the [`Allowance`] of work in steps of a search that has few operations in flight. A look must
+    /// follow.
+    #[doc(hidden)]
+    pub fn report_steps(&self, steps: usize) {
+        if let Some(allowance) = &self.allowance {
+            allowance.take_steps(steps);
+        }
     }
 
     /// The work that was [spent](Self::spend).

@@ -16,15 +16,18 @@ pub use locks::{Mutex, RwLock};
 pub use race::race;
 pub use share::{each, filter, filter_map, find_first, map_numbers, map_with, try_map, try_map_with};
 
-use crate::limits::{Here, apart};
+use crate::limits::{Here, apart, is_alone};
 
 /// How many threads may share work.
 pub fn count() -> usize {
-    rayon::current_num_threads()
+    if is_alone() { 1 } else { rayon::current_num_threads() }
 }
 
 /// Does both at the same time.
 pub fn join<A: Send, B: Send>(a: impl FnOnce() -> A + Send, b: impl FnOnce() -> B + Send) -> (A, B) {
+    if is_alone() {
+        return (a(), b());
+    }
     let here = Here::new();
     apart(|| rayon::join(|| here.during(a), || here.during(b)))
 }
@@ -66,7 +69,7 @@ fn try_on_new_thread(work: &mut (dyn FnMut() + Send)) {
 
 /// Calls through a pointer, so that rayon's pool is compiled once.
 fn install(threads: Option<usize>, work: &mut (dyn FnMut() + Send)) {
-    let threads = threads.filter(|&threads| threads != count());
+    let threads = threads.filter(|&threads| threads != count() && !is_alone());
     let Some(Ok(pool)) = threads.map(|threads| rayon::ThreadPoolBuilder::new().num_threads(threads).build())
     else {
         return work();

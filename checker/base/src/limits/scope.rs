@@ -106,6 +106,11 @@ pub(super) fn allowance() -> Option<Allowance> {
     HERE.with_borrow(|here| here.allowance.clone())
 }
 
+/// Whether the work of this thread must [stay on it](Allowance::alone).
+pub(crate) fn is_alone() -> bool {
+    HERE.with_borrow(|here| here.allowance.as_ref().is_some_and(Allowance::is_alone))
+}
+
 /// Runs `work`. A call of `ask` inside it stops it soon after a time limit or an interruption.
 ///
 /// # Errors

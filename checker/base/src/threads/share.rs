@@ -18,7 +18,7 @@ fn spread(count: usize, work: &(dyn Fn(&mut dyn Iterator<Item = usize>) + Sync))
             _ => _ = super::join(|| fork(threads / 2, work), || fork(threads - threads / 2, work)),
         }
     }
-    let (threads, next) = (rayon::current_num_threads(), AtomicUsize::new(0));
+    let (threads, next) = (super::count(), AtomicUsize::new(0));
     let length = count.div_ceil(threads * TURNS);
     let take = || Some(next.fetch_add(length, Ordering::Relaxed)).filter(|&first| first < count);
     fork(threads.min(count), &|| {

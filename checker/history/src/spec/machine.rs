@@ -123,6 +123,9 @@ pub trait Machine: Send + Sync {
 const SHARD_BITS: u32 = 5;
 const SHARDS: usize = 1 << SHARD_BITS;
 
+/// So many bytes of a state are copied and stored in the time of a step of a search.
+const STEP_BYTES: usize = 32;
+
 /// Any [`SequentialSpec`] as a [`Machine`]: every distinct state gets a number, every step is computed once.
 ///
 /// Numbers and remembered steps live in shards, each behind its own lock; a state's number holds its shard. Equality of
@@ -203,10 +206,12 @@ impl<S: SequentialSpec> Machine for Interned<'_, S> {
         if let Some(next) = steps.lock().get(&(state, action)) {
             return Ok(next.clone());
         }
+        let before = self.shared_state(state);
+        self.meter.report_steps(2 + self.spec.state_bytes(&before) / STEP_BYTES);
         self.meter.check()?;
         let (op, ret) = &self.actions[action as usize];
         let mut after = Vec::new();
-        self.spec.step(&self.shared_state(state), op, ret.as_ref(), &mut after);
+        self.spec.step(&before, op, ret.as_ref(), &mut after);
 
         let next = if after.len() < 2 {
             after.pop().map(|state| self.number(state)).transpose()?.map_or(NextStates::None, NextStates::One)

@@ -97,9 +97,13 @@ pub(super) fn scattered(number: u32) -> u64 {
     hash ^ hash >> 32
 }
 
+/// The work that counts as one step of an allowance.
+const REPORTED_STEP: u64 = 16;
+
 /// A search goes on while it makes progress. A unit of work is about one look at a step.
 pub(super) struct Effort<'a> {
     pub work: u64,
+    reported: u64,
     /// The work that may be done without progress. The total limit is 16 times as much.
     patience: u64,
     /// The least distance from the goal so far, and the work at that moment.
@@ -114,6 +118,7 @@ impl<'a> Effort<'a> {
     pub(super) fn new(patience: u64, meter: &'a Meter) -> Self {
         Self {
             work: 0,
+            reported: 0,
             patience,
             best: (usize::MAX, 0),
             is_needed: &|| true,
@@ -132,6 +137,8 @@ impl<'a> Effort<'a> {
         if distance < self.best.0 {
             self.best = (distance, self.work);
         }
+        let unreported = self.work - std::mem::replace(&mut self.reported, self.work);
+        self.meter.report_steps((unreported / REPORTED_STEP) as usize);
         self.meter.check().and_then(|()| self.charged.now(bytes)).ok()?;
         (self.work - self.best.1 <= self.patience && self.work / 16 <= self.patience && (self.is_needed)())
             .then_some(())

@@ -36,6 +36,8 @@ use replay::{Replay, Write};
 
 /// The number of writes that all replays together may learn.
 const STEPS: usize = 30_000_000;
+/// So many writes are learnt in the time of a step of a search.
+const REPLAYED_STEP: usize = 32;
 /// How far from the place where a read failed the writes of its value are looked for.
 const NEAR: usize = 16;
 /// How far a write is moved.
@@ -148,6 +150,7 @@ impl Orders {
             failed.push(found);
         }
         let (mut dice, mut idle) = (Dice(1), 0);
+        let mut reported = self.replay.steps;
         loop {
             let open: Vec<Failed> = failed.iter().flatten().copied().collect();
             let Some(&first) = open.first() else { return Ok(true) };
@@ -157,6 +160,8 @@ impl Orders {
             let mut aside = None;
             let mut is_better = false;
             for (from, to) in moves {
+                let unreported = self.replay.steps - std::mem::replace(&mut reported, self.replay.steps);
+                meter.report_steps((unreported / REPLAYED_STEP) as usize);
                 meter.check()?;
                 if self.replay.steps > STEPS {
                     return Ok(false);

@@ -12,6 +12,9 @@ use std::rc::Rc;
 const VARIABLE: usize = 224;
 const CLAUSE: usize = 32;
 
+/// The work that counts as one step of an allowance.
+const REPORTED_STEP: usize = 32;
+
 /// A learnt clause of more literals is forgotten at the end of an epoch.
 const SHORT: usize = 10;
 
@@ -139,6 +142,7 @@ impl<'a> Orders<'a> {
                 + VARIABLE * self.reasons.len()
                 + used.clause_bytes.get()
                 + size_of_val(&used.kept.borrow()[..]);
+            self.meter.report_steps(self.closure.work / REPORTED_STEP);
             let spent = self.meter.spend(std::mem::take(&mut self.closure.work));
             used.stop.set(spent.and(self.memory.now(self.fixed_bytes + grown)).err());
         }

@@ -74,6 +74,7 @@ impl<'a> AppendListMachine<'a> {
         let mut labels = Labels::default();
         machine.initial = machine.content(&object.initial, &mut labels)?;
         for (op, ret) in actions {
+            meter.report_steps(1);
             meter.check()?;
             let action = match (op, ret) {
                 (AppendListOp::Read, None) => Action::ReadAnything,

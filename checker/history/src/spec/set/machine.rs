@@ -61,6 +61,7 @@ impl<'a> SetMachine<'a> {
         let arrays = Arrays::new(indices.0.count().div_ceil(64), meter);
         let initial = indices.array(&arrays, &set.initial())?;
         let mut compile = |(op, ret): &'a (SetOp, Option<SetRet>)| {
+            meter.report_steps(1);
             meter.check()?;
             let answer = match ret {
                 None => None,

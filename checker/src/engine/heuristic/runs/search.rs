@@ -3,6 +3,7 @@
 use super::logs::{Logs, Run, State};
 use super::outlook::Outlook;
 use crate::engine::heuristic::steps::scattered;
+use crate::engine::work::STEP;
 use crate::limits::{Charged, Meter, Stop};
 use crate::problem::number;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
@@ -102,6 +103,7 @@ impl<'a> Search<'a> {
             let bytes =
                 self.seen.len() * PREFIX_BYTES + self.visits() * (size_of::<Visited>() + scratch.bytes());
             if self.work > 1 << 12 {
+                meter.report_steps(self.work / STEP as usize);
                 meter.spend(std::mem::take(&mut self.work))?;
                 memory.now(bytes)?;
             }

@@ -8,6 +8,7 @@ use super::trail::What;
 use super::usage::UsageTable;
 use crate::engine::total_order::Pace;
 use crate::engine::total_order::saving::Saving;
+use crate::engine::work::STEP;
 use crate::limits::{Meter, Stop};
 use crate::problem::{NONE, Problem, number};
 use crate::spec::{Machine, NextStates};
@@ -62,6 +63,12 @@ fn last_look(problem: &Problem, machine: &dyn Machine, actions: usize) -> u32 {
 }
 
 impl<'a> Context<'a> {
+    /// Reports that so many configurations are expanded. Each is compared with all operations in flight.
+    pub(crate) fn report_expanded(&self, configurations: usize) {
+        let in_flight = self.problem.width + self.problem.classes.len();
+        self.meter.report_steps(configurations * (1 + in_flight / STEP as usize));
+    }
+
     /// What the searches need to know of a problem; `observer` says for each action whether it never changes the state.
     pub(crate) fn new(
         problem: &'a Problem,

@@ -115,6 +115,7 @@ impl<'a, M: Mask> Depth<'a, M> {
     pub(crate) fn go_on(&mut self) -> Result<Progress, Stop> {
         while self.left > 0 {
             if self.left.is_multiple_of(128) {
+                self.cx.report_expanded(128);
                 self.cx.meter.check()?;
                 self.account()?;
                 if self.cx.is_to_rest() {

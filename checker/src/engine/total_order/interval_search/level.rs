@@ -173,6 +173,7 @@ impl<M: Mask> Level<M> {
         // A dominated configuration need not be expanded.
         let alive = |place: &&Place| !self.pool.is_dead(place.row);
         let batch: Vec<Place> = self.queue[self.next..end].iter().filter(alive).copied().collect();
+        cx.report_expanded(batch.len());
         if is_shared(batch.len(), cx.pace) {
             self.advance_together(&batch, cx, flight, usage, trail, room)?;
         } else {
