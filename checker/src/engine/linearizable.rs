@@ -58,9 +58,9 @@ fn procedures(kind: SpecKind) -> &'static [Row] {
         SpecKind::Bank => BANK,
         SpecKind::Counter => &const { monitored("direct-counter") },
         SpecKind::Set => &const { monitored("direct-set") },
-        SpecKind::Queue => &const { monitored("direct-queue") },
+        SpecKind::Queue => &const { paired("direct-queue") },
         SpecKind::AppendList => &const { monitored("direct-list") },
-        SpecKind::PriorityQueue => &const { monitored("direct-priority-queue") },
+        SpecKind::PriorityQueue => &const { paired("direct-priority-queue") },
         SpecKind::Mutex | SpecKind::ReentrantMutex | SpecKind::Semaphore => {
             &const { monitored("direct-lock") }
         }
@@ -145,6 +145,19 @@ const fn monitored(name: &'static str) -> [Row; 4] {
     [TOUCHING, row(name, &[CERTAIN, ONE_OBJECT, FIXED_ORDER], Direct, rows::direct), BY_PROCESS, COMPLETE]
 }
 
+/// A container whose monitor searches where values repeat. That search takes turns with the complete one.
+#[rustfmt::skip]
+const fn paired(name: &'static str) -> [Row; 6] {
+    [
+        TOUCHING,
+        row(name,     &[CERTAIN, NO_TIES, FIXED_ORDER, EVIDENCE, PATIENT], Direct, rows::direct_for_a_turn),
+        row("search", &[CERTAIN, NO_TIES, FIXED_ORDER, EVIDENCE, PATIENT], Short,  rows::search),
+        row(name,     &[CERTAIN, ONE_OBJECT, FIXED_ORDER],                 Direct, rows::direct),
+        BY_PROCESS,
+        COMPLETE,
+    ]
+}
+
 /// The monitors, where program order adds to real time.
 const TOUCHING: Row = row("ties", &[CERTAIN, TIES, FIXED_ORDER], Direct, rows::ties);
 /// For the searches in real time, all operations of one tick are in flight. This one sees only the next of each process.
@@ -173,6 +186,8 @@ pub(crate) struct Budgets {
     pub plain_search: u64,
     /// A monitor that other rows follow. Some monitors search where values repeat.
     pub short_monitor: Budget,
+    /// The first turn of the pairing of a queue. It is enough for nearly all consistent histories.
+    pub pairing_turn: Budget,
     /// A monitor that is asked whether a view exists, or that only explains a verdict.
     pub monitor_for_existence: Budget,
     /// A monitor that is asked for a quick view.
@@ -195,6 +210,7 @@ pub(crate) const BUDGETS: Budgets = Budgets {
     lengthy_factored: STEP << 25,
     plain_search: STEP << 17,
     short_monitor: Budget { fixed: STEP << 12, each: 2 * STEP },
+    pairing_turn: Budget { fixed: STEP << 18, each: 32 * STEP },
     monitor_for_existence: Budget { fixed: 40_000 * STEP, each: 32 * STEP },
     monitor_for_view: Budget { fixed: 160_000 * STEP, each: 256 * STEP },
     few_operations: 40,

@@ -49,6 +49,10 @@ pub(super) fn direct_briefly(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     direct_within(asked, asked.shape.budgets.short_monitor.work(asked.shape.length))
 }
 
+pub(super) fn direct_for_a_turn(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    direct_within(asked, asked.shape.budgets.pairing_turn.work(asked.shape.length))
+}
+
 fn direct_within(asked: &mut Question<'_, '_>, work: u64) -> Passes {
     let Part { kind, model, ops, after, .. } = *asked.part;
     Ok(confirmed(asked, work, |decoder, meter| monitors::decide(decoder, model, kind, ops, after, meter)))
@@ -94,7 +98,11 @@ fn confirmed(
 pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let (part, Shape { ask, budgets, .. }) = (asked.part, asked.shape);
     let Part { history, kind, model, ops, after, meter, .. } = *part;
-    let widest = if ask == Ask::Existence { 0 } else { (ops.len() / 16).min(1 << 14) };
+    let widest = match ask {
+        Ask::Existence => 0,
+        _ if ask.wants_evidence() && ops.len() > LONG => (ops.len() / 2).min(1 << 14),
+        _ => (ops.len() / 16).min(1 << 14),
+    };
     let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
     let refutes = &|stuck, steps| {
         (ask.wants_evidence() && ops.len() > LONG).then_some(())?;

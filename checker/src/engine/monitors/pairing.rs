@@ -9,7 +9,7 @@
 mod counts;
 mod priority_queue;
 mod queue;
-mod side;
+mod slots;
 mod stack;
 mod surplus;
 
@@ -46,10 +46,10 @@ struct Beams {
 }
 
 const BEAMS: Beams = Beams {
-    queue: Widths { narrow: 8, widest: 1 << 11, stride: 32 },
+    queue: Widths { narrow: 2, widest: 1 << 16, stride: 32 },
     stack: Widths { narrow: 1, widest: 64, stride: 32 },
     cleared: 6,
-    counts: Widths { narrow: 4, widest: 1 << 12, stride: 64 },
+    counts: Widths { narrow: 2, widest: 1 << 12, stride: 64 },
 };
 
 /// What an item does; values by number.
@@ -63,6 +63,16 @@ enum Does {
     Lost,
     /// It has returned, and took any value or found nothing.
     Unrecorded,
+}
+
+impl Does {
+    /// The value that is known to go in or to come out.
+    fn value(self) -> Option<u32> {
+        match self {
+            Self::Insert(value) | Self::Remove(value) => Some(value),
+            Self::FindNothing | Self::Lost | Self::Unrecorded => None,
+        }
+    }
 }
 
 /// The result of a search.

@@ -1,200 +1,172 @@
-//! The operations in flight, and what they do to a state. Values are numbered from 1, and 0 stands for "empty".
+//! The operations in flight, and what lies ahead for each value. Values are numbered from 1, and 0 stands for
+//! "empty".
 
-use super::super::Does;
-use crate::bits::{Slots, Small, members, without};
+use super::super::{Does, slots};
+use crate::bits::{Slots, Small, members};
 use crate::engine::monitors::timeline::{NONE, Timeline};
-use crate::engine::total_order::interval_search::trail::{START, Trail};
 
-/// A state has at most this many counts, because each step copies them.
+/// A state has at most this many counts, because each choice copies them.
 const VALUES: usize = 1024;
-/// The costs of an operation of unknown outcome, of a removal that waits, and of one whose value is nowhere in sight.
-const UNKNOWN: u32 = 16;
-const WAITS: u32 = 1;
-const LACKS: u32 = 2;
 
-/// What has taken effect. A row of numbers goes with it: how often each value is inside, then how many of its pending insertions
-/// were used.
+/// What an operation does.
 #[derive(Clone, Copy)]
-pub(super) struct State {
-    /// The slots that were called, and have not taken effect.
-    pub waiting: Slots,
-    /// How many lost removals were used, and how many pending insertions.
-    lost: u32,
-    pending: u32,
-    /// The end of its order in the trail.
-    pub last: u32,
+pub(super) struct Access {
+    pub item: u32,
+    pub value: usize,
+    pub inserts: bool,
+    pub slot: usize,
+    pub call: u32,
+    pub ret: u32,
 }
 
-impl State {
-    pub(super) const FIRST: Self = Self { waiting: 0, lost: 0, pending: 0, last: START };
+/// A call or a return of a completed operation on some value.
+#[derive(Clone, Copy)]
+pub(super) struct Change {
+    pub access: Access,
+    pub rank: u32,
+    /// The insertions that have returned by then, less the removals that were called.
+    pub surplus: i32,
+    /// The most copies that can have been lost by then, if enough are to be left for all removals that return
+    /// later.
+    pub can_lose: i32,
 }
 
 /// The operations on one value.
 #[derive(Clone, Default)]
-struct OfValue {
+pub(super) struct OfValue {
     /// The slots in flight.
-    inserting: Slots,
-    removing: Slots,
-    pending: Vec<u32>,
-    /// The removals, and how many of them were called so far.
-    removals: Vec<u32>,
-    called: usize,
+    pub inserting: Slots,
+    pub removing: Slots,
+    /// The insertions that may have happened, by call.
+    pub pending: Vec<u32>,
+    changes: Vec<Change>,
+    passed: usize,
 }
 
-pub(super) struct Flight<'a> {
-    line: &'a Timeline,
-    has_priorities: bool,
-    /// For each item its value, whether it inserts, and its slot.
-    items: Vec<(usize, bool, u8)>,
-    values: Vec<OfValue>,
-    lost: Vec<u32>,
-    /// The item in each slot.
-    flying: [u32; Slots::BITS as usize],
+impl OfValue {
+    pub(super) fn last_change(&self) -> Option<&Change> {
+        self.changes[..self.passed].last()
+    }
+
+    pub(super) fn ahead(&self) -> &[Change] {
+        &self.changes[self.passed..]
+    }
+
+    /// Fills in the counts of the changes.
+    fn count(&mut self, line: &Timeline) {
+        let mut surplus = 0;
+        let mut supply = 0;
+        for change in &mut self.changes {
+            let is_call = change.rank == change.access.call;
+            match (change.access.inserts, is_call) {
+                (true, true) => supply += 1,
+                (true, false) => surplus += 1,
+                (false, true) => surplus -= 1,
+                (false, false) => supply -= 1,
+            }
+            let pending = self.pending.partition_point(|&item| line.call[item as usize] < change.rank);
+            change.surplus = surplus;
+            change.can_lose = supply + pending as i32;
+        }
+
+        // Only the return of a removal needs a supply. What it needs cannot be lost before it.
+        let mut least = i32::MAX;
+        for change in self.changes.iter_mut().rev() {
+            let needs_supply = !change.access.inserts && change.rank == change.access.ret;
+            let at_return = std::mem::replace(&mut change.can_lose, least);
+            if needs_supply {
+                least = least.min(at_return);
+            }
+        }
+    }
 }
 
-impl<'a> Flight<'a> {
+pub(super) struct CountsFlight<'a> {
+    pub line: &'a Timeline,
+    pub has_priorities: bool,
+    pub values: Vec<OfValue>,
+    /// The removals that may have happened, by call.
+    pub lost: Vec<u32>,
+    /// The calls and returns of the completed operations, each with its rank.
+    pub events: Vec<(u32, u32)>,
+    /// The slots of the removals in flight.
+    pub removing: Slots,
+    accesses: Vec<Access>,
+    flying: [Access; Slots::BITS as usize],
+}
+
+impl<'a> CountsFlight<'a> {
     /// `None` if there are too many values, or too many operations in flight.
     pub(super) fn new(line: &'a Timeline, does: &[Does], has_priorities: bool) -> Option<Self> {
-        let (mut items, mut values, mut lost) = (Vec::new(), vec![OfValue::default()], Vec::new());
-        for (item, &does) in (0..).zip(does) {
-            let (value, inserts) = match does {
-                Does::Insert(value) => (value as usize + 1, true),
-                Does::Remove(value) => (value as usize + 1, false),
-                Does::FindNothing | Does::Lost | Does::Unrecorded => (0, false),
-            };
-            (value <= VALUES).then_some(())?;
-            values.resize(values.len().max(value + 1), OfValue::default());
-            items.push((value, inserts, 0));
-            match (inserts, line.is_pending(item)) {
-                (true, true) => values[value].pending.push(item),
-                (false, true) => lost.push(item),
-                (false, false) => values[value].removals.push(item),
-                (true, false) => {}
+        let slots = slots::assign(line, |_| true)?;
+        let access = |(item, does): (u32, &Does)| Access {
+            item,
+            value: does.value().map_or(0, |value| value as usize + 1),
+            inserts: matches!(does, Does::Insert(_)),
+            slot: slots[item as usize].into(),
+            call: line.call[item as usize],
+            ret: line.ret[item as usize],
+        };
+        let accesses: Vec<Access> = (0..).zip(does).map(access).collect();
+        let greatest = accesses.iter().map(|access| access.value).max().unwrap_or(0);
+        (greatest <= VALUES).then_some(())?;
+
+        let mut values = vec![OfValue::default(); greatest + 1];
+        let mut lost = Vec::new();
+        let mut events = Vec::new();
+        for (rank, item, _) in line.events() {
+            let access = accesses[item as usize];
+            let of_value = &mut values[access.value];
+            if access.ret != NONE {
+                of_value.changes.push(Change { access, rank, surplus: 0, can_lose: 0 });
+                events.push((rank, item));
+            } else if access.inserts {
+                of_value.pending.push(item);
+            } else {
+                lost.push(item);
             }
         }
-        let mut taken: Slots = 0;
-        for (_, item, returns) in line.events().filter(|event| !line.is_pending(event.1)) {
-            let slot = &mut items[item as usize].2;
-            if !returns {
-                *slot = members(!taken).next()? as u8;
-            }
-            taken ^= Slots::only((*slot).into());
-        }
-        Some(Self { line, has_priorities, items, values, lost, flying: [NONE; Slots::BITS as usize] })
+        values.iter_mut().for_each(|of_value| of_value.count(line));
+
+        let unused = Access { item: NONE, value: 0, inserts: false, slot: 0, call: NONE, ret: NONE };
+        let flying = [unused; Slots::BITS as usize];
+        Some(Self { line, has_priorities, values, lost, events, removing: 0, accesses, flying })
     }
 
-    pub(super) fn row_length(&self) -> usize {
-        2 * self.values.len()
+    pub(super) fn bytes(&self) -> usize {
+        size_of_val(&*self.accesses) + self.events.len() * (size_of::<Change>() + size_of::<(u32, u32)>())
     }
 
-    pub(super) fn slot(&self, item: u32) -> usize {
-        self.items[item as usize].2.into()
+    pub(super) fn access(&self, item: u32) -> Access {
+        self.accesses[item as usize]
     }
 
-    /// Goes past the call or the return of an item.
-    pub(super) fn pass(&mut self, item: u32, returns: bool) {
-        self.flip(item, isize::from(!returns));
+    /// Goes past the call or the return of an operation.
+    pub(super) fn pass(&mut self, access: Access) {
+        self.flip(access);
+        self.values[access.value].passed += 1;
     }
 
     /// Takes the last event back.
-    pub(super) fn undo(&mut self, item: u32, returns: bool) {
-        self.flip(item, -isize::from(!returns));
+    pub(super) fn undo(&mut self, access: Access) {
+        self.flip(access);
+        self.values[access.value].passed -= 1;
     }
 
-    fn flip(&mut self, item: u32, calls: isize) {
-        let ((value, inserts, _), slot) = (self.items[item as usize], self.slot(item));
-        let of = &mut self.values[value];
-        self.flying[slot] = item;
-        if inserts {
-            of.inserting ^= Slots::only(slot);
+    fn flip(&mut self, access: Access) {
+        let of_value = &mut self.values[access.value];
+        let slot = Slots::only(access.slot);
+        self.flying[access.slot] = access;
+        if access.inserts {
+            of_value.inserting ^= slot;
         } else {
-            of.removing ^= Slots::only(slot);
-            of.called = of.called.wrapping_add_signed(calls);
+            of_value.removing ^= slot;
+            self.removing ^= slot;
         }
     }
 
-    /// Of these slots, the item that waits and returns first.
-    fn first(&self, state: State, slots: Slots) -> Option<u32> {
-        members(state.waiting & slots)
-            .map(|slot| self.flying[slot])
-            .min_by_key(|&item| self.line.ret[item as usize])
-    }
-
-    /// Whether all greater values block the removals of a value.
-    fn is_blocked(&self, value: usize) -> bool {
-        self.has_priorities || value == 0
-    }
-
-    /// For each value the first waiting removal that an item would block.
-    pub(super) fn blocked_by(&self, item: u32, state: State) -> impl Iterator<Item = u32> {
-        let (value, inserts, _) = self.items[item as usize];
-        let smaller = (0..if inserts { value } else { 0 }).take_while(|&smaller| self.is_blocked(smaller));
-        smaller.filter_map(move |smaller| self.first(state, self.values[smaller].removing))
-    }
-
-    /// Lets a waiting item take effect with all that it needs, before the return of `returning`. `None` if that is impossible.
-    pub(super) fn place(
-        &self,
-        item: u32,
-        returning: u32,
-        state: &mut State,
-        row: &mut [u32],
-        trail: &mut Trail<u32>,
-    ) -> Option<()> {
-        let ((value, inserts, _), (inside, used)) =
-            (self.items[item as usize], row.split_at_mut(self.values.len()));
-        let mut take = |state: &mut State, item: u32| {
-            if !self.line.is_pending(item) {
-                state.waiting = without(state.waiting, self.slot(item));
-            }
-            state.last = trail.push(state.last, item);
-        };
-        // The next of some operations of unknown outcome, if it was called in time.
-        let spare = |all: &[u32], used: &mut u32| {
-            *used += 1;
-            let item = *all.get(*used as usize - 1)?;
-            (self.line.call[item as usize] < self.line.ret[returning as usize]).then_some(item)
-        };
-        for greater in (value + 1..inside.len()).rev().filter(|_| !inserts && self.is_blocked(value)) {
-            for _ in 0..std::mem::take(&mut inside[greater]) {
-                let removal = self.first(*state, self.values[greater].removing);
-                let removal = removal.or_else(|| spare(&self.lost, &mut state.lost))?;
-                take(state, removal);
-            }
-        }
-        let of = &self.values[value];
-        if inserts {
-            inside[value] += 1;
-        } else if inside[value] > 0 {
-            inside[value] -= 1;
-        } else if value > 0 {
-            let waiting = self.first(*state, of.inserting);
-            state.pending += u32::from(waiting.is_none());
-            take(state, waiting.or_else(|| spare(&of.pending, &mut used[value]))?);
-        }
-        take(state, item);
-        Some(())
-    }
-
-    /// How unlikely a state is. A value counts as lost already if no removal is called in time to take it out of the way.
-    pub(super) fn cost(&self, state: State, row: &[u32]) -> u32 {
-        let (mut cost, mut deadline) = (UNKNOWN * (state.lost + state.pending), NONE);
-        for (value, (of, &inside)) in self.values.iter().zip(row).enumerate() {
-            let waiting = (state.waiting & of.removing).count_ones();
-            if deadline != NONE && inside > waiting {
-                let later = of.removals[of.called..].iter().take((inside - waiting) as usize);
-                let in_time =
-                    later.take_while(|&&removal| self.line.call[removal as usize] < deadline).count();
-                cost += UNKNOWN * (inside - waiting - in_time as u32);
-            }
-            if waiting > 0 {
-                let in_sight =
-                    if value == 0 { waiting } else { inside + (state.waiting & of.inserting).count_ones() };
-                cost += WAITS * waiting + LACKS * waiting.saturating_sub(in_sight);
-                let first = self.first(state, of.removing).filter(|_| self.is_blocked(value));
-                deadline = first.map_or(deadline, |first| deadline.min(self.line.ret[first as usize]));
-            }
-        }
-        cost
+    /// The operation in these slots that returns first.
+    pub(super) fn first(&self, slots: Slots) -> Option<Access> {
+        members(slots).min_by_key(|&slot| self.flying[slot].ret).map(|slot| self.flying[slot])
     }
 }
