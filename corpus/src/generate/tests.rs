@@ -1,6 +1,7 @@
 //! Generated histories against the definitions and the engine.
 
 mod repeated;
+mod timeouts;
 
 use super::{Generate, GenerateError, Values, Violation, generate, generate_losing};
 use tribunal_checker::engine::{Options, check};

@@ -141,7 +141,9 @@ impl<E: Send> Sweep<'_, E> {
         let start = |place: usize| ops.get(place).map(|&op| self.times(op).0);
         let places = own.start.saturating_sub(overlap)..ops.len().min(own.end + overlap);
         let (from, until) = (start(places.start + overlap / 2).filter(|_| own.start > 0), start(places.end));
-        let is_early = |op| Some(self.times(op).0) < from;
+        // An operation of unknown outcome may be needed long after its start, and need not happen where it
+        // does not fit.
+        let is_early = |op| Some(self.times(op).0) < from && self.times(op).1.is_some();
         let is_late = |op| self.times(op).1.zip(until).is_some_and(|(end, until)| end >= until);
         let order = self.pass(&ops[places], &|op| is_early(op) || is_late(op)).transpose()?;
         Ok(order.map(|order| {

@@ -232,6 +232,16 @@ fn a_sweep_hides_writes_and_chains_swaps() {
     }
 }
 
+#[test]
+fn a_sweep_recalls_a_write_that_takes_effect_after_many_other_timeouts() {
+    let timeouts = (0..300).map(|at| format!("T{at}: W(x){}@{}-{}?", 10 + at, 10 + 2 * at, 11 + 2 * at));
+    let lines = ["P: W(x)1@1-2?".to_owned(), "Q: W(x)2@3-4 R(x)2@900-901 R(x)1@902-903".to_owned()];
+    let history = history(&Vec::from_iter(lines.into_iter().chain(timeouts)).join("\n"));
+
+    let order = swept(&history, false).expect("an order").expect("no refutation");
+    assert_verified(&history, Model::Linearizable, SpecKind::Register, order);
+}
+
 /// The result of a sweep, or only of its stretches.
 fn swept(history: &History, only_stretches: bool) -> Option<Result<Vec<OpId>, ()>> {
     let (model, ops) = (Model::Linearizable, &history.ops().collect::<Vec<_>>());
@@ -241,7 +251,7 @@ fn swept(history: &History, only_stretches: bool) -> Option<Result<Vec<OpId>, ()
     };
     let problem = &|ops: &[OpId]| Some(Problem::new(&ops.iter().map(item).collect::<Vec<_>>()));
     let (stretches, meter) = (small::LINEARIZABLE.stretches, &Meter::unlimited());
-    let sweep = Sweep { history, model, ops, problem, refutes: &|_, _| None, widest: 8, stretches, meter };
+    let sweep = Sweep { history, model, ops, problem, refutes: &|_, _| None, widest: 64, stretches, meter };
     if only_stretches { sweep.in_stretches().transpose() } else { sweep.run() }
 }
 

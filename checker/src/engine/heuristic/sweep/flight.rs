@@ -2,6 +2,7 @@
 
 use crate::bits::{Slots, Small, has, members, with, without};
 use crate::problem::{NONE, Problem, number};
+use rustc_hash::FxHashSet;
 
 /// What an operation does. Values are numbers.
 #[derive(Clone, Copy)]
@@ -14,6 +15,10 @@ pub(super) enum Does {
 }
 
 impl Does {
+    fn stores(self, value: u32) -> bool {
+        matches!(self, Self::Write(new) | Self::Swap(_, new) if new == value)
+    }
+
     /// What the register holds after it, if it is legal.
     pub(super) fn after(self, holds: u32) -> Option<u32> {
         match self {
@@ -37,6 +42,13 @@ const CHAIN: usize = 3;
 /// From this width on, a beam also tries unlikely ways. The second constant roughly limits their number for each configuration.
 const WIDE: usize = 32;
 const WAYS: usize = 64;
+
+/// What it is worth to keep a source of a value that was missed: twice as much as any other write of unknown
+/// outcome.
+const MISSED: i32 = 12;
+
+/// At most this many forgotten sources of a value get a slot again.
+const RECALLED: usize = 4;
 
 /// What is known after some events.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,6 +100,9 @@ pub(super) struct Flight<'a> {
     /// For each value, the slots that compare the register with it, and the slots that store it.
     compares: Vec<Slots>,
     leaves: Vec<Slots>,
+    /// The operations ahead at which the beam has ended before. Each is the value that it needs, and its
+    /// return.
+    missed: Vec<(u32, u32)>,
 }
 
 impl<'a> Flight<'a> {
@@ -105,6 +120,7 @@ impl<'a> Flight<'a> {
             swaps: 0,
             compares: vec![0; values],
             leaves: vec![0; values],
+            missed: Vec::new(),
         })
     }
 
@@ -176,6 +192,7 @@ impl<'a> Flight<'a> {
                 }
                 self.branch(config, slot, width >= WIDE, next);
             }
+            let wanted = self.sources_of_missed(item);
             for config in next.iter_mut() {
                 let count = |slots: Slots| {
                     if slots == 0 { 0 } else { (config.waiting & slots).count_ones().cast_signed() }
@@ -183,7 +200,8 @@ impl<'a> Flight<'a> {
                 config.early &= config.waiting;
                 config.cost = 2 * count(self.reads) + 3 * count(self.swaps & self.certain)
                     - 2 * count(self.writes)
-                    - 6 * count((self.writes | self.swaps) & !self.certain);
+                    - 6 * count((self.writes | self.swaps) & !self.certain)
+                    - MISSED * count(wanted);
             }
             next.sort_unstable();
             for config in next.iter_mut() {
@@ -202,6 +220,47 @@ impl<'a> Flight<'a> {
             }
         }
         self.assign(slot, NONE);
+    }
+
+    /// Notes that no configuration could serve an item. Until its return, those that keep a source of its
+    /// value are preferred.
+    pub(super) fn miss(&mut self, item: u32) {
+        if let Does::Read(value) | Does::Swap(value, _) = self.does[item as usize] {
+            let missed = (value, self.problem.deadline[item as usize]);
+            if !self.missed.contains(&missed) {
+                self.missed.push(missed);
+            }
+        }
+    }
+
+    /// Operations of unknown outcome that could serve an item, but have lost their slots. A configuration has
+    /// not used them.
+    pub(super) fn forgotten_sources(&self, item: u32, config: &Config, trail: &[Entry]) -> Vec<u32> {
+        let (Does::Read(value) | Does::Swap(value, _)) = self.does[item as usize] else { return Vec::new() };
+        let used: FxHashSet<u32> = self.writes(config, trail).into_iter().collect();
+        let is_forgotten = |source: &u32| !used.contains(source) && !self.items.contains(source);
+        let sources_of = |value: u32| {
+            let stores = move |source: &u32| self.does[*source as usize].stores(value);
+            self.optional.iter().copied().filter(stores).filter(is_forgotten).take(RECALLED)
+        };
+
+        let mut sources: Vec<u32> = sources_of(value).collect();
+        // A compare-and-set needs a source, too.
+        for at in 0..sources.len() {
+            if let Does::Swap(old, _) = self.does[sources[at] as usize] {
+                sources.extend(sources_of(old).take(1));
+            }
+        }
+        sources.sort_unstable();
+        sources.dedup();
+        sources
+    }
+
+    /// The slots that store a value which was missed at or after the return of an item.
+    fn sources_of_missed(&mut self, returning: u32) -> Slots {
+        let now = self.problem.deadline[returning as usize];
+        self.missed.retain(|&(_, until)| until >= now);
+        self.missed.iter().fold(0, |slots, &(value, _)| slots | self.leaves[value as usize])
     }
 
     /// Whether a configuration can do nearly all that another can, so that the other's place in the beam is better used for a

@@ -13,9 +13,11 @@
 //! A wide beam also tries rarer ways: any write of unknown outcome before a compare-and-set that failed, a compare-and-set of unknown
 //! outcome just before its chance is gone, and a write of the present value before a compare-and-set.
 //!
-//! A configuration is good if few reads and many writes are waiting. When no configuration is left, the pass goes back a little
-//! and keeps more of them ([`Widening`]). If that does not help, there is probably a violation, and the pass reports the place to
-//! the caller. The place may also just be hard. So the caller's search and the beam take turns, and both get more steps each time.
+//! A configuration is good if few reads and many writes are waiting. When no configuration is left, the pass
+//! goes back a little and keeps more of them ([`Widening`]), above all those that have not yet used a source
+//! of the value that was missed. If that does not help, there is probably a violation, and the pass reports
+//! the place to the caller. The place may also just be hard. So the caller's search and the beam take turns,
+//! and both get more steps each time.
 //!
 //! # Correctness
 //! The pass gives only the order of the writes. [`view`] replays it against the calls and returns, and finds the places of the reads itself.
@@ -31,19 +33,22 @@ use crate::limits::Meter;
 use crate::problem::{NONE, Problem, number};
 use crate::spec::{Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, SpecKind, object_of};
 use rustc_hash::FxHashMap;
+use std::ops::Range;
 
 const NARROW: usize = 2;
+/// From this width on, a dead end brings back operations of unknown outcome that were called long ago.
+const RECALLING: usize = 32;
 /// A dead end is reported once the beam has this width.
 const SUSPICIOUS: usize = 256;
 /// For each configuration of the beam, a dead end is worth so many steps of a complete search. Both then take about as long.
 const STEPS: u64 = 4;
-/// The number of events between two places to go back to, and the number of configurations kept there.
+/// The number of events between two places to go back to, and the most configurations that are kept there.
 const STRIDE: usize = 64;
-const SAVED: usize = 2;
+const SAVED: usize = 256;
 
 /// A legal order of a register's operations, if a beam of at most this width finds one. `refutes` is called for returns that the
 /// beam does not get past, with the steps that it may take. If it finds something, that is returned as the error. An operation that
-/// `is_loose` may find any value. If its outcome is unknown, it does not happen.
+/// `is_loose` may find any value.
 pub(super) fn pass<E>(
     problem: &Problem,
     decoder: &mut Decoder<'_>,
@@ -52,22 +57,30 @@ pub(super) fn pass<E>(
     refutes: &dyn Fn(OpId, u64) -> Option<E>,
 ) -> Option<Result<Vec<OpId>, E>> {
     let (mut does, values) = decode(problem, decoder)?;
-    for (item, does) in does.iter_mut().enumerate().filter(|one| is_loose(problem.op[one.0])) {
+    for (does, _) in does.iter_mut().zip(&problem.op).filter(|&(_, &op)| is_loose(op)) {
         *does = match *does {
-            Does::Write(new) | Does::Swap(_, new) if problem.deadline[item] != NONE => Does::Write(new),
+            Does::Write(new) | Does::Swap(_, new) => Does::Write(new),
             _ => Does::Differs(1),
         };
     }
-    let events = untied(problem);
+    let recorded = untied(problem);
+    // An operation of unknown outcome may be called again here.
+    let mut events = recorded.clone();
     let mut flight = Flight::new(problem, &does, values)?;
     let mut effort = Effort::new(widest as u64 * (events.len() as u64 + 1024), meter);
     let (mut beam, mut next, mut trail) = (vec![Config::FIRST], Vec::new(), Vec::new());
-    let mut saved: Vec<([Config; SAVED], usize)> = Vec::new();
+    // For each place to go back to: where its configurations are among the kept ones, and the length of the
+    // trail.
+    let mut saved: Vec<(Range<usize>, usize)> = Vec::new();
+    let mut kept: Vec<Config> = Vec::new();
     let (mut widening, mut at, mut reported) = (Widening::new(NARROW, STRIDE), 0, (0, 0));
+    let mut recalled_for = None;
     while let Some(&event) = events.get(at) {
         if at == saved.len() * STRIDE {
-            saved.push((std::array::from_fn(|rank| beam[rank % beam.len()]), trail.len()));
-            effort.go_on(events.len() - at, size_of_val(&*saved) + size_of_val(&*trail) + 32 * does.len())?;
+            let first = kept.len();
+            kept.extend(beam.iter().take(SAVED));
+            saved.push((first..kept.len(), trail.len()));
+            effort.go_on(events.len() - at, size_of_val(&*kept) + size_of_val(&*trail) + 32 * does.len())?;
         }
         let item = event >> 1;
         if event & 1 == 0 {
@@ -87,17 +100,24 @@ pub(super) fn pass<E>(
                 }
             }
             (width < widest).then_some(())?;
+            flight.miss(item);
             let back = widening.fail(at - 1) / STRIDE;
             events[back * STRIDE..at].iter().rev().for_each(|event| flight.undo(event >> 1, event & 1 == 1));
             saved.truncate(back + 1);
-            beam.extend(saved[back].0);
+            kept.truncate(saved[back].0.end);
+            beam.extend(&kept[saved[back].0.clone()]);
             trail.truncate(saved[back].1);
             at = back * STRIDE;
+
+            if width >= RECALLING && recalled_for.replace(item) != Some(item) {
+                let sources = flight.forgotten_sources(item, &beam[0], &trail);
+                events.to_mut().splice(at..at, sources.into_iter().map(|source| source << 1));
+            }
         }
     }
     let writes = flight.writes(&beam[0], &trail);
-    drop((trail, saved));
-    view(problem, &events, &does, &writes).map(Ok)
+    drop((trail, kept));
+    view(problem, &recorded, &does, &writes).map(Ok)
 }
 
 /// What each item does, and the number of values. The initial value has the number 0, and 1 is never held.
