@@ -10,6 +10,7 @@ mod impossible;
 mod least;
 mod one_writer;
 mod points;
+mod positions;
 mod versions;
 mod window;
 mod zones;

@@ -14,10 +14,11 @@
 //! ```
 //!
 //! # Algorithm
-//! *At least*: a write called after `f1` whose own `f` is before `s1` is certainly in between. *At most*: try some ways to choose
-//! points, and count. One way is the order of the lower ends of zones, where a zone inside another zone is put right after it if
-//! it may wait that long. This is the view of linearizability, if there is one. Mostly the two numbers meet. If not, the caller
-//! searches between them.
+//! *At least*: a write called after `f1` whose own `f` is before `s1` is certainly in between. *At most*: try
+//! some ways to choose points, and count. One way is the order of the lower ends of zones, where a zone
+//! inside another zone is put right after it if it may wait that long. This is the view of linearizability,
+//! if there is one. Mostly the two numbers meet. If not, [`positions`](super::positions) decides between
+//! them.
 //!
 //! # Complexity
 //! O(c log c) for c clusters.
@@ -160,9 +161,25 @@ fn waiting(zones: &[Zone]) -> Vec<u64> {
 /// The view that points make.
 pub(super) fn view(history: &History, zones: &Zones, points: &[u64]) -> Vec<OpId> {
     let order = sort::sorted(0..zones.zones.len() as u32, |zone| points[zone as usize]);
+    view_of_points(history, zones, &order, points)
+}
+
+/// The view in which the writes have this order, and each is as late as it can be.
+pub(super) fn view_of_order(history: &History, zones: &Zones, order: &[u32]) -> Vec<OpId> {
+    let mut points = vec![0; order.len()];
+    let mut latest = NONE;
+    for &zone in order.iter().rev() {
+        latest = latest.min(zones.zones[zone as usize].first_return);
+        points[zone as usize] = 2 * u64::from(latest);
+    }
+    view_of_points(history, zones, order, &points)
+}
+
+/// `order` has the zones by their points.
+fn view_of_points(history: &History, zones: &Zones, order: &[u32], points: &[u64]) -> Vec<OpId> {
     // For each cluster its point, and its place among those with the same one.
     let mut of_cluster = vec![(0, 0); zones.clusters.clusters.len()];
-    for (place, &zone) in (1_u64..).zip(&order) {
+    for (place, &zone) in (1_u64..).zip(order) {
         of_cluster[zones.zones[zone as usize].cluster as usize] = (points[zone as usize], place);
     }
     let mut keyed = Vec::with_capacity(zones.line.op.len());

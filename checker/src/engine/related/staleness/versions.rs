@@ -1,10 +1,11 @@
 //! k-atomic: each read returns one of the last k writes. This module finds the least k.
 //!
 //! # Algorithm
-//! Keys are independent, and the stalest one decides. If the clusters of a key are known, [`points`] bounds its least k from both
-//! sides. The greatest lower bound of all keys is the first candidate. A key whose upper bound is above it is searched
-//! ([`window`]), and the candidate grows until there is a view. So a key is searched only if it may need more than the others,
-//! and most keys are never searched.
+//! Keys are independent, and the stalest one decides. If the clusters of a key are known, [`points`] bounds
+//! its least k from both sides. The greatest lower bound of all keys is the first candidate. For a key whose
+//! upper bound is above it, [`positions`] finds the least k. A key without clusters is searched ([`window`]),
+//! and the candidate grows until there is a view. So a key gets more work only if it may need more than the
+//! others.
 //!
 //! ```text
 //! W(1)  ├──┤
@@ -16,11 +17,11 @@
 //! first.
 //!
 //! # Complexity
-//! O(n log n) where the bounds meet; else that of the searches, for each candidate. Whether a history is 2-atomic is
-//! polynomial (Golab, Hurwitz, Li: On the k-Atomicity-Verification Problem, ICDCS 2013); for greater k that is open.
+//! O(n log n) where the bounds meet, and polynomial where the clusters are known. Otherwise that of the
+//! searches, for each candidate.
 
 use super::zones::Zones;
-use super::{Found, Question, Stopped, points, takes_part, window};
+use super::{Found, Question, Stopped, least, points, positions, takes_part, window};
 use crate::evidence::{OneStep, Refutation, Staleness, View, Witness};
 use crate::history::{Function, History, OpId};
 use crate::limits::Stop;
@@ -135,6 +136,9 @@ fn settle(
 ) -> Result<Result<(Vec<OpId>, u32), Refutation>, Stopped> {
     let Question { history, meter, evidence, .. } = question;
     let stopped = |(stop, progress): (Stop, String), k: u32, most: u32, some: bool| {
+        if k == 1 && !some {
+            return (stop, progress);
+        }
         let most = if some { format!(" and at most {most}") } else { String::new() };
         let progress = if progress.is_empty() { progress } else { format!(": {progress}") };
         (stop, format!("the least k is at least {k}{most}{progress}"))
@@ -146,6 +150,17 @@ fn settle(
         }
     }
     let mut k = least;
+    if part.easy
+        && let Some(zones) = Zones::of(history, parts, part.ops)
+    {
+        let found = by_positions(question, &zones, part, least);
+        k = found.map_err(|(stop, k, most)| stopped((stop, String::new()), k, most, true))?;
+        // Only the search finds the operations that refute a bound.
+        k = bound.map_or(k, |bound| k.min(bound.get()));
+        if k < part.most && !evidence {
+            return Ok(Err(Refutation::core(part.ops.to_vec(), true)));
+        }
+    }
     loop {
         if k >= part.most
             && let Some(view) = part.view.take()
@@ -160,6 +175,36 @@ fn settle(
             Err(_) => k += 1,
         }
     }
+}
+
+/// Finds the least k of a part with known clusters that is at least `lowest`, and gives the part its view.
+///
+/// # Errors
+/// The limit, and the bounds of k that were known by then.
+fn by_positions(
+    question: Question<'_>,
+    zones: &Zones,
+    part: &mut Part<'_>,
+    lowest: u32,
+) -> Result<u32, (Stop, u32, u32)> {
+    let most = part.most;
+    let mut best = None;
+    let mut holds = |k: u64| {
+        let k = k as u32;
+        let order =
+            if k < most { positions::order(&zones.zones, k, question.meter)? } else { return Ok(true) };
+        let is_enough = order.is_some();
+        best = order.map(|order| (k, order)).or(best.take());
+        Ok(is_enough)
+    };
+    least::between(lowest.into(), most.into(), &mut holds)
+        .map_err(|(stop, (low, high))| (stop, low as u32, high.map_or(most, |high| high as u32)))?;
+
+    if let Some((k, order)) = best {
+        part.view = Some(points::view_of_order(question.history, zones, &order));
+        part.most = k;
+    }
+    Ok(part.most)
 }
 
 /// Each part's view, with its key if it has only one.
