@@ -63,7 +63,7 @@ pub use procedures::{COLUMNS, RETIRED};
 pub use procedures::{PROCEDURES, Procedure, procedure_named};
 pub use profile::{Answer as ProfileAnswer, Entry, Profile, profile};
 #[doc(hidden)]
-pub use profile::{is_aside, profile_by};
+pub use profile::{ProfileBudget, is_aside, profile_by, profile_within};
 #[doc(inline)]
 pub use stream as online;
 #[doc(hidden)]

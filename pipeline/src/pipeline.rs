@@ -26,6 +26,8 @@ pub struct Pipeline {
     /// A pass says why it is one.
     pub explains_passes: bool,
     pub counts_anomalies: bool,
+    /// In a profile, a model that nobody requires gets a budget of steps, and may stay open.
+    pub bounds_profiles: bool,
     /// A violated history may be only the beginning of a stream, whose rates would mislead.
     pub ends_at_violation: bool,
     /// A pass keeps its witness if the history has at most this many operations.
@@ -50,6 +52,7 @@ impl Pipeline {
             detail: Detail::FirstViolation,
             explains_passes: false,
             counts_anomalies: true,
+            bounds_profiles: false,
             ends_at_violation: false,
             witnesses_up_to: None,
             require_ops: 0,

@@ -1,5 +1,6 @@
 //! A history checked against all models together.
 
+use crate::bounds::meant;
 use crate::caught;
 use crate::decide::{error, fill, inapplicable, refusal};
 use crate::pipeline::{Case, Pipeline};
@@ -7,12 +8,12 @@ use crate::qualify::substance::without_pretence;
 use crate::remarks;
 use crate::supervisor::allowance_for;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
-use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer};
-use tribunal_checker::limits::Purpose;
+use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer, ProfileBudget};
+use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, Kind, Note, Outcome, Standing};
+use tribunal_report::{Answer, CORE, Kind, Note, Outcome, Standing};
 
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
@@ -22,7 +23,7 @@ impl Pipeline {
             settle: self.settle(case.history),
             limits: case.supervisor.begin().0,
         };
-        let mut judged = |model| match model {
+        let judged = |model| match model {
             Model::Strict if !has_instants => Err(CheckError::NoInstants),
             _ if refusal(case.history, model).is_some() => Err(CheckError::NoInstants),
             _ if engine::is_aside(case.history, model, required, &options) => {
@@ -30,7 +31,16 @@ impl Pipeline {
             }
             _ => self.judgement(case, model, Purpose::FULL),
         };
-        let result = caught(|| engine::profile_by(case.history, required, &options, &mut judged));
+        let mut judged_beside = |model, open: &[Model]| {
+            case.supervisor.leaving_open(open);
+            judged(model)
+        };
+        let unbounded = self.unbounded_models(case, required);
+        let budget = unbounded.as_deref().map(|unbounded| ProfileBudget { unbounded, preferred: &CORE });
+        let result =
+            caught(|| engine::profile_within(case.history, required, &options, budget, &mut judged_beside));
+        case.supervisor.leaving_open(&[]);
+
         let failed = match result {
             Ok(Ok(profile)) => {
                 let entry = |entry: &Entry| {
@@ -38,6 +48,9 @@ impl Pipeline {
                     self.entry(outcome, entry, &profile, case)
                 };
                 let mut outcomes: Vec<Outcome> = profile.entries.iter().map(entry).collect();
+                if let Some(unbounded) = &unbounded {
+                    mark_open(&mut outcomes, unbounded);
+                }
                 let required = Vec::from_iter(required.iter().map(|model| model.on(case.history)));
                 match self.qualify_profile(&mut outcomes, case, &profile, &required) {
                     Ok(()) => return self.explained(outcomes, case, &required),
@@ -49,6 +62,17 @@ impl Pipeline {
         };
         let outcome = |model| Outcome { answer: failed.clone(), ..self.outcome(case, model) };
         self.models(case.name).into_iter().map(outcome).collect()
+    }
+
+    /// The models whose verdicts can change the exit code, if all others get a budget.
+    fn unbounded_models(&self, case: Case<'_>, required: &[Model]) -> Option<Vec<Model>> {
+        #[cfg(feature = "formats")]
+        if !tribunal_formats::notation::expectations(case.history).is_empty() {
+            return None;
+        }
+        let known = self.rules_for(case.name).flat_map(|rule| &rule.violates);
+        let names = |&model: &Model| [model.on(case.history), meant(model, case.history)];
+        self.bounds_profiles.then(|| required.iter().chain(known).flat_map(names).collect())
     }
 
     /// Qualifies the required models as a check of them would, and then those from which the other verdicts follow.
@@ -183,5 +207,13 @@ impl Pipeline {
         outcome.standing = Some(standing);
         without_pretence(&mut outcome, history);
         outcome
+    }
+}
+
+/// Marks the results that only ran out of their budget.
+fn mark_open(outcomes: &mut [Outcome], unbounded: &[Model]) {
+    for outcome in outcomes.iter_mut().filter(|outcome| !unbounded.contains(&outcome.model)) {
+        outcome.is_left_open =
+            matches!(outcome.answer, Answer::Unknown { reason, .. } if reason == Stop::Budget.reason());
     }
 }

@@ -30,7 +30,9 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
 
     mark_untested(outcomes, history, required);
 
-    for outcome in outcomes.iter_mut().filter(|outcome| matches!(outcome.answer, Answer::Unknown { .. })) {
+    let has_failed =
+        |outcome: &Outcome| matches!(outcome.answer, Answer::Unknown { .. }) && !outcome.is_left_open;
+    for outcome in outcomes.iter_mut().filter(|outcome| has_failed(outcome)) {
         outcome.notes.extend(what_would_help(history).map(Note::Info));
     }
 

@@ -31,6 +31,9 @@ pub trait Supervisor {
         stop
     }
 
+    /// In a profile: these hard models wait for their verdicts beside the one that is decided next.
+    fn leaving_open(&self, _models: &[Model]) {}
+
     /// An explanation begins, which may take this long.
     fn explaining(&self, _timeout: Option<Duration>) -> Guard {
         None

@@ -96,6 +96,7 @@ impl Case {
             Kind::Violated if record.known.is_some() => Status::Skipped,
             Kind::Violated if is_aside => Status::Aside,
             Kind::Violated => Status::Failed,
+            Kind::Unknown if record.is_left_open => Status::Aside,
             Kind::Unknown if (unknown_passes || record.tolerated) && !record.is_interrupted() => {
                 Status::Skipped
             }

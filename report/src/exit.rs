@@ -62,6 +62,9 @@ pub struct Tally {
     /// The unknown verdicts that the user tolerates for their histories.
     #[serde(default)]
     tolerated: usize,
+    /// The unknown verdicts of profiles that only ran out of their budget.
+    #[serde(skip)]
+    left_open: usize,
 }
 
 impl Tally {
@@ -73,7 +76,11 @@ impl Tally {
             let is_required = required.is_none_or(|required| required.contains(&record.model));
             tally.any_operation |= (is_required || required == Some(&[])) && record.is_telling();
             tally.interrupted |= record.is_interrupted();
-            tally.tolerated += usize::from(record.tolerated && record.verdict == Kind::Unknown);
+            if record.is_left_open {
+                tally.left_open += 1;
+            } else {
+                tally.tolerated += usize::from(record.tolerated && record.verdict == Kind::Unknown);
+            }
 
             if record.verdict == Kind::Violated && record.known.is_some() {
                 tally.totals.violated -= 1;
@@ -104,6 +111,7 @@ impl Tally {
         self.elsewhere |= other.elsewhere;
         self.interrupted |= other.interrupted;
         self.tolerated += other.tolerated;
+        self.left_open += other.left_open;
         self.problem = gravest([self.problem, other.problem]);
     }
 
@@ -115,6 +123,11 @@ impl Tally {
     /// Why the exit code is not 0, if no verdict says that.
     pub fn reason(&self, unknown_passes: bool) -> Option<&'static str> {
         self.failure(unknown_passes)?.1
+    }
+
+    /// The unknown verdicts that somebody has asked for.
+    fn undecided(&self) -> usize {
+        self.totals.unknown.saturating_sub(self.left_open)
     }
 
     fn failure(&self, unknown_passes: bool) -> Option<(Exit, Option<&'static str>)> {
@@ -129,7 +142,7 @@ impl Tally {
         let failures = [
             self.fails.then_some((Exit::Violated, None)),
             (self.totals.errors > 0).then_some((Exit::BadInput, None)),
-            (self.totals.unknown > self.tolerated && !unknown_passes).then_some((Exit::Unknown, None)),
+            (self.undecided() > self.tolerated && !unknown_passes).then_some((Exit::Unknown, None)),
             self.interrupted.then_some((Exit::Unknown, Some(INTERRUPTED))),
             problem.map(|problem| (Exit::of(problem), Some(problem.summary()))),
             is_empty.then_some((Exit::Empty, Some("nothing was checked: no result could have been wrong"))),
@@ -140,7 +153,7 @@ impl Tally {
     /// Returns the exit code, and warns about problems that the code hides or shows only as a number.
     pub fn conclude(&self, unknown_passes: bool, warn: &mut dyn FnMut(&str)) -> Exit {
         let (passed, setting) = match unknown_passes {
-            true => (self.totals.unknown, "--unknown warn"),
+            true => (self.undecided(), "--unknown warn"),
             false => (self.tolerated, "a [[history]] entry"),
         };
         if passed > 0 && !self.interrupted {

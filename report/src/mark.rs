@@ -24,6 +24,27 @@ pub(crate) const MEASURED: &str = "measured";
 pub(crate) const INCIDENTAL: &str =
     "strict does not hold, as in any store whose operations take time; --require strict shows why";
 
+/// The models of a profile that ran out of their budget, what is known of them, and how to search on.
+pub(crate) fn left_open(records: &[Record]) -> Option<String> {
+    let mut open = Vec::from_iter(records.iter().filter(|record| record.is_left_open));
+    open.sort_by_key(|record| !CORE.iter().any(|core| core.name() == record.model));
+
+    let names = Vec::from_iter(open.iter().map(|record| with_known_bounds(record))).join(", ");
+    let first = &open.first()?.model;
+    Some(format!("open after a short search: {names}; to search on, add --require {first} or --timeout 1m"))
+}
+
+/// The name of a model, and its least bound as far as that is known. The rest of the progress is about the
+/// search.
+fn with_known_bounds(record: &Record) -> String {
+    let bounds = record.summary.as_deref().and_then(|progress| progress.split(": ").next());
+
+    match bounds.filter(|bounds| bounds.starts_with("the least ")) {
+        Some(bounds) => format!("{} ({bounds})", record.model),
+        None => record.model.clone(),
+    }
+}
+
 /// A verdict, in the order of a legend.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Debug)]
 pub(crate) enum Mark {

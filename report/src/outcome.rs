@@ -48,6 +48,8 @@ pub struct Outcome {
     pub known: Option<String>,
     /// The verdict is unknown, and the user lets that pass for this history.
     pub tolerated: bool,
+    /// The verdict is unknown only because nobody has required this model of a profile.
+    pub is_left_open: bool,
     /// weak, release, entry: whether it is properly labelled.
     pub labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound.
@@ -122,6 +124,7 @@ impl Outcome {
             problems: Vec::new(),
             known: None,
             tolerated: false,
+            is_left_open: false,
             labelling: None,
             staleness: None,
             missing: Vec::new(),
@@ -309,6 +312,16 @@ pub enum ReportFormat {
 }
 
 impl ReportFormat {
+    /// Whether people read it, and no program depends on its content.
+    pub fn is_for_people(self) -> bool {
+        match self {
+            Self::Human | Self::Markdown => true,
+            #[cfg(feature = "check")]
+            Self::Html => true,
+            Self::Json | Self::Jsonl | Self::Junit | Self::Github | Self::Csv | Self::Whole => false,
+        }
+    }
+
     /// The format that a file's extension names.
     pub fn of_path(path: &std::path::Path) -> Option<Self> {
         Some(match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {

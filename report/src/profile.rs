@@ -4,7 +4,7 @@ use super::human::{facts, notes, paragraph, picture, told};
 use super::lattice::{Lines, draw};
 use super::levels::draw_levels;
 use super::look::{Look, Role, plain_width};
-use super::mark::{INCIDENTAL, Mark, precedence};
+use super::mark::{INCIDENTAL, Mark, left_open, precedence};
 use super::matrix::{Matrix, Row, terminal};
 use super::record::Record;
 use super::{Answer, Kind, NOTHING, Outcome, VACUOUS};
@@ -240,7 +240,11 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     if !bounds.is_empty() {
         say(format!("least bounds of k-atomic and delta-atomic: {}", bounds.join(", ")), 0, Role::Plain);
     }
-    for outcome in outcomes {
+    let open = outcomes.iter().filter(|outcome| outcome.is_left_open).map(Record::of);
+    if let Some(remark) = left_open(&Vec::from_iter(open)) {
+        say(remark, 0, Role::Doubt);
+    }
+    for outcome in outcomes.iter().filter(|outcome| !outcome.is_left_open) {
         if let Answer::Unknown { reason, progress } = &outcome.answer {
             let progress = if progress.is_empty() { String::new() } else { format!("; {progress}") };
             say(format!("{}: {}{progress}", outcome.model, told(reason)), 0, Role::Doubt);

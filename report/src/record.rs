@@ -104,6 +104,9 @@ pub struct Record {
     /// The verdict is unknown, and the user lets that pass for this history.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) tolerated: bool,
+    /// Only reports for people have such a result, so it is never stored.
+    #[serde(skip)]
+    pub(crate) is_left_open: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
     /// Why it passes, if that was asked.
@@ -317,6 +320,7 @@ impl Record {
             problems: outcome.problems.clone(),
             known: outcome.known.clone(),
             tolerated: outcome.tolerated,
+            is_left_open: outcome.is_left_open,
             justification: outcome.justification.clone(),
             error,
             explanation: None,

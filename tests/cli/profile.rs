@@ -1,5 +1,6 @@
 //! `tribunal profile`: every model's verdict on a history.
 
+mod budget;
 mod matrix;
 #[cfg(unix)]
 mod standby;

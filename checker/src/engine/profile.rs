@@ -4,8 +4,11 @@
 //! model satisfies all weaker ones, and a history that violates a model violates all stronger ones. If evidence for such a
 //! verdict is requested, it is converted from the evidence of the model that was checked ([`weaken`](super::weaken)).
 //!
-//! A model that is hard for this history waits for the next round, which allows more steps. By then its verdict often follows
-//! from another one.
+//! A model that is hard for this history waits for the next of the [`rounds`].
+
+mod rounds;
+
+pub use rounds::ProfileBudget;
 
 use super::check::{applies, check_for};
 use super::judgement::{CheckError, Judgement, Options};
@@ -13,7 +16,7 @@ use super::weaken::weaken;
 use crate::evidence::Certificate;
 use crate::history::History;
 use crate::isolation::{has_transactions, level_of, meant_by};
-use crate::limits::{Allowance, Purpose};
+use crate::limits::Purpose;
 use crate::model::{Guarantees, Model};
 use crate::problem::contains::Lattice;
 use crate::problem::crashes;
@@ -61,6 +64,9 @@ pub struct Profile {
     pub weakest: Vec<Model>,
 }
 
+/// Checks a model. It is also told the other models that have proved hard and are still open.
+type JudgeBeside<'a> = dyn FnMut(Model, &[Model]) -> Result<Judgement, CheckError> + 'a;
+
 /// The order of the checks: linear procedures, then polynomial ones, then searches. At equal cost, the model that implies more
 /// comes first.
 const ORDER: &[Model] = &[
@@ -91,11 +97,6 @@ const ORDER: &[Model] = &[
 
 /// From this length on, linearizable comes first: it takes one pass over most recordings, and nearly all models follow from it.
 const LONG: usize = 10_000;
-
-/// The allowance of a model in the first round, beside one look for every few operations. The second round has a multiple of it.
-const LOOKS: usize = 1 << 13;
-const OPERATIONS_PER_LOOK: usize = 4;
-const GROWTH: i64 = 16;
 
 /// Checks a history against every named model, against the crash models if it records crashes, and against `others` (sets of
 /// guarantees). The limits apply to each model separately.
@@ -148,6 +149,22 @@ pub fn profile_by(
     options: &Options,
     judge: &mut dyn FnMut(Model) -> Result<Judgement, CheckError>,
 ) -> Result<Profile, CheckError> {
+    profile_within(history, others, options, None, &mut |model, _| judge(model))
+}
+
+/// Like [`profile_by`], but a model that uses up its budget is left unknown, with
+/// [`Stop::Budget`](crate::limits::Stop::Budget). `judge` is also told the other models that have proved hard
+/// and are still open.
+///
+/// # Errors
+/// If the history does not fit its data type.
+pub fn profile_within(
+    history: &History,
+    others: &[Model],
+    options: &Options,
+    budget: Option<ProfileBudget<'_>>,
+    judge: &mut JudgeBeside<'_>,
+) -> Result<Profile, CheckError> {
     let lattice = Lattice::of(history);
     // For transactions, check the strongest level first. Most histories satisfy it, and so all others.
     let transactions = has_transactions(history);
@@ -165,7 +182,7 @@ pub fn profile_by(
         (history.is_protocol() && Model::promises(history).next().is_none()).then_some(Model::Linearizable);
     let rest = Model::promises(history).chain(others.iter().map(|model| model.on(history))).chain(nothing);
     let models = levels.chain(named).chain(recovery).chain(rest).collect();
-    let mut entries = in_rounds(history, models, (options, &lattice), judge)?;
+    let mut entries = rounds::entries(history, models, (options, &lattice), budget, judge)?;
     let named = Model::NAMED.iter().chain(Model::RECOVERY).copied();
     let all: Vec<Model> = named.chain(Model::levels()).collect();
     let place = |model: Model| all.iter().position(|&named| model == named).unwrap_or(usize::MAX);
@@ -190,57 +207,6 @@ pub fn profile_by(
     let strongest = holding.iter().copied().filter(|model| !implied_by_holding(model)).collect();
     let weakest = breaking.iter().copied().filter(|model| !implies_breaking(model)).collect();
     Ok(Profile { entries, strongest, weakest })
-}
-
-/// An entry for each of the models, which are tried in this order.
-fn in_rounds(
-    history: &History,
-    mut open: Vec<Model>,
-    (options, lattice): (&Options, &Lattice),
-    judge: &mut dyn FnMut(Model) -> Result<Judgement, CheckError>,
-) -> Result<Vec<Entry>, CheckError> {
-    let known = |model, entries: &[Entry]| {
-        same(history, model, entries, lattice)
-            .or_else(|| implied(model, entries, lattice).filter(|_| applies(history, model, options).is_ok()))
-    };
-
-    let mut entries: Vec<Entry> = Vec::new();
-    let looks = (LOOKS + history.len() / OPERATIONS_PER_LOOK) as i64;
-    for looks in [looks, GROWTH * looks, i64::MAX] {
-        let looks = if open.len() > 1 { looks } else { i64::MAX };
-        for model in std::mem::take(&mut open) {
-            if open.contains(&model) || entries.iter().any(|entry| entry.model == model) {
-                continue;
-            }
-            if let Some(entry) = known(model, &entries) {
-                entries.push(entry);
-                continue;
-            }
-            if open.iter().any(|&level| is_name_of(history, model, level, lattice)) {
-                open.push(model);
-                continue;
-            }
-
-            let allowance = Allowance::new(looks);
-            let entry = allowance.during(|| self::judge(model, judge))?;
-            // A violation that was found at the end of an allowance may have a larger counterexample than usual.
-            if allowance.is_exceeded() && entry.answer != Answer::Holds {
-                open.push(model);
-            } else {
-                entries.push(entry);
-            }
-        }
-    }
-
-    // A model may have reached a limit before another one settled it.
-    for place in 0..entries.len() {
-        if matches!(entries[place].answer, Answer::Unknown(_))
-            && let Some(entry) = implied(entries[place].model, &entries, lattice)
-        {
-            entries[place] = entry;
-        }
-    }
-    Ok(entries)
 }
 
 /// The entry of a model whose verdict follows from one that has been checked.
@@ -334,7 +300,7 @@ fn judge(
 mod tests {
     use super::*;
     use crate::engine::check;
-    use crate::limits::Meter;
+    use crate::limits::{Meter, Stop};
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
@@ -391,6 +357,53 @@ mod tests {
         let found = profile_by(&history, &[], &options, &mut judge).unwrap();
         let cache = found.entry(Model::Cache).unwrap();
         assert_eq!((&cache.answer, cache.because, asked), (&Answer::Holds, Some(Model::Sequential), 1));
+    }
+
+    /// A profile in which these models never end. Also returns each question about them, with the other open
+    /// models.
+    fn with_endless(endless: &[Model], budget: ProfileBudget<'_>) -> (Profile, Vec<(Model, Vec<Model>)>) {
+        let history = history("A: W(x)1\nB: R(x)1");
+        let options = Options::default();
+        let mut asked = Vec::new();
+
+        let mut judge = |model, open: &[Model]| {
+            if !endless.contains(&model) {
+                return Err(CheckError::NoInstants);
+            }
+            asked.push((model, open.to_vec()));
+            let meter = Meter::start(&options.limits);
+            // A search without a bound ends after far more looks than any budget has.
+            let verdict = match (0..1 << 18).find_map(|_| meter.check().err()) {
+                Some(reason) => Verdict::Unknown(Unknown { reason, progress: String::new() }),
+                None => return check(&history, model, &options),
+            };
+            Ok(Judgement::new(model, SpecKind::Register, verdict, "endless"))
+        };
+        let found = profile_within(&history, &[], &options, Some(budget), &mut judge).unwrap();
+        (found, asked)
+    }
+
+    #[test]
+    fn a_budget_leaves_hard_models_open_and_prefers_some() {
+        let budget = ProfileBudget { unbounded: &[], preferred: &[Model::Causal] };
+        let (found, asked) = with_endless(&[Model::Cache, Model::Causal], budget);
+
+        for model in [Model::Cache, Model::Causal] {
+            let answer = &found.entry(model).unwrap().answer;
+            assert!(matches!(answer, Answer::Unknown(Unknown { reason: Stop::Budget, .. })), "{answer:?}");
+        }
+        let first_round = [(Model::Cache, vec![]), (Model::Causal, vec![Model::Cache])];
+        let second_round = [(Model::Causal, vec![Model::Cache]), (Model::Cache, vec![])];
+        assert_eq!(asked, [first_round, second_round].concat());
+    }
+
+    #[test]
+    fn an_unbounded_model_is_searched_to_the_end_and_settles_the_open_ones() {
+        let budget = ProfileBudget { unbounded: &[Model::Sequential], preferred: &[] };
+        let (found, _) = with_endless(&[Model::Cache, Model::Sequential], budget);
+
+        assert_eq!(found.entry(Model::Sequential).unwrap().answer, Answer::Holds);
+        assert_eq!(found.entry(Model::Cache).unwrap().because, Some(Model::Sequential));
     }
 
     proptest! {

@@ -308,11 +308,15 @@ pub(super) fn try_all(
         let (opened, found, warning) = Checkpoint::open(path, &run)?;
         (checkpoint, earlier, refused) = (Some(opened), Some(found), warning);
     }
+    let has_time_limit = args.limits.timeout.is_some() || args.total_timeout.is_some();
+    let is_for_people = renderers.iter().all(|renderer| renderer.format.is_for_people())
+        && args.results.certificate_folder().is_none();
     let pipeline = Pipeline {
         reader,
         settle: args.settle,
         detail: args.results.detail(renderer.look),
         explains_passes: renderer.walks,
+        bounds_profiles: is_for_people && !has_time_limit && rounds == 0,
         require_ops: args.require_ops,
         at_most: args.at_most,
         warnings: args.warnings.policy(),

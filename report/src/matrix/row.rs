@@ -2,7 +2,7 @@
 
 use crate::case::{Case, Status};
 use crate::look::Role;
-use crate::mark::{CORE, Mark};
+use crate::mark::{CORE, Mark, left_open};
 use crate::note::Note;
 use crate::rates::{lower_bounds, uncounted};
 use crate::record::{Kind, Record};
@@ -52,7 +52,7 @@ impl Row {
         let excused = cases.iter().filter(|case| case.status == Status::Skipped);
         let excused = excused.filter(|case| case.verdict != "vacuous" || !is_telling);
         let notes = records.iter().flat_map(|record| &record.notes).filter(|note| note.is_warning());
-        let warnings = excused.map(failure).chain(notes.map(Note::labelled));
+        let warnings = excused.map(failure).chain(left_open(records)).chain(notes.map(Note::labelled));
 
         Self {
             history: records[0].history.clone(),

@@ -4,11 +4,13 @@ use super::Judge;
 use crate::desk::Desk;
 use crate::report::Size;
 use crate::watchdog::StopHandle;
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::engine::{self, CheckError, Judgement};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose, Stop};
+use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
 use tribunal_pipeline::{Guard, Supervisor, Task};
 
@@ -20,13 +22,15 @@ pub(crate) struct Supervised<'a> {
     desk: Option<(&'a Desk, Size)>,
     /// The threads of a check, unless it runs in the pool of a batch.
     threads: Option<usize>,
+    /// The hard models of a profile that wait, as progress shows them.
+    open: RefCell<String>,
 }
 
 impl Judge {
     /// For a history that the calling thread checks.
     #[cfg(feature = "check")]
     pub(crate) fn supervisor<'a>(&'a self, name: &'a str, threads: Option<usize>) -> Supervised<'a> {
-        Supervised { judge: self, name, desk: None, threads }
+        Supervised { judge: self, name, desk: None, threads, open: RefCell::default() }
     }
 
     /// For a history of a batch.
@@ -36,7 +40,8 @@ impl Judge {
         name: &'a str,
         history: &History,
     ) -> Supervised<'a> {
-        Supervised { judge: self, name, desk: Some((desk, Size::of(history))), threads: None }
+        let desk = Some((desk, Size::of(history)));
+        Supervised { judge: self, name, desk, threads: None, open: RefCell::default() }
     }
 
     /// The limits of work that begins now, and the handle that ends it.
@@ -71,7 +76,9 @@ impl Supervisor for Supervised<'_> {
 
         let meter = judge.watchdog.meter();
         let procedures = judge.procedures.begin(meter.is_shown());
-        let _step = meter.step(format_args!("{}: {name}", task.model), procedures.clone(), limits.timeout);
+        let open = self.open.borrow().clone();
+        let _step =
+            meter.step(format_args!("{}{open}: {name}", task.model), procedures.clone(), limits.timeout);
 
         let searches = judge.earlier.as_ref().and_then(|earlier| earlier.searches.of(name));
         let mut judgement = judge.procedures.during(procedures.as_ref(), || match &searches {
@@ -98,6 +105,11 @@ impl Supervisor for Supervised<'_> {
 
     fn cause(&self, stop: Stop) -> Stop {
         if stop == Stop::Interrupted { self.judge.watchdog.over().unwrap_or(Stop::Memory) } else { stop }
+    }
+
+    fn leaving_open(&self, models: &[Model]) {
+        let names = Vec::from_iter(models.iter().map(Model::to_string)).join(", ");
+        self.open.replace(if names.is_empty() { names } else { format!(" (also open: {names})") });
     }
 
     fn explaining(&self, timeout: Option<Duration>) -> Guard {
