@@ -1,16 +1,19 @@
 //! An explanation as data: every form of report shows the same one.
 
+mod untimed;
+
 use crate::state::Correction;
 use crate::state::State;
 use crate::subject::SHOWN;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::{Edge, Why};
-use tribunal_checker::history::{Clock, Function, History, NEVER, OpId, ReplicaId};
+use tribunal_checker::history::{Clock, History, NEVER, OpId, ReplicaId};
 use tribunal_checker::model::Model;
 use tribunal_checker::protocols::figure::Figure;
 use tribunal_checker::spec::SpecKind;
 use tribunal_claims::{Claim, Counterexample};
+use untimed::spans_along;
 
 /// The explanation of a violation.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -283,44 +286,6 @@ pub(crate) fn spans(history: &History, shown: &[OpId]) -> BTreeMap<OpId, Span> {
         return shown.iter().map(|&op| (op, span(op))).collect();
     }
     spans_along(history, shown, &[])
-}
-
-/// Like [`spans`] without times, but an operation also comes after those that synchronise with it by one of these `orders`.
-fn spans_along(history: &History, shown: &[OpId], orders: &[Edge]) -> BTreeMap<OpId, Span> {
-    let cells = |op, reads| {
-        let micros = history.micros(op).filter(move |micro| micro.function.returns_value() == reads);
-        micros.map(|micro| (micro.key(), micro.value)).take(64)
-    };
-    let is_own = |a: OpId, b: OpId| history.process(a) == history.process(b);
-    let must_lead = |a: OpId, b: OpId| match is_own(a, b) {
-        true => a < b,
-        false => orders.contains(&Edge { from: a, to: b, why: Why::Sync }),
-    };
-    let supplies = |a: OpId, b: OpId| {
-        let is_element = matches!(
-            history.function(a),
-            Function::Add | Function::Remove | Function::Append | Function::Inc
-        );
-        is_element && orders.contains(&Edge { from: a, to: b, why: Why::ReadsFrom })
-            || cells(a, false).any(|put| cells(b, true).any(|found| found == put))
-    };
-    let leads = |a: OpId, b: OpId| must_lead(a, b) || !is_own(a, b) && supplies(a, b);
-
-    let (mut left, mut spans) = (shown.to_vec(), BTreeMap::<OpId, Span>::new());
-    left.sort_by_rank();
-    while !left.is_empty() {
-        // In a cycle, values give way first, and then synchronisation. The order of each process always holds.
-        let first_by = |leads: &dyn Fn(OpId, OpId) -> bool| {
-            left.iter().position(|&b| !left.iter().any(|&a| leads(a, b)))
-        };
-        let next = first_by(&leads).or_else(|| first_by(&must_lead)).unwrap_or(0);
-
-        let op = left.remove(next);
-        let start =
-            spans.iter().filter(|(a, _)| leads(**a, op)).map(|(_, span)| span.0 + 2).max().unwrap_or(0);
-        spans.insert(op, (start, Some(start + 1)));
-    }
-    spans
 }
 
 /// The operations as they stand in the picture, from left to right.

@@ -1,8 +1,9 @@
 //! How much of a history is wrong, beyond its first counterexample: how many keys fail, or how many anomalies there are.
 //!
-//! Keys are checked one by one where the model is local. For transactions, the history is checked again without the reads of the
-//! anomalies that were found. A long history can afford only a few such checks, so most of its anomalies are found
-//! among neighbouring transactions. The budget counts operations.
+//! Keys are checked one by one where the model is local. For transactions, the history is checked again
+//! without the reads of the anomalies that were found. A long history can afford only a few such checks, so
+//! most of its anomalies are found among neighbouring transactions. The budget counts operations. Keys may be
+//! hard, so their checks also count steps: a note may take about as many as the key that failed.
 
 use super::Violation;
 use crate::clocked::clocked;
@@ -13,7 +14,7 @@ use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{History, KeyId, OpId};
 use tribunal_checker::isolation::has_looks;
-use tribunal_checker::limits::{Limits, Meter, Purpose, within};
+use tribunal_checker::limits::{Allowance, Limits, Meter, Purpose, within};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
 use tribunal_checker::verdict::Verdict;
@@ -41,6 +42,13 @@ const ROWS_OF_AN_OPERATION: usize = 64;
 
 /// The bytes for the tables of one search. They bound its steps.
 const TABLES: u64 = 32 << 20;
+
+/// The least and the most looks at a meter that the other keys share.
+const LEAST_LOOKS: i64 = 64;
+const MOST_LOOKS: i64 = 1 << 12;
+/// Each also has enough of its own for a check that is not hard: so many, and one for every few operations.
+const LOOKS_OF_A_KEY: i64 = 16;
+const OPERATIONS_PER_LOOK: usize = 8;
 
 /// This many keys are named, and shown with `--all`.
 const KEYS: usize = 10;
@@ -152,9 +160,17 @@ impl Survey {
             keys.entry(key_of(op)?).or_default().push(op);
         }
 
+        let mut spare_looks = self.looks_for_note(history, &keys[&shown]);
         let mut failing = vec![shown];
         for (&key, ops) in keys.iter().filter(|(key, _)| **key != shown) {
-            if let Some((part, refutation)) = self.refute(ops.len(), || history.subset(ops, &[])) {
+            let own_looks = LOOKS_OF_A_KEY + (ops.len() / OPERATIONS_PER_LOOK) as i64;
+            let looks = spare_looks.saturating_add(own_looks);
+            let allowance =
+                if self.look.is_some() { Allowance::new(looks) } else { Allowance::new(looks).alone() };
+            let refuted = allowance.during(|| self.refute(ops.len(), || history.subset(ops, &[])));
+            spare_looks = spare_looks.min(allowance.left());
+
+            if let Some((part, refutation)) = refuted {
                 failing.push(key);
                 if failing.len() <= KEYS {
                     self.show(&part, &refutation);
@@ -169,6 +185,19 @@ impl Survey {
         let of = count(keys.len(), "key");
         let text = format!("{} of {of} {verb}: {}{more}", failing.len(), names.join(", "));
         (keys.len() > 1).then(|| self.note(failing.len(), failing.len(), &text))
+    }
+
+    /// What the searches of all other keys may take together. The verdict's own count depends on the number
+    /// of threads, so the key that failed is checked once more.
+    fn looks_for_note(&self, history: &History, failed: &[OpId]) -> i64 {
+        if self.look.is_some() {
+            return i64::MAX;
+        }
+        let allowance = Allowance::new(MOST_LOOKS).alone();
+        let part = history.subset(failed, &[]);
+        _ = allowance
+            .during(|| engine::check_for(Purpose::ANSWER.briefly(), &part, self.model, &self.options));
+        (MOST_LOOKS - allowance.left()).max(LEAST_LOOKS)
     }
 
     fn anomalies(&mut self, history: &History, first: &mut Explanation) -> Option<Note> {

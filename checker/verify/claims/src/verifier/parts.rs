@@ -95,6 +95,13 @@ pub(super) fn unless_it_fails<T>(
     }
 }
 
+/// The witness in which the completed operations take effect as they start.
+fn in_order_of_starts(part: &History) -> Certificate {
+    let mut view: Vec<OpId> = part.ops().filter(|&op| part.outcome(op) == Outcome::Ok).collect();
+    view.sort_by_key(|&op| part.start(op));
+    Certificate::Witness(Witness::View(view))
+}
+
 impl Verifier<'_> {
     pub(super) fn counterexample(&self, claim: &Counterexample) -> Checked {
         let Counterexample { operations, pending, needed, is_closed } = claim;
@@ -180,6 +187,11 @@ impl Verifier<'_> {
 
     /// Decides a small part.
     pub(super) fn is_consistent(&self, part: &History) -> Result<bool, Fault> {
+        // If the only read has lost its result, any order will do. The search would try them all.
+        if self.model == Model::Linearizable && self.certify(part, &in_order_of_starts(part)).is_ok() {
+            return Ok(true);
+        }
+
         // Where the verifier has a search, that is faster than enumeration.
         if matches!(self.model, Model::Linearizable | Model::Strict | Model::Sequential) {
             let everything = Certificate::Refutation(Refutation::core(part.ops().collect(), true));
