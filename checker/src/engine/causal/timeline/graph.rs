@@ -4,6 +4,8 @@
 //! at most one other predecessor, its *cause*: the write that it read, or the parent of its chain.
 
 use crate::problem::reads_from::{NONE, Registers, Timeline, UNKNOWN};
+use std::ops::Range;
+use std::sync::OnceLock;
 use tribunal_base::threads;
 
 /// Nodes without a cause get one of this many spare nodes. That saves a branch which cannot be predicted, and the counters of several
@@ -36,15 +38,49 @@ pub(super) struct Graph {
     pub(super) is_causal: bool,
     /// By node.
     pub(super) links: Vec<Link>,
+    totals: OnceLock<Totals>,
+}
+
+/// The successors in the whole graph.
+pub(super) struct Totals {
+    /// By node: how many it has. A spare node counts itself.
+    pub(super) successors: Vec<u32>,
+    /// The nodes that have none.
+    pub(super) sinks: Vec<Node>,
+    /// The nodes of each chain.
+    pub(super) chains: Vec<Range<u32>>,
 }
 
 impl Graph {
-    pub(super) const BYTES: usize = size_of::<Link>();
+    pub(super) const BYTES: usize = size_of::<Link>() + size_of::<u32>();
 
     pub(super) fn new(registers: &Registers, timeline: &Timeline, is_causal: bool) -> Self {
         let links =
             threads::tabulate(registers.len(), |node| link(registers, timeline, node as u32, is_causal));
-        Self { is_causal, links }
+        Self { is_causal, links, totals: OnceLock::new() }
+    }
+
+    pub(super) fn totals(&self) -> &Totals {
+        self.totals.get_or_init(|| {
+            let mut successors = vec![0; self.links.len()];
+            successors.resize(self.links.len() + SPARE as usize, 1);
+            let mut chains: Vec<Range<u32>> = Vec::new();
+
+            for (node, link) in (0..).zip(&self.links) {
+                successors[link.cause.index()] += 1;
+                match chains.last_mut().filter(|_| link.previous != NONE) {
+                    Some(chain) => {
+                        successors[node as usize - 1] += 1;
+                        chain.end += 1;
+                    }
+                    None => chains.push(node..node + 1),
+                }
+            }
+
+            let last_nodes = chains.iter().map(|chain| Node(chain.end - 1));
+            let sinks = last_nodes.filter(|node| successors[node.index()] == 0).collect();
+            Totals { successors, sinks, chains }
+        })
     }
 }
 

@@ -53,6 +53,10 @@ pub(super) struct Window<'a> {
     pub(super) range: Range<u32>,
     /// By node: how many of them are not placed. A read of the process counts itself, and so does a spare node.
     successors: Vec<u32>,
+    /// Whether they were taken from the whole graph.
+    has_all_counts: bool,
+    /// The size of the past in the last window that had most of the timeline.
+    last_long_past: usize,
     /// By key.
     holds: Vec<Option<Hold>>,
     pub(super) waits: Vec<Wait>,
@@ -75,6 +79,8 @@ impl<'a> Window<'a> {
             reads: Vec::new(),
             range: 0..0,
             successors,
+            has_all_counts: false,
+            last_long_past: 0,
             holds: vec![None; timeline.initial_versions().len() + 1],
             waits: Vec::new(),
             pending: Vec::new(),
@@ -156,7 +162,18 @@ impl<'a> Window<'a> {
         self.past.clear();
         self.placed.clear();
 
-        self.count_successors();
+        // Processes that live as long as the history mostly have all of it in their past, if one of them has.
+        let most = self.timeline.len() as usize / 4 * 3;
+        self.has_all_counts = self.range.len() > most && self.last_long_past > most;
+        if self.has_all_counts {
+            self.subtract_the_future();
+        } else {
+            self.count_successors();
+        }
+        if self.range.len() > most {
+            self.last_long_past = total(&self.past);
+        }
+
         (0..self.reads.len()).rev().all(|at| self.place_read(self.reads[at]))
             && total(&self.placed) == total(&self.past)
     }
@@ -169,12 +186,45 @@ impl<'a> Window<'a> {
             self.reads.iter().for_each(|&read| self.holds[self.timeline.step(read).key as usize] = None);
         }
 
-        if !is_ordered {
+        if self.has_all_counts {
+            self.successors[..self.timeline.len() as usize].fill(0);
+            self.successors[self.timeline.len() as usize..].fill(1);
+        } else if !is_ordered {
             for node in self.past.iter().cloned().flatten().map(Node) {
                 self.successors[node.index()] = 0;
                 self.successors[self.graph.links[node.index()].cause.index()] = 0;
             }
             self.successors[self.timeline.len() as usize..].fill(1);
+        }
+    }
+
+    /// Does the same as [`count_successors`](Self::count_successors), starting from the counts of the whole
+    /// graph. That is quicker if little comes after the reads. The counters of nodes before the window may
+    /// end up greater, but those are never placed.
+    fn subtract_the_future(&mut self) {
+        let totals = self.graph.totals();
+        self.successors.copy_from_slice(&totals.successors);
+        for at in 0..self.reads.len() {
+            for node in self.own_cause(self.reads[at]).into_iter().chain([self.node(self.reads[at])]) {
+                self.successors[node.index()] += 1;
+            }
+        }
+
+        // No key is held yet, so this places exactly the steps that precede no read.
+        let range = self.range.clone();
+        self.range.end = self.timeline.len();
+        self.pending.extend(totals.sinks.iter().filter(|node| self.successors[node.index()] == 0));
+        self.place_free_steps();
+        self.placed.clear();
+        self.range = range;
+
+        for chain in &totals.chains {
+            let nodes = chain.start as usize..chain.end as usize;
+            let before =
+                self.timeline.places[nodes.clone()].partition_point(|&place| place < self.range.start);
+            let left = self.successors[nodes][before..].partition_point(|&successors| successors > 0);
+            let first = chain.start + before as u32;
+            self.past.push(first..first + left as u32);
         }
     }
 
