@@ -18,7 +18,7 @@ impl Glance<'_> {
     }
 
     /// A number of many digits, as clocks have.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn clock(&mut self) -> Option<i64> {
         // Most have fewer than sixteen digits.
         let words = self.bytes.get(self.at..)?.first_chunk::<16>().map(|&bytes| u128::from_le_bytes(bytes));

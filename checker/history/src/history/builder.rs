@@ -364,6 +364,7 @@ impl HistoryBuilder {
     }
 
     /// The id of the next operation.
+    #[inline]
     pub(super) fn next_op(&self, operation: &Operation<'_>) -> Result<OpId, HistoryError> {
         let micros = self.columns.micro_value.len() + operation.micros.len();
         match u32::try_from(self.len().max(micros) + 1) {
@@ -373,6 +374,7 @@ impl HistoryBuilder {
     }
 
     /// Appends times, if the earlier operations have them too.
+    #[inline(always)]
     fn set_times(&mut self, op: OpId, line: u64, times: Option<(i64, i64)>) -> Result<(), HistoryError> {
         let timed = self.columns.start.len() == op.index();
         match times {
@@ -397,6 +399,7 @@ impl HistoryBuilder {
     }
 
     /// Appends all columns but the times.
+    #[inline(always)]
     pub(super) fn append(&mut self, op: OpId, operation: &Operation<'_>) {
         if op.index() == absorb::MANY {
             self.reserve_most();

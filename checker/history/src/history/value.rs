@@ -68,9 +68,9 @@ impl Value {
         if bytes.len() > 7 {
             return None;
         }
-        let mut word = [0; 8];
-        word[..bytes.len()].copy_from_slice(bytes);
-        Some(Self(TAG_TEXT | (bytes.len() as u64) << TEXT_LENGTH_SHIFT | u64::from_le_bytes(word)))
+        // A copy of unknown length would be a call, and reading its bytes as one word would stall.
+        let word = bytes.iter().rev().fold(0, |word, &byte| word << 8 | u64::from(byte));
+        Some(Self(TAG_TEXT | (bytes.len() as u64) << TEXT_LENGTH_SHIFT | word))
     }
 
     /// The integer that the handle holds, if it holds one.
@@ -138,6 +138,7 @@ impl Values {
     }
 
     /// The handle of a text.
+    #[inline]
     pub fn text(&mut self, text: &str) -> Value {
         Value::short_text(text).unwrap_or_else(|| self.intern_with(|out| Datum::encode_text(text, out)))
     }

@@ -29,15 +29,17 @@ pub(crate) fn could_tell_more(history: Result<&History, &ErrorKind>) -> bool {
     }
 }
 
-/// The results of the operations that return one value, without small integers.
+/// The results of the operations that return one value, without small integers and null.
 fn results(history: &History) -> impl Iterator<Item = Value> {
-    let reads = history.ops().filter(|&op| history.function(op).returns_value());
-    reads.filter_map(|op| {
+    let is_plain = |value: &Value| value.as_small_int().is_some() | (*value == Value::NULL);
+    // One pass over a column shows that most histories have no others.
+    let has_others = history.singles().is_none_or(|singles| !singles.value.iter().all(is_plain));
+
+    let ops = history.ops().take(if has_others { usize::MAX } else { 0 });
+    let reads = ops.filter(|&op| history.function(op).returns_value());
+    reads.filter_map(move |op| {
         let mut micros = history.micros(op);
-        micros
-            .next()
-            .filter(|micro| micros.len() == 0 && micro.value.as_small_int().is_none())
-            .map(|micro| micro.value)
+        micros.next().filter(|micro| micros.len() == 0 && !is_plain(&micro.value)).map(|micro| micro.value)
     })
 }
 
@@ -89,7 +91,7 @@ pub(crate) fn returns_words(history: &History, has_header: bool) -> bool {
 /// with its version, balances in another shape.
 pub(crate) fn has_odd_results(history: &History) -> bool {
     // Most histories have only small integers.
-    if results(history).all(|value| value == Value::NULL) {
+    if results(history).next().is_none() {
         return false;
     }
 
@@ -101,7 +103,7 @@ pub(crate) fn has_odd_results(history: &History) -> bool {
     let is_plain = |value: Value| !values.is_list(value) && !values.is_map(value);
 
     let (mut has_quoted_number, mut has_collection, mut has_other_than_balances) = (false, false, false);
-    for value in results(history).filter(|&value| value != Value::NULL) {
+    for value in results(history) {
         if nothing == Some(value) {
             return true;
         }

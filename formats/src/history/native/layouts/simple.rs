@@ -23,7 +23,7 @@ impl Simple<'_> {
 }
 
 /// The next number, text or keyword, if it is plain. The layout checks what follows it.
-#[inline]
+#[inline(always)]
 pub(in crate::history::native) fn simple<'a>(glance: &mut Glance<'a>) -> Option<Simple<'a>> {
     let first = *glance.bytes.get(glance.at)?;
     if first == b'"' {
@@ -49,13 +49,15 @@ pub(in crate::history::native) fn simple<'a>(glance: &mut Glance<'a>) -> Option<
 }
 
 /// An ASCII text without escapes, whose opening quote comes next.
-#[inline]
+#[inline(always)]
 pub(super) fn text<'a>(glance: &mut Glance<'a>) -> Option<&'a str> {
-    std::str::from_utf8(ascii(glance)?).ok()
+    let bytes = ascii(glance)?;
+    // SAFETY: `ascii` stops at the first byte that has its high bit set, and returns only bytes before it.
+    Some(unsafe { std::str::from_utf8_unchecked(bytes) })
 }
 
 /// The bytes of such a text.
-#[inline]
+#[inline(always)]
 fn ascii<'a>(glance: &mut Glance<'a>) -> Option<&'a [u8]> {
     const ONES: u64 = u64::MAX / 0xff;
     const HIGH: u64 = ONES << 7;
