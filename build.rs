@@ -7,8 +7,9 @@ fn main() {
 
     let is = |variable: &str, value: &str| env::var(variable).is_ok_and(|found| found == value);
 
-    // At a fixed address, the loader has no relocations to apply. Tests start the unoptimised program thousands of times.
-    if is("OPT_LEVEL", "0") && is("TARGET", "x86_64-unknown-linux-gnu") && !is_static() {
+    // At a fixed address, the loader has no relocations to apply. They would take longer than the check of a
+    // small history.
+    if is("TARGET", "x86_64-unknown-linux-gnu") && !is_static() {
         println!("cargo::rustc-link-arg-bins=-no-pie");
     }
 
