@@ -37,6 +37,7 @@ STALE = "--violation stale-read"
 FEW = "shuffled -n 1000 -p 23 --values 5"
 ONCE = "shuffled -n 1000 -p 10"
 LOST = "-n 100000 -p 20 --values 5 --info 0.02"
+CROWDED_TIMEOUTS = "-n 50000 -p 100 --values 40 --info 0.02"
 STRICT = "strict-serializable"
 
 # Name, model, and the options of `generate` or a simulated store.
@@ -55,6 +56,7 @@ CASES = [
     ("register-40-stale", "linearizable", f"{MILLION} -p 40 {STALE}"),
     ("register-40-cas", "linearizable", f"{MILLION} -p 40 --cas 0.3"),
     ("register-40-unknown", "linearizable", f"{MILLION} -p 40 --info 0.02"),
+    ("register-100-unknown", "linearizable", f"{CROWDED_TIMEOUTS} --cas 0.3 --mismatches"),
     ("register-etcd", "linearizable", "-n 200000 -p 10 --cas 0.3 --mismatches --info 0.05"),
     ("sequential-registers", "sequential", f"{FEW} -k 5"),
     ("sequential-skewed", "sequential", "-n 10000 -p 23 --values 5 -k 3 -m sequential"),
@@ -83,6 +85,8 @@ CASES = [
     ("queue-10", "linearizable", "-n 100000 -p 10 --values 10 --spec queue"),
     ("queue-40", "linearizable", "-n 100000 -p 40 --values 5 --spec queue"),
     ("queue-20-unknown", "linearizable", "-n 100000 -p 20 --values 5 --spec queue --info 0.02"),
+    ("queue-100-unknown", "linearizable", f"{CROWDED_TIMEOUTS} --spec queue"),
+    ("priority-queue-100-unknown", "linearizable", f"{CROWDED_TIMEOUTS} --spec priority-queue"),
     ("priority-queue", "linearizable", "-n 100000 -p 10 --values 5 --spec priority-queue"),
     ("priority-queue-40", "linearizable", "-n 100000 -p 40 --values 5 --spec priority-queue"),
     ("priority-queue-unknown", "linearizable", f"{LOST} --spec priority-queue"),

@@ -1,4 +1,10 @@
-//! How many workloads of the core models get a verdict, if every factor is drawn at random. After tuning, use another `--seed`.
+//! How many workloads get a verdict, if every factor is drawn at random. After tuning, use another `--seed`.
+//!
+//! This file has the core models on registers. [`types`] has the other data types, and [`profiles`] asks
+//! whether `profile` ends.
+
+mod profiles;
+mod types;
 
 use super::arguments::Arguments;
 use super::case::{Cost, Temporary, judge_file};
@@ -109,6 +115,12 @@ fn between(least: u32, most: u32, random: &mut Rng) -> usize {
 /// Runs the benchmark, and returns whether no verdict was wrong.
 pub(crate) fn run(arguments: &Arguments) -> bool {
     let count = if arguments.full { 200 } else { 30 };
+    let is_right = core_models(count, arguments) & types::run(count, arguments);
+    profiles::run(count, arguments);
+    is_right
+}
+
+fn core_models(count: usize, arguments: &Arguments) -> bool {
     table::title(&format!("Census: {count} random workloads for each model, seed {}", arguments.seed));
 
     let (mut costs, mut is_right) = (KINDS.map(|_| Vec::new()), true);
@@ -133,12 +145,17 @@ pub(crate) fn run(arguments: &Arguments) -> bool {
         }
     }
 
-    println!("{:30} {:>9} {:>9} {:>9} {:>9}", "values", "drawn", "in 1 s", "decided", "peak MB");
-    for (kind, costs) in KINDS.iter().zip(costs) {
+    summarise("values", KINDS.into_iter().zip(costs));
+    is_right
+}
+
+/// Prints a row for each kind of workload.
+fn summarise<'a>(heading: &str, rows: impl IntoIterator<Item = (&'a str, Vec<Cost>)>) {
+    println!("{heading:30} {:>9} {:>9} {:>9} {:>9}", "drawn", "in 1 s", "decided", "peak MB");
+    for (kind, costs) in rows {
         let decided: Vec<&Cost> = costs.iter().filter(|cost| cost.is_known()).collect();
         let quick = decided.iter().filter(|cost| total(cost) <= QUICK).count();
         let memory = table::megabytes(decided.iter().map(|cost| cost.memory).max().unwrap_or(0));
         println!("{kind:30} {:9} {quick:9} {:9} {memory:>9}", costs.len(), decided.len());
     }
-    is_right
 }

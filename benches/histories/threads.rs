@@ -1,7 +1,8 @@
 //! The gain from more threads: over files, over keys, and over the stretches of one key.
 //!
-//! Each history is checked in turn with one thread and with several, and the fastest run of each counts. Other programs on the
-//! machine slow both down, but seldom all the time.
+//! Each history is checked in turn with one thread and with several, and the fastest run of each counts.
+//! Other programs on the machine slow both down, but seldom all the time. For more threads than the machine
+//! has cores, the steps of each thread are counted.
 
 use super::arguments::Arguments;
 use super::case::{Cost, Temporary, judge_file, make};
@@ -10,6 +11,8 @@ use std::fs::File;
 use std::io::BufWriter;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::limits::{Allowance, Limits};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind::Register;
 use tribunal_corpus::{Generate, Values};
@@ -41,6 +44,43 @@ pub(crate) fn run(arguments: &Arguments) {
         println!("{name:50} {alone:>9} {together:>9} {gain:>7.2}  {verdict}");
     }
     commands(several.threads, arguments);
+    steps_of_threads(arguments);
+}
+
+/// Prints how evenly many threads share the steps of one register. The busiest one bounds their gain.
+fn steps_of_threads(arguments: &Arguments) {
+    let name = "steps: one key, cas, timeouts, 100 clients";
+    if !arguments.wants(name) {
+        return;
+    }
+    println!("\n{name:50} {:>9} {:>12} {:>12} {:>7}", "threads", "all steps", "busiest", "gain");
+
+    for operations in [1_000_000, 4_000_000] {
+        let history = make(&Generate {
+            operations,
+            processes: 100,
+            values: Values::Few(40),
+            info: 0.02,
+            cas: 0.3,
+            mismatches: true,
+            seed: arguments.seed,
+            ..Generate::new(Register)
+        });
+        for threads in [2, 4, 16] {
+            let allowance = Allowance::counting(threads);
+            let limits = Limits { threads: Some(threads), ..Limits::default() };
+            let options = Options { limits, ..Options::default() };
+            allowance.during(|| check(&history, Model::Linearizable, &options)).expect("it is a register");
+
+            let steps = allowance.steps_by_thread();
+            let all: i64 = steps.iter().sum();
+            let busiest = steps.into_iter().max().unwrap_or(0);
+            println!(
+                "{operations:<50} {threads:>9} {all:>12} {busiest:>12} {:>7.1}",
+                all as f64 / busiest as f64
+            );
+        }
+    }
 }
 
 /// Measures `tribunal check` from start to end, including the reading of its input.
