@@ -160,6 +160,7 @@ impl Repair<'_> {
 
         // Without times, the order of the locks is repaired anew in each window.
         let rounds = if scope.model.is_synchronised() && !scope.history.is_timed() { 2 } else { 1 };
+        meter.report_steps(rounds * nodes.len());
         meter.spend(rounds * WORK * nodes.len() + registers.keys)?;
 
         // A cas of unknown outcome whose value nobody wrote did not happen.

@@ -37,6 +37,8 @@ const TOLD: usize = 1000;
 
 /// A resumable search rests after this many choices.
 const REST: u64 = 64;
+/// The limits are checked after this many choices.
+const POLL: u64 = 64;
 
 /// A choice that can be taken back.
 #[derive(Clone, Copy, Debug)]
@@ -312,7 +314,12 @@ impl<'a> Search<'a> {
         if bytes > self.charged {
             meter.charge(bytes - std::mem::replace(&mut self.charged, bytes))?;
         }
-        meter.check_at(self.effort as usize)
+        if self.effort % POLL == POLL - 1 {
+            // A choice looks at the front of every chain.
+            meter.report_steps(POLL as usize * (1 + self.order.width));
+            meter.check()?;
+        }
+        Ok(())
     }
 
     /// Refunds the memory that was charged.
