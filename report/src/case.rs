@@ -3,7 +3,7 @@
 use super::finding::Finding;
 use super::human;
 use super::look::Look;
-use super::mark::{INCIDENTAL, Mark};
+use super::mark::{INCIDENTAL, Mark, OpenModel};
 use super::record::{Kind, Record, Shown};
 use super::{Exit, NOTHING, Note, Outcome, Problem, ReportFormat, VACUOUS, Warning};
 use serde::{Deserialize, Serialize};
@@ -72,6 +72,9 @@ pub struct Case {
     /// In a profile: nothing is required of it.
     #[serde(default)]
     pub(crate) is_optional: bool,
+    /// In a profile: it ran out of its budget. Such a result is never stored.
+    #[serde(skip)]
+    pub(crate) open: Option<OpenModel>,
     #[serde(default)]
     pub(crate) finding: Finding,
     /// How the history was recorded, by label.
@@ -96,7 +99,7 @@ impl Case {
             Kind::Violated if record.known.is_some() => Status::Skipped,
             Kind::Violated if is_aside => Status::Aside,
             Kind::Violated => Status::Failed,
-            Kind::Unknown if record.is_left_open => Status::Aside,
+            Kind::Unknown if record.is_left_open => Status::Skipped,
             Kind::Unknown if (unknown_passes || record.tolerated) && !record.is_interrupted() => {
                 Status::Skipped
             }
@@ -143,6 +146,7 @@ impl Case {
             facts,
             is_frontier: (record.weakest || record.strongest) && !is_aside,
             is_optional: record.is_optional && record.problems.is_empty(),
+            open: OpenModel::of(record),
             finding: Finding { anomaly: record.anomaly(), ..Finding::default() },
             provenance: record.explanation.iter().flat_map(|shown| shown.provenance.clone()).collect(),
             options: None,

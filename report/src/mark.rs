@@ -24,25 +24,42 @@ pub(crate) const MEASURED: &str = "measured";
 pub(crate) const INCIDENTAL: &str =
     "strict does not hold, as in any store whose operations take time; --require strict shows why";
 
-/// The models of a profile that ran out of their budget, what is known of them, and how to search on.
-pub(crate) fn left_open(records: &[Record]) -> Option<String> {
-    let mut open = Vec::from_iter(records.iter().filter(|record| record.is_left_open));
-    open.sort_by_key(|record| !CORE.iter().any(|core| core.name() == record.model));
+/// These say nothing.
+const TRIVIAL_BOUNDS: [&str; 2] = ["the least k is at least 1", "the least delta is at least 0"];
 
-    let names = Vec::from_iter(open.iter().map(|record| with_known_bounds(record))).join(", ");
-    let first = &open.first()?.model;
-    Some(format!("open after a short search: {names}; to search on, add --require {first} or --timeout 1m"))
+/// A model of a profile that ran out of its budget.
+#[derive(Clone, Debug)]
+pub(crate) struct OpenModel {
+    name: String,
+    /// What is known of its least bound.
+    bounds: Option<String>,
 }
 
-/// The name of a model, and its least bound as far as that is known. The rest of the progress is about the
-/// search.
-fn with_known_bounds(record: &Record) -> String {
-    let bounds = record.summary.as_deref().and_then(|progress| progress.split(": ").next());
-
-    match bounds.filter(|bounds| bounds.starts_with("the least ")) {
-        Some(bounds) => format!("{} ({bounds})", record.model),
-        None => record.model.clone(),
+impl OpenModel {
+    pub(crate) fn of(record: &Record) -> Option<Self> {
+        // The rest of the progress is about the search.
+        let first_part = record.summary.as_deref().and_then(|progress| progress.split(": ").next());
+        let bounds =
+            first_part.filter(|part| part.starts_with("the least ") && !TRIVIAL_BOUNDS.contains(part));
+        record.is_left_open.then(|| Self { name: record.model.clone(), bounds: bounds.map(str::to_owned) })
     }
+
+    fn with_bounds(&self) -> String {
+        match &self.bounds {
+            Some(bounds) => format!("{} ({bounds})", self.name),
+            None => self.name.clone(),
+        }
+    }
+}
+
+/// Names the open models of a profile with what is known of them, and says how to search on.
+pub(crate) fn left_open(models: impl Iterator<Item = OpenModel>) -> Option<String> {
+    let mut open = Vec::from_iter(models);
+    open.sort_by_key(|model| !CORE.iter().any(|core| core.name() == model.name));
+
+    let names = Vec::from_iter(open.iter().map(OpenModel::with_bounds)).join(", ");
+    let first = &open.first()?.name;
+    Some(format!("open after a short search: {names}; to search on, add --require {first} or --timeout 1m"))
 }
 
 /// A verdict, in the order of a legend.

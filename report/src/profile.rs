@@ -4,7 +4,7 @@ use super::human::{facts, notes, paragraph, picture, told};
 use super::lattice::{Lines, draw};
 use super::levels::draw_levels;
 use super::look::{Look, Role, plain_width};
-use super::mark::{INCIDENTAL, Mark, left_open, precedence};
+use super::mark::{INCIDENTAL, Mark, OpenModel, left_open, precedence};
 use super::matrix::{Matrix, Row, terminal};
 use super::record::Record;
 use super::{Answer, Kind, NOTHING, Outcome, VACUOUS};
@@ -241,7 +241,7 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
         say(format!("least bounds of k-atomic and delta-atomic: {}", bounds.join(", ")), 0, Role::Plain);
     }
     let open = outcomes.iter().filter(|outcome| outcome.is_left_open).map(Record::of);
-    if let Some(remark) = left_open(&Vec::from_iter(open)) {
+    if let Some(remark) = left_open(open.filter_map(|record| OpenModel::of(&record))) {
         say(remark, 0, Role::Doubt);
     }
     for outcome in outcomes.iter().filter(|outcome| !outcome.is_left_open) {

@@ -86,6 +86,7 @@ impl Verification {
             Worth::Error => (Status::Errored, "error"),
         };
         Case {
+            open: None,
             warnings: Vec::new(),
             history: self.history.clone(),
             model: self.model.map_or_else(String::new, |model| model.to_string()),

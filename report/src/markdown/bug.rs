@@ -5,7 +5,7 @@ use super::code::{block, folded, span, spans};
 use crate::case::{Case, KNOWN, Status};
 use crate::finding::{Finding, below_headline};
 use crate::github::file;
-use crate::mark::{MEASURED, precedence};
+use crate::mark::{MEASURED, left_open, precedence};
 use crate::notation::count;
 use crate::text::shell_word;
 use std::collections::BTreeMap;
@@ -143,14 +143,14 @@ impl Results<'_> {
     fn remarks(&self, anomalies: &[&Case]) -> Option<String> {
         let least = urgency(self.worst()).max(PASS);
         let is_profile = self.0.iter().any(|case| case.is_frontier);
-        let mut remarks: Vec<String> = Vec::new();
+        let mut remarks = Vec::from_iter(left_open(self.0.iter().filter_map(|case| case.open.clone())));
 
         // The notes of a violation count its anomalies, so those of a stronger model would contradict them.
         let is_shown =
             |case: &Case| case.verdict != "violated" || anomalies.iter().any(|one| one.model == case.model);
         for case in self.0.iter().filter(|case| urgency(case) <= least && is_shown(case)) {
             let place = case.line.map_or_else(String::new, |line| format!("line {line}: "));
-            let has_reason = case.verdict != "violated" && !case.message.is_empty();
+            let has_reason = case.verdict != "violated" && case.open.is_none() && !case.message.is_empty();
             let reason = has_reason.then(|| format!("{place}{}", case.message));
             let has_bound = case.verdict == MEASURED || case.is_frontier == is_profile;
             let bound = case.bound.as_ref().filter(|_| case.status == Status::Passed && has_bound);

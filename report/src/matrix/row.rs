@@ -49,10 +49,11 @@ impl Row {
 
         // Nearly every profile has some vacuous verdict.
         let is_telling = records.iter().any(Record::is_telling);
-        let excused = cases.iter().filter(|case| case.status == Status::Skipped);
+        let excused = cases.iter().filter(|case| case.status == Status::Skipped && case.open.is_none());
         let excused = excused.filter(|case| case.verdict != "vacuous" || !is_telling);
+        let open = left_open(cases.iter().filter_map(|case| case.open.clone()));
         let notes = records.iter().flat_map(|record| &record.notes).filter(|note| note.is_warning());
-        let warnings = excused.map(failure).chain(left_open(records)).chain(notes.map(Note::labelled));
+        let warnings = excused.map(failure).chain(open).chain(notes.map(Note::labelled));
 
         Self {
             history: records[0].history.clone(),

@@ -44,6 +44,11 @@ fn an_open_model_shows_its_bound_and_changes_no_exit_code() {
     assert!(remark(&alone).contains("--require k-atomic or --timeout"), "{}", alone.out);
     assert_eq!(remark(&profile(&["--threads", "3"])), remark(&alone));
 
+    for format in ["markdown", "html"] {
+        let ran = profile(&["--format", format]);
+        assert_eq!((ran.code, remark(&ran)), (0, remark(&alone)));
+    }
+
     for (required, code) in [("linearizable", 1), ("sequential", 0)] {
         let ran = profile(&["--require", required]);
         assert_eq!((ran.code, remark(&ran)), (code, remark(&alone)));

@@ -102,16 +102,23 @@ pub(super) fn pass<E>(
             (width < widest).then_some(())?;
             flight.miss(item);
             let back = widening.fail(at - 1) / STRIDE;
+            let mut forgotten = Vec::new();
+            if width >= RECALLING && recalled_for.replace(item) != Some(item) {
+                forgotten = flight.forgotten_sources(item, &kept[saved[back].0.start], &trail);
+            }
+
             events[back * STRIDE..at].iter().rev().for_each(|event| flight.undo(event >> 1, event & 1 == 1));
             saved.truncate(back + 1);
             kept.truncate(saved[back].0.end);
             beam.extend(&kept[saved[back].0.clone()]);
             trail.truncate(saved[back].1);
-            at = back * STRIDE;
+            let dead_end = std::mem::replace(&mut at, back * STRIDE);
 
-            if width >= RECALLING && recalled_for.replace(item) != Some(item) {
-                let sources = flight.forgotten_sources(item, &beam[0], &trail);
-                events.to_mut().splice(at..at, sources.into_iter().map(|source| source << 1));
+            if !forgotten.is_empty() {
+                // They are called a little before the item, so that they still have their slots when it returns.
+                let call = events[at..dead_end].iter().position(|&event| event == item << 1).unwrap_or(0);
+                let place = at + call.saturating_sub(STRIDE);
+                events.to_mut().splice(place..place, forgotten.into_iter().map(|source| source << 1));
             }
         }
     }

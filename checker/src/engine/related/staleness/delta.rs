@@ -72,7 +72,6 @@ fn whole(question: Question<'_>, bound: Option<u64>, easy: u64, hard: &[&[OpId]]
         match least::between(least, most, &mut |delta| holds(asked, delta)) {
             Ok(Some(found)) => least = found,
             Ok(None) => return at(question, bound.unwrap_or_else(|| spread(question.history))),
-            Err((stop, (0, None))) => return Err((stop, String::new())),
             Err((stop, (low, high))) => {
                 let most =
                     high.map_or_else(String::new, |high| format!(", and {high} is enough for one part"));

@@ -136,9 +136,6 @@ fn settle(
 ) -> Result<Result<(Vec<OpId>, u32), Refutation>, Stopped> {
     let Question { history, meter, evidence, .. } = question;
     let stopped = |(stop, progress): (Stop, String), k: u32, most: u32, some: bool| {
-        if k == 1 && !some {
-            return (stop, progress);
-        }
         let most = if some { format!(" and at most {most}") } else { String::new() };
         let progress = if progress.is_empty() { progress } else { format!(": {progress}") };
         (stop, format!("the least k is at least {k}{most}{progress}"))
