@@ -20,7 +20,7 @@
 //! O(n 2^k) states for n operations with at most k in flight. Most histories need about one state for each insert.
 
 use super::super::timeline::Timeline;
-use super::{Does, Found};
+use super::{Does, Found, slots};
 use crate::bits::{Slots, Small, members};
 use crate::limits::{Charged, Meter};
 use rustc_hash::FxHashSet;
@@ -111,13 +111,8 @@ impl<'a> Search<'a> {
             (events[call as usize], events[ret as usize]) = (Some(item), Some(item));
         }
         let events: Vec<u32> = events.into_iter().flatten().collect();
-        let (mut taken, mut called): (Slots, u32) = (0, 0);
-        for &item in &events {
-            if item == called {
-                items[item as usize].slot = members(!taken).next()? as u8;
-                called += 1;
-            }
-            taken ^= Slots::only(items[item as usize].slot.into());
+        for (item, slot) in items.iter_mut().zip(slots::assign(line, |_| true)?) {
+            item.slot = slot;
         }
         Some(Self {
             line,

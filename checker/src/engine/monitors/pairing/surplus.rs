@@ -27,10 +27,7 @@ const VALUES: usize = 128;
 
 /// The first removal to return that has no moment to take effect. With priorities, the values must be numbered in ascending order.
 pub(super) fn blocked(line: &Timeline, does: &[Does], has_priorities: bool) -> Option<u32> {
-    let value = |item: u32| match does[item as usize] {
-        Does::Insert(value) | Does::Remove(value) => Some(value as usize),
-        Does::FindNothing | Does::Lost | Does::Unrecorded => None,
-    };
+    let value = |item: u32| does[item as usize].value().map(|value| value as usize);
     let values = (0..line.len()).filter_map(value).max().filter(|&last| last < VALUES)? + 1;
     // For each event of a value, the most copies that can have been lost by then.
     let (mut can_lose, mut room) = (vec![0; line.end as usize], vec![0_i32; values]);

@@ -74,7 +74,7 @@ pub(super) fn is_top_doomed(flight: &CountsFlight<'_>, state: &CountsState) -> b
     }
 
     flight.first(state.head.covered & flight.removing).is_some_and(|removal| {
-        let until_then = of_value.ahead().iter().take_while(|change| change.rank < removal.ret);
-        until_then.into_iter().all(|change| change.surplus > gone)
+        let mut until_then = of_value.ahead().iter().take_while(|change| change.rank < removal.ret);
+        until_then.all(|change| change.surplus > gone)
     })
 }
