@@ -7,6 +7,8 @@ mod config;
 mod core_models;
 mod corpus;
 mod diagrams;
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod executable;
 mod exits;
 mod extremes;
 #[path = "../quick/tests/fixtures.rs"]
