@@ -62,8 +62,11 @@ class Program:
 
     def commands(self, *parent: str) -> list[str]:
         """The names of its commands, or of those inside one."""
-        listed = self.run(*parent, "-h").stdout.partition("Commands:\n")[2].split("\n\n")[0]
-        return [name for name in re.findall(r"^  (\S+)", listed, re.MULTILINE) if name != "help"]
+        # They may stand under several headings, but always before the options.
+        listed = self.run(*parent, "-h").stdout.partition("\nOptions:")[0]
+        names = [name for name in re.findall(r"^  ([a-z][\w-]*)  ", listed, re.MULTILINE) if name != "help"]
+        assert parent or "check" in names, f"no commands were found in this help: {listed}"
+        return names
 
     def options(self, *command: str) -> list[Option]:
         """The options that the help of a command lists."""
