@@ -13,6 +13,7 @@ mod flags;
 mod forged;
 mod later_calls;
 mod later_checks;
+mod memory;
 mod named_calls;
 mod regressions;
 mod runs;
@@ -50,6 +51,9 @@ fn saved_calls_open_whole() {
         }
         if folder.join("sessions.jsonl").exists() {
             named_calls::hold(Files::Read(&folder));
+        }
+        if folder.join("memory.jsonl").exists() {
+            memory::hold(Files::Read(&folder));
         }
     }
 }

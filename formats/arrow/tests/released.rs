@@ -8,3 +8,4 @@ include!("releases/605c2d87.rs");
 include!("releases/b1e34d2d.rs");
 include!("releases/68887dfc.rs");
 include!("releases/40b8b5e0.rs");
+include!("releases/c46b4817.rs");

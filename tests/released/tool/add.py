@@ -26,6 +26,7 @@ HARNESS = {
     "later_calls": "src/spec/transactions.rs",
     "typed_calls": "src/spec/containers.rs",
     "named_calls": "src/harness/log.rs",
+    "memory": "src/spec/memory.rs",
 }
 
 # The same for the modules that assert what the library answers.
@@ -124,6 +125,8 @@ def store(release: Release) -> None:
         named_warnings.write(files)
         drafts.write(files)
         checkpoints.write(files)
+    if (release.source / "pipeline/src/quorum/sizes.rs").exists():
+        quorums.write_sizes(files)
     if "run" in files.program.commands():
         driven.write(files)
     files.save_runs()

@@ -1,4 +1,4 @@
-"""What the users of `quorum --format json` rely on: the guarantees for clients, and how many zones may fail."""
+"""What the users of `quorum --format json` rely on: guarantees, resilience, and the safe sizes."""
 
 import json
 import shutil
@@ -7,6 +7,7 @@ from release import Json
 from stored import INPUTS, Store, select
 
 FOLDER = "quorums"
+SIZES = "sizes"
 
 
 def write(store: Store) -> None:
@@ -29,3 +30,15 @@ def fields(printed: str) -> list[Json]:
     if report["requirements"]:
         record["requirements"] = [select(each, "name", "met") for each in report["requirements"]]
     return [record]
+
+
+def write_sizes(store: Store) -> None:
+    """Writes `sizes/`, whose configurations leave out `r`, `w` or both."""
+    shutil.copytree(INPUTS / SIZES, store.folder / SIZES)
+    for path in sorted((INPUTS / SIZES).iterdir()):
+        store.record_fields("quorum", "--format", "json", path.name, folder=SIZES, fields=sizes)
+
+
+def sizes(printed: str) -> list[Json]:
+    """The safe pairs with their figures, without the sentences about them."""
+    return [select(json.loads(printed), "verdict", "safe_pairs", "all")]

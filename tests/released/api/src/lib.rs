@@ -29,3 +29,4 @@ include!("releases/b1e34d2d.rs");
 include!("releases/68887dfc.rs");
 include!("releases/40b8b5e0.rs");
 include!("releases/7ec78ab1.rs");
+include!("releases/c46b4817.rs");
