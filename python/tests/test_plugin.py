@@ -60,6 +60,96 @@ def test_markers_add_up_and_none_is_idle(pytester):
     pytester.runpytest_subprocess(f"{file}::TestMixed::test_unrelated").assert_outcomes(passed=1)
 
 
+WATCHED = """
+import sys
+
+evaluated = []
+
+def note(what):
+    # pytest looks at classes too, so only what the plugin causes counts.
+    frame = sys._getframe()
+    while frame is not None:
+        if frame.f_globals["__name__"] == "tribunal.pytest_plugin":
+            evaluated.append(what)
+        frame = frame.f_back
+
+class Lazy:
+    def __get__(self, instance, owner):
+        note("descriptor")
+
+class Proxy:
+    def __getattribute__(self, name):
+        note(f"proxy {name}")
+        return object.__getattribute__(self, name)
+
+class Meta(type):
+    def __getattribute__(cls, name):
+        note(f"metaclass {name}")
+        return super().__getattribute__(name)
+
+    def __dir__(cls):
+        note("dir")
+        return super().__dir__()
+
+class Base(metaclass=Meta):
+    url = Lazy()
+
+class TestOther(Base):
+    settings = Proxy()
+
+    def helper(self): ...
+    helper.__wrapped__ = Proxy()
+
+    def endless(self): ...
+    endless.__wrapped__ = endless
+
+    # Since Python 3.14, an annotation is evaluated when somebody asks for it.
+    def annotated(self, path: note("annotation")): ...
+
+    def test(self):
+        assert evaluated == []
+"""
+
+
+def test_the_plugin_evaluates_nothing_of_a_class(pytester):
+    pytester.makepyfile(WATCHED)
+    pytester.runpytest_subprocess().assert_outcomes(passed=1)
+
+
+MARKED_MODULE = """
+import functools, pytest
+
+pytestmark = pytest.mark.tribunal
+
+def decorated(test):
+    @functools.wraps(test)
+    def wrapper(*args, **kwargs): ...
+    return wrapper
+
+def test_unrelated(): ...
+
+class Base:
+    {method}
+
+class TestStore(Base): ...
+"""
+
+
+@pytest.mark.parametrize(
+    ("method", "outcome"),
+    [
+        ("def test(self, recorder): ...", "passed"),
+        ("async def test(self, *, recorder): ...", "passed"),
+        ("test = staticmethod(lambda recorder: None)", "passed"),
+        ("test = decorated(decorated(lambda self, recorder: None))", "passed"),
+        ("def test(self): recorder = None", "failed"),
+    ],
+)
+def test_the_marker_of_a_module_may_be_for_a_class_that_is_not_collected(pytester, method, outcome):
+    file = pytester.makepyfile(MARKED_MODULE.format(method=method))
+    pytester.runpytest_subprocess(f"{file}::test_unrelated").assert_outcomes(**{outcome: 1})
+
+
 MAPPED = """
 import pytest
 

@@ -12,15 +12,16 @@ in the temporary directory), and the message says how to check it again.
 
 from __future__ import annotations
 
-import inspect
 import itertools
 import os
 import re
 import shlex
 import tempfile
 import warnings
-from collections.abc import Generator
+from collections.abc import Collection, Generator, Iterable
+from inspect import Signature
 from pathlib import Path
+from types import FunctionType
 from typing import Any, Optional
 
 import pytest
@@ -61,12 +62,44 @@ def pytest_pycollect_makeitem(collector: pytest.Collector, obj: object) -> Gener
     uses = [getattr(item, "fixturenames", ()) for item in (made if isinstance(made, list) else [made])]
     if isinstance(made, pytest.Class):
         # A run of one test does not collect the other classes of its module.
-        uses += (
-            inspect.signature(method).parameters for _, method in inspect.getmembers(obj, inspect.isfunction)
-        )
+        uses += map(_parameters, _attributes(obj))
     if any("recorder" in names for names in uses):
         for node in collector.listchain():
             node.stash[_HAS_RECORDER] = True
+
+
+def _attributes(test_class: object) -> Iterable[object]:
+    """Return the attributes of a class as they are stored, with those that it inherits.
+
+    Every suite loads this plugin, so none of the user's code may run here. ``getattr``, ``vars`` and
+    ``inspect`` would call descriptors and the hooks of a metaclass, and ``isinstance`` those of a proxy.
+    """
+    if not issubclass(type(test_class), type):
+        return ()
+
+    attributes: dict[str, object] = {}
+    for base in reversed(vars(type)["__mro__"].__get__(test_class)):
+        attributes.update(vars(type)["__dict__"].__get__(base))
+    return attributes.values()
+
+
+def _parameters(attribute: object) -> Collection[str]:
+    """Name the parameters of a method, under its decorators. ``inspect.signature`` evaluates annotations."""
+    if type(attribute) is staticmethod:
+        attribute = attribute.__func__
+
+    names: Collection[str] = ()
+    seen = set()
+    while type(attribute) is FunctionType and attribute not in seen:
+        seen.add(attribute)
+        declared = vars(attribute).get("__signature__")
+        if type(declared) is Signature:
+            return declared.parameters
+
+        code = attribute.__code__
+        names = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
+        attribute = vars(attribute).get("__wrapped__")
+    return names
 
 
 @pytest.fixture
