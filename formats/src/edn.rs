@@ -1,12 +1,13 @@
 //! Reads and writes EDN, Clojure's data notation. It is read as the JSON values that histories are made of.
 //!
 //! EDN has more kinds of values than JSON. Keywords, symbols, characters and ratios become texts (`:not-held` is `"not-held"`).
-//! Vectors and lists become lists, a set becomes the sorted list of its elements, and names in maps become texts. A tag is
-//! ignored (`#inst "1985"` is `"1985"`). The reader is recursive and builds a tree, so the scanners of histories use it only for
-//! rare values.
+//! Vectors and lists become lists, a set becomes the sorted list of its elements, and names in maps become texts, with their
+//! namespaces. A tag is ignored (`#inst "1985"` is `"1985"`). The reader is recursive and builds a tree, so the scanners of
+//! histories use it only for rare values.
 
 mod flat;
 mod lex;
+mod map;
 
 pub(crate) use lex::{Atom, Lexer, closing, decimal, ends_atom, run};
 
@@ -22,7 +23,7 @@ impl Lexer<'_> {
     pub(crate) fn datum(&mut self, depth: usize) -> Result<Datum, Stop> {
         match self.form()? {
             b'[' | b'(' => self.items(depth).map(Datum::List),
-            b'{' => self.map(depth),
+            b'{' => self.map(None, depth),
             b'"' => {
                 let (start, end, _) = self.string()?;
                 self.unescape(start, end).map(|text| Datum::text(&text))
@@ -40,8 +41,11 @@ impl Lexer<'_> {
                 if let Some((start, end)) = self.opaque()? {
                     return crate::scan::utf8(&self.bytes[start..end], start).map(Datum::text);
                 }
-                self.tag()?;
-                self.datum(depth + 1)
+                let tag = self.tag()?;
+                match self.namespace(tag)? {
+                    Some(namespace) => self.map(Some(namespace), depth),
+                    None => self.datum(depth + 1),
+                }
             }
             b')' | b']' | b'}' => Err(Stop::Bad(self.at, "a value")),
             _ => match self.atom()? {
@@ -52,6 +56,17 @@ impl Lexer<'_> {
                 Atom::Other(datum) => Ok(datum),
             },
         }
+    }
+
+    /// Reads a form that is a whole record. A namespace before it is ignored, as the scanners of events do.
+    ///
+    /// # Errors
+    /// As [`Lexer::datum`].
+    pub(crate) fn record(&mut self) -> Result<Datum, Stop> {
+        if self.form()? == b'#' && self.ahead(1)? == b':' {
+            self.tag()?;
+        }
+        self.datum(0)
     }
 
     /// The items of the collection that opens here.
@@ -67,24 +82,6 @@ impl Lexer<'_> {
         }
         self.at += 1;
         Ok(items)
-    }
-
-    fn map(&mut self, depth: usize) -> Result<Datum, Stop> {
-        let open = self.at;
-        let items = self.items(depth)?;
-        if items.len() % 2 == 1 {
-            return Err(Stop::Bad(open, "a map of pairs (a name has no value in this one)"));
-        }
-        let mut pairs = Vec::with_capacity(items.len() / 2);
-        let mut items = items.into_iter();
-        while let (Some(name), Some(value)) = (items.next(), items.next()) {
-            let name = match name {
-                Datum::Text(name) => name,
-                other => other.to_string().into(),
-            };
-            pairs.push((name, value));
-        }
-        Ok(Datum::map(pairs))
     }
 }
 

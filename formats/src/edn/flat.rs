@@ -170,7 +170,7 @@ impl Lexer<'_> {
         Ok(Some((start, self.at)))
     }
 
-    /// A set, or a tagged value. A tag only matters if it marks a pair as a key and its value.
+    /// A set, a map with a namespace, or a tagged value. A tag only matters if it marks a pair as a key and its value.
     fn dispatch(&mut self, tape: &mut Tape, depth: usize) -> Result<(), Stop> {
         if self.ahead(1)? == b'{' {
             self.at += 1;
@@ -184,7 +184,9 @@ impl Lexer<'_> {
             return Ok(());
         }
         let tag = self.tag()?;
-        if is_tuple(tag) && matches!(self.form()?, b'[' | b'(') {
+        if let Some(namespace) = self.namespace(tag)? {
+            self.map(Some(namespace), depth).map(|map| tape.push_other(map))
+        } else if is_tuple(tag) && matches!(self.form()?, b'[' | b'(') {
             self.collection(Kind::Tuple, tape, depth + 1)
         } else {
             self.flat(tape, depth + 1)

@@ -394,5 +394,36 @@ fn number(text: &[u8]) -> Option<Atom> {
     let decimal = digits.strip_suffix('M').unwrap_or(digits);
     let is_decimal = decimal.bytes().all(|byte| byte.is_ascii_digit() || b".eE+-".contains(&byte));
     let float = decimal.parse::<f64>().ok().filter(|float| is_decimal && float.is_finite())?;
+    if digits.ends_with('M')
+        && let Some(exact) = beyond_float(sign, decimal, float)
+    {
+        return Some(exact);
+    }
     Some(Atom::Other(Datum::Float(if negative { -float } else { float })))
+}
+
+/// An exact decimal, if its nearest `float` would make it equal to another one. A whole one becomes an
+/// integer, and any other a text.
+fn beyond_float(sign: &str, decimal: &str, float: f64) -> Option<Atom> {
+    let (digits, exponent) = significant(decimal)?;
+    if digits.is_empty() || significant(&format!("{float:e}"))? == (digits.clone(), exponent) {
+        return None;
+    }
+
+    // The float is finite, so there are at most 308 zeros.
+    let datum = match usize::try_from(exponent) {
+        Ok(zeros) => Datum::integer(&format!("{sign}{digits}{}", "0".repeat(zeros))),
+        Err(_) => Datum::text(&format!("{sign}{digits}e{exponent}M")),
+    };
+    Some(if let Datum::Int(int) = datum { Atom::Int(int) } else { Atom::Other(datum) })
+}
+
+/// The digits of a decimal without the zeros around them, and the power of ten of the last one.
+fn significant(decimal: &str) -> Option<(String, i64)> {
+    let (mantissa, exponent) = decimal.split_once(['e', 'E']).unwrap_or((decimal, "0"));
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let all = [whole, fraction].concat();
+
+    let shift = i64::try_from(whole.len()).ok()? - i64::try_from(all.trim_end_matches('0').len()).ok()?;
+    Some((all.trim_matches('0').into(), exponent.parse::<i64>().ok()?.checked_add(shift)?))
 }

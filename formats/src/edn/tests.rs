@@ -49,11 +49,56 @@ fn every_kind_of_value() {
         ("[##-Inf 1]", list(&[Datum::text("##-Inf"), int(1)])),
         ("#object[a.B$c 0x1f \"a.B$c@1f\"]", Datum::text("#object[a.B$c 0x1f \"a.B$c@1f\"]")),
         ("#'user/x", Datum::text("#'user/x")),
-        ("#:ns{:a 1}", Datum::map(vec![("a".into(), int(1))])),
+        ("#:ns{:a 1}", Datum::map(vec![("ns/a".into(), int(1))])),
         ("[1 #_ 2 #_ #_ 3 [4 \"]\"] 5] ; the end", list(&[int(1), int(5)])),
         ("; before\n#_gone 6", int(6)),
     ] {
         assert_eq!(read(text), Ok(expected), "{text}");
+    }
+}
+
+/// The spellings in one row are one value in Clojure, and differ from those in all other rows.
+#[test]
+fn values_are_equal_as_in_clojure() {
+    let rows: &[&[&str]] = &[
+        &["{:id 1}", "#:user{:_/id 1}"],
+        &["{:user/id 1}", "#:user{:id 1}", "#:user {:id 1}", "#:order{:user/id 1}", "#:user{#_ :a :id 1}"],
+        &["{:order/id 1}", "#:order{:id 1}"],
+        &["{:_/id 1}"],
+        &["{user/name 1}", "#:user{name 1}"],
+        &["{name 1}", "#:user{_/name 1}"],
+        &["{user// 1}", "#:user{/ 1}"],
+        &[r#"{"a" 1, 2 3, nil 4, \b 5, [:c] 6}"#, r#"#:user{"a" 1, 2 3, nil 4, \b 5, [:c] 6}"#],
+        &["{:user/a {:id :b}}", "#:user{:a {:id :b}}"],
+        &["{:user/a {:order/id :b}}", "#:user{:a #:order{:id :b}}"],
+        &["{:id 2, :user/id 1}", "#:user{:id 1, :_/id 2}"],
+        &["[#{{:a/x 1} {:b/x 1}}]", "(#{#:b{:x 1} #:a{:x 1}})"],
+        &["{{:a/x 1} 2}", "{#:a{:x 1} 2}"],
+        &["{}", "#:user{}"],
+        &[r#"{:a 1, "a" 2}"#, r#"{"a" 2, :a 1}"#],
+        &[r#"{:a 2, "a" 1}"#],
+        &[r#"{:a 3, "a" 2}"#],
+        &[r#"{1 :x, "1" :y}"#, r#"{"1" :y, 1N :x}"#],
+        &[r#"{1 :z, "1" :y}"#],
+        &["1.5M", "1.50M", "15e-1M"],
+        &["0M", "0.00M"],
+        &["9007199254740992M"],
+        &["9007199254740993M", "9007199254740993.0M", "9.007199254740993E15M"],
+        &["-9007199254740993M"],
+        &["0.1M"],
+        &["0.10000000000000000001M", "0.100000000000000000010M"],
+        &["1e-999M"],
+    ];
+
+    let mut earlier = Vec::new();
+    for row in rows {
+        let value = read(row[0]).unwrap();
+        for text in *row {
+            assert_eq!(read(text).as_ref(), Ok(&value), "{text}");
+            assert_eq!(flat(text.as_bytes()).as_ref(), Ok(&value), "{text}");
+        }
+        assert!(!earlier.contains(&value), "{}", row[0]);
+        earlier.push(value);
     }
 }
 
@@ -96,6 +141,7 @@ fn nesting_has_a_limit() {
     for (text, at) in [
         (nested(DEPTH + 1, "[", "]"), DEPTH),
         (nested(100_000, "{:a ", "}"), 4 * DEPTH),
+        (nested(100_000, "#:n{:a ", "}"), 7 * DEPTH),
         (nested(100_000, "#t ", ""), 3 * DEPTH),
         (nested(100_000, "#_", ""), 2 * DEPTH),
     ] {

@@ -76,7 +76,7 @@ pub(crate) fn each(
             None => Ok(at),
             // The list around the maps.
             Some(b'[' | b']' | b'(' | b')') => Ok(at + 1),
-            Some(_) => lexer.datum(0).map(|map| {
+            Some(_) => lexer.record().map(|map| {
                 goes_on = take(input.locate(at).line, &input.bytes()[at..], map);
                 lexer.at
             }),

@@ -27,6 +27,7 @@ files! {
     a_delete_that_finds_nothing_is_a_read,
     a_lock_belongs_to_its_client_in_a_list_of_events,
     a_log_without_clients_has_only_its_times,
+    a_map_keeps_the_namespaces_of_its_keys,
     a_pass_that_could_not_fail_is_no_pass,
     a_result_with_two_meanings_is_questioned,
     a_retry_that_must_apply_once_is_one_operation,
