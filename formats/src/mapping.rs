@@ -7,11 +7,13 @@ mod hint;
 mod parse;
 mod pattern;
 mod print;
+mod skeleton;
 mod units;
 
 pub(crate) use hint::{Hint, SEE_INSPECT, Warning};
 pub(crate) use pattern::Pattern;
 pub(crate) use print::{Questions, inline_key, test as toml_test, value as toml_value};
+pub(crate) use skeleton::Fit;
 pub(crate) use units::{DayOrder, Units};
 
 use crate::format_error::FormatError;

@@ -1,11 +1,19 @@
 //! A regular expression of the entry `pattern`.
 
+use super::skeleton::Skeleton;
 use regex::Regex;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 /// Its named groups are the fields of a record. Copies share the compiled form and its caches.
 #[derive(Clone, Debug)]
-pub(crate) struct Pattern(Arc<Regex>);
+pub(crate) struct Pattern(Arc<Compiled>);
+
+#[derive(Debug)]
+struct Compiled {
+    regex: Regex,
+    /// Only a log with skipped text needs it.
+    skeleton: OnceLock<Option<Skeleton>>,
+}
 
 impl Pattern {
     /// # Errors
@@ -19,15 +27,19 @@ impl Pattern {
         if regex.capture_names().flatten().next().is_none() {
             return Err(r"name a group for each field, as in (?<process>\d+)".into());
         }
-        Ok(Self(Arc::new(regex)))
+        Ok(Self(Arc::new(Compiled { regex, skeleton: OnceLock::new() })))
     }
 
     pub(crate) fn regex(&self) -> &Regex {
-        &self.0
+        &self.0.regex
+    }
+
+    pub(crate) fn skeleton(&self) -> Option<&Skeleton> {
+        self.0.skeleton.get_or_init(|| Skeleton::new(self.text())).as_ref()
     }
 
     pub(crate) fn text(&self) -> &str {
-        self.0.as_str()
+        self.regex().as_str()
     }
 }
 

@@ -1,7 +1,8 @@
 //! Accounts for the lines of a text log that no pattern matches.
 //!
 //! Most are other messages, and get a note. But a pattern that is too narrow drops operations, such as the
-//! reads that found nothing. So a line that names a function and a key of the log gets a warning.
+//! reads that found nothing. So there is a warning for text that fits the fixed text of a pattern, or that
+//! names a function and a key of the log, and for a match that takes only a part of a key or a value.
 
 use super::Body;
 use crate::error::{ErrorKind, ReadError, found};
@@ -9,7 +10,7 @@ use crate::format_error::one_line;
 use crate::json::{Cell, Token};
 use crate::language::count;
 use crate::language::error_texts::is_separator;
-use crate::mapping::Pattern;
+use crate::mapping::{Fit, Pattern};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -31,15 +32,19 @@ pub(super) struct Skipped<'s> {
     /// The first line of each kind, and the letters by which kinds differ.
     examples: Vec<NumberedLine>,
     kinds: BTreeSet<String>,
-    waiting: Vec<NumberedLine>,
+    /// With each text, whether its words can show that it is an operation.
+    waiting: Vec<(NumberedLine, bool)>,
     waiting_bytes: usize,
     /// How many lines look like operations, and the first of them.
     suspects: u64,
     first_suspect: Option<NumberedLine>,
+    last_suspect: Option<u64>,
+    /// The first line on which a match begins or ends inside a key or a value, with the name of that group.
+    first_cut: Option<(NumberedLine, String)>,
     /// The first line that names a function, whatever else it has.
     first_call: Option<NumberedLine>,
     /// The standard field of each group.
-    members: FxHashMap<Box<str>, Option<Member>>,
+    members: FxHashMap<&'s str, Member>,
     functions: FieldValues,
     keys: FieldValues,
     processes: FieldValues,
@@ -60,6 +65,8 @@ struct FieldValues {
 
 impl<'s> Skipped<'s> {
     pub(super) fn new(source: &'s Source<'s>) -> Self {
+        let mapping = &source.options.mapping;
+        let groups = mapping.patterns.iter().flat_map(|pattern| pattern.regex().capture_names().flatten());
         Self {
             source,
             rows: 0,
@@ -70,8 +77,10 @@ impl<'s> Skipped<'s> {
             waiting_bytes: 0,
             suspects: 0,
             first_suspect: None,
+            last_suspect: None,
+            first_cut: None,
             first_call: None,
-            members: FxHashMap::default(),
+            members: groups.filter_map(|name| Some((name, mapping.member_of(name)?))).collect(),
             functions: FieldValues::default(),
             keys: FieldValues::default(),
             processes: FieldValues::default(),
@@ -97,12 +106,29 @@ impl<'s> Skipped<'s> {
         {
             self.examples.push(NumberedLine::new(number, text));
         }
-        self.add_part(number, text);
+        self.wait(number, text, true);
     }
 
-    /// Adds text that may hold an operation, without counting its line as skipped.
+    /// Adds the text before or after the fields of a row, where threads that share a log may have left another
+    /// record. A logger's own words are there too, so they alone show nothing.
     pub(super) fn add_part(&mut self, number: u64, text: &str) {
-        self.waiting.push(NumberedLine::new(number, text));
+        let inner = text.trim();
+        let patterns = &self.source.options.mapping.patterns;
+        let mut skeletons = patterns.iter().filter_map(Pattern::skeleton);
+        if !inner.is_empty() && skeletons.any(|skeleton| skeleton.is_match(text)) {
+            self.wait(number, text, patterns.iter().any(|pattern| pattern.regex().is_match(inner)));
+        }
+    }
+
+    /// Notes that a match begins or ends inside a word, with this group.
+    pub(super) fn add_cut(&mut self, number: u64, line: &str, group: &str) {
+        if self.first_cut.is_none() && self.member_of(group).is_some_and(is_data) {
+            self.first_cut = Some((NumberedLine::new(number, line), group.into()));
+        }
+    }
+
+    fn wait(&mut self, number: u64, text: &str, do_words_count: bool) {
+        self.waiting.push((NumberedLine::new(number, text), do_words_count));
         self.waiting_bytes += text.len();
         if self.waiting_bytes > WAITING {
             self.find_suspects();
@@ -131,6 +157,14 @@ impl<'s> Skipped<'s> {
             for line in &self.examples {
                 rows.remark(format!("skipped line {}: {}", line.number, line.shown()));
             }
+        }
+        if let Some((line, group)) = &self.first_cut {
+            rows.warn(format!(
+                "the group `{group}` of `pattern` takes only a part of a word on line {}: {}; extend the \
+                 pattern to the whole word",
+                line.number,
+                line.shown(),
+            ));
         }
         if let Some(line) = &self.first_suspect {
             rows.warn(format!(
@@ -164,35 +198,80 @@ impl<'s> Skipped<'s> {
         ReadError { found: line.shown(), ..error }.kind(ErrorKind::Mapping).help(fault)
     }
 
-    fn member_of(&mut self, name: &str) -> Option<Member> {
-        self.members.get(name).copied().unwrap_or_else(|| {
-            let member = self.source.options.mapping.member_of(name);
-            self.members.insert(name.into(), member);
-            member
-        })
+    fn member_of(&self, group: &str) -> Option<Member> {
+        self.members.get(group).copied()
     }
 
     fn find_suspects(&mut self) {
-        // In a log without keys, a process takes their place.
-        let objects = if self.keys.is_empty() { &self.processes } else { &self.keys };
-
-        for line in self.waiting.drain(..) {
-            if !line.words().any(|word| self.functions.contains(word) || Verb::called(word).is_some()) {
-                continue;
+        for (line, do_words_count) in std::mem::take(&mut self.waiting) {
+            let names_function = line.words().any(|word| self.is_function(word));
+            let is_call = do_words_count && names_function;
+            if is_call {
+                self.first_call.get_or_insert_with(|| line.clone());
             }
-            self.first_call.get_or_insert_with(|| line.clone());
-            if line.words().any(|word| objects.contains(word)) {
+
+            // In a log without keys, a process takes their place.
+            let objects = if self.keys.is_empty() { &self.processes } else { &self.keys };
+            let is_suspect = is_call && line.words().any(|word| objects.contains(word))
+                || self.fits_a_pattern(&line.text, names_function);
+            if is_suspect && self.last_suspect != Some(line.number) {
                 self.suspects += 1;
+                self.last_suspect = Some(line.number);
                 self.first_suspect.get_or_insert(line);
             }
         }
         self.waiting_bytes = 0;
     }
+
+    fn is_function(&self, word: &str) -> bool {
+        self.functions.contains(word) || Verb::called(word).is_some()
+    }
+
+    fn fits_a_pattern(&self, text: &str, names_function: bool) -> bool {
+        let mut skeletons = self.source.options.mapping.patterns.iter().filter_map(Pattern::skeleton);
+        skeletons.any(|skeleton| {
+            // Every sentence fits a skeleton of blanks, and it takes long to find out how.
+            let is_worthwhile = names_function || skeleton.has_fixed_text();
+            is_worthwhile && skeleton.fits(text).any(|fit| self.is_operation(&fit))
+        })
+    }
+
+    /// Fixed text may be no more than blanks, or the prefix that a logger gives to every message. So the less
+    /// the word in place of the function says, the better the rest must fit.
+    fn is_operation(&self, fit: &Fit<'_, '_>) -> bool {
+        let field = |wanted: Member| {
+            let found = fit.fields.iter().find(|(name, _)| self.member_of(name) == Some(wanted));
+            found.map(|(_, text)| text.as_str().trim())
+        };
+        let is_function = |name: &str| self.member_of(name) == Some(Member::F);
+        let deviations = fit.deviations.iter().filter(|name| !name.is_some_and(is_function)).count();
+
+        // A logger's prefix ends before the function, the key and the value.
+        let is_own = |name: &str| is_function(name) || self.member_of(name).is_some_and(is_data);
+        let own_fields = fit.fields.iter().filter(|(name, _)| is_own(name));
+        let start = own_fields.map(|(_, text)| text.start()).min().unwrap_or(0);
+        let own_fixed = fit.fixed.iter().filter(|&&fixed| fixed >= start).count();
+
+        let is_in_rows = match field(Member::F) {
+            Some(function) => self.functions.contains(function),
+            // A response may name only its client.
+            None => field(Member::Process).is_some_and(|process| self.processes.contains(process)),
+        };
+        let is_mostly_right = is_in_rows && deviations < fit.agreements + fit.fixed.len();
+        let is_standard = field(Member::F).and_then(Verb::called).is_some() && deviations <= 1 + own_fixed;
+        let has_own_text = own_fixed > 0 && fit.agreements > 0 && deviations <= fit.fixed.len();
+        is_mostly_right || is_standard || has_own_text
+    }
+}
+
+/// Whether a field holds a key or a value of the store.
+fn is_data(member: Member) -> bool {
+    matches!(member, Member::Key | Member::Lock | Member::Value | Member::Result | Member::Old | Member::New)
 }
 
 impl NumberedLine {
     fn new(number: u64, text: &str) -> Self {
-        Self { number, text: text.trim().into() }
+        Self { number, text: text.into() }
     }
 
     fn words(&self) -> impl Iterator<Item = &str> {
@@ -202,7 +281,7 @@ impl NumberedLine {
     /// Long enough to show what follows the time and the level of a logger.
     fn shown(&self) -> String {
         const SHOWN: usize = 160;
-        format!("`{}`", one_line(&self.text, SHOWN))
+        format!("`{}`", one_line(self.text.trim(), SHOWN))
     }
 }
 

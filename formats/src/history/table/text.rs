@@ -65,11 +65,7 @@ pub(super) fn scan(
         numbers.add(&cells, source);
         skipped.note_row(&cells);
 
-        // Threads that share a log may write two records before a line end.
-        let rest = matcher.rest(text);
-        if !rest.is_empty() && matchers.iter().any(|other| other.pattern.regex().is_match(rest)) {
-            skipped.add_part(line.number, rest);
-        }
+        matcher.report_rest(line.number, text, &mut skipped);
 
         matcher.write_row(text, &mut row);
         if !rows.row(line.number, line.offset, &row, &cells) {
@@ -119,9 +115,24 @@ impl<'m> LineMatcher<'m> {
         cells
     }
 
-    /// What follows the last match.
-    fn rest<'l>(&self, line: &'l str) -> &'l str {
-        self.locations.get(0).map_or("", |(_, end)| line[end..].trim())
+    /// Passes on what is before the first field of the last match, and after its last one.
+    fn report_rest(&self, number: u64, line: &str, skipped: &mut Skipped<'_>) {
+        let Some((start, end)) = self.locations.get(0) else { return };
+
+        if let Some((group, place)) = self.captures().min_by_key(|(_, place)| place.start) {
+            let before = &line[..place.start];
+            skipped.add_part(number, before);
+            if place.start == start && continues_word(line[place].chars().next(), before.chars().rev()) {
+                skipped.add_cut(number, line, group);
+            }
+        }
+        if let Some((group, place)) = self.captures().max_by_key(|(_, place)| place.end) {
+            let after = &line[place.end..];
+            skipped.add_part(number, after);
+            if place.end == end && continues_word(line[place].chars().next_back(), after.chars()) {
+                skipped.add_cut(number, line, group);
+            }
+        }
     }
 
     fn write_row(&self, line: &str, row: &mut String) {
@@ -135,4 +146,13 @@ impl<'m> LineMatcher<'m> {
             row.push_str(&line[place]);
         }
     }
+}
+
+/// Whether the characters beside the `edge` of a group belong to its word, as in `user-1` or `2.5`.
+fn continues_word(edge: Option<char>, mut beside: impl Iterator<Item = char>) -> bool {
+    let next = match beside.next() {
+        Some('-' | '_' | '.' | '/' | ':') => beside.next(),
+        next => next,
+    };
+    edge.is_some_and(char::is_alphanumeric) && next.is_some_and(char::is_alphanumeric)
 }

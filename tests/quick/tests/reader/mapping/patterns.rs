@@ -117,6 +117,115 @@ fn an_operation_that_no_pattern_matches_is_a_warning() {
     }
 }
 
+/// The fields of an operation: the name of each group, what it allows, and what it does not allow.
+const FIELDS: [(&str, &str, &[&str]); 6] = [
+    ("start", r"\d+", &["1e", "?"]),
+    ("end", r"\d+", &["7.5", "-"]),
+    ("process", r"\d+", &["x", "9b"]),
+    ("f", "put|get", &["compare-and-set", "del"]),
+    ("key", r"\w+", &["user-1", "a/b", "a b", ""]),
+    ("value", r"\d+", &["-5", "nil", "\"two words\"", ""]),
+];
+
+/// Lines, with the name of each field in braces.
+const LAYOUTS: [&str; 6] = [
+    "{start} {end} c{process} {f} {key}={value}",
+    "{start} {end} {process} {f} {key} {value}",
+    "[{start}, {end}] INFO {process} {f} {key} {value}",
+    "client {process}: {f}({key}) -> {value} from {start} to {end};",
+    "begin={start} end={end} who={process} op={f} key={key} value={value}",
+    "{process}|{f}|{key}|{value}|{start}|{end}",
+];
+
+const NOISE: [&str; 9] = [
+    "12:00:01 INFO starting cluster with size=3",
+    "12:00:02 WARN could not read the file",
+    "12:00:03 INFO cannot read config file=a.toml",
+    "[1, 2] INFO 1 reconnected to server",
+    "[1, 2] INFO the write buffer is now empty",
+    "client 1: connection closed",
+    "put 3 segments into the archive",
+    "\tat example.Client.get(Client.java:41)",
+    "--------|--------",
+];
+
+fn filled(layout: &str, fields: &[String]) -> String {
+    let fill = |line: String, (field, text): (&(&str, _, _), &String)| {
+        line.replace(&format!("{{{}}}", field.0), text)
+    };
+    FIELDS.iter().zip(fields).fold(layout.into(), fill)
+}
+
+fn fields_of_put(time: usize, key: &str) -> [String; 6] {
+    [&time.to_string(), &(time + 1).to_string(), "1", "put", key, "5"].map(String::from)
+}
+
+fn mapping_of(layout: &str) -> String {
+    let escape = |text: String, sign: char| text.replace(sign, &format!("\\{sign}"));
+    let escaped = "[]()|".chars().fold(layout.into(), escape);
+    let groups = FIELDS.map(|(name, allowed, _)| format!("(?<{name}>{allowed})"));
+    format!("[read]\npattern = '(?:^| ){}$'", filled(&escaped, &groups))
+}
+
+/// The report on a log, if it has a warning about skipped text.
+fn skipped_operations(log: &[String], mapping: &str) -> Option<String> {
+    let report = said(&run(&log.join("\n"), mapping, &["check"]));
+    assert!(report.contains("operations"), "{mapping}: {report}");
+    if report.contains("looks like an operation") { Some(report) } else { None }
+}
+
+#[test]
+fn text_that_fits_the_fixed_text_is_a_warning_and_noise_is_none() {
+    for seed in 0..tribunal_tiers::cases(24, 240) {
+        let mut random = Random(seed);
+        let layout = LAYOUTS[seed as usize % LAYOUTS.len()];
+        let mapping = mapping_of(layout);
+        let prefix = random.pick(&["", "12:00:00 ", "2026-01-02 12:00:00 DEBUG [main] "]);
+        let line = |fields: &[String]| format!("{prefix}{}", filled(layout, fields));
+
+        let mut log = Vec::from_iter((0..3).map(|at| line(&fields_of_put(10 * at, "k"))));
+        for noise in NOISE {
+            log.insert(random.below(log.len() + 1), noise.into());
+        }
+        assert_eq!(skipped_operations(&log, &mapping), None, "{mapping}");
+
+        // No other line has its key. One or two of its fields are not allowed, or it has lost its line end.
+        let mut fields = fields_of_put(40, "other");
+        let deviations = random.below(3);
+        for _ in 0..deviations {
+            let at = random.below(FIELDS.len());
+            fields[at] = random.pick(FIELDS[at].2).into();
+        }
+        let mut lost = line(&fields);
+        if deviations == 0 {
+            lost = format!("{lost} {}", line(&fields_of_put(50, "k")));
+        }
+
+        let at = random.below(log.len() + 1);
+        log.insert(at, lost.clone());
+        let warning = skipped_operations(&log, &mapping).unwrap_or_default();
+        assert!(warning.contains(&format!("on 1 line, such as line {}:", at + 1)), "{lost}: {warning}");
+    }
+}
+
+#[test]
+fn fixed_text_shows_an_operation_whose_words_are_all_new() {
+    let mapping = mapping_of(LAYOUTS[0]);
+    let log = ["1 2 c1 put k=5", "3 4 c1 get k=5", "5 6 c7 frob user-1=-5"].map(String::from);
+    assert!(skipped_operations(&log, &mapping).is_some());
+}
+
+#[test]
+fn a_match_that_ends_inside_a_key_or_a_value_is_a_warning() {
+    let mapping = r"[read]
+        pattern = '(?<start>\d+) (?<end>\d+) c(?<process>\d+) (?<f>\w+) (?<value>\d+) at (?<key>\w+)'";
+    for (key, code) in [("user-1", 4), ("a.b", 4), ("user.", 0), ("user, slowly", 0), ("user - done", 0)] {
+        let log = format!("1 4 c1 put 5 at {key}\n2 3 c2 get 5 at {key}\n5 6 c2 get 5 at {key}\n");
+        let ran = run(&log, mapping, &["check", "--deny-warnings"]);
+        assert_eq!(ran.code, code, "{}", said(&ran));
+    }
+}
+
 #[test]
 fn a_pattern_that_matches_nothing_is_an_error() {
     let native = "{\"process\":0,\"f\":\"read\",\"value\":null}\n";
