@@ -7,7 +7,7 @@ use super::headline::{Headline, JobFailure, in_terminal, order};
 #[cfg(feature = "check")]
 use super::html::{Page, Section};
 use super::human::opening::Openings;
-use super::leading::{LeadingModels, has_locks};
+use super::leading::LeadingModels;
 use super::matrix::{Matrix, Row, csv, terminal};
 use super::piece::{Piece, Renderer};
 use super::profile::{ProfileStyle, ProfileView};
@@ -40,10 +40,7 @@ impl Renderer {
         let needs_records = has_row || self.format.is_for_people();
         let records = if needs_records { outcomes.iter().map(Record::of).collect() } else { Vec::new() };
         let headlines = Headline::all(&records, tally, self.unknown_passes);
-        let row = has_row.then(|| {
-            let row = Row::of(&records, self.unknown_passes);
-            if history.is_some_and(has_locks) { row } else { row.without_locks(&records) }
-        });
+        let row = has_row.then(|| Row::of(&records, history, self.unknown_passes));
         let case = |outcome: &Outcome| Case::of_outcome(outcome, history, self.format, self.unknown_passes);
 
         let pieces = match self.format {
@@ -121,7 +118,7 @@ impl Renderer {
         let records = Vec::from_iter(results.iter().filter(|_| !is_json).map(|(record, _)| record.clone()));
         let headlines = Headline::all(&records, &Tally::default(), self.unknown_passes);
         let is_profile = records.iter().any(|record| record.is_optional);
-        let row = self.has_row(is_profile).then(|| Row::of(&records, self.unknown_passes));
+        let row = self.has_row(is_profile).then(|| Row::of(&records, None, self.unknown_passes));
 
         let cases = || Vec::from_iter(records.iter().map(|record| Case::of(record, self.unknown_passes)));
         let cases_for_people = || Case::for_people(cases(), &records, &headlines, None);

@@ -68,7 +68,7 @@ pub(crate) fn human(
 
     let has_lattice = shows_all && !quiet;
     text += &brief::verdicts(&leading, !has_lattice, look);
-    let row = row.cloned().unwrap_or_else(|| Row::of(records, false));
+    let row = row.cloned().unwrap_or_else(|| Row::of(records, Some(history), false));
     text += &terminal::counts(&Matrix { rows: vec![row] }, look);
 
     if shows_all {

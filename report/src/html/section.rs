@@ -68,7 +68,7 @@ pub(super) fn details(
 /// What opens a profile: the core models, the anomalies, and the findings in words.
 fn summary(outcomes: &[Outcome], history: &History) -> Markup {
     let records = Vec::from_iter(outcomes.iter().map(crate::Record::of));
-    let own = Matrix { rows: vec![Row::of(&records, false)] };
+    let own = Matrix { rows: vec![Row::of(&records, Some(history), false)] };
     let counts = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
     // The warnings stand below the headline.
     let notes = outcomes.iter().flat_map(|outcome| &outcome.notes).filter(|note| !note.is_warning());

@@ -1,6 +1,7 @@
 //! What the matrix keeps of one history.
 
 use crate::case::{Case, Status};
+use crate::leading::LeadingModels;
 use crate::look::Role;
 use crate::mark::{Mark, is_leading, left_open};
 use crate::note::Note;
@@ -8,7 +9,7 @@ use crate::rates::{lower_bounds, uncounted};
 use crate::record::{Kind, Record};
 use serde::{Deserialize, Serialize};
 use tribunal_history::anomalies::{Anomalies, Breakdown};
-use tribunal_history::model::Model;
+use tribunal_history::history::History;
 
 /// The verdicts and the counts of one history.
 #[derive(Clone, Serialize, Deserialize, Debug)]
@@ -30,18 +31,19 @@ pub(super) struct Verdict {
     pub(super) mark: Mark,
     /// Its model gets a column in the tables for people.
     pub(super) leads: bool,
-    /// It is about locks, and the history has none.
+    /// A report on its history alone leaves it out, such as a model of locks where there are none.
     #[serde(default)]
     pub(super) is_idle: bool,
 }
 
 impl Row {
     /// The row for the results of one history. There is at least one.
-    pub(crate) fn of(records: &[Record], unknown_passes: bool) -> Self {
+    pub(crate) fn of(records: &[Record], history: Option<&History>, unknown_passes: bool) -> Self {
         let is_read = |record: &&Record| {
             record.operations > 0 || !matches!(record.verdict, Kind::Error | Kind::Unknown)
         };
         let anomalies = anomalies(records);
+        let leading = LeadingModels::of(records, history);
 
         let cases = Vec::from_iter(records.iter().map(|record| Case::of(record, unknown_passes)));
         let failures = cases.iter().filter(|case| case.fails_run()).map(failure);
@@ -58,7 +60,7 @@ impl Row {
         Self {
             history: records[0].history.clone(),
             operations: records.iter().find(is_read).map(|record| record.operations),
-            verdicts: records.iter().map(Verdict::of).collect(),
+            verdicts: records.iter().map(|record| Verdict::of(record, &leading)).collect(),
             problems: distinct(failures.chain(problems)),
             warnings: distinct(anomalies.iter().flat_map(gaps).chain(warnings)),
             anomalies,
@@ -69,14 +71,6 @@ impl Row {
         // Nobody knows which models apply to a history that was not read.
         let absent = if self.operations.is_none() { self.verdicts[0].mark } else { Mark::Inapplicable };
         self.verdicts.iter().find(|verdict| verdict.model == model).map_or(absent, |verdict| verdict.mark)
-    }
-
-    /// Marks the models of locks as idle, unless they are required.
-    pub(crate) fn without_locks(mut self, records: &[Record]) -> Self {
-        for (verdict, record) in self.verdicts.iter_mut().zip(records) {
-            verdict.is_idle = record.is_optional && record.model.parse().is_ok_and(Model::is_synchronised);
-        }
-        self
     }
 
     pub(crate) fn is_read(&self) -> bool {
@@ -96,12 +90,12 @@ impl Row {
 }
 
 impl Verdict {
-    fn of(record: &Record) -> Self {
+    fn of(record: &Record, leading: &LeadingModels) -> Self {
         Self {
             model: record.model.clone(),
             mark: Mark::of(record),
             leads: is_leading(record),
-            is_idle: false,
+            is_idle: record.model.parse().is_ok_and(|model| !leading.contains(model)),
         }
     }
 }
