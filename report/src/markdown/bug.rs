@@ -44,16 +44,27 @@ impl Results<'_> {
         Lead::among(self.0).map_or(failure.reason.is_none(), |(_, lead)| lead.headline.exit == failure.exit)
     }
 
-    /// The title, and below it the reason and the remedy. The sentence of a `violation` is part of the title.
+    /// Which models hold, for a profile that fails nothing.
+    fn gist(&self) -> Option<&str> {
+        Lead::among(self.0)?.1.gist.as_deref()
+    }
+
+    /// Whether the title is the sentence of the first violation, which the report then need not repeat.
+    fn opens_with_violation(&self) -> bool {
+        self.gist().is_none() && self.worst().verdict == "violated"
+    }
+
+    /// The title, and below it the reason and the remedy.
     fn opening(&self, heading: &str, violation: Option<&Case>) -> Vec<String> {
         let worst = self.worst();
-        let lead = Lead::among(self.0).map(|(_, lead)| lead);
         let title = |answer: &str| format!("{heading} {}: {answer}\n", span(&worst.history));
 
-        if let Some(gist) = lead.and_then(|lead| lead.gist.as_ref()) {
+        if let Some(gist) = self.gist() {
             return vec![title(gist)];
         }
-        if let Some(violation) = violation.filter(|_| worst.verdict == "violated") {
+        if let Some(violation) = violation
+            && self.opens_with_violation()
+        {
             return vec![format!("{heading} Violated: {}\n", headline(violation))];
         }
 
@@ -87,7 +98,6 @@ impl Results<'_> {
     pub(super) fn report(&self, heading: &str, counts: Option<String>) -> String {
         let anomalies = self.anomalies();
         let mut parts = self.opening(heading, anomalies.first().copied());
-        let opening = parts.concat();
 
         parts.push(self.facts());
         parts.extend(counts);
@@ -95,9 +105,8 @@ impl Results<'_> {
         parts.extend(script.map(|script| block("sql", script)));
 
         if let [first, others @ ..] = &anomalies[..] {
-            let sentence = headline(first);
-            if !opening.contains(&sentence) {
-                parts.push(format!("Why {} does not hold: {sentence}\n", span(&first.model)));
+            if !self.opens_with_violation() {
+                parts.push(format!("Why {} does not hold: {}\n", span(&first.model), headline(first)));
             }
             parts.extend(evidence(first));
             parts.extend(further(others, heading));
