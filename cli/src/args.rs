@@ -24,6 +24,7 @@ use tribunal_checker::protocols::Promise;
 use tribunal_formats::{EventOrder, Format, Mapping, NilRead, ReadOptions};
 use tribunal_pipeline::WarningPolicy;
 use tribunal_pipeline::read::Reader;
+use tribunal_report::ReportFormat;
 
 // How histories are read.
 #[derive(Args, Clone, Default, Debug)]
@@ -224,6 +225,13 @@ pub(crate) struct OutputArgs {
     /// Another file that the command writes: no input either.
     #[arg(skip)]
     pub(crate) beside: Option<PathBuf>,
+}
+
+impl OutputArgs {
+    /// Whether results of this format go to standard output, as text for people.
+    pub(crate) fn prints(&self, format: ReportFormat) -> bool {
+        format == ReportFormat::Human && self.output.is_none()
+    }
 }
 
 /// What an unknown verdict means for the exit code.

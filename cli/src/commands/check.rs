@@ -192,7 +192,7 @@ impl ResultArgs {
 
     /// Whether the results go to standard output, as text for people.
     pub(super) fn is_printed(&self) -> bool {
-        self.format() == ReportFormat::Human && self.output.output.is_none()
+        self.output.prints(self.format())
     }
 
     /// The folder for certificates, if they go to one.

@@ -119,7 +119,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     if !tally.fails && !complaints.is_empty() {
         return Ok(Exit::BadInput);
     }
-    let is_printed = args.format == ReportFormat::Human && args.output.output.is_none();
+    let is_printed = args.output.prints(args.format);
     Ok(tally.conclude(unknown_passes, is_printed, &mut |warning| console.warn(warning)))
 }
 

@@ -170,7 +170,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     output.print(&joiner.conclude(&tally))?;
     output.finish()?;
     drop(progress);
-    let is_printed = args.format == ReportFormat::Human && args.output.output.is_none();
+    let is_printed = args.output.prints(args.format);
     Ok(tally.conclude(unknown_passes, is_printed, &mut |warning| console.warn(warning)))
 }
 
