@@ -8,6 +8,7 @@ mod files;
 mod histories;
 mod settings;
 mod stream;
+mod strings;
 mod supervised;
 
 use histories::Histories;
@@ -33,6 +34,8 @@ mod _native {
     use super::histories::{Histories, parse, read_table};
     #[pymodule_export]
     use super::stream::Table;
+    #[pymodule_export]
+    use super::strings::verbatim_strings;
     #[pymodule_export]
     use super::{Settings, call, check, has_parts, main, members, needs_times, returns_value};
 }

@@ -165,3 +165,11 @@ def test_a_submitted_job_runs_on_its_cluster(tmp_path):
         text=True,
     )
     assert {"consistent", "local-cluster[1,1,1024] nightly True"} <= {*printed.splitlines()}
+
+
+@pytest.mark.parametrize("written", ["", " ", "NULL"])
+def test_a_string_is_not_null(spark, way, written, tmp_path):
+    rows = [operation(0, "write", "x", written, 0, 1), operation(1, "read", "x", None, 2, 3)]
+    path = str(saved(rows, tmp_path / "a.parquet"))
+    assert tribunal.spark.check(path).verdict == "violated"
+    assert tribunal.spark.check(spark.read.parquet(path)).verdict == "violated"

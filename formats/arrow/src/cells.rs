@@ -4,6 +4,7 @@
 //! Times and durations are nanoseconds. A float that is whole is an integer: data frames make floats of integers where a cell
 //! of the column is missing. NaN is a missing cell.
 
+use crate::strings::is_string;
 use arrow_array::cast::AsArray;
 use arrow_array::types::{
     ArrowPrimitiveType, Date32Type, Date64Type, Decimal32Type, Decimal64Type, Decimal128Type, Decimal256Type,
@@ -20,6 +21,7 @@ use std::borrow::Cow;
 use std::fmt::Write as _;
 use tribunal_checker::history::Datum;
 use tribunal_formats::columns::Cell;
+use tribunal_formats::columns::strings::VerbatimStrings;
 
 /// A column of a batch.
 pub(crate) enum Column<'a> {
@@ -33,6 +35,8 @@ pub(crate) enum Column<'a> {
     /// For each row, the index of its value.
     Dictionary(Vec<usize>, Option<&'a NullBuffer>, Box<Column<'a>>),
     Made(Vec<Made>),
+    /// Strings, and for each row the JSON of its string if that stands for itself.
+    Quoted(Box<Column<'a>>, Vec<Option<Box<str>>>),
 }
 
 /// A cell that had to be converted.
@@ -109,6 +113,21 @@ impl<'a> Column<'a> {
         })
     }
 
+    /// Like [`new`](Self::new), for a column of a table. Its `verbatim` strings become JSON strings.
+    pub(crate) fn of_table(array: &'a ArrayRef, verbatim: &VerbatimStrings) -> Result<Self, String> {
+        let column = Self::new(array)?;
+        let quoted = |row| match column.cell(row) {
+            Cell::Text(text) if verbatim.contains(text) => Some(Datum::text(text).to_string().into()),
+            _ => None,
+        };
+        if !is_string(array.data_type()) || (0..array.len()).all(|row| quoted(row).is_none()) {
+            return Ok(column);
+        }
+
+        let quoted = (0..array.len()).map(quoted).collect();
+        Ok(Self::Quoted(Box::new(column), quoted))
+    }
+
     /// The cell in a row.
     #[inline]
     pub(crate) fn cell(&self, row: usize) -> Cell<'_> {
@@ -125,6 +144,9 @@ impl<'a> Column<'a> {
                 Made::Int(int) => Cell::Int(*int),
                 Made::Json(json) => Cell::Json(json),
             },
+            Self::Quoted(strings, quoted) => {
+                quoted[row].as_deref().map_or_else(|| strings.cell(row), Cell::Json)
+            }
             _ => Cell::Missing,
         }
     }

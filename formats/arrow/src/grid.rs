@@ -1,13 +1,14 @@
 //! The rows that a worker of a cluster holds. They come from several files, so each batch may have types of
 //! its own.
 
-use crate::Rows;
 use crate::cells::Column;
 use crate::groups::{NAME, as_member, place, spell, title};
+use crate::{Rows, strings};
 use arrow_array::RecordBatch;
 use rustc_hash::FxHashMap;
 use std::cell::OnceCell;
 use tribunal_formats::columns::outline::digest_of_bytes;
+use tribunal_formats::columns::strings::{NullUsage, StringColumns, VerbatimStrings};
 use tribunal_formats::columns::{self, Cell, Heading, Pass};
 use tribunal_formats::{FormatError, ReadOptions, Recording};
 
@@ -34,6 +35,7 @@ pub struct Grid<'a> {
     /// The names without those of columns that only tell histories apart.
     members: Vec<&'a str>,
     apart: Vec<usize>,
+    verbatim: Vec<VerbatimStrings>,
     batches: Vec<GridBatch<'a>>,
 }
 
@@ -46,9 +48,12 @@ struct GridBatch<'a> {
 
 impl<'a> Grid<'a> {
     /// Each batch comes with the numbers that its rows have in the whole table. `by` tells histories apart.
+    /// `usage` is that of the whole table.
     pub fn new(
         names: &'a [String],
         by: &[String],
+        usage: &NullUsage,
+        options: &ReadOptions,
         batches: impl Iterator<Item = (&'a RecordBatch, &'a [i64])>,
     ) -> Result<Self, FormatError> {
         let names = Vec::from_iter(names.iter().map(String::as_str));
@@ -56,12 +61,26 @@ impl<'a> Grid<'a> {
         let mut members = names.clone();
         apart.iter().for_each(|&at| members[at] = as_member(names[at]));
 
+        // The id of a history must be the same before the usage is known.
+        let mut verbatim = StringColumns::new(&names, options).verbatim(usage);
+        apart.iter().for_each(|&at| verbatim[at] = VerbatimStrings::default());
+
         let batches = batches.map(|(rows, numbers)| GridBatch {
             rows,
             numbers,
             columns: names.iter().map(|_| OnceCell::new()).collect(),
         });
-        Ok(Self { batches: batches.collect(), names, members, apart })
+        Ok(Self { batches: batches.collect(), names, members, apart, verbatim })
+    }
+
+    /// What these rows add to the usage of the whole table.
+    pub fn null_usage(&self, options: &ReadOptions) -> NullUsage {
+        let columns = StringColumns::new(&self.names, options);
+        let mut usage = NullUsage::default();
+        for batch in &self.batches {
+            strings::observe(&columns, self.names.len(), batch.rows, &mut usage);
+        }
+        usage
     }
 
     /// The names of the columns, as the reader sees them.
@@ -126,8 +145,10 @@ impl<'a> Grid<'a> {
 
     fn column(&self, batch: u32, at: usize) -> Result<&Column<'a>, FormatError> {
         let batch = &self.batches[batch as usize];
-        let column = batch.columns[at].get_or_init(|| Column::new(batch.rows.column(at)));
-        column.as_ref().map_err(|what| Rows { names: &self.names, name: NAME }.strange(at, what))
+        let column =
+            batch.columns[at].get_or_init(|| Column::of_table(batch.rows.column(at), &self.verbatim[at]));
+        let rows = Rows { names: &self.names, name: NAME, verbatim: &self.verbatim };
+        column.as_ref().map_err(|what| rows.strange(at, what))
     }
 
     /// Reads some rows as one history.

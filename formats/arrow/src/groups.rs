@@ -3,7 +3,7 @@
 //! One thread finds the history of each row in a part. Then several threads read the rows, each for its own histories.
 
 use crate::cells::{Column, spelled};
-use crate::{Part, Rows, needed};
+use crate::{Part, Rows, broken, needed, parts, strings};
 use arrow_array::{ArrayRef, RecordBatch, RecordBatchOptions, RecordBatchReader, make_array};
 use arrow_data::transform::MutableArrayData;
 use arrow_schema::{ArrowError, Schema, SchemaRef};
@@ -44,7 +44,7 @@ pub fn read_groups(
     options: &ReadOptions,
 ) -> Result<Groups, FormatError> {
     let GroupsInParts { schema, keys, recordings } = read_groups_in_parts(batches, by, options)?;
-    let keys = arrow_select::concat::concat_batches(&schema, &keys).map_err(|error| broken(&error))?;
+    let keys = arrow_select::concat::concat_batches(&schema, &keys).map_err(|error| broken(NAME, &error))?;
     Ok(Groups { keys, recordings })
 }
 
@@ -60,8 +60,9 @@ pub fn read_groups_in_parts(
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let apart = by.iter().map(|name| place(&names, name)).collect::<Result<Vec<usize>, _>>()?;
-    let rows = Rows { names: &names, name: NAME };
-    let parts = rows.parts(batches).collect::<Result<Vec<Part>, _>>()?;
+    let parts = parts(batches, NAME).collect::<Result<Vec<Part>, _>>()?;
+    let verbatim = strings::verbatim(&names, parts.iter().map(|part| &part.rows), options);
+    let rows = Rows { names: &names, name: NAME, verbatim: &verbatim };
     let (recordings, keys) =
         columns::read(options, |pass| read_once(rows, &schema, &parts, &apart, pass, options))?;
     let own = Schema::new(apart.iter().map(|&at| schema.field(at).clone()).collect::<Vec<_>>());
@@ -90,7 +91,7 @@ fn read_once(
     let mut owners = Owners { apart, names, ..Owners::default() };
     for part in parts {
         let columns = rows.columns(part, &counts)?;
-        owners.find(part, &columns).map_err(|error| broken(&error))?;
+        owners.find(part, &columns).map_err(|error| broken(NAME, &error))?;
         let threads = shares.len();
         for at in owners.before..owners.titles.len() {
             shares[at % threads].tables.push(pass.table(NAME));
@@ -115,10 +116,6 @@ fn read_once(
         Recording { name: name.into(), history, ..recording }
     });
     Ok((recordings.collect(), owners.firsts))
-}
-
-fn broken(error: &ArrowError) -> FormatError {
-    FormatError::io(NAME, 0, &std::io::Error::other(error.to_string()))
 }
 
 /// A copy of some rows of a batch.

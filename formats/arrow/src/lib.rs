@@ -1,7 +1,9 @@
 //! Arrow tables, and files of Parquet and Arrow, as histories of tribunal.
 //!
 //! Columns have the same names and meanings as in a CSV file ([`tribunal_formats::columns`]). Integers and texts are read in
-//! place. Any source with Arrow's C stream interface can be read, because `arrow_array::ffi_stream` makes a reader from it.
+//! place. Unlike in CSV, a string keeps the blanks around it, and an empty one is a value, unless the table has no other way to
+//! leave a cell out. Any source with Arrow's C stream interface can be read, because `arrow_array::ffi_stream` makes a reader
+//! from it.
 //!
 //! # Examples
 //! ```
@@ -25,6 +27,7 @@ mod files;
 #[doc(hidden)]
 pub mod grid;
 mod groups;
+mod strings;
 
 pub use files::install;
 #[cfg(feature = "concat")]
@@ -35,6 +38,7 @@ use arrow_array::{RecordBatch, RecordBatchReader, new_empty_array};
 use arrow_schema::{ArrowError, FieldRef, Schema};
 use cells::Column;
 use std::convert::Infallible;
+use tribunal_formats::columns::strings::VerbatimStrings;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
 use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
@@ -46,8 +50,9 @@ const ROWS: usize = 1 << 16;
 pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Recording {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
-    let rows = Rows { names: &names, name };
-    let parts: Vec<_> = rows.parts(batches).collect();
+    let parts: Vec<_> = parts(batches, name).collect();
+    let verbatim = strings::verbatim(&names, parts.iter().flatten().map(|part| &part.rows), options);
+    let rows = Rows { names: &names, name, verbatim: &verbatim };
     let once =
         |pass: Pass<'_>| Ok::<_, Infallible>((vec![read_once(rows, &schema, &parts, pass, options)], ()));
     let Ok((mut recordings, ())) = columns::read(options, once);
@@ -62,7 +67,7 @@ fn read_once(
     pass: Pass<'_>,
     options: &ReadOptions,
 ) -> Recording {
-    let Rows { names, name } = rows;
+    let Rows { names, name, .. } = rows;
     let mut heading = Heading::new(names.iter().copied());
     let mut table = pass.table(name);
     let counts = needed(schema, &heading, pass);
@@ -125,6 +130,8 @@ fn needed(schema: &Schema, heading: &Heading, pass: Pass<'_>) -> Vec<bool> {
 struct Rows<'a> {
     names: &'a [&'a str],
     name: &'a str,
+    /// For each column.
+    verbatim: &'a [VerbatimStrings],
 }
 
 /// Rows that are processed together.
@@ -136,29 +143,36 @@ struct Part {
     ahead: usize,
 }
 
-impl Rows<'_> {
-    /// The table, part by part.
-    fn parts(self, batches: impl RecordBatchReader) -> impl Iterator<Item = Result<Part, FormatError>> {
-        let mut before = 0;
-        batches.flat_map(move |batch| {
-            let batch = batch.map_err(|error| self.broken(&error));
-            let length = batch.as_ref().map_or(1, RecordBatch::num_rows);
-            let base = before;
-            before += length as u64;
-            (0..length).step_by(ROWS).map(move |from| {
-                let batch = batch.clone()?;
-                let ahead = length - from;
-                Ok(Part { rows: batch.slice(from, ROWS.min(ahead)), before: base + from as u64, ahead })
-            })
+/// The table of that name, part by part.
+fn parts(batches: impl RecordBatchReader, name: &str) -> impl Iterator<Item = Result<Part, FormatError>> {
+    let mut before = 0;
+    batches.flat_map(move |batch| {
+        let batch = batch.map_err(|error| broken(name, &error));
+        let length = batch.as_ref().map_or(1, RecordBatch::num_rows);
+        let base = before;
+        before += length as u64;
+        (0..length).step_by(ROWS).map(move |from| {
+            let batch = batch.clone()?;
+            let ahead = length - from;
+            Ok(Part { rows: batch.slice(from, ROWS.min(ahead)), before: base + from as u64, ahead })
         })
-    }
+    })
+}
 
+/// The error for a batch that the source of a table could not deliver.
+fn broken(name: &str, error: &ArrowError) -> FormatError {
+    FormatError::io(name, 0, &std::io::Error::other(error.to_string()))
+}
+
+impl Rows<'_> {
     /// The used columns of a part, each with its index in the names.
     fn columns<'p>(self, part: &'p Part, counts: &[bool]) -> Result<Vec<(usize, Column<'p>)>, FormatError> {
         let columns = part.rows.columns().iter().enumerate().filter(|&(at, _)| counts[at]);
-        columns
-            .map(|(at, array)| Ok((at, Column::new(array).map_err(|what| self.strange(at, &what))?)))
-            .collect()
+        let convert = |(at, array)| match Column::of_table(array, &self.verbatim[at]) {
+            Ok(column) => Ok((at, column)),
+            Err(what) => Err(self.strange(at, &what)),
+        };
+        columns.map(convert).collect()
     }
 
     /// Passes on each row of a part: its number in the table, from 1, and a cell for each name. Cells of unused columns are
@@ -189,12 +203,6 @@ impl Rows<'_> {
         table: &mut Table<'_>,
     ) -> Result<(), FormatError> {
         self.each(part, counts, &mut |number, cells| table.push(heading, number, cells))
-    }
-
-    /// The error for a batch that the source of the table could not deliver.
-    fn broken(&self, error: &ArrowError) -> FormatError {
-        let error = std::io::Error::other(error.to_string());
-        FormatError::io(self.name, 0, &error)
     }
 
     /// The error for a column of an unsupported type.

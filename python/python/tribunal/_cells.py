@@ -11,10 +11,11 @@ import decimal
 import json
 import math
 import re
+import string
 import sys
 import uuid
 import warnings
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Optional
 
 from tribunal import _native
@@ -104,20 +105,32 @@ def _without_nulls(value: Any) -> Any:
     return {name: _without_nulls(item) for name, item in value.items() if item is not None}
 
 
-def parsed(cells: list[Any], has_nulls: bool = False) -> list[Any]:
-    """Read strings as in a CSV file, unless their column has other values among them and thus keeps types."""
+def parsed(columns: Columns, reading: Mapping[str, Any]) -> Columns:
+    """Read the strings of a table as the engine does for Arrow."""
+    verbatim = _native.verbatim_strings(list(columns), list(columns.values()), reading.get("mapping", ""))
+    return {name: _parsed_column(cells, own) for (name, cells), own in zip(columns.items(), verbatim)}
+
+
+def _parsed_column(cells: list[Any], verbatim: Collection[str]) -> list[Any]:
+    if _keeps_types(cells):
+        return cells
+    strings = {cell for cell in cells if isinstance(cell, str)}
+    values = {text: text if text in verbatim else _parsed(text) for text in strings}
+    return [values[cell] if isinstance(cell, str) else cell for cell in cells]
+
+
+def _keeps_types(cells: list[Any]) -> bool:
+    """Return whether a column has other values among its strings, which then spell nothing else."""
     for first in range(0, len(cells), _CHUNK):
         kinds = {type(cell) for cell in cells[first : first + _CHUNK] if cell is not None}
         if kinds & {list, dict} or (str in kinds and len(kinds) > 1):
-            return cells
-    values = {cell: _parsed(cell) for cell in {cell for cell in cells if isinstance(cell, str)}}
-    if "" in values and (has_nulls or None in cells):
-        values[""] = ""
-    return [values.get(cell) if isinstance(cell, str) else cell for cell in cells]
+            return True
+    return False
 
 
 def _parsed(text: str) -> Any:
-    text = text.strip()
+    """Read a string as a cell of a CSV file."""
+    text = text.strip(string.whitespace)
     if not text or text in _WORDS:
         return _WORDS.get(text)
     try:
@@ -136,6 +149,19 @@ def as_json(name: str, values: Iterable[Any]) -> list[Optional[str]]:
         return [None if value is None else encode(value) for value in values]
     except TypeError as error:
         raise TypeError(f"column {name}: {error}") from None
+
+
+def as_strings(name: str, cells: list[Any]) -> list[Optional[str]]:
+    """Like ``as_json``, but leave a string as it is if the rest of the table decides what it means."""
+    values = _parsed_column(cells, ())
+    strings = as_json(name, values)
+    if _keeps_types(cells):
+        return strings
+
+    for row, cell in enumerate(cells):
+        if isinstance(cell, str) and (values[row] is None or cell != cell.strip()):
+            strings[row] = cell
+    return strings
 
 
 def time_columns(fields: Mapping[str, str]) -> list[str]:

@@ -37,8 +37,6 @@ class Traits(NamedTuple):
 
     rounded: frozenset[str] = frozenset()
     """They have floats that lost digits."""
-    with_nulls: frozenset[str] = frozenset()
-    with_empty_strings: frozenset[str] = frozenset()
     with_strings: frozenset[str] = frozenset()
     """Among the columns of Python objects, as is the next."""
     with_others: frozenset[str] = frozenset()
@@ -54,6 +52,7 @@ class Frame:
     def __init__(self, table: Any, names: Sequence[str], reading: Mapping[str, Any]) -> None:
         self.table = table
         self.names = list(names)
+        self.reading = reading
         self.fields = _cells.fields_of(names, reading)
 
     @staticmethod
@@ -88,7 +87,7 @@ class Frame:
 
     def columns(self) -> Columns:
         """Return all cells as JSON values."""
-        return {name: _cells.parsed(self._values(name)) for name in self.names}
+        return _cells.parsed({name: self._values(name) for name in self.names}, self.reading)
 
     def _has_header(self) -> bool:
         markers = [name for name in _cells.HEADER_MARKERS if name in self.names]
@@ -104,19 +103,17 @@ class Frame:
     def _list(self, name: str) -> list[Any]:
         raise NotImplementedError
 
-    def _corrected(
-        self, rounded: Collection[str], as_json: Collection[str], with_nulls: Collection[str] = ()
-    ) -> Columns:
+    def _corrected(self, rounded: Collection[str], as_json: Collection[str]) -> Columns:
         """Return new cells for the columns that the engine would misread.
 
-        ``rounded`` have floats that lost digits. ``as_json`` have a type that the engine does not read, or empty strings that
-        are not missing cells. ``with_nulls`` have missing cells, perhaps only in other rows of their frame.
+        ``rounded`` have floats that lost digits. ``as_json`` have a type that the engine does not read.
         """
-        corrected = {name: _cells.parsed(self._values(name), name in with_nulls) for name in as_json}
+        corrected = {name: _cells.as_strings(name, self._values(name)) for name in as_json}
         times = _cells.time_columns(self.fields)
         if set(times) & set(rounded):
-            corrected.update(_cells.rounded_times({name: self._values(name) for name in times}))
-        return {name: _cells.as_json(name, values) for name, values in corrected.items()}
+            aligned = _cells.rounded_times({name: self._values(name) for name in times})
+            corrected.update({name: _cells.as_json(name, values) for name, values in aligned.items()})
+        return corrected
 
     def _warn_of_rounding(self, rounded: Collection[str]) -> None:
         for name in sorted(rounded):
@@ -136,7 +133,6 @@ class _Arrow(Frame):
         from pyarrow import compute, types
 
         rounded = set()
-        with_empty_strings = set()
         for name, column in zip(self.names, self.table.columns):
             if types.is_float64(column.type):
                 size = compute.abs(column)
@@ -145,17 +141,12 @@ class _Arrow(Frame):
                 )
                 if compute.any(is_large).as_py():
                     rounded.add(name)
-            is_text = types.is_string(column.type) or types.is_large_string(column.type)
-            if is_text and compute.min(compute.binary_length(column)).as_py() == 0:
-                with_empty_strings.add(name)
-        with_nulls = (name for name, column in zip(self.names, self.table.columns) if column.null_count)
-        return Traits(frozenset(rounded), frozenset(with_nulls), frozenset(with_empty_strings))
+        return Traits(frozenset(rounded))
 
     def as_part_of(self, whole: Traits, by: Sequence[str]) -> Any:
         import pyarrow
 
-        as_json = (whole.with_nulls & whole.with_empty_strings) - {*by}
-        corrected = self._corrected(whole.rounded, as_json, whole.with_nulls)
+        corrected = self._corrected(whole.rounded, ())
         table = pyarrow.table(self.table) if corrected else self.table
         for name, cells in corrected.items():
             table = table.set_column(self.names.index(name), name, pyarrow.array(cells, pyarrow.string()))
@@ -175,9 +166,6 @@ class _Polars(Frame):
             if kind == polars.Float64:
                 if column.abs().is_between(*ROUNDED, closed="right").any():
                     rounded.append(name)
-            elif kind == polars.String:
-                if column.null_count() and (column == "").any():
-                    as_json.append(name)
             elif _is_private_type(kind):
                 as_json.append(name)
         self._warn_of_rounding(rounded)
@@ -205,13 +193,16 @@ class _Pandas(Frame):
         levels = [level for level in levels if level in needed]
         table = table.reset_index(level=levels) if levels else table
         super().__init__(table, [str(name) for name in table.columns], reading)
-        self.reading = reading
         for name in self.names:
             if self.names.count(name) > 1:
                 raise HistoryError(f"found several columns called {name}, expected each name once")
 
     def _series(self, name: str) -> Any:
-        return self.table.iloc[:, self.names.index(name)]
+        from pandas.api.types import infer_dtype
+
+        series = self.table.iloc[:, self.names.index(name)]
+        is_mixed = series.dtype == "category" and infer_dtype(series.cat.categories).startswith("mixed")
+        return series.astype(object) if is_mixed else series
 
     def _list(self, name: str) -> list[Any]:
         return list(self._series(name).tolist())
@@ -233,7 +224,7 @@ class _Pandas(Frame):
         return self._converted({}).arrow()
 
     def traits(self) -> Traits:
-        kinds = {name: set(map(type, self._series(name).dropna())) for name in self._objects()}
+        kinds = {name: _types(self._series(name)) for name in self._objects()}
         return (
             self._converted({})
             .traits()
@@ -246,7 +237,7 @@ class _Pandas(Frame):
     def as_part_of(self, whole: Traits, by: Sequence[str]) -> Any:
         texts: Columns = {}
         for name in self._objects():
-            if name in by and str in map(type, self._list(name)):
+            if name in by and self._series(name).dtype == object and str in _types(self._series(name)):
                 texts[name] = [None if value is None else str(value) for value in self._values(name)]
             elif name not in by and name in whole.with_strings & whole.with_others:
                 # A column of several types keeps them, also in a part that has only strings.
@@ -254,7 +245,8 @@ class _Pandas(Frame):
         return self._converted(texts).as_part_of(whole, by)
 
     def _objects(self) -> list[str]:
-        return [name for name in self.names if self._series(name).dtype == object]
+        """Name the columns whose cells may have several types, at least in the whole frame."""
+        return [name for name in self.names if self._series(name).dtype in (object, "category")]
 
     def _converted(self, texts: Columns) -> _Arrow:
         """Convert the frame, with these cells for some columns."""
@@ -276,4 +268,10 @@ class _Pandas(Frame):
                 return pyarrow.array(series, from_pandas=True)
             except (pyarrow.ArrowException, OverflowError, TypeError):
                 pass
-        return pyarrow.array(_cells.as_json(name, _cells.parsed(self._values(name))), pyarrow.string())
+        return pyarrow.array(_cells.as_strings(name, self._values(name)), pyarrow.string())
+
+
+def _types(series: Any) -> set[type]:
+    """Return the types of the cells of a column of pandas."""
+    cells = series.dropna()
+    return set(map(type, cells.unique() if series.dtype == "category" else cells))

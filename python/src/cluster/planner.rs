@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use tribunal::Model;
 use tribunal::formats::EventOrder;
 use tribunal::formats::columns::outline::Outline;
+use tribunal::formats::columns::strings::NullUsage;
 use tribunal_pipeline::Requirements;
 use tribunal_pipeline::split::{self, Obstacle};
 
@@ -26,6 +27,7 @@ pub(super) struct Census {
     pub sizes: Sizes,
     /// Of those that `sizes` names.
     pub titles: FxHashMap<u64, String>,
+    pub null_usage: NullUsage,
 }
 
 /// Its methods are called in the order in which they stand.
@@ -89,9 +91,10 @@ impl Planner {
     /// Takes the census of each chunk. Returns the histories that need a survey.
     fn choose(&mut self, py: Python<'_>, censuses: Vec<String>, memory: u64) -> PyResult<Vec<u64>> {
         self.memory = memory;
-        for Census { sizes, titles } in decode_all(&censuses)? {
+        for Census { sizes, titles, null_usage } in decode_all(&censuses)? {
             self.census.sizes.merge(sizes);
             self.census.titles.extend(titles);
+            self.census.null_usage.merge(null_usage);
         }
 
         for (&history, _) in self.census.sizes.named.iter().filter(|(_, rows)| **rows > self.part_rows) {
@@ -104,6 +107,11 @@ impl Planner {
             }
         }
         Ok(self.to_split.clone())
+    }
+
+    /// How the whole table uses null, for the workers.
+    fn null_usage(&self) -> String {
+        encode(&self.census.null_usage)
     }
 
     /// Takes the surveys of each chunk, in the order of the table.

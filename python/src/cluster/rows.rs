@@ -17,6 +17,7 @@ use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
+use tribunal::formats::columns::strings::NullUsage;
 use tribunal::formats::{FormatError, ReadOptions};
 use tribunal_arrow::grid::Grid;
 use tribunal_pipeline::split::SliceFacts;
@@ -28,18 +29,21 @@ pub(crate) struct Rows(Arc<NumberedBatches>);
 struct NumberedBatches {
     names: Vec<String>,
     by: Vec<String>,
+    null_usage: NullUsage,
     options: ReadOptions,
     batches: Vec<(RecordBatch, Int64Array)>,
 }
 
 #[pymethods]
 impl Rows {
-    /// Each table has a column for each name, of any type, and then the numbers of its rows.
+    /// Each table has a column for each name, of any type, and then the numbers of its rows. The census
+    /// has no `null_usage` yet.
     #[new]
     fn new(
         tables: Vec<Bound<'_, PyAny>>,
         names: Vec<String>,
         by: Vec<String>,
+        null_usage: Option<&str>,
         settings: &Settings,
     ) -> PyResult<Self> {
         let mut batches = Vec::new();
@@ -52,14 +56,21 @@ impl Rows {
                 batches.push((batch, numbers));
             }
         }
-        Ok(Self(Arc::new(NumberedBatches { names, by, options: settings.0.read_options(), batches })))
+        let null_usage = null_usage.map(decode).transpose()?.unwrap_or_default();
+        Ok(Self(Arc::new(NumberedBatches {
+            names,
+            by,
+            null_usage,
+            options: settings.0.read_options(),
+            batches,
+        })))
     }
 
     /// Counts the rows of each history.
     fn census(&self, py: Python<'_>) -> PyResult<String> {
-        self.with_grid(py, |grid, _| {
+        self.with_grid(py, |grid, options| {
             let histories = grid.histories()?;
-            let mut census = Census::default();
+            let mut census = Census { null_usage: grid.null_usage(options), ..Census::default() };
             histories.iter().for_each(|history| census.sizes.add(history.id, history.rows.len() as u64));
             census.sizes.trim();
 
@@ -112,7 +123,7 @@ impl Rows {
         let rows = Arc::clone(&self.0);
         let done = supervised::run(py, &Arc::default(), move || {
             let batches = rows.batches.iter().map(|(batch, numbers)| (batch, &numbers.values()[..]));
-            work(&Grid::new(&rows.names, &rows.by, batches)?, &rows.options)
+            work(&Grid::new(&rows.names, &rows.by, &rows.null_usage, &rows.options, batches)?, &rows.options)
         })?;
         done.map_err(|error| raised(py, &error))
     }

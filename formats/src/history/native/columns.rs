@@ -25,6 +25,8 @@
 pub mod outline;
 mod passes;
 mod plain;
+#[doc(hidden)]
+pub mod strings;
 
 pub use passes::{Pass, read};
 

@@ -27,13 +27,12 @@ def check(engine: Engine, model: str, by: list[str], options: Mapping[str, Any])
     job = _job(engine, model, by, options)
     planner = _native.Planner(job.names, model, job.settled().settings, engines.PART)
 
-    # A header row belongs to no single history, and it takes other columns to find one.
-    needs_all = by and not {*job.names}.isdisjoint(_cells.HEADER_MARKERS)
-    censuses = sorted(_run(engine, Pass(job.census, file_columns=None if needs_all else by)))
+    censuses = sorted(_run(engine, Pass(job.census, file_columns=_census_columns(job))))
     job = replace(_counted(job, censuses, engine.workers), key_column=planner.key_column)
     memory = min([engine.memory or 1 << 62, *(census.memory for census in censuses)])
 
     large = planner.choose([census.histories for census in censuses], memory)
+    job = replace(job, null_usage=planner.null_usage())
     surveys = sorted(_run(engine, Pass(partial(job.survey, large, engines.PART)))) if large else []
     if large and len(surveys) != len(censuses):
         raise changed()
@@ -62,6 +61,12 @@ def _job(engine: Engine, model: str, by: list[str], options: Mapping[str, Any]) 
         # The workers need not have its file.
         own["mapping"] = as_toml(own["mapping"]) + "\n"
     return Job(engine.names, by, model, own, engine.is_frame)
+
+
+def _census_columns(job: Job) -> list[str]:
+    """Leave out the times. They are most of a file, and the census has no use for them."""
+    times = _cells.time_columns(_cells.fields_of(job.names, job.settled().reading))
+    return [name for name in job.names if name in job.by or name not in times]
 
 
 def _counted(job: Job, censuses: Sequence[ChunkCensus], workers: int) -> Job:

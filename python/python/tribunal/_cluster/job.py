@@ -75,6 +75,8 @@ class Job:
     key_column: Optional[str] = None
     spans: Mapping[tuple[Any, ...], Span] = field(default_factory=dict)
     traits: Optional[Traits] = None
+    null_usage: Optional[str] = None
+    """How the whole table uses null, which decides what its strings mean."""
     plan: str = ""
     slices: int = 0
     fair_share: float = 0
@@ -89,7 +91,7 @@ class Job:
         return Options(pyarrow.table({}), {**self.options, **others})
 
     def census(self, chunk: Chunk) -> Iterator[Message]:
-        """Count the rows of each history."""
+        """Count the rows of each history, and see how the table uses null."""
         frame = Frame.of(chunk.table, self.settled().reading, self.by)
         obstacle = frame.obstacle() if self.by else None
         if obstacle is not None:
@@ -167,7 +169,7 @@ class Job:
         return pyarrow.table([*columns, numbers], [*self.names, ""])
 
     def _rows(self, tables: Sequence[Any]) -> _native.Rows:
-        return _native.Rows(tables, self.names, self.by, self.settled().settings)
+        return _native.Rows(tables, self.names, self.by, self.null_usage, self.settled().settings)
 
     def _ask(self, options: Options, histories: _native.Histories) -> list[Result]:
         count = len(histories)
