@@ -1,9 +1,9 @@
 //! Reads and writes EDN, Clojure's data notation. It is read as the JSON values that histories are made of.
 //!
 //! EDN has more kinds of values than JSON. Keywords, symbols, characters and ratios become texts (`:not-held` is `"not-held"`).
-//! Vectors and lists become lists, a set becomes the sorted list of its elements, and names in maps become texts, with their
-//! namespaces. A tag is ignored (`#inst "1985"` is `"1985"`). The reader is recursive and builds a tree, so the scanners of
-//! histories use it only for rare values.
+//! Vectors and lists become lists, a set becomes the sorted list of its elements, and names in maps become
+//! texts, with their namespaces. A tag is ignored (`#inst "1985"` is `"1985"`). The reader is recursive and
+//! builds a tree, so the scanners of histories use it only for rare values.
 
 mod flat;
 mod lex;

@@ -1,9 +1,10 @@
 //! Arrow tables, and files of Parquet and Arrow, as histories of tribunal.
 //!
 //! Columns have the same names and meanings as in a CSV file ([`tribunal_formats::columns`]). Integers and texts are read in
-//! place. Unlike in CSV, a string keeps the blanks around it, and an empty one is a value, unless the table has no other way to
-//! leave a cell out. Any source with Arrow's C stream interface can be read, because `arrow_array::ffi_stream` makes a reader
-//! from it.
+//! place. Any source with Arrow's C stream interface can be read, because `arrow_array::ffi_stream` makes a reader from it.
+//!
+//! Unlike in CSV, a string keeps the blanks around it, and an empty one is a value, unless the table has no
+//! other way to leave a cell out.
 //!
 //! # Examples
 //! ```

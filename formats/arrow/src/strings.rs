@@ -1,4 +1,4 @@
-//! Finds how a table uses null, by which [`tribunal_formats::columns::strings`] decides what its strings mean.
+//! Finds how a table uses null. That decides what its strings mean ([`tribunal_formats::columns::strings`]).
 
 use crate::cells::Column;
 use arrow_array::RecordBatch;

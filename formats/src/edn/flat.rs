@@ -170,7 +170,8 @@ impl Lexer<'_> {
         Ok(Some((start, self.at)))
     }
 
-    /// A set, a map with a namespace, or a tagged value. A tag only matters if it marks a pair as a key and its value.
+    /// A set, a map with a namespace, or a tagged value. A tag only matters if it marks a pair as a key
+    /// and its value.
     fn dispatch(&mut self, tape: &mut Tape, depth: usize) -> Result<(), Stop> {
         if self.ahead(1)? == b'{' {
             self.at += 1;

@@ -109,8 +109,8 @@ impl<'s> Skipped<'s> {
         self.wait(number, text, true);
     }
 
-    /// Adds the text before or after the fields of a row, where threads that share a log may have left another
-    /// record. A logger's own words are there too, so they alone show nothing.
+    /// Adds the text before or after the fields of a row, where threads that share a log may have left
+    /// another record. A logger's own words are there too, so they alone show nothing.
     pub(super) fn add_part(&mut self, number: u64, text: &str) {
         let inner = text.trim();
         let patterns = &self.source.options.mapping.patterns;

@@ -216,7 +216,7 @@ fn spelled_null(cell: Cell<'_>) -> Option<&str> {
     // Longer strings need not be parsed.
     let is_short = text.len() <= "null".len();
     let is_null = is_short && !is_padded(text) && matches!(cell.token(), Token::Null | Token::Absent);
-    is_null.then_some(text)
+    if is_null { Some(text) } else { None }
 }
 
 fn replaces_value(verb: Verb) -> bool {
