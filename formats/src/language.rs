@@ -9,6 +9,7 @@ pub(crate) mod hints;
 pub(crate) mod keyed;
 pub(crate) mod ledger;
 pub(crate) mod meaning;
+pub(crate) mod numerals;
 pub(crate) mod order;
 pub(crate) mod risk;
 pub(crate) mod roles;

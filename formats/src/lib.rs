@@ -52,7 +52,9 @@ use history::{
     table,
 };
 use history::{of_run, research, sections, unused};
-use language::{absent, assumption, clock, keyed, ledger, meaning, order, roles, stamps, usage, words};
+use language::{
+    absent, assumption, clock, keyed, ledger, meaning, numerals, order, roles, stamps, usage, words,
+};
 
 #[doc(hidden)]
 pub use absent::AbsentCount;

@@ -62,6 +62,8 @@ pub struct Mapping {
     pub(crate) keyed: Option<bool>,
     /// Reads return numbers as strings.
     pub(crate) quoted_numbers: Option<bool>,
+    /// `7.0` stays a float. Only the trial of another reading sets this.
+    pub(crate) keeps_floats: bool,
     /// The version on a write is the one that it expects, not the one that it makes.
     pub(crate) expects_version: Option<bool>,
     /// The path of a list whose items are the records.
@@ -256,6 +258,7 @@ impl Mapping {
             quoted_numbers: hint.quoted_numbers.or(self.quoted_numbers),
             zeros: hint.zeros.or(self.zeros),
             truncated: hint.truncated.or(self.truncated),
+            keeps_floats: self.keeps_floats || hint.keeps_floats,
             overlap: self.overlap || hint.overlap,
             abandoned: self.abandoned || hint.abandoned,
             units: hint.units.or(self.units),

@@ -5,10 +5,10 @@ mod siblings;
 mod violations;
 mod warnings;
 
-use crate::absent;
 use crate::assumption::{ALL_LINES, Alternative, Assumptions, Method};
 use crate::language::risk::Risk;
 use crate::mapping::Hint;
+use crate::{absent, numerals};
 use rustc_hash::FxHashSet;
 use tribunal_history::history::{Datum, Function, History, OpId, Value};
 use tribunal_history::spec::SpecKind;
@@ -50,6 +50,7 @@ impl Alternative {
             // In other data types, any result may come from an expiry.
             Method::Expiry => history.subset(&[], &[]),
             Method::Nothing { steps, .. } => absent::fill(history.clone(), steps, &[]),
+            Method::NumeralsApart => numerals::apart(history.clone()),
             Method::ByClock => history.by_clock(),
             Method::Unit | Method::DataType { functions: [], is_reversed: false, .. } => history.clone(),
             &Method::DataType { spec, functions, is_reversed } => {
@@ -57,6 +58,28 @@ impl Alternative {
             }
         };
         Some(other.with_machines_of(history).with_time_unit(self.hint.mapping.units.start))
+    }
+
+    /// For the role of an unused field: what it makes of a part of the history, whose operations are ascending.
+    #[doc(hidden)]
+    pub fn read_part(&self, part: &History, ops: &[OpId]) -> Option<History> {
+        let other = match &self.method {
+            Method::Role(role) if self.risk != Risk::LosesTimes => {
+                rebuilt::with_role(part, &role.within(ops))?.history.ok()?
+            }
+            Method::Refused(refused) => {
+                let refused = refused.iter().filter_map(|op| ops.binary_search(op).ok());
+                with_failed(part, &Vec::from_iter(refused.map(OpId::from_index)))
+            }
+            _ => return None,
+        };
+        Some(other.with_machines_of(part))
+    }
+
+    /// Whether it gives all reads other results, so that nothing was checked as it was recorded.
+    #[doc(hidden)]
+    pub fn replaces_results(&self) -> bool {
+        matches!(&self.method, Method::Role(role) if role.replaces_results)
     }
 
     /// The data type to check that history as. `asked` is the one that the user has named.

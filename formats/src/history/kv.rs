@@ -38,8 +38,9 @@ pub(crate) fn says_more(head: &[u8], options: &ReadOptions) -> bool {
         let word = String::from_utf8_lossy(word).replace(['-', '_'], "").to_lowercase();
         let built_in = SpecKind::NAMED.iter().filter_map(|kind| kind.definition());
         let mut calls = built_in.chain(options.types.iter().map(|own| own.1)).flat_map(Definition::calls);
-        Verb::called(&word).is_none_or(|verb| matches!(verb.function(), Function::Inc | Function::Expire))
-            && calls.any(|call| call.is_called(&word))
+        Verb::called(&word).is_none_or(|verb| {
+            matches!(verb.function(), Function::Inc | Function::Expire | Function::Contains)
+        }) && calls.any(|call| call.is_called(&word))
     };
     options.asked().is_some()
         || words.iter().any(is_of_map)

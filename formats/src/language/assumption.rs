@@ -75,6 +75,8 @@ pub(crate) enum Method {
     Nothing { steps: Vec<(OpId, usize)>, has_standard_names: bool },
     /// The events are in the order of their times.
     ByClock,
+    /// A number differs from the string that spells it.
+    NumeralsApart,
     /// The times have the unit of the entries.
     Unit,
     /// The functions are those of another data type, which has these names for them, and may have the reverse order.

@@ -2,7 +2,7 @@
 //!
 //! | value | meaning |
 //! | --- | --- |
-//! | `[["r",K,V],["w",K,V],…]` | a transaction, whatever the function is called |
+//! | `[["r",K,V],["w",K,V],…]` | a transaction, [almost whatever](takes_steps) the function is called |
 //! | of a read, dequeue, pop or poll | the result; also under `result` |
 //! | of a cas | `[old,new]`, `[key,old,new]`, `{"old":…,"new":…}`; or `old` and `new` beside `value` |
 //! | of an acquire or release | the name of the lock, if that is a text; a semaphore's number of permits |
@@ -104,12 +104,24 @@ impl Fault {
 
 /// True if a value is a list of micro-operations, as far as its first item shows.
 pub(crate) fn is_steps(tape: &Tape, bytes: &[u8], value: Node) -> bool {
-    let first = tape.items(value).next();
-    first.is_some_and(|step| {
-        let mut parts = tape.items(step);
-        let name = parts.next().and_then(|name| tape.text(bytes, name));
-        name.is_some_and(|name| step_kind(name).is_some()) && (1..=2).contains(&parts.count())
-    })
+    tape.items(value).next().is_some_and(|step| is_one_step(tape, bytes, step))
+}
+
+fn is_one_step(tape: &Tape, bytes: &[u8], step: Node) -> bool {
+    let mut parts = tape.items(step);
+    let name = parts.next().and_then(|name| tape.text(bytes, name));
+    name.is_some_and(|name| step_kind(name).is_some()) && (1..=2).contains(&parts.count())
+}
+
+/// Whether a list that begins with a micro-operation makes a transaction of this function. Jepsen calls those `read`
+/// or `write` too. But an operation with a key of its own, or on a container, stores that list.
+pub(crate) fn takes_steps(function: Function, has_key: bool, are_all_steps: impl FnOnce() -> bool) -> bool {
+    match function {
+        Function::Txn => true,
+        Function::Enqueue | Function::Dequeue | Function::Push | Function::Pop | Function::Poll => false,
+        Function::Cas => !has_key && are_all_steps(),
+        _ => !has_key,
+    }
 }
 
 /// Whether a name is that of a micro-operation.
@@ -133,10 +145,10 @@ impl Words<'_> {
         self.spell_on(None, is_call, builder, micros)
     }
 
-    /// As [`spell`](Self::spell). `called` is the default key.
+    /// As [`spell`](Self::spell). For a response, `called` is the function and the key of its invocation.
     fn spell_on(
         &self,
-        called: Option<KeyId>,
+        called: Option<(Function, Option<KeyId>)>,
         is_call: bool,
         builder: &mut HistoryBuilder,
         micros: &mut Vec<Micro>,
@@ -145,8 +157,7 @@ impl Words<'_> {
         let (event, function) = (self.event, self.verb.function());
         let mut spelled = Spelled { delete: self.verb == Verb::Delete, ..Spelled::plain(function) };
         let value = self.value(function, is_call)?;
-        if function == Function::Txn || value.is_some_and(|value| is_steps(event.tape(), event.bytes, value))
-        {
+        if called.map_or_else(|| self.is_transaction(value), |(function, _)| function == Function::Txn) {
             spelled.function = Function::Txn;
             self.steps(value, is_call, builder, micros)?;
             return Ok(spelled);
@@ -170,7 +181,7 @@ impl Words<'_> {
                 return Err(Fault::new(member, format!("no lock with {function}")));
             }
         }
-        let key = self.key(called, builder);
+        let key = self.key(called.and_then(|(_, key)| key), builder);
         match (function, value) {
             _ if self.verb == Verb::Drain => {
                 spelled.drains = true;
@@ -232,6 +243,15 @@ impl Words<'_> {
         Ok(spelled)
     }
 
+    fn is_transaction(&self, value: Option<Node>) -> bool {
+        let (function, tape, bytes) = (self.verb.function(), self.event.tape(), self.event.bytes);
+        let Some(steps) = value.filter(|&value| is_steps(tape, bytes, value)) else {
+            return function == Function::Txn;
+        };
+        let has_key = self.event.node(Name::Key).is_some_and(|key| tape.token(key) != Token::Nil);
+        takes_steps(function, has_key, || tape.items(steps).all(|step| is_one_step(tape, bytes, step)))
+    }
+
     /// The relevant value. For an operation that returns a value, this is its recorded result.
     fn value(&self, function: Function, is_call: bool) -> Result<Option<Node>, Fault> {
         let (event, value) = (self.event, self.parts.value);
@@ -247,11 +267,16 @@ impl Words<'_> {
                 _ => Ok(Some(result)),
             },
             Function::Txn if matches!(event.tape().token(result), Token::List(..)) => {
-                // The result replaces the request, so a write that it leaves out would be lost.
+                // The result replaces the request, so a write that it leaves out or changes would be lost.
                 let count = |steps| event.tape().items(steps).count();
                 match value.filter(|&value| is_steps(event.tape(), event.bytes, value)) {
-                    Some(request) if count(result) < count(request) || self.omits_write(request, result) => {
-                        Err(Fault::new(Name::Result, "all steps of the txn, including its writes"))
+                    Some(request)
+                        if count(result) < count(request) || self.changes_write(request, result) =>
+                    {
+                        Err(Fault::new(
+                            Name::Result,
+                            "all steps of the txn, including its writes as they were requested",
+                        ))
                     }
                     _ => Ok(Some(result)),
                 }

@@ -55,7 +55,7 @@ impl Hint {
         let case = |hint: &Self| format!("if {}: {}", hint.case, hint.mapping.inline());
         let cases = hints
             .into_iter()
-            .filter(|hint| hint.mapping.is_writable())
+            .filter(|hint| hint.mapping.is_writable() && !hint.mapping.inline().is_empty())
             .map(case)
             .collect::<Vec<_>>()
             .join("; ");

@@ -30,16 +30,16 @@ kinds! {
     FunctionName:
         "another name for a function, such as `upsert`, `select` or `incrby`",
         "the standard function. `put` with `take` is a queue, and `lpush` with `lpop` is a stack",
-        "none";
+        "`replace`, `insert` and `remove` are those of a map";
     Layout:
-        "arguments, results or balances inside objects and pairs; Go's zeros; numbers that come back as strings",
+        "arguments, results or balances inside objects and pairs; Go's zeros; numbers that come back as strings or floats",
         "the plain values",
-        "none";
+        "under a header, the result as recorded";
     ResultWord:
         "a word or a number in place of a result",
         "1 and 0, `applied`, `swapped` and `acquired` are yes or no. `\"nil\"`, `EmptyException` and `{}` are \
          null, unless somebody stored them. `timeout` is an unknown outcome",
-        "none";
+        "under a header, the result as recorded";
     Status:
         "an HTTP status",
         "2xx is ok, 404 and 410 found nothing, 408 and 499 are unknown, other 4xx are refusals, and the rest is unknown",
@@ -63,7 +63,8 @@ kinds! {
     PreviousValue:
         "the old value, returned by an update; the old or new content, returned by an append",
         "a read at that moment",
-        "a nested null, a number that nobody wrote, or a value that contradicts the flag of its cas says nothing";
+        "a nested null, a number that nobody wrote, or a value that contradicts the flag of its cas says nothing; \
+         [stored flags](#old-values) are old values, or yes and no";
     Error:
         "an error or an unknown status, other than a timeout",
         "an unknown outcome, unless the record has one",

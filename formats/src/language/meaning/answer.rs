@@ -153,7 +153,7 @@ impl Words<'_> {
         }
         let count = builder.micro_count(call);
         let key = (count > 0).then(|| builder.micro(call, 0).key()).flatten();
-        self.spell_on(key, false, builder, micros)?;
+        self.spell_on(Some((function, key)), false, builder, micros)?;
         if micros.len() != count {
             return Err(self.differs(function, builder, call));
         }

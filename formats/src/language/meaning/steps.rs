@@ -3,6 +3,7 @@
 use super::{Fault, Words};
 use crate::event::Name;
 use crate::scan::{Node, Token};
+use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, Micro, Value};
 
 const STEPS: &str = "the steps of the txn, micro-operations such as [[\"r\",KEY,VALUE],[\"w\",KEY,VALUE]]";
@@ -25,6 +26,13 @@ impl StepKind {
     pub(super) fn only_reads(self) -> bool {
         matches!(self, Self::Is(Function::Read) | Self::Scan | Self::Count | Self::Cursor)
     }
+}
+
+/// A step that changes its key. Its value is null if it has none.
+struct Update {
+    kind: StepKind,
+    key: Datum,
+    value: Datum,
 }
 
 pub(super) fn step_kind(name: &[u8]) -> Option<StepKind> {
@@ -84,24 +92,37 @@ impl Words<'_> {
         Ok(())
     }
 
-    /// Whether a result changes some key less often than its request. Added steps may hide that from a count.
-    pub(super) fn omits_write(&self, request: Node, result: Node) -> bool {
-        let mut written = self.written_keys(result);
-        if self.written_keys(request).all(|key| written.any(|other| other == key)) {
+    /// Whether a result omits or changes an update of its request, or the order of those on one key. A request may leave
+    /// a value open, and a result may have more steps.
+    pub(super) fn changes_write(&self, request: Node, result: Node) -> bool {
+        let fits = |asked: &Update, done: &Update| {
+            asked.kind == done.kind
+                && asked.key == done.key
+                && (asked.value == Datum::Null || asked.value == done.value)
+        };
+        let mut done = self.updates(result);
+        if self.updates(request).all(|asked| done.any(|done| fits(&asked, &done))) {
             return false;
         }
 
-        let count = |steps, key: &Datum| self.written_keys(steps).filter(|other| other == key).count();
-        self.written_keys(request).any(|key| count(result, &key) < count(request, &key))
+        let mut by_key: BTreeMap<Datum, Vec<Update>> = BTreeMap::new();
+        for update in self.updates(result) {
+            by_key.entry(update.key.clone()).or_default().push(update);
+        }
+        let mut rest: BTreeMap<&Datum, _> = by_key.iter().map(|(key, done)| (key, done.iter())).collect();
+        !self
+            .updates(request)
+            .all(|asked| rest.get_mut(&asked.key).is_some_and(|done| done.any(|done| fits(&asked, done))))
     }
 
-    fn written_keys(&self, steps: Node) -> impl Iterator<Item = Datum> {
-        let tape = self.event.tape();
+    fn updates(&self, steps: Node) -> impl Iterator<Item = Update> {
+        let (tape, bytes) = (self.event.tape(), self.event.bytes);
         tape.items(steps).filter_map(move |step| {
             let mut parts = tape.items(step);
-            let kind = step_kind(tape.text(self.event.bytes, parts.next()?)?)?;
-            let key = parts.next().filter(|_| !kind.only_reads())?;
-            Some(tape.datum(self.event.bytes, key))
+            let kind = step_kind(tape.text(bytes, parts.next()?)?).filter(|kind| !kind.only_reads())?;
+            let key = tape.datum(bytes, parts.next()?);
+            let value = parts.next().map_or(Datum::Null, |value| tape.datum(bytes, value));
+            Some(Update { kind, key, value })
         })
     }
 

@@ -163,6 +163,7 @@ pub(crate) fn join_keys<'r>(readings: impl Iterator<Item = &'r Reading>) -> Opti
         standard: Some(all(&|key| key.standard.as_ref())),
         columns: keys.iter().map(|key| Arc::clone(&key.columns[0])).collect(),
         part: None,
+        replaces_results: false,
     })
 }
 

@@ -5,7 +5,7 @@ use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Place, Rule, Test};
 use crate::names::Member;
 use std::sync::Arc;
-use tribunal_history::history::{Datum, Function};
+use tribunal_history::history::{Datum, Function, OpId};
 
 /// One meaning of an unused field.
 #[derive(Clone, Debug)]
@@ -22,6 +22,8 @@ pub(crate) struct Reading {
     pub(crate) columns: Vec<Arc<Column>>,
     /// What the field is in each step of a transaction, if it is a field of statements.
     pub(crate) part: Option<Part>,
+    /// The field has the results of all reads, which otherwise found nothing.
+    pub(crate) replaces_results: bool,
 }
 
 /// A part of a step.
@@ -36,8 +38,28 @@ impl Reading {
         Hint::new(self.meaning, self.mapping.clone())
     }
 
+    /// The same for a part of the history, which has these operations in ascending order.
+    pub(crate) fn within(&self, ops: &[OpId]) -> Self {
+        let within = |column: &Arc<Column>| {
+            let cells = ops
+                .iter()
+                .enumerate()
+                .filter_map(|(at, &op)| Some((OpId::from_index(at), column.cell(op)?.clone())));
+            Arc::new(Column { cells: cells.collect(), ..Column::new(&column.name) })
+        };
+        Self { columns: self.columns.iter().map(within).collect(), ..self.clone() }
+    }
+
     pub(super) fn new(column: &Arc<Column>, meaning: &'static str, risk: Risk, mapping: Mapping) -> Self {
-        Self { meaning, risk, mapping, standard: None, columns: vec![Arc::clone(column)], part: None }
+        Self {
+            meaning,
+            risk,
+            mapping,
+            standard: None,
+            columns: vec![Arc::clone(column)],
+            part: None,
+            replaces_results: false,
+        }
     }
 
     /// The reading that is one rule for the operations with these functions whose field passes a test. The functions are given by their

@@ -64,12 +64,10 @@ fn value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         || column.values().any(|(op, _)| returns(op) && context.is_ok(op) && !result(op).is_known());
 
     if !column.set().any(|cell| is_increment(cell.0)) {
-        return Some(Reading::of_field(
-            column,
-            Member::Result.name(),
-            "it is the result",
-            Risk::of_role(is_unrecorded || holds_all_results(column, context)),
-        ));
+        let replaces_results = !is_unrecorded && holds_all_results(column, context);
+        let risk = Risk::of_role(is_unrecorded || replaces_results);
+        let reading = Reading::of_field(column, Member::Result.name(), "it is the result", risk);
+        return Some(Reading { replaces_results, ..reading });
     }
     let reads = history.ops().filter(|&op| returns(op) && result(op).is_known()).count();
     let mut reading =
@@ -144,12 +142,13 @@ fn beside_argument(column: &Arc<Column>, context: &Context<'_>) -> Option<Readin
 
     let then = Effect { fields: vec![Place::new(Member::Value.name(), &column.name)], ..Effect::default() };
     let functions = [Function::Read, Function::Dequeue, Function::Pop, Function::Poll];
-    Reading::of_rule(
+    let reading = Reading::of_rule(
         column,
         ("it is the result", if may_hide { Risk::MayHide } else { Risk::of_role(fits_closely) }),
         (&column.reads, &functions),
         (&Test::Present(true), &then),
-    )
+    )?;
+    Some(Reading { replaces_results: is_argument && fits_closely, ..reading })
 }
 
 /// A flag beside the zero that a read returns where nothing was there.

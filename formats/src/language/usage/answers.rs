@@ -12,6 +12,7 @@
 //! What no rule explains is left over, and the [ledger](crate::ledger) decides about it.
 
 mod nested;
+mod previous;
 mod results;
 mod statuses;
 
@@ -24,7 +25,8 @@ use crate::assumption::{Assumption, AssumptionKind};
 
 use super::written::written;
 use super::{Field, Op, Record};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, ReadError, shorten};
+use crate::language::risk::Risk;
 
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test, Warning};
 use crate::names::{Member, Verb};
@@ -32,6 +34,9 @@ use crate::words::answers::{Tells, tells};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::{Answer, answers};
+
+/// A hint lists at most this many values.
+const LISTED: usize = 8;
 
 /// Whether a text describes the outcome of a call.
 pub(super) fn tells_of(text: &str) -> bool {
@@ -78,6 +83,59 @@ impl<'r> Rules<'r> {
         };
         Assumption::of_rules(kind, self.found.into_iter().map(rule))
     }
+
+    /// The same for the records whose function passes a test, in place of all that have its standard name.
+    fn finish_for(self, functions: &Test, kind: AssumptionKind) -> Assumption {
+        let mut assumption = self.finish(kind);
+        for rule in &mut assumption.taken.mapping.rules {
+            rule.when[0].1 = functions.clone();
+        }
+        assumption
+    }
+}
+
+/// The recorded names of the functions of a history, each with its standard name.
+struct Functions<'r>(BTreeSet<(&'r str, &'r str)>);
+
+impl<'r> Functions<'r> {
+    fn of(rows: &'r [Record], ops: &[Op]) -> Self {
+        let calls = ops.iter().map(|op| &rows[op.call]);
+        Self(calls.filter_map(|call| call.recorded().zip(call.function())).collect())
+    }
+
+    /// The test that only the functions with these recorded names pass. A test for `write` would also take the
+    /// `getset` that has become a write.
+    fn only(&self, names: &BTreeSet<&str>) -> Test {
+        let others = || self.0.iter().filter(|(recorded, _)| !names.contains(recorded));
+        if others().any(|(_, standard)| names.contains(standard)) {
+            Test::NoneOf(others().map(|(recorded, _)| Datum::text(recorded)).collect())
+        } else {
+            Test::OneOf(names.iter().map(|name| Datum::text(name)).collect())
+        }
+    }
+}
+
+/// The doubt about results that inference has replaced. Whoever writes tribunal's header knows how to say null, so
+/// these may be what a store has really returned.
+pub(super) fn as_recorded<'r>(
+    replaced: impl Iterator<Item = (&'r Record, &'r Field)> + Clone,
+) -> Option<Assumption> {
+    let (first, said) = replaced.clone().next()?;
+    let values: BTreeSet<&Datum> = replaced.clone().map(|(_, said)| &said.value).collect();
+    let rule = |count: usize| {
+        let listed = Test::OneOf(values.iter().take(count).map(|&value| value.clone()).collect());
+        rule_for(replaced.clone().map(|(row, _)| row), &said.name, listed, means(Meaning::Value))
+    };
+
+    let subject = format!("the result {}", shorten(&said.value.to_string()));
+    let taken = Hint::new("it stands for something else", Mapping::default());
+    let mut assumption = Assumption::about(AssumptionKind::ResultWord, subject, first.line, taken)
+        .or(Hint::rule("it is the value as recorded", rule(LISTED)), Risk::MayHide)
+        .by_default();
+    if values.len() > LISTED {
+        assumption.others[0].unabridged = Some(Mapping::of_rules([rule(usize::MAX)]).into());
+    }
+    Some(assumption)
 }
 
 /// A rule for the functions of some records. It has their recorded names, so that a user's mapping can have it too.
@@ -150,21 +208,30 @@ fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
     }
 }
 
-/// The rules for results that are objects, as the clients of databases return them.
-pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Assumption {
+/// The rules for results that are objects, as the clients of databases return them. `initial` are values although
+/// nobody wrote them.
+pub(super) fn of_objects(
+    rows: &[Record],
+    ops: &[Op],
+    has_header: bool,
+    initial: &[Datum],
+) -> Vec<Assumption> {
     let replies =
         responses(rows, ops).filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?, verb)));
     let mut objects = replies.filter(|(_, field, _)| matches!(field.value, Datum::Map(_))).peekable();
     if objects.peek().is_none() {
-        return Rules::default().finish(AssumptionKind::Layout);
+        return Vec::new();
     }
 
     let known = written(rows, ops);
+    let initial: BTreeSet<&Datum> = initial.iter().collect();
+    let is_value = |value: &Datum| known.contains(value) || initial.contains(value);
+    let mut replaced = Vec::new();
     let writes_objects = known.iter().any(|value| matches!(value, Datum::Map(_)));
     let stores_scalars = !writes_objects && responses(rows, ops).any(|(.., verb)| may(verb, Answer::Refused));
     let mut rules = Rules::default();
     for (row, field, verb) in
-        objects.filter(|(_, field, verb)| !known.contains(&field.value) && verb.function() != Function::Echo)
+        objects.filter(|(_, field, verb)| !is_value(&field.value) && verb.function() != Function::Echo)
     {
         let Datum::Map(fields) = &field.value else { continue };
         let member = |names: &[&str]| {
@@ -191,10 +258,13 @@ pub(super) fn of_objects(rows: &[Record], ops: &[Op]) -> Assumption {
             (None, Some(yes)) if !may(verb, Answer::Value) && verb.function() != Function::Txn => {
                 rules.add(row, field, Some(&field.value), ok(yes));
             }
-            _ => {}
+            _ => continue,
+        }
+        if has_header && (may(verb, Answer::Value) || is_nothing && writes_objects) {
+            replaced.push((row, field));
         }
     }
-    rules.finish(AssumptionKind::Layout)
+    [rules.finish(AssumptionKind::Layout)].into_iter().chain(as_recorded(replaced.into_iter())).collect()
 }
 
 /// The rules for Redis' blocking pops, which return the name of the list with the value.
@@ -324,10 +394,20 @@ pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<
         .hints([Hint::rule("it is a batch", rule)]))
 }
 
-pub(super) fn quoted_numbers(rows: &[Record], ops: &[Op]) -> Option<Assumption> {
+pub(super) fn quoted_numbers(
+    rows: &[Record],
+    ops: &[Op],
+    has_header: bool,
+    initial: &[Datum],
+) -> Option<Assumption> {
+    if !quotes_numbers(rows, ops) || initial.iter().any(|value| super::spelled_number(value).is_some()) {
+        return None;
+    }
+
     let note = "numbers were written, and read back as strings: these count as the same, unless [read] has quoted_numbers = false";
-    let mapping = Mapping { quoted_numbers: Some(true), ..Mapping::default() };
-    quotes_numbers(rows, ops).then(|| Assumption::new(AssumptionKind::Layout, mapping).noted(note))
+    let (_, first, _) = responses(rows, ops)
+        .find(|&(_, row, verb)| may(verb, Answer::Value) && super::zeros::result(row).is_some())?;
+    Some(crate::numerals::assumption(first.line, has_header).noted(note))
 }
 
 /// Whether numbers were written, and all reads return them as strings.

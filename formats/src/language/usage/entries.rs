@@ -138,13 +138,15 @@ fn integer(value: &Datum, of_null: i64) -> Option<i64> {
     }
 }
 
-/// The results that rules list as values, so that inference does not take them for words such as `nil`.
+/// The results that rules list as values, so that inference takes them neither for words such as `nil` nor apart.
 pub(super) fn words_that_are_values(given: &Mapping) -> Vec<Datum> {
     let rules = given.rules.iter().filter(|rule| rule.then.result == Some(Meaning::Value));
     let mut words = Vec::new();
     for (path, test) in rules.flat_map(|rule| &rule.when) {
         if let (Some(Member::Value | Member::Result), Test::OneOf(values)) = (given.member_of(path), test) {
-            words.extend(values.iter().filter(|value| crate::words::finds_nothing(value)).cloned());
+            let is_word =
+                |value: &&Datum| crate::words::finds_nothing(value) || matches!(value, Datum::Map(_));
+            words.extend(values.iter().filter(is_word).cloned());
         }
     }
     words

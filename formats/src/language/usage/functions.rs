@@ -4,7 +4,8 @@ use super::{Field, Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 pub(super) use crate::words::plain;
 
-use crate::mapping::Mapping;
+use crate::language::risk::Risk;
+use crate::mapping::{Hint, Mapping};
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
@@ -135,6 +136,55 @@ pub(super) fn infer(rows: &[Record], ops: &[Op], spec: Option<&str>, in_company:
     }
 }
 
+/// Whether the other functions make `remove` a delete, and not that of a queue or a set.
+pub(super) fn removes_keys(rows: &[Record], ops: &[Op]) -> bool {
+    let all: BTreeSet<&str> = ops.iter().filter_map(|op| rows[op.call].function()).collect();
+    let meant = meanings(&all.into_iter().map(plain).collect(), None, &|| false);
+    meant.get("remove") == Some(&Verb::Delete.name())
+}
+
+/// The doubts about the results of `replace` and `remove`, which mean more to a map than to a register.
+pub(super) fn may_be_of_map(rows: &[Record], ops: &[Op]) -> Vec<Assumption> {
+    let mut doubts: BTreeMap<&str, Assumption> = BTreeMap::new();
+    for op in ops {
+        let (call, Some(response)) = (&rows[op.call], op.answer.map(|at| &rows[at])) else { continue };
+        let Some((case, risk)) = meaning_in_map(call, response) else { continue };
+
+        doubts.entry(case).or_insert_with(|| {
+            let subject = format!("`{}`", call.recorded().unwrap_or_default());
+            let taken = Hint::spec("it is that of a register", SpecKind::Register.name());
+            let assumption = Assumption::about(AssumptionKind::FunctionName, subject, call.line, taken);
+            assumption.or(Hint::spec(case, SpecKind::Map.name()), risk).by_default()
+        });
+    }
+    doubts.into_values().collect()
+}
+
+fn meaning_in_map(call: &Record, response: &Record) -> Option<(&'static str, Risk)> {
+    let is = |name: &str, standard: Verb| {
+        call.recorded().is_some_and(|own| own.eq_ignore_ascii_case(name)) && call.verb() == Some(standard)
+    };
+    let argument = call.some(Member::Value);
+    let (result, is_echo) = match response.get(Member::Result) {
+        Some(result) => (result, Some(result) == argument),
+        None if response.event().is_some() => (response.get(Member::Value)?, false),
+        None => return None,
+    };
+
+    match result {
+        _ if (is_echo || *result == Datum::Null) && is("replace", Verb::Is(Function::Write)) => {
+            Some(("it writes only where a value is", Risk::Both))
+        }
+        Datum::Bool(_) if argument.is_some() && is("remove", Verb::Delete) => {
+            Some(("it removes only that value", Risk::Both))
+        }
+        Datum::Bool(true) if is("remove", Verb::Delete) => {
+            Some(("its yes says that a value was there", Risk::MayHide))
+        }
+        _ => None,
+    }
+}
+
 /// Whether amounts are added, and a read returns a number. The builder finds that out too, but only after the results are read.
 fn is_counter(rows: &[Record], ops: &[Op], names: &BTreeSet<&str>) -> bool {
     let functions = || names.iter().map(|name| Verb::called(name).map(Verb::function));
@@ -151,7 +201,8 @@ fn is_counter(rows: &[Record], ops: &[Op], names: &BTreeSet<&str>) -> bool {
 
 /// Whether a response says yes or no. To the removal of a given element, any result but that element does.
 fn says_yes_or_no(call: &Record, answer: &Record) -> bool {
-    let element = call.some(Member::Value).filter(|_| call.verb() == Some(Verb::Is(Function::Remove)));
+    let element = call.some(Member::Value).or(answer.some(Member::Value));
+    let element = element.filter(|_| call.verb() == Some(Verb::Is(Function::Remove)));
     let says = |said: &Field| match said.member {
         Some(Member::Result) => Some(&said.value) != element,
         member => member.is_none() && matches!(said.value, Datum::Bool(_)),

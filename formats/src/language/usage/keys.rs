@@ -5,7 +5,7 @@ use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, ReadError, shorten};
 use crate::keyed::{Evidence, evidence};
 use crate::mapping::{Hint, Mapping};
-use crate::meaning::is_step;
+use crate::meaning::{is_step, takes_steps};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::scan::{Tape, flat};
@@ -13,16 +13,26 @@ use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Whether a value is a list of micro-operations, as far as its first item shows.
 fn is_steps(value: &Datum) -> bool {
-    let Datum::List(steps) = value else { return false };
-    matches!(steps.first(), Some(Datum::List(step))
+    matches!(value, Datum::List(steps) if steps.first().is_some_and(is_one_step))
+}
+
+fn is_one_step(item: &Datum) -> bool {
+    matches!(item, Datum::List(step)
         if matches!(&step[..], [Datum::Text(name), _] | [Datum::Text(name), _, _] if is_step(name)))
 }
 
 /// Whether the value of a record is the steps of a transaction, with a key beside them or without.
 pub(super) fn has_steps(row: &Record) -> bool {
-    row.get(Member::Value).is_some_and(|value| {
-        is_steps(value) || matches!(value, Datum::List(two) if two.len() == 2 && is_steps(&two[1]))
-    })
+    let steps = match row.get(Member::Value) {
+        Some(Datum::List(steps)) if steps.first().is_some_and(is_one_step) => steps,
+        Some(Datum::List(two)) => match &two[..] {
+            [_, Datum::List(steps)] if steps.first().is_some_and(is_one_step) => steps,
+            _ => return false,
+        },
+        _ => return false,
+    };
+    let has_key = row.some(Member::Key).is_some();
+    row.verb().is_none_or(|verb| takes_steps(verb.function(), has_key, || steps.iter().all(is_one_step)))
 }
 
 /// Whether the values are pairs, if an invocation shows it; see [`evidence`]. Outside Jepsen's formats, only the invocation of a read

@@ -91,6 +91,7 @@ impl Meanings {
         if assumption.taken.mapping == Mapping::default()
             && assumption.note.is_none()
             && assumption.warning.is_none()
+            && assumption.others.is_empty()
         {
             return;
         }

@@ -13,6 +13,7 @@
 //! | `errors` | what errors and codes say |
 //! | `versions` | finds conditional writes, and which version a member is |
 //! | `guesses` | the other readings of those versions |
+//! | `results` | whether results are values, flags or batches |
 //! | `sets` | whether an ordered set is used as a plain one |
 //! | `fit` | reads an operation as one call of a type |
 
@@ -23,6 +24,7 @@ mod fit;
 mod guesses;
 mod heard;
 mod members;
+mod results;
 mod sets;
 mod types;
 mod versions;
@@ -107,11 +109,12 @@ pub(super) fn settle(
         return Ok(None);
     }
     versions::choose_field(rows);
+    heard::confirm_keys(rows, &ops)?;
     let definitions: Vec<_> = own.iter().map(|own| own.definition).collect();
     let mut heard = heard::all(rows, &ops, &words, &definitions, meanings.mapping().keyed.is_none());
     for heard in &mut heard {
-        heard.is_strange &=
-            !heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| initial.contains(told));
+        heard.is_strange &= heard.meaning != Some(Meaning::Value)
+            && !heard.result.as_ref().or(heard.value.as_ref()).is_some_and(|told| initial.contains(told));
     }
     if meanings.mapping().zeros == Some(true) {
         entries::drop_zeros(
@@ -135,7 +138,10 @@ pub(super) fn settle(
         None if is_new => kinds.retain(|kind| !kind.has_versions()),
         None => return Ok(None),
     }
+    let mut doubts = results::choose(&mut heard, &kinds, (rows, &ops), initial)?;
     let (kind, mut calls) = choose(&kinds, &heard, &words)?;
+    doubts.extend(results::doubts(&heard, (kind, &calls), (rows, &ops), (has_header, initial)));
+    doubts.into_iter().for_each(|doubt| meanings.list(doubt));
     if matches!(SpecKind::named(kind.name), Some(SpecKind::MessageGroup | SpecKind::WorkQueue)) {
         same_keys(&heard)?;
     }
@@ -286,8 +292,11 @@ fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Res
         let is_yes_or_no = group.iter().all(|&at| matches!(heard[at].result, None | Some(Datum::Bool(_))));
         let is_likely = |call: &&Call| is_yes_or_no && !is_void && call.returns == Returns::Done;
         let is_previous = group.iter().any(|&at| heard[at].meaning == Some(Meaning::Previous));
+        let known =
+            if is_previous { Some(Returns::Value) } else { group.iter().find_map(|&at| heard[at].returns) };
         let mut tried = calls()
-            .filter(is_likely)
+            .filter(|call| known == Some(call.returns))
+            .chain(calls().filter(is_likely))
             .chain(calls().filter(|call| !is_likely(call)))
             .chain(calls().filter(|_| is_previous).filter_map(|call| entries::returning_previous(kind, call)))
             .map(|call| (call, false))

@@ -8,14 +8,57 @@
 //! | the previous value | a write, a delete | a cas that matched |
 //! | the previous value | a cas, a put-if-absent | it matched, if that is the expected value; else a read of that value |
 
-use super::written::arguments;
+use super::old_values::{Stored, may_return};
+use super::written::{arguments, arguments_of_updates};
 use super::zeros::is_zero;
 use super::{Op, Record};
 use crate::clock::is_never;
 use crate::mapping::Meaning;
 use crate::names::{self, Member, Verb};
+use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::{Answer, SpecKind, answers};
+
+/// Moves the old values that responses have in `value` to `result`, so that null and the argument count too.
+pub(super) fn move_old_values(rows: &mut [Record], ops: &[Op], initial: &[Datum]) {
+    let mut by_name: BTreeMap<Box<str>, Vec<(Op, usize)>> = BTreeMap::new();
+    for &op in ops {
+        let Some(at) = op.answer.filter(|&at| at != op.call && rows[at].meaning == Some(Meaning::Previous))
+        else {
+            continue;
+        };
+        let call = &rows[op.call];
+        if call.verb().is_some_and(|verb| may_return(verb) && verb != Verb::Is(Function::Cas)) {
+            by_name.entry(call.recorded().unwrap_or_default().into()).or_default().push((op, at));
+        }
+    }
+
+    by_name.retain(|_, responses| responses.iter().all(|&(_, at)| rows[at].get(Member::Result).is_none()));
+    if by_name.is_empty() {
+        return;
+    }
+
+    // A put-if-absent may also repeat its argument where it has written. It cannot have found a new value.
+    let stored: Stored<'_> = arguments_of_updates(rows, ops).chain(initial).collect();
+    let has_written = |&(op, at): &(Op, usize)| {
+        let (call, value) = (&rows[op.call], rows[at].some(Member::Value));
+        call.verb() == Some(Verb::PutIfAbsent)
+            && value.is_some_and(|value| call.get(Member::Value) == Some(value) && !stored.repeats(value))
+    };
+    let mut moved = Vec::new();
+    for responses in by_name.values() {
+        let has_null = responses.iter().any(|&(_, at)| rows[at].get(Member::Value) == Some(&Datum::Null));
+        moved.extend(
+            responses.iter().filter(|response| has_null || !has_written(response)).map(|&(_, at)| at),
+        );
+    }
+
+    for at in moved {
+        for field in rows[at].fields.iter_mut().filter(|field| field.member == Some(Member::Value)) {
+            field.member = Some(Member::Result);
+        }
+    }
+}
 
 /// Gives all results their standard form.
 pub(super) fn settle(rows: &mut [Record], ops: &[Op], spec: Option<&str>, notes: &mut Vec<String>) {

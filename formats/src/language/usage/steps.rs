@@ -128,7 +128,7 @@ impl Interpretation {
         let spec = source.options.spec.as_deref().or_else(|| header?.spec.as_deref());
         let of_call = |error| ReadError { file: source.name.into(), ..error };
 
-        self.apply_given(source)?;
+        self.apply_given(source, header)?;
         let own = named::own_types(&self.rows, source.options, spec);
         let arguments = named::claim_members(&mut self.rows, &own).map_err(of_call)?;
         self.infer_fields(&arguments, source);
@@ -319,7 +319,7 @@ impl Interpretation {
         }
 
         self.meanings.assume(&mut self.rows, Assumption::new(AssumptionKind::FunctionName, inferred));
-        calls::complete(&mut self.rows, &ops);
+        calls::complete(&mut self.rows, &ops, true);
         self.settle_results(source, &ops, has_header, spec)?;
         results::outcomes(&mut self.rows);
         self.notes.push(transactions.note(&self.rows));
@@ -359,9 +359,13 @@ impl Interpretation {
         start::add_invocations(&mut self.rows, &orphans, is_truncated);
 
         let ops = pairs(&self.rows);
-        calls::complete(&mut self.rows, &ops);
+        calls::complete(&mut self.rows, &ops, false);
 
         self.infer_functions(source, &ops, header, spec)?;
+        calls::complete(&mut self.rows, &ops, true);
+        if spec.is_none() {
+            self.meanings.infer(&mut self.rows, |rows, _| functions::may_be_of_map(rows, &ops));
+        }
         if header.is_none() && !source.is_jepsen() {
             self.infer_nested_errors(source, &ops);
         }
@@ -409,6 +413,7 @@ impl Interpretation {
 
         entries::for_plain_type(&mut self.rows, ops, source.name, &mut self.idle)?;
         self.infer_results(source, ops, has_header)?;
+        results::move_old_values(&mut self.rows, ops, &self.initial);
         if self.meanings.mapping().quoted_numbers == Some(true) {
             results::unquote(&mut self.rows);
         }
@@ -427,7 +432,13 @@ impl Interpretation {
     ) -> Result<(), ReadError> {
         // A history with a header and only tribunal's names means exactly what these names say.
         let is_ours = |row: &Record| row.function().is_none_or(|name| Function::from_name(name).is_some());
-        let in_company = self.meanings.infers() && !(header.is_some() && self.rows.iter().all(is_ours));
+        // Our `remove` takes an element. That of a map has only its key.
+        let removes_key = |op: &Op| {
+            let call = &self.rows[op.call];
+            call.verb() == Some(Verb::Is(Function::Remove)) && call.some(Member::Value).is_none()
+        };
+        let is_exact = header.is_some() && self.rows.iter().all(is_ours) && !ops.iter().any(removes_key);
+        let in_company = self.meanings.infers() && !is_exact;
         let inferred = functions::infer(&self.rows, ops, spec, in_company);
         if spec.is_none_or(|spec| spec == SpecKind::Set.name()) {
             self.meanings.infer(&mut self.rows, |rows, _| workloads::elements(rows));
@@ -468,7 +479,7 @@ impl Interpretation {
         meanings.infer(rows, |rows, _| swaps::beside_success(rows, ops));
 
         meanings.infer(rows, |rows, _| answers::of_nested_previous(rows, ops));
-        meanings.infer(rows, |rows, _| [answers::of_objects(rows, ops)]);
+        meanings.infer(rows, |rows, _| answers::of_objects(rows, ops, has_header, initial));
         *is_sample = *is_sample && sample::fits_results(rows);
         meanings.try_infer(rows, |rows| answers::of_results(rows, ops, source, (has_header, initial)))?;
         if !has_header {
@@ -484,7 +495,7 @@ impl Interpretation {
 
         // Those workloads also specify that a read returns what was written.
         if meanings.mapping().quoted_numbers.is_none() && !(trusts_failures && source.is_jepsen()) {
-            meanings.infer(rows, |rows, _| answers::quoted_numbers(rows, ops));
+            meanings.infer(rows, |rows, _| answers::quoted_numbers(rows, ops, has_header, initial));
         }
         Ok(())
     }

@@ -8,6 +8,7 @@
 //! | `event` | the type of an event | its values are |
 //! | a remark such as `addr` | the key | nothing else is, and reads return what was written under theirs |
 
+use super::written::passed_by;
 use super::zeros::reads;
 use super::{Field, Record};
 use crate::assumption::{Assumption, AssumptionKind};
@@ -169,7 +170,11 @@ pub(super) fn status_in_result(rows: &[Record], known: &Mapping, initial: &[Datu
     });
 
     let member = if *success == Datum::Bool(true) { Member::Ok } else { Member::Outcome };
-    let is_free = |row: &Record| row.get(member).is_none() && row.get(Member::Value) != Some(success);
+    let is_free = |row: &Record| {
+        let has_value =
+            row.get(Member::Value) == Some(success) || passed_by(row).any(|value| value == success);
+        row.get(member).is_none() && !has_value
+    };
     (is_on_reads && rows.iter().all(is_free) && !initial.contains(success)).then_some(())?;
 
     let note = format!(

@@ -7,23 +7,29 @@ use tribunal_history::history::{Datum, Function};
 
 /// All values that were written anywhere.
 pub(super) fn written<'r>(rows: &'r [Record], ops: &[Op]) -> BTreeSet<&'r Datum> {
-    let mut known = BTreeSet::new();
-    for row in ops.iter().map(|op| &rows[op.call]) {
-        let Some(verb) = row.verb() else { continue };
-        let function = verb.function();
-        if function.returns_value() || function.is_sync() || function == Function::Inc {
-            continue;
+    arguments_of_updates(rows, ops).collect()
+}
+
+/// The same, as often as they were passed.
+pub(super) fn arguments_of_updates<'r>(rows: &'r [Record], ops: &[Op]) -> impl Iterator<Item = &'r Datum> {
+    ops.iter().flat_map(|op| passed_by(&rows[op.call]))
+}
+
+/// The values that an update writes or expects.
+pub(super) fn passed_by(row: &Record) -> impl Iterator<Item = &Datum> {
+    let verb = row.verb();
+    let members: &[Member] = match verb.map(Verb::function) {
+        Some(function) if !function.returns_value() && !function.is_sync() && function != Function::Inc => {
+            &[Member::Value, Member::Old, Member::New]
         }
-        for value in
-            [Member::Value, Member::Old, Member::New].into_iter().filter_map(|member| row.some(member))
-        {
-            match value {
-                Datum::List(two) if verb == Verb::Is(Function::Cas) => known.extend(two),
-                value => _ = known.insert(value),
-            }
-        }
-    }
-    known
+        _ => &[],
+    };
+    let is_pair = verb == Some(Verb::Is(Function::Cas)) && row.get(Member::Old).is_none();
+
+    members.iter().filter_map(|&member| row.some(member)).flat_map(move |value| match value {
+        Datum::List(two) if is_pair => &two[..],
+        value => std::slice::from_ref(value),
+    })
 }
 
 /// What a cas or a put-if-absent expects, and what it writes.

@@ -1,10 +1,11 @@
 //! The details of an operation, other than its call and its answer.
 
+use super::super::operation::verb;
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Scratch};
 use crate::error::ReadError;
 use crate::json::Token;
-use crate::{ledger, names, stamps, words};
+use crate::{ledger, names, stamps, usage, words};
 use std::ops::Range;
 use tribunal_history::history::{Datum, Function, OpId, OperationLevel};
 
@@ -63,7 +64,7 @@ impl Draft<'_> {
         }
         self.account(row, op, &scratch.found)?;
         let says_more = row.has(Field::Result) || matches!(row.get(Field::Value), Token::Bool(_));
-        if says_more && self.is_unusual(row, op) {
+        if says_more && self.is_unusual(row, op) || self.finds_null(row, op, &scratch.found) {
             self.source.ask_for_all_records();
         }
         Ok(())
@@ -120,6 +121,20 @@ impl Draft<'_> {
             (Function::Acquire, Token::Int(_)) => false,
             (function, _) => !function.returns_value(),
         }
+    }
+
+    /// Whether an update has returned null, and its name says that this is what it found.
+    #[inline]
+    fn finds_null(&self, row: &Row<'_>, op: OpId, found: &Found) -> bool {
+        let is_response = row.has(Field::Type) && self.last.is_some_and(|(_, is_answer)| is_answer);
+        let field = if is_response && !row.has(Field::Result) { Field::Value } else { Field::Result };
+        if row.get(field) != Token::Null || self.builder.function(op).returns_value() {
+            return false;
+        }
+
+        let Ok(verb) = verb(row) else { return false };
+        let name = if found.recorded.is_empty() { verb.name() } else { &found.recorded };
+        usage::is_null_a_result(name, verb)
     }
 
     /// The consistency that an operation requested.

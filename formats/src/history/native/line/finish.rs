@@ -10,7 +10,7 @@ use crate::language::hints;
 use crate::mapping::{Mapping, Warning};
 use crate::recording::{Mode, Parsed};
 
-use crate::{absent, order, usage};
+use crate::{absent, numerals, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
@@ -75,6 +75,8 @@ impl Draft<'_> {
         // An excerpt removes results, which must not count as absent from the recording.
         let history = history.map(|history| {
             let history = self.with_absent_results(history, mapping);
+            let (history, of_numerals) = numerals::settle(history, self.source.options, has_header);
+            self.ledger.assumptions.extend(of_numerals);
             if self.is_excerpt(&history, begins_late) { history.as_excerpt() } else { history }
         });
 

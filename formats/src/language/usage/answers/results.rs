@@ -1,17 +1,20 @@
 //! Infers what the results of each function mean, from all of them together. Where they fit two meanings, it asks.
 
-use super::super::functions::{gives_back, plain};
+use super::super::functions::plain;
+use super::super::old_values::Stored;
 use super::super::{Field, Op, Record};
-use super::{Rules, is_built_of, may, means, ok, outcome, reply, responses, rule_for};
+use super::previous::{self, Update};
+use super::{
+    Functions, Rules, as_recorded, is_built_of, may, means, ok, outcome, reply, responses, rule_for,
+};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::ReadError;
-use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::ledger::{Question, question};
 use crate::mapping::{Effect, Hint, Meaning, Test, Warning};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
-use crate::usage::written::written;
+use crate::usage::written::arguments_of_updates;
 use crate::words::answers::{Tells, as_result, may_be_void, tells, yes_or_no};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -36,13 +39,18 @@ struct Replies<'r> {
     all: Vec<Reply<'r>>,
     /// How many of its operations succeeded.
     successes: usize,
+    /// The recorded names of those that have a result.
+    names: BTreeSet<&'r str>,
 }
 
 /// What the whole history shows.
 struct Context<'r> {
     source: &'r Source<'r>,
-    written: BTreeSet<&'r Datum>,
+    functions: Functions<'r>,
+    /// Without the updates that return old values.
     by_function: BTreeMap<&'r str, Replies<'r>>,
+    /// There are such updates, by inference or by a rule.
+    has_old_values: bool,
     has_header: bool,
 }
 
@@ -57,13 +65,15 @@ pub(in crate::language::usage) fn of_results(
     (has_header, initial): (bool, &[Datum]),
 ) -> Result<Vec<Assumption>, ReadError> {
     let mut rules = Rules::default();
-    let written = written(rows, ops);
+    let stored: Stored<'_> = arguments_of_updates(rows, ops).chain(initial).collect();
     let appends = rows.iter().any(|row| row.function() == Some("append"));
     let is_value = |value: &Datum| {
-        written.contains(value)
-            || initial.contains(value)
-            || appends && is_built_of(value, &|part| written.contains(part))
+        stored.contains(value) || appends && is_built_of(value, &|part| stored.contains(part))
     };
+
+    let updates = previous::updates(rows, ops, &stored);
+    let returning: BTreeSet<&str> =
+        updates.iter().filter(|update| update.returns_old_values()).map(|update| update.name).collect();
 
     let mut by_function: BTreeMap<&str, Replies<'_>> = BTreeMap::new();
     for (call, row, verb) in responses(rows, ops).filter(|&(_, _, verb)| verb != Verb::Drain) {
@@ -72,26 +82,41 @@ pub(in crate::language::usage) fn of_results(
                 .into_iter()
                 .for_each(|yes| rules.add(row, said, Some(&said.value), ok(yes)));
         }
-        let new = || Replies { verb, all: Vec::new(), successes: 0 };
+        let name = call.recorded().unwrap_or_default();
+        if returning.contains(name) {
+            continue;
+        }
+
+        let new = || Replies { verb, all: Vec::new(), successes: 0, names: BTreeSet::new() };
         let replies = by_function.entry(call.function().unwrap_or_default()).or_insert_with(new);
         replies.successes += usize::from(row.outcome() == Some(Outcome::Ok));
         if let Some(said) = reply(call, row, verb) {
             let tells = if let Datum::Text(text) = &said.value {
-                tells(text).filter(|_| !is_value(&said.value))
+                // An update may say "OK" although that is stored too.
+                tells(text).filter(|&told| {
+                    !is_value(&said.value) || told == Tells::Done && !may(verb, Answer::Value)
+                })
             } else {
                 None
             };
+            replies.names.insert(name);
             replies.all.push(Reply { call, row, said, tells });
         }
     }
 
-    let context = Context { source, written, by_function, has_header };
+    let functions = Functions::of(rows, ops);
     let mut assumptions = vec![rules.finish(AssumptionKind::ResultWord)];
+    let of_update = |update: &Update<'_>| update.assumptions(&functions, &stored, has_header);
+    assumptions.extend(updates.iter().flat_map(of_update));
+
+    let has_old_values =
+        !returning.is_empty() || rows.iter().any(|row| row.meaning == Some(Meaning::Previous));
+    let context = Context { source, functions, by_function, has_old_values, has_header };
     for replies in context.by_function.values().filter(|replies| !replies.all.is_empty()) {
         match replies.verb {
             verb if may(verb, Answer::Value) => assumptions.extend(of_words(replies, has_header)),
             Verb::Is(Function::Echo) => {}
-            _ => assumptions.extend(context.changes(replies)?),
+            _ => assumptions.push(context.changes(replies)?),
         }
     }
     Ok(assumptions)
@@ -120,6 +145,9 @@ fn of_words(replies: &Replies<'_>, has_header: bool) -> Vec<Assumption> {
         assumptions.push(
             rules.finish(AssumptionKind::ResultWord).noted(format!("read {} as null", listed(&nothing))),
         );
+        if has_header {
+            assumptions.extend(as_recorded(nothing.iter().map(|reply| (reply.row, reply.said))));
+        }
     }
 
     let as_value = |replies| hint_for(replies, "it is a value", means(Meaning::Value));
@@ -185,6 +213,14 @@ impl<'r> Replies<'r> {
         texts.collect::<BTreeSet<_>>().len() >= CONSTANT.max(self.all.len())
     }
 
+    /// Whether a function without a yes or no returns its argument, which may be `false` too.
+    fn are_echoes(&self) -> bool {
+        let is_echo = |reply: &Reply<'_>| reply.call.get(Member::Value) == Some(&reply.said.value);
+        !may(self.verb, Answer::Done)
+            && self.all.iter().all(is_echo)
+            && self.all.iter().any(|reply| reply.said.value != self.all[0].said.value)
+    }
+
     fn is_constant(&self) -> bool {
         let is_same = |reply: &Reply<'_>| reply.said.value == self.all[0].said.value;
         self.all.len() >= CONSTANT.max(self.successes) && self.all.iter().all(is_same)
@@ -193,23 +229,21 @@ impl<'r> Replies<'r> {
 
 impl<'r> Context<'r> {
     /// The rules for a function that changes or tests its object.
-    fn changes(&self, replies: &Replies<'r>) -> Result<Vec<Assumption>, ReadError> {
+    fn changes(&self, replies: &Replies<'r>) -> Result<Assumption, ReadError> {
         let mut rules = Rules::default();
         let verb = replies.verb;
         let function = verb.function();
-        let returns_written = self.returns_written(replies);
-        let is_previous = returns_written || self.returns_previous(replies);
-        let has_bits = self.has_bits(replies, returns_written)?;
+        let has_bits = self.has_bits(replies)?;
         // Redis' SET NX returns nothing if another client has the lock.
         let null_is_no = function == Function::Acquire && replies.values().next().is_some();
-        if !is_previous && !null_is_no {
+        if !null_is_no {
             self.nulls_say_nothing(replies)?;
         }
         if function == Function::Append {
             self.lengths_fit(replies)?;
         }
 
-        let is_noise = !is_previous && !has_bits && !self.source.options.is_strict && !may(verb, Answer::Sum);
+        let is_noise = !has_bits && !self.source.options.is_strict && !may(verb, Answer::Sum);
         let is_constant = replies.is_constant();
         let counts = replies.values().any(|reply| matches!(reply.said.value, Datum::Int(2..)));
         let are_ids = replies.are_distinct();
@@ -220,7 +254,8 @@ impl<'r> Context<'r> {
             _ => false,
         };
         let mut ignored = 0;
-        for &Reply { call, row, said, tells } in &replies.all {
+        let telling = if replies.are_echoes() { &[][..] } else { &replies.all };
+        for &Reply { call, row, said, tells } in telling {
             let bit = yes_or_no(&said.value)
                 .filter(|_| matches!(said.value, Datum::Bool(_)) || has_bits && is_bit(&said.value));
             let then = match (tells, &said.value) {
@@ -231,24 +266,15 @@ impl<'r> Context<'r> {
                 }
                 (Some(Tells::Done), _) => ok(true),
                 (Some(Tells::No), _) => ok(false),
-                (Some(Tells::Nothing), _) if is_previous => means(Meaning::None),
                 (Some(Tells::Nothing), Datum::Text(word)) if verb == Verb::Delete && !may_be_void(word) => {
                     ok(false)
                 }
                 (_, Datum::Null) if null_is_no => ok(false),
                 // What a delete found is left over, because a register does not check it.
-                _ if verb == Verb::Delete
-                    && bit == Some(true)
-                    && said.member == Some(Member::Result)
-                    && !is_previous =>
-                {
+                _ if verb == Verb::Delete && bit == Some(true) && said.member == Some(Member::Result) => {
                     continue;
                 }
                 _ if bit.is_some() => ok(bit == Some(true)),
-                _ if is_previous => {
-                    rules.add(row, said, None, means(Meaning::Previous));
-                    continue;
-                }
                 _ if said.member != Some(Member::Result) || call.get(Member::Value) == Some(&said.value) => {
                     continue;
                 }
@@ -261,107 +287,22 @@ impl<'r> Context<'r> {
             };
             rules.add(row, said, Some(&said.value), then);
         }
-        let mut assumption = rules.finish(if is_previous {
-            AssumptionKind::PreviousValue
+        let mut assumption = if self.has_old_values {
+            rules.finish_for(&self.functions.only(&replies.names), AssumptionKind::ResultWord)
         } else {
-            AssumptionKind::ResultWord
-        });
+            rules.finish(AssumptionKind::ResultWord)
+        };
         if ignored > 0 {
             let Reply { call, said, .. } = replies.all[0];
             let (name, field) = (call.recorded().unwrap_or_default(), Datum::text(&said.name));
             assumption.warning =
                 Some(Warning::new(format!("the check does not use {field} of {name} ({ignored} times)")));
         }
-
-        let mut assumptions = vec![assumption];
-        if returns_written {
-            assumptions.extend(self.may_be_counts(replies));
-        }
-        Ok(assumptions)
-    }
-
-    /// The other reading of numbers that are taken for previous values, although one was never written, or is the write's own.
-    /// Revisions and sizes are often among the written values by chance.
-    fn may_be_counts(&self, replies: &Replies<'_>) -> Option<Assumption> {
-        if !matches!(replies.verb, Verb::Is(Function::Write | Function::Put))
-            || is_named_previous(replies)
-            || self.has_header
-        {
-            return None;
-        }
-
-        let stray = replies.values().find(|reply| {
-            matches!(reply.said.value, Datum::Int(_))
-                && (!self.written.contains(&reply.said.value)
-                    || reply.call.get(Member::Value) == Some(&reply.said.value))
-        })?;
-        let hint = |case, meaning| {
-            Hint::rule(
-                case,
-                rule_for(
-                    replies.all.iter().map(|reply| reply.row),
-                    &stray.said.name,
-                    Test::Present(true),
-                    means(meaning),
-                ),
-            )
-        };
-
-        let subject = format!("{} on a write", quoted(&stray.said.name));
-        let taken = Assumption::about(
-            AssumptionKind::PreviousValue,
-            subject,
-            stray.row.line,
-            hint("it is the previous value", Meaning::Previous),
-        );
-        Some(taken.or(hint("it does not matter", Meaning::Ignored), Risk::MayAccuse).by_default())
-    }
-
-    /// Whether some results are values that other operations wrote. If all are 1 or 0, they are more likely counts of rows.
-    fn returns_written(&self, replies: &Replies<'_>) -> bool {
-        let verb = replies.verb;
-        let is_other = |reply: &&Reply<'_>| reply.call.get(Member::Value) != Some(&reply.said.value);
-        let is_known = |reply: &Reply<'_>| self.written.contains(&reply.said.value);
-        if !may(verb, Answer::Before) && !may(verb, Answer::Found)
-            || !replies.values().filter(is_other).any(is_known)
-        {
-            return false;
-        }
-        let writes_bits = || self.written.iter().all(|value| is_bit(value));
-        replies.values().any(|reply| !is_bit(&reply.said.value))
-            || replies.values().all(is_known)
-                && (may(verb, Answer::Found) || is_named_previous(replies) || writes_bits())
-    }
-
-    /// Whether results are previous values although nobody wrote them, as the initial value is.
-    fn returns_previous(&self, replies: &Replies<'_>) -> bool {
-        // A word is more likely a status.
-        let is_value = |reply: &Reply<'_>| match &reply.said.value {
-            Datum::Text(text) => text.bytes().any(|byte| byte.is_ascii_digit()),
-            value => {
-                !is_bit(value)
-                    && (!matches!(value, Datum::Map(_))
-                        || self.written.iter().any(|one| matches!(one, Datum::Map(_))))
-            }
-        };
-        let in_result = |reply: &&Reply<'_>| {
-            reply.said.member == Some(Member::Result) || replies.verb != Verb::Is(Function::Cas)
-        };
-        match replies.verb {
-            verb if verb == Verb::Delete || may(verb, Answer::Found) => {
-                replies.values().filter(in_result).take(CONSTANT * CONSTANT).any(is_value)
-            }
-            verb if may(verb, Answer::Before) => {
-                // Such a result counts even if it fits no write, because that is when it shows a violation.
-                let are_null = replies.all.iter().all(|reply| reply.said.value == Datum::Null);
-                is_named_previous(replies) && (are_null || replies.values().any(is_value))
-            }
-            _ => false,
-        }
+        Ok(assumption)
     }
 
     /// Whether 1 and 0 are yes and no.
-    fn has_bits(&self, replies: &Replies<'_>, returns_written: bool) -> Result<bool, ReadError> {
+    fn has_bits(&self, replies: &Replies<'_>) -> Result<bool, ReadError> {
         let verb = replies.verb;
         let only_bits = replies.values().all(|reply| is_bit(&reply.said.value));
         let (zero, count) = (replies.with(&Datum::Int(0)).filter(|_| only_bits), replies.values().count());
@@ -379,21 +320,11 @@ impl<'r> Context<'r> {
                 return Ok(false);
             }
             Verb::Is(Function::Acquire) if count < CONSTANT && !name.contains("try") => zero,
-            // Java's returns the value that is there, Redis' SETNX whether it wrote.
-            Verb::PutIfAbsent
-                if name == "putifabsent"
-                    && only_bits
-                    && count < CONSTANT
-                    && zero.is_none()
-                    && !returns_written =>
-            {
-                replies.with(&Datum::Int(1))
-            }
             _ => None,
         };
         match unclear {
             Some(reply) => Err(self.ask(reply)),
-            None => Ok(!returns_written && (verb == Verb::Delete || may(verb, Answer::Done))),
+            None => Ok(verb == Verb::Delete || may(verb, Answer::Done)),
         }
     }
 
@@ -405,6 +336,7 @@ impl<'r> Context<'r> {
         let mut others = self.by_function.values().filter(|other| other.verb != replies.verb);
         let observes = |other: &Replies<'_>| may(other.verb, Answer::Value) || may(other.verb, Answer::Done);
         self.has_header
+            || self.has_old_values
             || replies.is_constant()
             || others.any(has_results)
             || self.by_function.len() == 1 && replies.all.len() == replies.successes
@@ -453,13 +385,4 @@ impl<'r> Context<'r> {
         let function = call.recorded().unwrap_or_default();
         question(self.source.name, row.line, function, &said.name, &said.value, Question::Result)
     }
-}
-
-/// Whether the name of the function, or of the field, says that the result is the previous value.
-fn is_named_previous(replies: &Replies<'_>) -> bool {
-    replies.all.iter().take(CONSTANT).any(|Reply { call, said, .. }| {
-        call.recorded().is_some_and(gives_back)
-            || plain(&said.name).starts_with("prev")
-            || *said.name == *"before"
-    })
 }

@@ -8,12 +8,13 @@
 //! leaves the most choice to the others. That takes O(n log n).
 
 use super::super::answers::yes_or_no;
+use super::super::functions::{likely_verb, removes_keys};
 use super::super::{Op, Record};
 use crate::clock::Typed;
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
-use tribunal_history::history::{Datum, Outcome};
+use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Whole units and their fraction.
 type Time = (i64, u32);
@@ -32,12 +33,12 @@ struct Changes {
 
 /// Whether some delete says that it found a value.
 pub(in crate::language::usage) fn have_results(rows: &[Record], ops: &[Op]) -> bool {
-    ops.iter().any(|&op| rows[op.call].verb() == Some(Verb::Delete) && found_a_value(rows, op))
+    let first = ops.iter().find(|&&op| is_delete(&rows[op.call]) && found_a_value(rows, op));
+    first.is_some_and(|op| rows[op.call].verb() == Some(Verb::Delete) || removes_keys(rows, ops))
 }
 
 /// Whether some delete found a value although no write can have left one.
 pub(super) fn contradict(rows: &[Record], ops: &[Op]) -> bool {
-    let is_delete = |op: &Op| rows[op.call].verb() == Some(Verb::Delete);
     if !have_results(rows, ops) {
         return false;
     }
@@ -46,7 +47,7 @@ pub(super) fn contradict(rows: &[Record], ops: &[Op]) -> bool {
     for op in ops {
         let (call, answer) = (&rows[op.call], op.answer.map(|at| &rows[at]));
         let outcome = answer.and_then(Record::outcome).unwrap_or(Outcome::Info);
-        if outcome == Outcome::Fail || call.verb().is_some_and(|verb| verb.function().returns_value()) {
+        if outcome == Outcome::Fail || likely_verb(call).is_some_and(|verb| verb.function().returns_value()) {
             continue;
         }
         let [start, end] = interval(rows, *op);
@@ -54,16 +55,24 @@ pub(super) fn contradict(rows: &[Record], ops: &[Op]) -> bool {
         let changes = keys.entry(call.get(Member::Key)).or_default();
         let is_plain =
             answer.is_some_and(|answer| answer.fields.iter().all(|said| said.value != Datum::Bool(false)));
-        if is_delete(op) || is_plain && matches!(call.verb().map(Verb::name), Some("write" | "put")) {
+        if is_delete(call) || is_plain && matches!(likely_verb(call).map(Verb::name), Some("write" | "put")) {
             changes.certain.push(times);
         }
-        match is_delete(op) {
+        match is_delete(call) {
             true if outcome == Outcome::Ok && found_a_value(rows, *op) => changes.found.push(times),
             true => {}
             false => changes.writes.push(times),
         }
     }
     keys.into_values().any(|changes| !changes.are_matched())
+}
+
+/// A `remove` without an element may be that of a map.
+fn is_delete(call: &Record) -> bool {
+    match call.verb() {
+        Some(Verb::Is(Function::Remove)) => call.some(Member::Value).is_none(),
+        verb => verb == Some(Verb::Delete),
+    }
 }
 
 /// `ok` by itself says only that the request succeeded.

@@ -1,10 +1,12 @@
 //! What the lines of an operation say, before it is known which call it is.
 
 use super::super::answers::{is_built_of, is_error, yes_or_no};
-use super::super::functions::plain;
-use super::super::{Field, Op, Record};
+use super::super::functions::{is_known, plain};
+use super::super::{Field, Op, Record, keys};
 use super::errors::{Status, blames_version};
 use super::members::{known, place};
+use super::wrong_call;
+use crate::error::ReadError;
 use crate::mapping::Meaning;
 use crate::names::Member;
 use crate::words::answers::{CODES, Tells};
@@ -12,7 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::SpecKind;
-use tribunal_history::spec::named::{Call, Definition};
+use tribunal_history::spec::named::{Call, Definition, Returns};
 
 /// An operation.
 #[derive(Debug)]
@@ -36,6 +38,8 @@ pub(super) struct Heard<'a> {
     pub(super) ok: Option<bool>,
     /// What a rule said that its result is.
     pub(super) meaning: Option<Meaning>,
+    /// What all results of its function show that they are, if its word names calls that differ in this.
+    pub(super) returns: Option<Returns>,
     /// What a status or an error says.
     pub(super) tells: Option<Tells>,
     /// A status or an error says explicitly that a version did not fit.
@@ -66,7 +70,27 @@ pub(super) fn unclear(all: &[Heard<'_>]) -> Option<String> {
 pub(super) fn has_steps(row: &Record) -> bool {
     let is_step =
         |step: &Datum| matches!(step, Datum::List(parts) if matches!(&parts[..], [Datum::Text(_), _, _]));
+    if row.function().is_some_and(is_known) {
+        return keys::has_steps(row) && row.some(Member::Key).is_none();
+    }
     matches!(row.get(Member::Value), Some(Datum::List(steps)) if steps.iter().any(is_step))
+}
+
+/// Makes sure that each response repeats the key of its invocation, or leaves it out.
+pub(super) fn confirm_keys(rows: &[Record], ops: &[Op]) -> Result<(), ReadError> {
+    for op in ops {
+        let Some(response) = op.answer.map(|at| &rows[at]) else { continue };
+        if let (Some(called), Some(key)) = (rows[op.call].some(Member::Key), response.some(Member::Key))
+            && called != key
+        {
+            return Err(wrong_call(
+                response.line,
+                format!("the key {key}"),
+                format!("the key of its call, {called}"),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// All operations. `own` are the candidates among the user's types. If there are none, the type is built in.
@@ -113,6 +137,7 @@ pub(super) fn all<'a>(
             is_strange: false,
             ok: None,
             meaning: op.answer.and_then(|at| rows[at].meaning),
+            returns: None,
             tells: None,
             blames_version: false,
             unclear: None,
@@ -162,7 +187,10 @@ pub(super) fn all<'a>(
             .get(Member::Value)?;
         let is_empty = *value == Datum::Null
             || is_keyed && matches!(value, Datum::List(two) if two.last() == Some(&Datum::Null));
-        Some((value, is_empty || heard.value.as_ref() != Some(value)))
+        Some((
+            value,
+            is_empty || heard.value.as_ref() != Some(value) || heard.meaning == Some(Meaning::Previous),
+        ))
     };
     let answering: FxHashSet<&str> =
         all.iter().zip(ops).filter(|&op| told(op).is_some_and(|told| told.1)).map(|op| op.0.word).collect();

@@ -6,6 +6,7 @@ use super::super::{
 };
 use super::Interpretation;
 use crate::error::ReadError;
+use crate::header::Header;
 use crate::language::count;
 use crate::mapping::{Mapping, REQUEST, TXN};
 use crate::names::Member;
@@ -13,7 +14,11 @@ use crate::recording::Source;
 use tribunal_history::history::{Datum, Function};
 
 impl Interpretation {
-    pub(super) fn apply_given(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+    pub(super) fn apply_given(
+        &mut self,
+        source: &Source<'_>,
+        header: Option<&Header>,
+    ) -> Result<(), ReadError> {
         self.confirm_ids(source)?;
         self.notes.extend(apply::unmatched(&self.rows, &source.options.mapping));
 
@@ -33,7 +38,7 @@ impl Interpretation {
                 row.rename(Function::Txn.name());
             }
         }
-        self.infer_layout(source);
+        self.infer_layout(source, header);
 
         let ops = self.operations(given, &recorded, source)?;
         if !given.rules.is_empty() {
@@ -69,8 +74,8 @@ impl Interpretation {
     }
 
     /// Finds the standard fields that only their values show.
-    fn infer_layout(&mut self, source: &Source<'_>) {
-        let Self { rows, meanings, initial, notes, .. } = self;
+    fn infer_layout(&mut self, source: &Source<'_>, header: Option<&Header>) {
+        let Self { rows, meanings, initial, .. } = self;
         if meanings.infers() {
             values::release_labels(rows, &source.options.mapping);
             meanings.infer(rows, |rows, _| missing::infer(rows));
@@ -82,7 +87,7 @@ impl Interpretation {
             meanings.infer(rows, |rows, known| values::status_in_result(rows, known, initial));
         }
 
-        frames::restore(rows, source.format, source.options.mapping.zeros == Some(true), notes);
+        frames::restore(rows, source, header, initial).into_iter().for_each(|floats| meanings.list(floats));
         clients::set_aside(rows);
     }
 
