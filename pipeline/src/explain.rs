@@ -164,6 +164,8 @@ impl Pipeline {
         if let Some(simpler) = simpler.into_iter().find(is_valid) {
             outcome.answer = Answer::Violated(simpler);
         }
+        #[cfg(feature = "formats")]
+        self.question_counterexample(outcome, case);
     }
 
     /// Whether evidence that did not come from the check of a model is valid for it.

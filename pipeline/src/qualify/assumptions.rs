@@ -2,12 +2,13 @@
 //!
 //! | under another reading, the result | the user gets |
 //! | --- | --- |
-//! | is the same | that result |
+//! | is the same | that result; a warning if an unused field changes its [`counterexample`] |
 //! | is no violation any more | an error with the entries for both; for most data types, or against a recorded word, a note |
 //! | becomes a violation | a warning with the entries for both; for a role or absent results, it may be an error |
 //! | is not known within the budget | a warning that names the assumption |
 
 mod consequence;
+mod counterexample;
 mod inquiry;
 
 use super::Question;

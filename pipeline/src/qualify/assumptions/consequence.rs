@@ -26,6 +26,18 @@ impl Claim<'_> {
         let (assumption, differing) = (tried.assumption, tried.with(Trial::differs));
         let Assumption { subject, line, .. } = assumption;
 
+        if let Some(other) = self.misread_results(tried)
+            && differing.is_empty()
+        {
+            let message = format!(
+                "the violation depends on what {subject} means: if {}, the history is violated too, but by other \
+                 results; {}",
+                other.meaning(),
+                assumption.entries([other])
+            );
+            return Err(Question { message, line: *line });
+        }
+
         let message = match assumption.kind {
             AssumptionKind::DataType => return self.of_type(tried),
             AssumptionKind::AbsentResult => return self.of_absent_results(tried),
@@ -56,6 +68,15 @@ impl Claim<'_> {
             }
         };
         Err(Question { message: format!("the verdict depends on what {message}"), line: *line })
+    }
+
+    /// The reading of a field that has the results of all reads. Without it, a report would blame sound reads.
+    fn misread_results<'t>(&self, tried: &Tried<'t>) -> Option<&'t Alternative> {
+        let is_violation = self.finding == Finding::Violated && !self.is_bound;
+        tried
+            .with(|trial| trial == Trial::Same)
+            .into_iter()
+            .find(|other| is_violation && other.replaces_results())
     }
 
     fn failure(&self) -> &'static str {
@@ -155,9 +176,10 @@ fn warning(assumption: &Assumption, depends: &str, what: &str, others: Vec<&Alte
     let Assumption { subject, line, .. } = assumption;
     let place = if *line > 0 { format!(" (line {line})") } else { String::new() };
     let entries = assumption.entries_from_taken(others);
+    let separator = if entries.is_empty() { "" } else { "; " };
     Note::Warning(
         WarningKind::Assumption,
-        format!("the result {depends} on what {subject} means{place}: {what}; {entries}"),
+        format!("the result {depends} on what {subject} means{place}: {what}{separator}{entries}"),
     )
 }
 
