@@ -8,3 +8,4 @@ mod layouts;
 mod mapping;
 mod retries;
 mod signs;
+mod values;
