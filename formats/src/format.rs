@@ -7,7 +7,7 @@ use std::fmt;
 use std::num::NonZero;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use tribunal_history::history::Datum;
+use tribunal_history::history::{Datum, EventOrder as By};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Definition;
 
@@ -226,8 +226,11 @@ pub struct ReadOptions {
     pub nil_read: Option<NilRead>,
     /// Whether values of Jepsen's formats are `[key value]` pairs of independent keys. If absent, it is detected from the calls.
     pub keyed: Option<bool>,
-    /// What decides the order of events. If absent, their index decides, or else their position, unless the times contradict it.
+    /// What decides the order of events, and of a client's operations that have one timestamp each. If absent, their index decides,
+    /// or else their position, unless the times contradict it.
     pub order: Option<EventOrder>,
+    /// The order of another reading.
+    pub(crate) tried_order: Option<By>,
     /// The specification. It overrides the one in a header.
     pub spec: Option<String>,
     /// Data types that the user defines and whose calls are [declared](Definition::declared), by name. A history is read as one of them if
@@ -357,6 +360,15 @@ impl ReadOptions {
     pub(crate) fn following(&self, hint: &Mapping) -> Self {
         Self { survey: None, met_events: None, ..self.clone() }
             .mapping(self.mapping.clone().with(hint.clone()))
+    }
+
+    /// The order that is not to be inferred.
+    pub(crate) fn wanted_order(&self) -> Option<By> {
+        let asked = self.order.map(|order| match order {
+            EventOrder::Position => By::Position,
+            EventOrder::Time => By::Time,
+        });
+        self.tried_order.or(asked)
     }
 
     /// Whether records are changed before they are read, in a format that does not take `[key value]` apart by itself.

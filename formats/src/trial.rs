@@ -24,11 +24,10 @@ impl Alternative {
         let replay = || records?.read(&ALL_LINES, entries).history.ok();
 
         let other = match &self.method {
-            Method::Records(known) => {
-                // Some formats infer the initial value after the records are read.
-                let initial =
-                    history.values().get(history.default_initial()).filter(|initial| *initial != Datum::Null);
-                return Some(initial.iter().fold(known.get_or_init(replay).clone()?, History::with_initial));
+            Method::Records(known) => return Some(with_initial_of(history, known.get_or_init(replay).clone()?)),
+            Method::InOrder(order, known) => {
+                let other = known.get_or_init(|| records?.read_in(*order).history.ok());
+                return Some(with_initial_of(history, other.clone()?));
             }
             // The times of statements are not in their transactions.
             Method::Role(_) if self.risk == Risk::LosesTimes && records.is_some() => replay()?,
@@ -52,6 +51,8 @@ impl Alternative {
             Method::Nothing { steps, .. } => absent::fill(history.clone(), steps, &[]),
             Method::NumeralsApart => numerals::apart(history.clone()),
             Method::ByClock => history.by_clock(),
+            Method::Like(other) => history.ordered_like(other)?,
+            Method::Reversed(ties) => rebuilt::with_reversed(history, ties)?.history.ok()?,
             Method::Unit | Method::DataType { functions: [], is_reversed: false, .. } => history.clone(),
             &Method::DataType { spec, functions, is_reversed } => {
                 rebuilt::as_type(history, spec, functions, is_reversed)?.history.ok()?
@@ -102,6 +103,12 @@ impl Alternative {
             .filter(|other| other.read(history, None).is_some_and(|other| other.is_timed()));
         Some(Hint::offer("", timed.map(|other| &other.hint))).filter(|entries| !entries.is_empty())
     }
+}
+
+/// Some formats infer the initial value after the records are read.
+fn with_initial_of(history: &History, other: History) -> History {
+    let initial = history.values().get(history.default_initial()).filter(|initial| *initial != Datum::Null);
+    initial.iter().fold(other, History::with_initial)
 }
 
 /// The operations on registers whose results an expiry could explain: those that found nothing, or not what they expected. A cas from

@@ -29,6 +29,8 @@ mod lines;
 mod machines;
 mod names;
 mod operation;
+#[doc(hidden)]
+pub mod orders;
 mod provenance;
 mod recorded;
 mod subset;
@@ -41,7 +43,8 @@ mod wire;
 #[doc(hidden)]
 pub use answers::Drain;
 pub use answers::OperationLevel;
-pub use builder::{EventOrder, HistoryBuilder, Response};
+pub use builder::{HistoryBuilder, Response};
+pub use orders::EventOrder;
 pub use columns::MicroOp;
 #[doc(hidden)]
 pub use columns::{RegisterCounts, Singles};

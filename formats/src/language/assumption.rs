@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
-use tribunal_history::history::{Datum, History, OpId, Outcome};
+use tribunal_history::history::{Datum, EventOrder, History, OpId, Outcome};
 use tribunal_history::spec::SpecKind;
 
 /// One choice of a meaning.
@@ -77,6 +77,12 @@ pub(crate) enum Method {
     ByClock,
     /// A number differs from the string that spells it.
     NumeralsApart,
+    /// The events are in the order that they have in this history.
+    Like(History),
+    /// The records are read in this order, once for all models.
+    InOrder(EventOrder, Arc<OnceLock<Option<History>>>),
+    /// The operations of each of these groups are in the reverse order.
+    Reversed(Arc<[Vec<OpId>]>),
     /// The times have the unit of the entries.
     Unit,
     /// The functions are those of another data type, which has these names for them, and may have the reverse order.
@@ -186,7 +192,7 @@ impl Alternative {
 
     /// Whether its history is inferred anew, and so has assumptions of its own.
     pub fn infers_again(&self) -> bool {
-        matches!(self.method, Method::Records(_))
+        matches!(self.method, Method::Records(_) | Method::InOrder(..))
     }
 
     /// Whether its history has the same operations, so that the later assumptions can be tried on it too.
@@ -199,6 +205,7 @@ impl Alternative {
                 | Method::NoLevels
                 | Method::Nothing { .. }
                 | Method::ByClock
+                | Method::Like(_)
         )
     }
 
@@ -269,6 +276,9 @@ pub(crate) const ALL_LINES: RangeInclusive<u64> = 0..=u64::MAX;
 pub(crate) trait Replay: Debug + Send + Sync {
     /// What a user gets from some lines who adds these entries to the mapping.
     fn read(&self, lines: &RangeInclusive<u64>, entries: &Mapping) -> Parsed;
+
+    /// All lines, in this order.
+    fn read_in(&self, order: EventOrder) -> Parsed;
 }
 
 impl Assumptions {

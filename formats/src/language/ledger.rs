@@ -455,6 +455,12 @@ impl Ledger {
         suspect.map(|entry| &*entry.column.name).or(self.failures.field())
     }
 
+    /// The values so far of each unused field with such a name.
+    pub(crate) fn cells(&self, is_wanted: fn(&str) -> bool) -> impl Iterator<Item = &[(OpId, Datum)]> {
+        let columns = self.entries.iter().map(|entry| &entry.column);
+        columns.filter(move |column| is_wanted(&column.name)).map(|column| &column.cells[..])
+    }
+
     /// On how many lines fields were warned about.
     pub(crate) fn count(&self) -> u64 {
         self.count

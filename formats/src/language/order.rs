@@ -1,13 +1,19 @@
-//! The order of the events in a list, and notes about it for the user. One rule applies to all formats.
+//! The order of records, and what the user is told about it. [`Orders::choose`] decides it for all formats.
+
+pub(crate) mod events;
+pub(crate) mod operations;
+pub(crate) mod ties;
 
 use super::risk::Risk;
 use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::clock::{Timed, Typed, Unit};
-use crate::format::{EventOrder, ReadOptions};
-use crate::mapping::Hint;
-use tribunal_base::sort::Sort;
-use tribunal_history::history::units::SECOND;
-use tribunal_history::history::{EventOrder as By, History, HistoryBuilder, ProcessId};
+use crate::format::ReadOptions;
+use crate::mapping::{Hint, Warning};
+use tribunal_history::history::orders::{Choice, Disagreement, Doubt, Orders};
+use tribunal_history::history::{EventOrder as By, HistoryBuilder, ProcessId};
+
+/// What an assumption about the order is about.
+const LINES: &str = "the order of the lines";
 
 /// A note about answers that say more than any data type checks.
 pub(crate) fn fences(answers: u64) -> Option<String> {
@@ -27,105 +33,50 @@ pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Opt
     )
 }
 
-/// Puts the events into the requested order, or the order that they record. Returns a note if that is not their order in the
-/// list.
-pub(crate) fn settle(builder: &mut HistoryBuilder, wanted: Option<EventOrder>) -> Option<String> {
-    let asked = wanted.map(|wanted| match wanted {
-        EventOrder::Position => By::Position,
-        EventOrder::Time => By::Time,
-    });
-    let found = builder.order_events(asked);
-    let note = match (asked, found) {
-        (Some(By::Time), None) => "some events have no time: they are in the order in which they stand",
-        (Some(_), _) | (_, None) => return None,
-        (None, Some(By::Index)) => {
-            "events are in the order of their index, not in that of the file (--order position: as they stand)"
-        }
-        (None, Some(_)) => {
-            "events are in the order of their time, which contradicts that of the file (--order position: as they stand)"
-        }
+/// The note about some records whose order is not that of their lines.
+pub(crate) fn note(records: &str, taken: By) -> Option<String> {
+    let by = match taken {
+        By::Index => "their index, not in that of the file",
+        By::Time => "their time, which contradicts that of the file",
+        _ => return None,
     };
-    Some(note.into())
+    Some(format!("{records} are in the order of {by} (--order position: as they stand)"))
 }
 
-/// For events that have kept their positions, although one is this many ticks late: the assumption that ticks are nanoseconds.
-pub(crate) fn assumed_unit(history: &History, lateness: i64) -> Option<Assumption> {
-    const DAY: i64 = 86_400 * SECOND;
-    if lateness == 0
-        || history.ticks_per_second().or(history.epoch_unit()).is_some()
-        || history.ticks_per_unit() > 1
-    {
-        return None;
-    }
+/// The warning about operations that should be sorted, where the reader cannot do that.
+pub(crate) fn unsorted() -> Warning {
+    Warning::new(
+        "the timestamps or indices of a client contradict the order of its lines, which was used; sort the lines, or confirm \
+         them with --order position",
+    )
+}
 
-    let length = history.length();
-    let contradicts = |&unit: &i64| {
-        length <= DAY / unit && lateness > By::tolerated_between([0, length], history.clock(), Some(unit))
+/// The assumption that a choice is right, if it leaves a doubt. `method` makes the history of the other order.
+pub(crate) fn assumption(choice: Choice, method: impl FnOnce(By) -> Method) -> Option<Assumption> {
+    let (other, doubt) = choice.other?;
+    let risks: &[Risk] = match doubt {
+        Doubt::Remote => &[Risk::Explains],
+        Doubt::Slight => &[Risk::MayHide, Risk::Explains],
+        Doubt::Open => &[Risk::Both],
     };
-    let unit = [1_000, 1_000_000].into_iter().find(contradicts)?;
-    let assumption = Assumption::about(
-        AssumptionKind::TimeUnit,
-        "the time of an event that is out of order",
-        0,
-        Hint::unit(1),
-    );
-    Some(assumption.or_by(Method::ByClock, Hint::unit(unit), Risk::Both))
+
+    let method = method(other);
+    let assumption = Assumption::about(AssumptionKind::Order, LINES, 0, hint(choice.taken));
+    Some(risks.iter().fold(assumption, |assumption, &risk| assumption.or_by(method.clone(), hint(other), risk)))
 }
 
-/// Orders the events of several files by their times, or else by their indices. Returns false if they have neither.
-pub(crate) fn across_files(builder: &mut HistoryBuilder, notes: &mut Vec<String>) -> bool {
-    let is_ordered = [By::Time, By::Index].into_iter().any(|by| builder.order_events(Some(by)).is_some());
-    if !is_ordered {
-        notes.push("some events have no \"time\", so nothing orders those of different files".into());
-    }
-    is_ordered
-}
-
-/// Events that are held back until the last one is read. The first was an answer, so they are listed newest first, as log viewers
-/// export them, or in no order at all.
-#[derive(Debug)]
-pub(crate) struct Backwards<T>(Vec<(Place, T)>);
-
-/// The index of an event, and its time: whole units, and billionths.
-type Place = (Option<i64>, Option<(i64, u32)>);
-
-impl<T> Backwards<T> {
-    /// Begins with the first event.
-    pub(crate) fn new(place: Place, event: T) -> Self {
-        Self(vec![(place, event)])
-    }
-
-    /// Holds one more event back.
-    pub(crate) fn push(&mut self, place: Place, event: T) {
-        self.0.push((place, event));
-    }
-
-    /// The events in the order of their index or their time, with a note that says so. If some have neither, the order is
-    /// unchanged.
-    pub(crate) fn sorted(mut self) -> (Vec<T>, Option<String>) {
-        let all = |has: fn(&Place) -> bool| self.0.iter().all(|(place, _)| has(place));
-        let by = if all(|(index, _)| index.is_some()) {
-            // Of two events at the same instant, the one further down is older.
-            self.0.reverse();
-            self.0.sort_by_rank_of(|((index, _), _)| *index);
-            "index"
-        } else if all(|(_, time)| time.is_some()) {
-            self.0.reverse();
-            self.0.sort_by_rank_of(|((_, time), _)| *time);
-            "time"
-        } else {
-            return (self.0.into_iter().map(|(_, event)| event).collect(), None);
-        };
-        let note = format!("the list begins with an answer: its events were put in the order of their {by}");
-        (self.0.into_iter().map(|(_, event)| event).collect(), Some(note))
+fn hint(order: By) -> Hint {
+    match order {
+        By::Time => Hint::option("the times give the order", "--order time"),
+        By::Index => Hint::option("the index gives the order", "sort the lines by it, and use --order position"),
+        _ => Hint::option("the lines give the order", "--order position"),
     }
 }
 
-/// Detects whether the times of events contradict the order in which they come, by the rule of [`HistoryBuilder::order_events`]:
-/// an answer is older than an event before its call. It is used for events that are checked as they come.
+/// Measures how the times of events disagree with the order in which they come, where a reader keeps no list of them.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Clock {
-    /// An event has no time, or has an index, which has priority.
+    /// An event has no time, or the options name the order.
     off: bool,
     unit: Unit,
     /// The earliest and the latest time so far.
@@ -184,7 +135,10 @@ impl Clock {
     /// The line that contradicts the order, if one does. `unit` is the one that the recording states.
     pub(crate) fn contradicts(&self, unit: Option<i64>) -> Option<u64> {
         let ((first, last), (late, line)) = (self.span?, self.worst?);
-        (!self.off && late > By::tolerated_between([first, last], self.unit.clock(), unit)).then_some(line)
+        let tolerance = By::tolerated_between([first, last], self.unit.clock(), unit);
+        let times = Disagreement { lateness: late, tolerance, ..Disagreement::default() };
+        let choice = Orders { times: Some(times), ..Orders::default() }.choose(None);
+        (!self.off && choice.taken == By::Time).then_some(line)
     }
 
     #[cold]

@@ -13,7 +13,7 @@
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
 //! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`old_values`], [`balances`] |
 //! | decide the clock, and convert the times | [`times`] |
-//! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`errors`], [`swaps`], [`entries`], [`results`], [`statements`] |
+//! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`order`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`errors`], [`swaps`], [`entries`], [`results`], [`statements`] |
 //!
 //! Each part of the inferred mapping is applied before the next is inferred, in the order in which a whole mapping is applied. So that
 //! mapping, read back, gives the same records. A data type whose calls are identified by name has a vocabulary of its own, and [`named`]
@@ -41,6 +41,7 @@ mod missing;
 mod named;
 mod nameless;
 mod old_values;
+mod order;
 mod overlap;
 mod packed;
 mod record;

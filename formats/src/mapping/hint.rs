@@ -16,11 +16,17 @@ pub(crate) struct Hint {
     /// The end of a sentence that begins with "if".
     pub(crate) case: String,
     pub(crate) mapping: Mapping,
+    /// What to do where no entry can say it. It is empty otherwise.
+    pub(crate) option: &'static str,
 }
 
 impl Hint {
     pub(crate) fn new(case: impl Into<String>, mapping: Mapping) -> Self {
-        Self { case: case.into(), mapping }
+        Self { case: case.into(), mapping, option: "" }
+    }
+
+    pub(crate) fn option(case: &str, option: &'static str) -> Self {
+        Self { option, ..Self::new(case, Mapping::default()) }
     }
 
     pub(crate) fn rule(case: &str, rule: Rule) -> Self {
@@ -50,10 +56,18 @@ impl Hint {
         Self::new(case, Mapping { ignore: paths.into_iter().map(Into::into).collect(), ..Mapping::default() })
     }
 
-    /// The end of a message: some advice, which may be empty, and then the hints.
+    /// The end of a message: some advice, which may be empty, and then the hints. Those of one message are all entries, or all
+    /// options.
     pub(crate) fn offer<'h>(advice: &str, hints: impl IntoIterator<Item = &'h Self>) -> String {
+        let (entries, options): (Vec<&Self>, Vec<&Self>) =
+            hints.into_iter().partition(|hint| hint.option.is_empty());
+        if !options.is_empty() {
+            let case = |hint: &&Self| format!("if {}: {}", hint.case, hint.option);
+            return Vec::from_iter(options.iter().map(case)).join("; ");
+        }
+
         let case = |hint: &Self| format!("if {}: {}", hint.case, hint.mapping.inline());
-        let cases = hints
+        let cases = entries
             .into_iter()
             .filter(|hint| hint.mapping.is_writable() && !hint.mapping.inline().is_empty())
             .map(case)

@@ -9,7 +9,8 @@ use crate::names::{Member, Verb};
 use crate::recording::Parsed;
 use crate::roles::{Part, Reading};
 use crate::{json, native, read};
-use tribunal_history::history::{Datum, History, OpId, Value};
+use rustc_hash::FxHashMap;
+use tribunal_history::history::{Datum, History, KeyId, OpId, Value};
 use tribunal_history::spec::SpecKind;
 
 type Fields = Vec<(Box<str>, Datum)>;
@@ -81,15 +82,32 @@ pub(super) fn as_type(
     })
 }
 
+/// `None` if the history refers to operations by their ids, which follow their lines.
+pub(super) fn with_reversed(history: &History, groups: &[Vec<OpId>]) -> Option<Parsed> {
+    let mut keys = (0..history.key_count()).map(KeyId::from_index);
+    if !history.logs().is_empty() || keys.any(|key| history.version_order(key).is_some()) {
+        return None;
+    }
+
+    let text = written(history)?;
+    let mut lines = Vec::from_iter(text.lines());
+    let places = (0..lines.len()).filter(|&at| is_operation(lines[at]));
+    let place_of: FxHashMap<OpId, usize> = native::native_order(history).into_iter().zip(places).collect();
+    for group in groups {
+        for (first, last) in group.iter().zip(group.iter().rev()).take(group.len() / 2) {
+            lines.swap(*place_of.get(first)?, *place_of.get(last)?);
+        }
+    }
+    read_native(&lines.join("\n"), &Mapping::default())
+}
+
 /// Reads the lines of a history by a mapping, after `change` has seen the fields of each operation.
 fn reread(history: &History, mapping: &Mapping, change: &dyn Fn(OpId, &mut Fields)) -> Option<Parsed> {
-    let mut written = Vec::new();
-    native::write(history, &mut written).ok()?;
-
+    let written = written(history)?;
     let (mut text, mut ops) =
         (String::with_capacity(written.len()), native::native_order(history).into_iter());
-    for line in std::str::from_utf8(&written).ok()?.lines() {
-        if line.starts_with("{\"process\":") || line.starts_with("{\"f\":") {
+    for line in written.lines() {
+        if is_operation(line) {
             let Datum::Map(mut fields) = json::datum(line).ok()? else { return None };
             change(ops.next()?, &mut fields);
             text.push_str(&Datum::map(fields).to_string());
@@ -98,7 +116,20 @@ fn reread(history: &History, mapping: &Mapping, change: &dyn Fn(OpId, &mut Field
         }
         text.push('\n');
     }
+    read_native(&text, mapping)
+}
 
+fn written(history: &History) -> Option<String> {
+    let mut written = Vec::new();
+    native::write(history, &mut written).ok()?;
+    String::from_utf8(written).ok()
+}
+
+fn is_operation(line: &str) -> bool {
+    line.starts_with("{\"process\":") || line.starts_with("{\"f\":")
+}
+
+fn read_native(text: &str, mapping: &Mapping) -> Option<Parsed> {
     let options = ReadOptions::new().format(Format::Native).threads(1).mapping(mapping.clone());
     read::read_behind(0, text.as_bytes(), "", &options).ok()?.pop()
 }

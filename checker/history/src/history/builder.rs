@@ -13,7 +13,6 @@ mod run;
 mod settle;
 mod stream;
 
-pub use order::EventOrder;
 pub use pairing::Response;
 
 use super::error::HistoryError;

@@ -1,36 +1,40 @@
 //! Lists that do not begin with a call.
 
 use super::mapper::{Keys, Kind, Mapper, clock};
+use crate::clock::Typed;
 use crate::error::ReadError;
-use crate::event::{Event, Held, Name};
-use crate::order::Backwards;
+use crate::event::{Event, Field, Held, Name};
+use crate::order::events::{Backwards, Place};
 
 impl Mapper<'_> {
     /// Holds an event back if the first client event was an answer, because its call then comes later in the input.
     #[cold]
     pub(super) fn hold(&mut self, event: &Event<'_>) -> Result<bool, ReadError> {
-        let place = (clock(event, Name::Index), clock(event, Name::Time).map(|time| (time, 0)));
-        if let Some(backwards) = &mut self.backwards {
-            backwards.push(place, Held::new(event));
-            return Ok(true);
-        }
         let is_first = !matches!(&self.keys, Keys::Undecided(held) if !held.is_empty());
-        if self.is_sorted || !is_first || place == (None, None) {
+        if self.backwards.is_none() && (self.is_sorted || !is_first) {
             return Ok(false);
         }
-        let is_answer = self.client(event)?.is_some_and(|client| client.kind != Kind::Invoke);
-        if is_answer {
-            self.backwards = Some(Backwards::new(place, Held::new(event)));
+
+        let datum = |field: Field| event.tape().datum(event.bytes, field.node);
+        let time = event.field(Name::Time).and_then(|time| Typed::of(&datum(time)));
+        let place = Place {
+            client: self.client(event)?.map(|client| (client.process.map(datum), client.kind == Kind::Invoke)),
+            index: clock(event, Name::Index),
+            time: time.filter(|&time| time != Typed::Whole(-1)).map(Typed::rank),
+        };
+        if self.backwards.is_none() && !place.begins_backwards() {
+            return Ok(false);
         }
-        Ok(is_answer)
+        self.backwards.get_or_insert_with(Backwards::new).push(place, Held::new(event));
+        Ok(true)
     }
 
     /// Appends the events that were held back.
     pub(super) fn release(&mut self) -> Result<(), ReadError> {
         let Some(backwards) = self.backwards.take() else { return Ok(()) };
         self.is_sorted = true;
-        let (events, note) = backwards.sorted();
-        self.notes.extend(note);
+        let (events, sorted) = backwards.sorted();
+        sorted.iter().for_each(|sorted| self.reader.note_sorted(sorted));
         events.iter().try_for_each(|held| self.event(&held.event()))
     }
 }

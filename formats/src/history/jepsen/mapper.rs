@@ -1,6 +1,6 @@
 //! What Jepsen's formats specify about an event: who is a client, and whether values have keys. The reader of all formats does the rest.
 //!
-//! - The position of an event in the list is its time, unless its `:index`, or the clock of all events, says otherwise.
+//! - The position of an event in the list is its time, unless [its index or its time](crate::order) says otherwise.
 //! - A client is a process that is an integer, or a name other than `nemesis` whose function is one of a data type.
 //! - `:fail` did not happen, `:info` is indeterminate, and so is a call without a response.
 //! - The value of a read, dequeue, pop or poll comes from its response. Other functions give their value in the call. If their
@@ -15,7 +15,7 @@ use crate::keyed::{Evidence, evidence};
 use crate::meaning::is_steps;
 use crate::names::{self, Verb};
 use crate::native::{Rows, Scanned};
-use crate::order::Backwards;
+use crate::order::events::Backwards;
 use crate::recording::{Mode, Parsed, Source};
 use crate::scan::Token;
 use crate::usage::{Nameless, Usage};
@@ -352,10 +352,10 @@ fn unless_reads_say_nil(history: History) -> History {
     }
 }
 
-/// The value of a clock, in whole units.
+/// The value of a clock, in whole units. Jepsen writes -1 where there is none.
 pub(super) fn clock(event: &Event<'_>, name: Name) -> Option<i64> {
     match event.tape().token(event.node(name)?) {
-        Token::Int(time) => Some(time),
+        Token::Int(time) if time != -1 => Some(time),
         _ => None,
     }
 }

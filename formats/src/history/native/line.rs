@@ -9,6 +9,7 @@ mod event;
 mod fast;
 mod finish;
 mod impossible;
+mod order;
 mod records;
 mod time;
 
@@ -30,7 +31,8 @@ use crate::format::{Format, NilRead};
 use crate::header::Header;
 use crate::ledger::Ledger;
 use crate::mapping::{Hint, REQUEST, Warning};
-use crate::order::{Backwards, Clock};
+use crate::order::Clock;
+use crate::order::events::Backwards;
 use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Resolutions, Retries, Usage};
 use rustc_hash::FxHashMap;
@@ -94,6 +96,8 @@ pub(super) struct Draft<'s> {
     interval_units: Option<(Option<i64>, i64)>,
     resolutions: Resolutions,
     is_sorted: bool,
+    /// Only their times have put its records in order.
+    is_sorted_by_time: bool,
     /// A field has another name than the standard one.
     has_own_names: bool,
     /// The nanoseconds in the unit that the first operation has in the name of its time.
@@ -155,6 +159,7 @@ impl<'s> Draft<'s> {
                 .filter(|_| matches!(source.mode, Mode::First(_))),
             resolutions: Resolutions::default(),
             is_sorted: false,
+            is_sorted_by_time: false,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,
             converted: None,

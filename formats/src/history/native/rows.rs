@@ -19,6 +19,7 @@ use super::line::{Draft, Scratch};
 use super::row::{Cell, Field, Row, Scanned};
 use crate::error::ReadError;
 use crate::ledger::Site;
+use crate::order::events::Sorted;
 use crate::recording::{Parsed, Source};
 use crate::usage::Usage;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
@@ -136,6 +137,11 @@ impl<'s> Rows<'s> {
     /// Adds a remark for the reader of the verdict.
     pub(crate) fn note(&mut self, note: String) {
         self.draft.note(note);
+    }
+
+    /// Notes that the events have been sorted before they came here.
+    pub(crate) fn note_sorted(&mut self, sorted: &Sorted) {
+        self.draft.note_sorted(sorted);
     }
 
     /// The history or its first error, with notes for the user.

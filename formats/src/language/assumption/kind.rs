@@ -86,9 +86,13 @@ kinds! {
         "the log begins in mid-run, so the first value read from a key may be its initial one",
         "only the invocation is missing";
     TimeUnit:
-        "times without a unit, beside a duration or in events that are out of order",
+        "times without a unit, beside a duration",
         "the plainest unit",
         "another unit that fits";
+    Order:
+        "lines, indices and times that disagree",
+        "[the listed order, unless the times clearly contradict it](recording.md#the-order-of-events)",
+        "the other order";
     AbsentResult:
         "a successful read without a result",
         "the result was not recorded",

@@ -2,6 +2,7 @@
 
 use super::{Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
+use crate::clock::Typed;
 use crate::language::count;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
@@ -89,15 +90,16 @@ pub(super) fn add_invocations(rows: &mut Vec<Record>, orphans: &[usize], is_trun
         return;
     }
 
-    let [index, time] = [Member::Index, Member::Time].map(|member| integers(rows, member).min());
+    let index = integers(rows, Member::Index).min();
+    let time = times(rows).min_by_key(|(rank, _)| *rank).map(|(_, time)| time.clone());
 
     let mut calls: Vec<Record> = orphans.iter().map(|&at| invocation(&rows[at])).collect();
     for (before, call) in (1..).zip(calls.iter_mut().rev()) {
         if let Some(index) = index {
             call.set(Member::Index, Datum::Int(index.saturating_sub(before)));
         }
-        if let Some(time) = time {
-            call.set(Member::Time, Datum::Int(time));
+        if let Some(time) = &time {
+            call.set(Member::Time, time.clone());
         }
     }
     rows.splice(..0, calls);
@@ -112,31 +114,6 @@ fn invocation(response: &Record) -> Record {
     call.fields
         .retain(|field| !matches!(field.member, None | Some(Member::Result | Member::Ok | Member::Outcome)));
     call
-}
-
-/// A list may have the newest event first. The first event is then an answer, and is newer than the last. A list in no
-/// order at all is sorted, too.
-pub(super) fn newest_last(rows: &mut [Record], notes: &mut Vec<String>) {
-    let events = || rows.iter().filter(|row| row.get(Member::Type).is_some());
-    let place = |row: &Record| match row.get(Member::Index).or(row.get(Member::Time)) {
-        Some(place @ (Datum::Int(_) | Datum::Float(_))) => Some(place.clone()),
-        _ => None,
-    };
-    let (Some(first), Some(last)) = (events().next(), events().next_back()) else { return };
-    let earliest = events().min_by_key(|row| place(row));
-    let is_shuffled =
-        first.get(Member::Index).is_some() && earliest.is_some_and(|row| row.event() == Some(None));
-    let has_only_ends = events().all(|row| row.event() != Some(None));
-    let is_of_client = first.function().is_some();
-    if matches!(first.event(), Some(Some(_)))
-        && (place(first) > place(last) || is_of_client && (is_shuffled || has_only_ends))
-        && events().all(|row| place(row).is_some())
-    {
-        let by = if first.get(Member::Index).is_some() { "index" } else { "time" };
-        rows.reverse();
-        rows.sort_by_key(place);
-        notes.push(format!("the list begins with an answer: its events were put in the order of their {by}"));
-    }
 }
 
 /// The values of keys before the first line. This is what a key's first read or cas found, if no operation can have written it by
@@ -230,9 +207,15 @@ fn missing_lines(rows: &[Record]) -> u64 {
     last.abs_diff(first).saturating_sub(indices.count() as u64 - 1)
 }
 
-fn integers(rows: &[Record], member: Member) -> impl Iterator<Item = i64> + Clone {
+pub(super) fn integers(rows: &[Record], member: Member) -> impl Iterator<Item = i64> + Clone {
     rows.iter()
         .filter_map(move |row| if let Some(&Datum::Int(int)) = row.get(member) { Some(int) } else { None })
+}
+
+/// The times of events, however they are written, each with its rank.
+pub(super) fn times(rows: &[Record]) -> impl Iterator<Item = ((i64, u32), &Datum)> {
+    let times = rows.iter().filter_map(|row| row.get(Member::Time));
+    times.filter_map(|time| Some((Typed::of(time)?.rank(), time)))
 }
 
 /// Sets the initial values of a history's keys. Keys that no operation names are left out.

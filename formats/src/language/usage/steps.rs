@@ -8,10 +8,11 @@ use super::retries::{self, Retries};
 use super::sample::{self, Sample};
 use super::{
     Op, Record, answers, appends, balances, calls, clients, entries, errors, failures, flags, functions,
-    keys, members, named, pairs, reshape, results, start, statements, swaps, times, values, vectors,
+    keys, members, named, order, pairs, reshape, results, start, statements, swaps, times, values, vectors,
     workloads, zeros,
 };
 use crate::assumption::{Assumption, AssumptionKind};
+use crate::clock::{Typed, Unit};
 use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::Format;
 use crate::header::Header;
@@ -49,6 +50,8 @@ pub(crate) struct Interpretation {
     pub(crate) retries: Retries,
     /// Its processes are made up.
     pub(crate) lacks_clients: bool,
+    /// Only their times have put its records in order.
+    pub(crate) is_sorted_by_time: bool,
     /// The records that the mapping drops.
     pub(super) dropped: Vec<Record>,
     /// The user's entries that concern some records, and cannot act on them.
@@ -85,6 +88,7 @@ impl Interpretation {
             has_statements: false,
             retries: Retries::default(),
             lacks_clients: false,
+            is_sorted_by_time: false,
             dropped: Vec::new(),
             idle: Vec::new(),
             initial,
@@ -145,7 +149,7 @@ impl Interpretation {
         let records =
             times::Records { rows: &mut self.rows, repeats: &self.repeats, intervals: &mut self.intervals };
         self.converted = times::convert(records, &mut self.meanings, source.name, &mut self.notes)?;
-        self.find_operations(source);
+        self.find_operations(source, header);
 
         let ops = pairs(&self.rows);
         calls::share_functions(&mut self.rows, &ops);
@@ -251,15 +255,22 @@ impl Interpretation {
     }
 
     /// Gives each record a client, and puts the records in order.
-    fn find_operations(&mut self, source: &Source<'_>) {
+    fn find_operations(&mut self, source: &Source<'_>, header: Option<&Header>) {
         if source.format == Format::Porcupine {
             clients::of_operations(&mut self.rows, &mut self.notes);
         }
         if source.is_jepsen() {
             clients::of_events(&mut self.rows);
+            order::forget_missing_times(&mut self.rows);
         }
         self.is_sample &= !members::from_zero(&mut self.rows, &mut self.notes);
-        start::newest_last(&mut self.rows, &mut self.notes);
+
+        let arranged = order::arrange(&mut self.rows, source.options, header);
+        self.is_sample &= !arranged.has_moved && arranged.assumption.is_none();
+        self.is_sorted_by_time = arranged.is_by_time;
+        self.notes.extend(arranged.note);
+        self.warnings.extend(arranged.warning);
+        arranged.assumption.into_iter().for_each(|assumption| self.meanings.list(assumption));
     }
 
     /// Makes transactions of rows of statements. Returns whether the records are transactions now, and need no further steps.
@@ -505,6 +516,10 @@ impl Interpretation {
         if self.kind.is_none() && spec != Some(SpecKind::Custom.name()) {
             clients::set_aside_others(&mut self.rows);
         }
+
+        let mut times = self.rows.iter().filter_map(|row| row.some(Member::Time));
+        let mut unit = Unit::default();
+        let has_clock = times.all(|time| Typed::of(time).and_then(|time| unit.take(time)).is_some());
         for row in self.rows.iter_mut().filter(|row| row.get(Member::Type).is_some()) {
             if self.lacks_clients || self.meanings.mapping().overlap {
                 // It has paired the events.
@@ -515,9 +530,10 @@ impl Interpretation {
             for field in row.fields.iter_mut().filter(|field| !field.is_placed) {
                 let is_name = matches!(field.value, Datum::Int(_) | Datum::Text(_));
                 field.member.take_if(|member| *member == Member::Process && !is_name);
-                let is_clock = matches!(field.member, Some(Member::Time | Member::Index));
+                let needs_integer =
+ field.member == Some(Member::Index) || field.member == Some(Member::Time) && !has_clock;
                 field.member.take_if(|member| {
-                    !member.is_of_event() || is_clock && !matches!(field.value, Datum::Int(_))
+                    !member.is_of_event() || needs_integer && !matches!(field.value, Datum::Int(_))
                 });
             }
             if self.kind.is_some() {

@@ -65,12 +65,8 @@ fn finals(rows: &mut Vec<Record>) {
     for (at, row) in rows.iter().enumerate().filter(|(_, row)| is_of(row, "read", Some(Outcome::Ok))) {
         last.insert(row.get(Member::Process).cloned(), (at, is_marked(row)));
     }
-    let end = |member: Member| {
-        rows.iter()
-            .filter_map(|row| if let Some(&Datum::Int(at)) = row.get(member) { Some(at) } else { None })
-            .max()
-    };
-    let (mut index, time) = (end(Member::Index), end(Member::Time));
+    let mut index = super::start::integers(rows, Member::Index).max();
+    let time = super::start::times(rows).max_by_key(|(rank, _)| *rank).map(|(_, time)| time.clone());
     for (at, _) in last.into_values().filter(|(_, is_final)| !is_final) {
         for kind in ["invoke", "ok"] {
             let mut row = rows[at].clone();
@@ -81,8 +77,8 @@ fn finals(rows: &mut Vec<Record>) {
                 *index += 1;
                 row.set(Member::Index, Datum::Int(*index));
             }
-            if let Some(time) = time {
-                row.set(Member::Time, Datum::Int(time));
+            if let Some(time) = &time {
+                row.set(Member::Time, time.clone());
             }
             rows.push(row);
         }

@@ -216,6 +216,12 @@ pub(crate) fn clock(name: &str) -> Option<(Member, Option<i64>)> {
     }
 }
 
+/// Whether a name says that a field is an instant, and not which end of an operation it is. A unit by itself may be a duration.
+pub(crate) fn is_timestamp(name: &str) -> bool {
+    matches!(word(name), Some(Word::Clock(Member::Time, _)))
+        && words(name).iter().any(|word| CLOCKS.contains(&&**word))
+}
+
 /// Whether a remark of this name may say what an operation works on. Those that name a machine do not: a read at another node
 /// is what most real violations look like.
 pub(crate) fn may_be_key(name: &str) -> bool {

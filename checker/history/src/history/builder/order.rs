@@ -1,56 +1,12 @@
-//! The order of events: by position, by the index that they carry, or by the recorded clock.
-//!
-//! A list of events is in time order if one recorder wrote it. Concatenated logs of several clients are not. Such a list says
-//! that the second client began after the first had finished. A checker that believes this reports false violations and misses
-//! real ones. So:
-//!
-//! - Where every event has an index, that is the order.
-//! - Otherwise the position is the order, unless the clock contradicts it.
-//!
-//! **When does a clock contradict the list?** Recorded times can step back: a client reads the clock and writes the event a
-//! moment later, after others have written theirs. But a recorder that writes calls before they are made, and answers after they
-//! arrive, cannot produce this:
-//!
-//! ```text
-//!   place   e at 540 … call of a … answer to a at 130
-//! ```
-//!
-//! When `a` was called, `e` had been written, so time 540 had passed. The time of an answer is never earlier than its call. So an
-//! answer that is older than an event before its call proves that the list is not in time order. Clocks of different machines
-//! differ a little, so the gap must be more than 0.1 s, or a tenth of the recording.
+//! The times and indices of a list of events, and how the list gets the order that is [chosen](crate::history::orders) by them.
+
+mod disagreement;
 
 use super::HistoryBuilder;
-use crate::history::units::{self, SECOND};
-use crate::history::{Clock, Event, History, HistoryError, NEVER, OpId, ProcessId};
+use crate::history::orders::{Disagreement, EventOrder, Index, Orders};
+use crate::history::{Event, History, HistoryError, NEVER, OpId, ProcessId};
+use disagreement::Span;
 use tribunal_base::sort::Sort;
-
-/// What decides the order of the events of a history.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum EventOrder {
-    /// Their position in the list.
-    Position,
-    /// The index that each has.
-    Index,
-    /// The time that each has.
-    Time,
-}
-
-impl EventOrder {
-    /// How far a clock may step back, in a recording of this length, without contradicting the order of its events.
-    #[must_use]
-    pub fn tolerated(span: i64) -> i64 {
-        Self::tolerated_between([0, span], Clock::Integers, None)
-    }
-
-    /// The same, for a recording with this first and last time. Times that show no unit are taken for nanoseconds.
-    #[doc(hidden)]
-    pub fn tolerated_between([first, last]: [i64; 2], clock: Clock, unit: Option<i64>) -> i64 {
-        let stated = units::ticks_per_second(clock, unit, first);
-        let second = stated.unwrap_or(SECOND / units::of_epoch(first, last).unwrap_or(1));
-        last.saturating_sub(first).min(second) / 10
-    }
-}
 
 /// The information about order that events carry besides their position. Filled event by event.
 #[derive(Clone, Default, Debug)]
@@ -60,6 +16,8 @@ pub(super) struct Marks {
     /// The time of each event. Empty as soon as one event has no time.
     pub(super) times: Vec<i64>,
     untimed: bool,
+    /// The events without a time that came before all others, and are no calls or answers.
+    leading: usize,
     latest: i64,
     /// The longest step back of the time.
     back: i64,
@@ -111,11 +69,13 @@ impl Marks {
             Some(time) if !self.untimed => {
                 if self.times.is_empty() {
                     self.latest = time;
+                    self.times.resize(self.leading, time);
                 }
                 self.times.push(time);
                 self.back = self.back.max(self.latest.saturating_sub(time));
                 self.latest = self.latest.max(time);
             }
+            None if self.leading > self.count => {}
             _ => {
                 self.untimed = true;
                 self.times = Vec::new();
@@ -136,7 +96,7 @@ impl Marks {
                 self.indices = Vec::new();
             }
         }
-        self.is_full = !self.untimed && !self.unindexed;
+        self.is_full = !self.times.is_empty() && !self.unindexed;
     }
 
     /// The place of each event in the order of their indices; `None` if two are the same.
@@ -157,6 +117,20 @@ impl Marks {
         }
         Some(ranks)
     }
+
+    /// The same, unless the indices only count the lines. If each client counts by itself, they say nothing about the order
+    /// between clients.
+    fn independent_ranks(&self) -> Option<Vec<i64>> {
+        if self.unindexed || !self.shuffled { None } else { self.ranks() }
+    }
+
+    fn times_by(&self, ranks: &[i64]) -> Vec<i64> {
+        let mut times = vec![0; self.times.len()];
+        for (&rank, &time) in ranks.iter().zip(&self.times) {
+            times[place(rank)] = time;
+        }
+        times
+    }
 }
 
 impl HistoryBuilder {
@@ -169,9 +143,12 @@ impl HistoryBuilder {
     }
 
     /// Like `mark_event`, for an event that is neither a call nor an answer. If its time is missing, it gets the time of the
-    /// previous event.
+    /// previous event, or else of the next.
     pub fn mark_beside(&mut self, time: Option<i64>, index: Option<i64>) {
         let time = time.or(self.marks.times.last().copied());
+        if time.is_none() && self.marks.leading == self.marks.count {
+            self.marks.leading += 1;
+        }
         self.marks.push(time, index);
     }
 
@@ -206,34 +183,63 @@ impl HistoryBuilder {
     /// list. This applies only to lists whose events were all [marked](Self::mark_event). Other lists stay as they are.
     ///
     /// # Complexity
-    /// O(1) where the clock never steps back and indices ascend; else O(n log n).
+    /// O(n) where indices ascend; else O(n log n).
     pub fn order_events(&mut self, wanted: Option<EventOrder>) -> Option<EventOrder> {
-        if self.marks.count == 0 || self.columns.start.len() != self.len() {
-            return None;
+        let order = self.orders().choose(wanted).taken;
+        self.put_in_order(order);
+        Some(order).filter(|&order| order != EventOrder::Position)
+    }
+
+    /// What the events say about their order.
+    #[doc(hidden)]
+    pub fn orders(&self) -> Orders {
+        let marks = &self.marks;
+        if marks.count == 0 || marks.is_renumbered || self.columns.start.len() != self.len() {
+            return Orders::default();
         }
-        // If each client counts by itself, the indices say nothing about the order between clients.
-        let ranks = (!self.marks.unindexed && self.marks.shuffled).then(|| self.marks.ranks());
-        let indexed = !self.marks.unindexed && ranks != Some(None);
-        let timed = !self.marks.untimed;
-        let order = match wanted {
-            None if indexed => EventOrder::Index,
-            None if timed && self.marks.back > 0 && self.clock_contradicts() => EventOrder::Time,
-            None => EventOrder::Position,
-            Some(EventOrder::Index) if !indexed => EventOrder::Position,
-            Some(EventOrder::Time) if !timed => EventOrder::Position,
-            Some(order) => order,
+
+        let ranks = marks.independent_ranks();
+        let index = match ranks {
+            Some(_) => Index::Independent,
+            None if marks.unindexed || marks.shuffled => Index::Absent,
+            None => Index::CountsLines,
         };
+        let times = match &ranks {
+            _ if marks.times.is_empty() => None,
+            Some(ranks) => Some(self.disagreement(&marks.times_by(ranks), |instant| ranks[place(instant)])),
+            None if marks.back > 0 => Some(self.disagreement(&marks.times, |instant| instant)),
+            None => {
+                let has_ties = marks.times.windows(2).any(|two| two[0] == two[1]);
+                Some(Disagreement { removes_order: has_ties, ..Disagreement::default() })
+            }
+        };
+        Orders { is_joined: false, index, times }
+    }
+
+    /// `times` are in the listed order, and `rank` finds an event in it.
+    fn disagreement(&self, times: &[i64], rank: impl Fn(i64) -> i64 + Copy) -> Disagreement {
+        let columns = &self.columns;
+        let span = move |op: usize| Span {
+            process: columns.process[op],
+            call: place(rank(columns.start[op])),
+            answer: Some(columns.end[op]).filter(|&end| end != NEVER).map(|end| place(rank(end))),
+        };
+        let timeouts = self.marks.timeouts.iter().map(|&(call, end)| (place(rank(call)), place(rank(end))));
+
+        let first = times.iter().copied().min().unwrap_or_default();
+        let tolerance =
+            EventOrder::tolerated_between([first, self.marks.latest], self.written, self.machines.time_unit);
+        disagreement::measure(times, (0..self.len()).map(span), timeouts, tolerance)
+    }
+
+    /// Puts the events in an order that was chosen among their [`orders`](Self::orders).
+    #[doc(hidden)]
+    pub fn put_in_order(&mut self, order: EventOrder) {
         match order {
-            EventOrder::Position => return None,
+            EventOrder::Position => {}
             EventOrder::Index => {
-                let ranks = ranks.flatten()?;
-                if timed {
-                    let mut times = vec![0; ranks.len()];
-                    for (&rank, &time) in ranks.iter().zip(&self.marks.times) {
-                        times[place(rank)] = time;
-                    }
-                    self.marks.times = times;
-                }
+                let Some(ranks) = self.marks.independent_ranks() else { return };
+                self.marks.times = self.marks.times_by(&ranks);
                 self.renumber(&ranks);
             }
             EventOrder::Time => {
@@ -242,7 +248,12 @@ impl HistoryBuilder {
                 self.renumber(&times);
             }
         }
-        Some(order)
+    }
+
+    /// The process of each operation, if the operations have no times.
+    #[doc(hidden)]
+    pub fn untimed_processes(&self) -> Option<&[ProcessId]> {
+        if self.columns.start.is_empty() { Some(&self.columns.process) } else { None }
     }
 
     /// Says how many nanoseconds one unit of the written times has.
@@ -262,41 +273,6 @@ impl HistoryBuilder {
     pub fn intervals_mut(&mut self) -> (&[crate::history::ProcessId], &[i64], &mut [i64]) {
         self.busy.forget();
         (&self.columns.process, &self.columns.start, &mut self.columns.end)
-    }
-
-    /// Whether an answer is older than an event before its call, by more than clocks can differ.
-    fn clock_contradicts(&self) -> bool {
-        let first = self.marks.times.iter().copied().min().unwrap_or_default();
-        self.lateness()
-            > EventOrder::tolerated_between([first, self.marks.latest], self.written, self.machines.time_unit)
-    }
-
-    /// The most ticks by which an answer is older than an event before its call, while the positions are the order.
-    #[doc(hidden)]
-    pub fn lateness(&self) -> i64 {
-        let (times, columns) = (&self.marks.times, &self.columns);
-        if self.marks.back == 0 || self.marks.untimed || self.marks.is_renumbered {
-            return 0;
-        }
-
-        let mut latest = Vec::with_capacity(times.len());
-        let mut so_far = i64::MIN;
-        for &time in times {
-            latest.push(so_far);
-            so_far = so_far.max(time);
-        }
-
-        let answered = columns.start.iter().zip(&columns.end).filter(|&(_, &end)| end != NEVER);
-        answered
-            .chain(self.marks.timeouts.iter().map(|(start, end)| (start, end)))
-            .map(|(&start, &end)| latest[place(start)].saturating_sub(times[place(end)]))
-            .fold(0, i64::max)
-    }
-
-    /// Whether every event has an index.
-    #[doc(hidden)]
-    pub fn has_indices(&self) -> bool {
-        !self.marks.unindexed
     }
 
     /// Gives the event at each place another instant.
@@ -369,6 +345,28 @@ impl History {
             event.time = event.time.map(at);
         }
         copy
+    }
+
+    /// The same history with the instants of another one, which was built from the same events in another order. `None` if that has
+    /// other operations.
+    #[doc(hidden)]
+    pub fn ordered_like(&self, other: &Self) -> Option<Self> {
+        if self.columns.process != other.columns.process {
+            return None;
+        }
+
+        let mut copy = self.clone();
+        let history = &mut *copy;
+        history.columns.start.clone_from(&other.columns.start);
+        for (end, &other) in history.columns.end.iter_mut().zip(&other.columns.end) {
+            // Another reading may have made the outcome unknown.
+            *end = if *end == NEVER { NEVER } else { other };
+        }
+        history.order.clone_from(&other.order);
+        history.apart = false;
+        history.clock.clone_from(&other.clock);
+        history.events.clone_from(&other.events);
+        Some(copy)
     }
 }
 
@@ -443,7 +441,23 @@ mod tests {
     }
 
     #[test]
-    fn an_index_comes_before_all_else() {
+    fn an_index_that_counts_lines_yields_to_the_times() {
+        let events =
+            [(0, true, 50, Some(1)), (0, false, 90, Some(2)), (1, true, 4, Some(5)), (1, false, 6, Some(9))];
+        assert_eq!(list(&events).order_events(None), Some(EventOrder::Time));
+    }
+
+    #[test]
+    fn an_annotation_needs_no_time_even_before_all_events() {
+        let mut builder = HistoryBuilder::new();
+        builder.mark_beside(None, Some(0));
+        builder.mark_beside(None, Some(1));
+        builder.mark_event(Some(7), Some(2));
+        assert_eq!(builder.marks.times, [7, 7, 7]);
+    }
+
+    #[test]
+    fn an_index_with_an_order_of_its_own_comes_before_all_else() {
         let events =
             [(0, true, 5, Some(7)), (0, false, 6, Some(8)), (1, true, 1, Some(2)), (1, false, 2, Some(3))];
         let mut list = list(&events);

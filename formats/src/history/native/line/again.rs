@@ -11,7 +11,7 @@ use crate::recording::{Mode, Parsed, Source};
 use crate::usage::Packed;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
-use tribunal_history::history::HistoryBuilder;
+use tribunal_history::history::{EventOrder, HistoryBuilder};
 
 /// The hints of an error are tried on this many lines before and after it, if these have the same error.
 const AROUND: u64 = 1 << 12;
@@ -76,5 +76,10 @@ impl Replay for Original {
         let parsed = draft.into_recording();
         Self { options, ..self.clone() }.attach(&parsed);
         parsed
+    }
+
+    fn read_in(&self, order: EventOrder) -> Parsed {
+        let options = ReadOptions { tried_order: Some(order), ..self.options.clone() };
+        Self { options, ..self.clone() }.read(&ALL_LINES, &Mapping::default())
     }
 }

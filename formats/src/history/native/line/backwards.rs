@@ -8,7 +8,7 @@ use crate::clock::Typed;
 use crate::error::ReadError;
 use crate::input::{Line, LineEnd};
 use crate::json::Token;
-use crate::order::Backwards;
+use crate::order::events::{Backwards, Place};
 
 /// A line that outlives its input's buffer: its text, number and offset.
 pub(super) type Held = (Box<str>, u64, u64);
@@ -25,28 +25,24 @@ impl Draft<'_> {
 
     #[cold]
     fn hold_back(&mut self, row: &Row<'_>) -> Result<bool, ReadError> {
-        let is_answer = |kind: Token<'_>| {
-            let name = kind.text().ok().flatten();
-            name.and_then(|name| crate::names::event_type(&name)).is_some_and(|outcome| outcome.is_some())
+        let name = row.get(Field::Type).text().ok().flatten();
+        let kind = name.and_then(|name| crate::names::event_type(&name));
+        let process = row.get(Field::Process);
+        let kind = if process == Token::Text("nemesis") { None } else { kind };
+        let place = Place {
+            client: kind.map(|outcome| (process.datum().ok(), outcome.is_none())),
+            index: if let Token::Int(index) = row.get(Field::Index) { Some(index) } else { None },
+            time: typed(row.get(Field::Time)).map(Typed::rank),
         };
-        let index = match row.get(Field::Index) {
-            Token::Int(index) => Some(index),
-            _ => None,
-        };
-        let time = typed(row.get(Field::Time)).map(Typed::rank);
-        let line = (row.text.into(), row.line, row.offset);
-        match &mut self.backwards {
-            Some(backwards) => backwards.push((index, time), line),
-            None if row.is_json()
-                && row.get(Field::Process) != Token::Text("nemesis")
-                && is_answer(row.get(Field::Type))
-                && (index, time) != (None, None) =>
-            {
-                self.style(row, Style::Events)?;
-                self.backwards = Some(Backwards::new((index, time), line));
+
+        if self.backwards.is_none() {
+            if !row.is_json() || !place.begins_backwards() {
+                return Ok(false);
             }
-            None => return Ok(false),
+            self.style(row, Style::Events)?;
         }
+        let line = (row.text.into(), row.line, row.offset);
+        self.backwards.get_or_insert_with(Backwards::new).push(place, line);
         Ok(true)
     }
 
@@ -54,8 +50,8 @@ impl Draft<'_> {
     pub(super) fn release(&mut self) {
         let Some(backwards) = self.backwards.take() else { return };
         self.is_sorted = true;
-        let (lines, note) = backwards.sorted();
-        self.notes.extend(note);
+        let (lines, sorted) = backwards.sorted();
+        sorted.iter().for_each(|sorted| self.note_sorted(sorted));
         let mut scratch = Scratch::default();
         for (text, number, offset) in lines {
             let line = Line { bytes: text.as_bytes(), number, offset, end: LineEnd::Newline };

@@ -357,10 +357,7 @@ impl Draft<'_> {
     /// Compares the time of an event with earlier times, if events are checked as they come.
     fn watch(&mut self, row: &Row<'_>, client: Option<(ProcessId, bool)>) {
         if let Some(clock) = &mut self.followed {
-            match row.has(Field::Index) {
-                true => clock.switch_off(),
-                false => clock.event(typed(row.get(Field::Time)), client, row.line),
-            }
+            clock.event(typed(row.get(Field::Time)), client, row.line);
         }
     }
 
@@ -372,9 +369,16 @@ impl Draft<'_> {
             return Ok(());
         }
         let time = match row.get(Field::Time) {
-            // Jepsen's times are integers, and -1 where there is none.
+            // Jepsen's own times are integers, and -1 where there is none.
+            Token::Int(-1) if row.scanned.is_some() => None,
             Token::Int(time) if row.scanned.is_some() => Some(time),
-            _ if row.scanned.is_some() => None,
+            // The unit of any other time depends on the whole column.
+            token if row.scanned.is_some() => {
+                if token != Token::Absent && token != Token::Null {
+                    self.source.ask_for_all_records();
+                }
+                None
+            }
             _ => self.time(row, Field::Time)?,
         };
         let index = match row.get(Field::Index) {

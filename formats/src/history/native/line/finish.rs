@@ -4,7 +4,7 @@ use super::again::Original;
 use super::{Draft, Style};
 use crate::absent::AbsentCount;
 use crate::error::{ErrorKind, ReadError};
-use crate::format::{EventOrder, NilRead};
+use crate::format::NilRead;
 use crate::input::Line;
 use crate::language::hints;
 use crate::mapping::{Mapping, Warning};
@@ -38,6 +38,7 @@ impl Draft<'_> {
         let mapping = mapping.as_ref().unwrap_or(&self.source.options.mapping);
         let is_named = is_interpreted && self.definition().is_some();
         self.release();
+        self.ask_for_sorted_records();
         self.note_idle_options();
         if let Some(met_events) = &self.source.options.met_events {
             met_events.store(self.has_events(), Ordering::Relaxed);
@@ -104,42 +105,36 @@ impl Draft<'_> {
 
     /// Puts the events in order, and makes the history.
     fn build(&mut self, mapping: &Mapping) -> Result<History, ReadError> {
-        let (mut builder, options) = (std::mem::take(&mut self.builder), self.source.options);
+        let mut builder = std::mem::take(&mut self.builder);
         builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
         builder.set_time_unit(self.stated_unit(mapping));
         let widened_by = self.resolutions.widen(&mut builder, mapping.overlap);
         builder.set_widened_by(widened_by.or_else(|| self.converted?.widened_by));
 
-        let (mut is_ordered, mut lateness) = (true, 0);
-        if self.has_events() && options.is_joined && options.order != Some(EventOrder::Position) {
-            is_ordered = order::across_files(&mut builder, &mut self.notes);
-        } else if self.has_events() {
-            self.notes.extend(order::settle(&mut builder, options.order));
-            if options.order.is_none() && !builder.has_indices() && !self.source.is_jepsen() {
-                lateness = builder.lateness();
-            }
+        self.notes.extend(order::drains(&mut builder, self.source.options));
+        if self.retries.overlap {
+            builder.allow_overlap();
         }
 
+        let mut history = if self.has_events() {
+            self.build_events(builder)?
+        } else {
+            self.complete(builder).inspect(|history| self.review_operations(history))?
+        };
+        if !self.retries.lines.is_empty() {
+            history = history.with_retries(std::mem::take(&mut self.retries.lines));
+        }
+        Ok(if self.lacks_clients { history.without_clients() } else { history })
+    }
+
+    /// Makes the history of operations that have their final instants.
+    pub(super) fn complete(&self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
         for &(append, state) in &self.appended {
             builder
                 .push_read_beside(append, state)
                 .map_err(|error| ReadError::history(self.source.name, 0, error))?;
         }
-        self.notes.extend(order::drains(&mut builder, options));
-
-        if self.retries.overlap {
-            builder.allow_overlap();
-        }
-        let mut history = self.source.finish(builder)?;
-        if !self.retries.lines.is_empty() {
-            history = history.with_retries(std::mem::take(&mut self.retries.lines));
-        }
-        if self.lacks_clients {
-            history = history.without_clients();
-        }
-
-        self.ledger.assumptions.extend(order::assumed_unit(&history, lateness));
-        Ok(if is_ordered { history } else { history.without_times() })
+        self.source.finish(builder)
     }
 
     /// `begins_late` means that its first values are from before its first line.
@@ -183,10 +178,6 @@ impl Draft<'_> {
     /// Names the options that were given, and that mean nothing for this history.
     fn note_idle_options(&mut self) {
         let options = self.source.options;
-        if options.order.is_some() && self.style == Some(Style::Operations) {
-            self.warnings
-                .push(Warning::new("--order applies to events; these operations are ordered by their times"));
-        }
         if options.nil_read == Some(NilRead::Any) && self.is_custom() {
             self.warnings.push(Warning::new("--nil-read any does not apply to this data type; leave out the results that were not recorded"));
         }

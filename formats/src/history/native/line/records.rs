@@ -139,7 +139,7 @@ impl Draft<'_> {
         trial.take_findings(&mut interpretation);
         trial.take_sample(&interpretation.rows, &sample);
 
-        *self = Some(trial).filter(|trial| !trial.is_wrong())?;
+        *self = Some(trial).filter(|trial| !trial.is_wrong() && !trial.has_stamps_out_of_order())?;
         Some(interpretation)
     }
 
@@ -191,6 +191,7 @@ impl Draft<'_> {
         self.converted = interpretation.converted;
         self.retries = std::mem::take(&mut interpretation.retries);
         self.lacks_clients = interpretation.lacks_clients;
+        self.is_sorted_by_time = interpretation.is_sorted_by_time;
         self.warnings.append(&mut interpretation.warnings);
         self.ledger.assumptions = interpretation.meanings.assumptions().to_vec();
         self.ledger.has_statements = interpretation.has_statements;

@@ -8,6 +8,7 @@ use crate::error::{Cause, ErrorKind, ReadError};
 use crate::ledger::{Question, is_blank_error, may_matter, question, says_done};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
+use rustc_hash::FxHashMap;
 use tribunal_history::history::{Datum, Function, Outcome};
 
 /// The step that a statement with this function is.
@@ -40,10 +41,15 @@ pub(in crate::language::usage) fn merge(
     let mut merged = transactions.all.iter().map(record).collect::<Result<Vec<_>, _>>()?;
     forget_ids(&mut merged);
 
+    // Without times, the order of the records is that of each client, and timestamps may have changed it.
+    let is_timed = merged.iter().any(|row| row.get(Member::Start).is_some());
+    let places = rows.iter().enumerate().map(|(at, row)| (row.line, at));
+    let places: FxHashMap<u64, usize> = if is_timed { FxHashMap::default() } else { places.collect() };
+
     // Crashes and annotations keep their places.
     rows.retain(|row| !row.is_operation());
     rows.append(&mut merged);
-    rows.sort_by_key(|row| row.line);
+    rows.sort_by_key(|row| (places.get(&row.line), row.line));
     Ok(())
 }
 

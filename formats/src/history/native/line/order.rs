@@ -1,0 +1,136 @@
+//! Gives a history the order that its records speak for, and keeps the other one as an assumption.
+
+use super::{Draft, Style};
+use crate::assumption::Method;
+use crate::clock::Typed;
+use crate::error::ReadError;
+use crate::mapping::Warning;
+use crate::names::Member;
+use crate::order::events::Sorted;
+use crate::order::{self, operations, ties};
+use crate::recording::Mode;
+use crate::words;
+use tribunal_history::history::orders::{Choice, Doubt, Index, Orders};
+use tribunal_history::history::{Clock, Datum, EventOrder as By, History, HistoryBuilder, OpId};
+
+impl Draft<'_> {
+    /// Notes that the events have been sorted before they came here.
+    pub(in crate::history::native) fn note_sorted(&mut self, sorted: &Sorted) {
+        self.notes.push(sorted.note());
+        self.is_sorted_by_time = sorted.needs_times;
+    }
+
+    /// Makes the history of a list of events.
+    pub(super) fn build_events(&mut self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
+        let options = self.source.options;
+        let orders = Orders { is_joined: options.is_joined, ..builder.orders() };
+        let wanted = options.wanted_order();
+        let choice = orders.choose(wanted.or(self.is_sorted_by_time.then_some(By::Time)));
+
+        // The times replace the positions, so only a copy can show the listed order later. Concatenated logs are not worth one.
+        let is_listed_in_question = match choice.other {
+            Some((_, Doubt::Remote)) => orders.index != Index::Absent,
+            other => other.is_some(),
+        };
+        let listed = match choice.other {
+            Some((other, _)) if choice.taken == By::Time && is_listed_in_question => {
+                let mut copy = builder.clone();
+                copy.put_in_order(other);
+                self.complete(copy).ok().map(|history| (other, history))
+            }
+            _ => None,
+        };
+
+        builder.put_in_order(choice.taken);
+        let (history, choice, method) = match (self.complete(builder), listed) {
+            (Err(_), Some((taken, listed))) if orders.index != Index::Absent => {
+                // A clock was set back during the run, or the events are paired wrongly.
+                self.source.ask_for_all_records();
+                (listed, Choice { taken, other: Some((By::Time, Doubt::Open)) }, Some(Method::ByClock))
+            }
+            (history, Some((_, listed))) => (history?, choice, Some(Method::Like(listed))),
+            (history, None) if choice.taken == By::Time => (history?, choice, None),
+            (history, None) => (history?, choice, Some(Method::ByClock)),
+        };
+
+        if !self.is_usual_for_jepsen(&orders, &history) {
+            self.ledger.assumptions.extend(method.and_then(|method| order::assumption(choice, |_| method)));
+        }
+        Ok(self.noted(history, choice.taken))
+    }
+
+    /// Jepsen's threads read the clock a moment before they append an event, and its lists are right all the same.
+    fn is_usual_for_jepsen(&self, orders: &Orders, history: &History) -> bool {
+        let is_of_jepsen = self.source.is_jepsen() && history.clock() == Clock::Integers;
+        let Some(times) = orders.times.filter(|times| is_of_jepsen && !times.is_in_pairs) else {
+            return false;
+        };
+
+        // Other recorders write the same format, and may count milliseconds.
+        let in_milliseconds = || By::tolerated_between([0, history.length()], Clock::Integers, Some(1_000_000));
+        times.step <= times.tolerance
+            && (times.lateness == 0
+                || history.likely_ticks_per_second().is_some()
+                || times.lateness <= in_milliseconds())
+    }
+
+    /// Says which order was taken, unless that goes without saying. Nothing orders the positions in different files.
+    fn noted(&mut self, history: History, taken: By) -> History {
+        let options = self.source.options;
+        match options.wanted_order() {
+            Some(By::Position) => {}
+            _ if options.is_joined && taken == By::Position => {
+                self.notes.push("some events have no \"time\", so nothing orders those of different files".into());
+                return history.without_times();
+            }
+            _ if options.is_joined || self.is_sorted_by_time => {}
+            Some(By::Time) if taken != By::Time => {
+                self.notes.push("some events have no time: they are in the order in which they stand".into());
+            }
+            Some(_) => {}
+            None => self.notes.extend(order::note("events", taken)),
+        }
+        history
+    }
+
+    /// Whether operations without an interval have timestamps or indices that step back within a client.
+    pub(super) fn has_stamps_out_of_order(&self) -> bool {
+        let Some(processes) = self.builder.untimed_processes() else { return false };
+        let stamp = |(op, value): &(OpId, Datum)| Some((processes.get(op.index())?, Typed::of(value)?));
+
+        self.source.options.wanted_order() != Some(By::Position)
+            && self.ledger.cells(is_stamp).any(|cells| operations::steps_back(cells.iter().filter_map(stamp)))
+    }
+
+    /// Only the records can be sorted. The warning stays if they are not read.
+    pub(super) fn ask_for_sorted_records(&mut self) {
+        if !matches!(self.source.mode, Mode::Together) && self.has_stamps_out_of_order() {
+            self.source.ask_for_all_records();
+            self.warnings.push(order::unsorted());
+        }
+    }
+
+    /// Questions the order of whole operations with the same times, and says if `--order` had nothing to decide.
+    pub(super) fn review_operations(&mut self, history: &History) {
+        let ties = if history.is_timed() && !history.is_apart() {
+            ties::assumption(history, |op| (history.start(op), history.end(op)))
+        } else if self.is_sorted_by_time {
+            let cells = self.ledger.cells(words::is_timestamp).find(|cells| cells.len() == history.len());
+            cells.and_then(|cells| ties::assumption(history, |op| Typed::of(&cells[op.index()].1).map(Typed::rank)))
+        } else {
+            None
+        };
+
+        let has_stamps = !history.is_timed() && self.ledger.cells(is_stamp).next().is_some();
+        if self.source.options.wanted_order().is_none() {
+            self.ledger.assumptions.extend(ties);
+        } else if ties.is_none() && !has_stamps && self.style == Some(Style::Operations) {
+            self.warnings
+                .push(Warning::new("--order applies to events; these operations are ordered by their times"));
+        }
+    }
+}
+
+fn is_stamp(name: &str) -> bool {
+    words::is_timestamp(name) || Member::called(name) == Some(Member::Index)
+}
