@@ -30,6 +30,7 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
+use tribunal_history::history::EventOrder;
 
 /// The first line of objects that are spread over several is short.
 const HEAD: usize = 4 << 10;
@@ -159,7 +160,7 @@ fn read_all<'i>(
     let is_asked = AtomicBool::new(false);
     let (mut delivered, mut by_line) = (0, None);
     let first = read_input(open()?, Mode::First(&is_asked), name, options, &mut |parsed| {
-        if needs_second_reading(&parsed, is_asked.load(Ordering::Relaxed), options) {
+        if parsed.needs_times || needs_second_reading(&parsed, is_asked.load(Ordering::Relaxed), options) {
             by_line = Some(parsed);
             return ControlFlow::Break(());
         }
@@ -170,6 +171,8 @@ fn read_all<'i>(
         return first;
     }
 
+    let needs_times = by_line.as_ref().is_some_and(|parsed| parsed.needs_times);
+    let options = &ReadOptions { tried_order: needs_times.then_some(EventOrder::Time), ..options.clone() };
     read_input(open()?, Mode::Together, name, options, &mut |parsed| {
         if delivered > 0 {
             delivered -= 1;

@@ -29,6 +29,8 @@ pub(crate) struct Parsed {
     pub(crate) history: Result<History, ReadError>,
     pub(crate) notes: Vec<String>,
     pub(crate) warnings: Vec<Warning>,
+    /// Its times contradict its lines, and its reader can follow them only if it is told so beforehand.
+    pub(crate) needs_times: bool,
 }
 
 impl From<Recording> for Parsed {
@@ -39,7 +41,7 @@ impl From<Recording> for Parsed {
 
 impl Parsed {
     pub(crate) fn new(name: String, format: Format, history: Result<History, ReadError>) -> Self {
-        Self { name, format, history, notes: Vec::new(), warnings: Vec::new() }
+        Self { name, format, history, notes: Vec::new(), warnings: Vec::new(), needs_times: false }
     }
 
     pub(crate) fn warn(&mut self, text: String) {
@@ -91,6 +93,7 @@ impl Parsed {
                 matches!(first.kind, ErrorKind::History(_))
             }
             (Err(error), Err(_)) => error.kind != ErrorKind::Call,
+            (Err(_), Ok(_)) => by_line.needs_times,
             _ => false,
         };
         let Some(mut by_line) = by_line.filter(is_better) else { return self };

@@ -24,7 +24,9 @@ impl Alternative {
         let replay = || records?.read(&ALL_LINES, entries).history.ok();
 
         let other = match &self.method {
-            Method::Records(known) => return Some(with_initial_of(history, known.get_or_init(replay).clone()?)),
+            Method::Records(known) => {
+                return Some(with_initial_of(history, known.get_or_init(replay).clone()?));
+            }
             Method::InOrder(order, known) => {
                 let other = known.get_or_init(|| records?.read_in(*order).history.ok());
                 return Some(with_initial_of(history, other.clone()?));

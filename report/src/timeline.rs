@@ -28,7 +28,7 @@ use canvas::Row;
 use layout::{Bar, Layout, lay_out};
 use route::Place;
 use tribunal_explain::State;
-use tribunal_history::history::{Clock, History, OpId};
+use tribunal_history::history::{History, OpId};
 
 /// What stands in front of every line.
 const INDENT: &str = "    ";
@@ -53,7 +53,10 @@ pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<St
     let scene = Scene::of(history, explanation);
     let lane = explanation.lane.as_ref();
     let all_names = scene.rows.iter().map(String::as_str).chain(lane.map(|lane| lane.name.as_str()));
-    let name_width = all_names.map(plain_width).max().unwrap_or(0);
+    let ruler = Ruler::of_diagram(history);
+    // Without its name, any axis would be taken for time.
+    let axis_name = Some(ruler.name()).filter(|&name| scene.is_timed && name != "time");
+    let name_width = all_names.chain(axis_name).map(plain_width).max().unwrap_or(0);
     let available = look.width.saturating_sub(INDENT.len() + name_width + 2);
     // If there is plenty of room, some is left for the hint after the wrong operation.
     let hint = plain_width(&hint(explanation, look)).min(HINT);
@@ -88,10 +91,12 @@ pub fn draw(history: &History, explanation: &Explanation, look: &Look) -> Vec<St
             lines.insert(0, format!("{INDENT}{:name_width$}  {}", "", look.paint(Role::Faint, &crashes)));
         }
         if scene.is_timed {
-            let name = if history.clock() == Clock::Columns { "column" } else { "time" };
-            let name = if name_width < name.len() { "" } else { name };
+            let name = if name_width < ruler.name().len() { "" } else { ruler.name() };
             let axis = format!("{name:name_width$}  {}", axis(history, &layout));
             lines.push(format!("{INDENT}{}", look.paint(Role::Faint, &axis)));
+            for line in ruler.changes().iter().flat_map(|change| wrap(change, available)) {
+                lines.push(format!("{INDENT}{:name_width$}  {}", "", look.paint(Role::Faint, &line)));
+            }
         }
         if matches!(labels, Labels::Numbers) && shown.iter().any(|&op| short_name(explanation, op).is_none())
         {

@@ -44,7 +44,6 @@ mod wire;
 pub use answers::Drain;
 pub use answers::OperationLevel;
 pub use builder::{HistoryBuilder, Response};
-pub use orders::EventOrder;
 pub use columns::MicroOp;
 #[doc(hidden)]
 pub use columns::{RegisterCounts, Singles};
@@ -67,8 +66,9 @@ pub use ids::{KeyId, LockId, OpId, ProcessId, ReplicaId};
 #[doc(hidden)]
 pub use lanes::lane_name;
 #[doc(hidden)]
-pub use machines::Files;
+pub use machines::{Files, MadeUpTimes};
 pub use operation::{Micro, Operation};
+pub use orders::EventOrder;
 pub use value::{Value, Values};
 #[doc(hidden)]
 pub use versions::Clash;

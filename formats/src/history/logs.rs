@@ -32,7 +32,7 @@ use memchr::memmem;
 use record::{Expected, FIELDS, Record, list};
 use scan::Found;
 use streams::Streams;
-use tribunal_history::history::{Datum, Function, History};
+use tribunal_history::history::{Datum, EventOrder, Function, History};
 use tribunal_history::spec::SpecKind;
 
 /// The functions of logs.
@@ -127,11 +127,16 @@ fn sample(source: &Source<'_>, head: &[u8], look: &mut dyn FnMut(Record) -> Expe
     });
 }
 
+/// Whether events are to be ordered by their times, and not by their positions.
+fn wants_times(source: &Source<'_>) -> bool {
+    source.options.is_joined || source.options.wanted_order() == Some(EventOrder::Time)
+}
+
 /// The unit of times if some of the first have a fraction. Whole numbers before those are seconds too.
 fn first_unit(source: &Source<'_>, head: &[u8]) -> Unit {
     let mut unit = Unit::Unknown;
     sample(source, &head[..head.len().min(SHOWING)], &mut |record| {
-        let roles = ["start", "end"].into_iter().chain(source.options.is_joined.then_some("time"));
+        let roles = ["start", "end"].into_iter().chain(wants_times(source).then_some("time"));
         let times = roles.filter_map(|role| Typed::of(record.get(role)));
         times.filter(|time| matches!(time, Typed::Fraction(..))).for_each(|time| _ = unit.take(time));
         Ok(())

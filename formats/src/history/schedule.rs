@@ -11,7 +11,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{
-    Function, History, HistoryBuilder, KeyId, Micro, OpId, Operation, Outcome, Value,
+    Function, History, HistoryBuilder, KeyId, MadeUpTimes, Micro, OpId, Operation, Outcome, Value,
 };
 use tribunal_protocols::{Action, Event, Log, NONE};
 
@@ -228,6 +228,7 @@ fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<Histo
             Operation { outcome, start: Some(start), end: Some(one.last), line: line.into(), ..plain };
         builder.push(&operation).map_err(|error| ReadError::history(source.name, line.into(), error))?;
     }
+    builder.set_made_up_times(MadeUpTimes::Positions);
     source.finish(builder).map(|history| if log.is_schedule() { history.with_protocol(log) } else { history })
 }
 

@@ -43,11 +43,10 @@ pub(crate) fn note(records: &str, taken: By) -> Option<String> {
     Some(format!("{records} are in the order of {by} (--order position: as they stand)"))
 }
 
-/// The warning about operations that should be sorted, where the reader cannot do that.
+/// The warning about records that should be sorted, where the reader cannot do that.
 pub(crate) fn unsorted() -> Warning {
     Warning::new(
-        "the timestamps or indices of a client contradict the order of its lines, which was used; sort the lines, or confirm \
-         them with --order position",
+        "times or indices contradict the order of the lines, which was used; sort the lines, or use --order position",
     )
 }
 
@@ -62,13 +61,19 @@ pub(crate) fn assumption(choice: Choice, method: impl FnOnce(By) -> Method) -> O
 
     let method = method(other);
     let assumption = Assumption::about(AssumptionKind::Order, LINES, 0, hint(choice.taken));
-    Some(risks.iter().fold(assumption, |assumption, &risk| assumption.or_by(method.clone(), hint(other), risk)))
+    Some(
+        risks
+            .iter()
+            .fold(assumption, |assumption, &risk| assumption.or_by(method.clone(), hint(other), risk)),
+    )
 }
 
 fn hint(order: By) -> Hint {
     match order {
         By::Time => Hint::option("the times give the order", "--order time"),
-        By::Index => Hint::option("the index gives the order", "sort the lines by it, and use --order position"),
+        By::Index => {
+            Hint::option("the index gives the order", "sort the lines by it, and use --order position")
+        }
         _ => Hint::option("the lines give the order", "--order position"),
     }
 }

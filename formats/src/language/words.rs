@@ -7,7 +7,9 @@ pub(super) mod versions;
 pub(crate) use answers::{
     finds_nothing, is_done, is_error, is_no, is_timeout, is_unexplained_status, may_be_error,
 };
-pub(crate) use fields::{clock, is_of_removal, is_timestamp, is_word, may_be_key, says_done_by_name, says_found_by_name};
+pub(crate) use fields::{
+    clock, is_of_removal, is_timestamp, is_word, may_be_key, says_done_by_name, says_found_by_name,
+};
 pub(crate) use versions::{is_expected_version, is_version};
 
 /// The name of the mark that a read is final.

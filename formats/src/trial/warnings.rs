@@ -30,7 +30,7 @@ impl From<Parsed> for Recording {
 impl Parsed {
     /// The recording for `inspect`, whose errors need not point to it.
     pub(crate) fn inspected(self) -> Recording {
-        let Self { name, format, history, mut notes, warnings } = self;
+        let Self { name, format, history, mut notes, warnings, .. } = self;
         for warning in &warnings {
             notes.push(
                 warning.note(|hint| history.as_ref().is_ok_and(|history| helps(hint, warning, history))),

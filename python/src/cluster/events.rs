@@ -182,12 +182,12 @@ impl EventSurvey {
             _ if self.untimed_remarks > 0 => Err("some of its annotations have no time"),
             _ => Ok(EventsBy::Time),
         };
-        if wanted.is_some() || !is_indexed {
+        // An index that only counts the rows says no more than their position.
+        if wanted.is_some() || !is_indexed || !self.indices.steps_back {
             return by_clock;
         }
 
         // Whether a remark without an index counts depends on where it stands.
-        let by_index = Ok(if self.indices.steps_back { EventsBy::Index } else { EventsBy::Position });
-        if self.unindexed_remarks == 0 || by_index == by_clock { by_index } else { Err(UNCLEAR) }
+        if self.unindexed_remarks == 0 { Ok(EventsBy::Index) } else { Err(UNCLEAR) }
     }
 }

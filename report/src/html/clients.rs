@@ -84,6 +84,7 @@ pub(super) fn draw(
             pre .recorded aria-live="polite" { "Click an operation to see its recorded line. Drag to pan. Hold Ctrl and turn the wheel to zoom." }
             p .faint {
                 @if history.is_timed() && origin.is_none() { "Times count from " (ruler.origin(axis.first)) ". " }
+                @if let Some(caption) = ruler.caption() { "Note: " (caption) ". " }
                 @if !history.is_timed() { "There are no times: operations stand in the order of the input. " }
                 @if taken.len() < history.len() { (count(taken.len(), "operation")) " are here in full. The others are counted, and drawn as pale bands. " }
                 @if !objects.is_empty() { "Green rows show the objects: the last write, or the state in one order that explains the results, as far as there is one." }

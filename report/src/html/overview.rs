@@ -113,6 +113,7 @@ pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Markup {
             p .ends {
                 span { (ruler.origin(axis.low)) } span { (unit) } span { (ruler.origin(axis.high)) }
             }
+            @if let Some(caption) = ruler.caption() { p .faint { "Note: " (caption) "." } }
             p .legend {
                 " " span .key.ok { (grouped(ok as i128)) " ok" }
                 @if info > 0 { " " span .key.info { (grouped(info as i128)) " of unknown outcome" } }

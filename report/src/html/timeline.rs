@@ -8,7 +8,7 @@ use super::palette::{
 use super::place::{Bar, place};
 use crate::crashes;
 use crate::explain::{Lane, label};
-use crate::look::plain_width;
+use crate::look::{plain_width, wrap};
 use crate::notation::{Ruler, clip, words};
 use crate::scene::{self, Hold, Scene};
 use maud::{Markup, PreEscaped, html};
@@ -29,6 +29,8 @@ const ROW: f64 = 74.0;
 const TOP: f64 = 34.0;
 /// The height that each level of holds adds above a row.
 const HOLD: f64 = 20.0;
+/// The height of a line below the axis.
+const CAPTION: f64 = 15.0;
 /// The width of a character in a label, and in the name of a process.
 const CHARACTER: f64 = 7.3;
 
@@ -85,11 +87,13 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
     let height = rows.last().map_or(TOP, |row| row.1) + 26.0;
     let width = placed.width + margin + RIGHT;
     let arrows = routed(cause, &spots);
+    let caption = if scene.is_timed { caption(history, width) } else { Vec::new() };
+    let full_height = height + below(caption.len());
 
     let alone = style.map(|_| "http://www.w3.org/2000/svg");
     html! {
         svg .timeline .narrow[is_narrow] style=[is_narrow.then(|| format!("min-width:{}px", number(SMALLEST * width)))]
-            xmlns=[alone] width=(number(width)) height=(number(height)) viewBox={ "0 0 " (number(width)) " " (number(height)) }
+            xmlns=[alone] width=(number(width)) height=(number(full_height)) viewBox={ "0 0 " (number(width)) " " (number(full_height)) }
             font-family=(LETTERS) role="img" aria-label=(spoken(history, cause)) {
             @if let Some(style) = style {
                 style { (PreEscaped(style)) }
@@ -101,6 +105,9 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
                 text .name x="4" y=(number(top + 17.0)) font-size="13" font-weight="700" fill=(INK) { (name) }
             }
             @if scene.is_timed { (axis(history, &placed.ticks, margin, width, height)) }
+            @for (at, line) in caption.iter().enumerate() {
+                text .caption x="4" y=(number(height - 5.0 + below(at + 1))) font-size="11" fill=(FAINT) { (line) }
+            }
             @if let Some(lane) = lane { (held(lane, &placed.ticks, (margin, width - RIGHT), is_narrow)) }
             @for (time, ended) in scene.crashes(history) {
                 (crash(history, time, margin + crashes::place(&placed.ticks, time, placed.width), &ended, &rows))
@@ -116,6 +123,18 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
             (arrows::labels(&arrows, &spots, height))
         }
     }
+}
+
+/// The lines below the axis, which say which of its times were not recorded.
+fn caption(history: &History, width: f64) -> Vec<String> {
+    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a small number")]
+    let characters = (width / CHARACTER) as usize;
+    Ruler::of_diagram(history).caption().map_or_else(Vec::new, |caption| wrap(&caption, characters))
+}
+
+#[expect(clippy::cast_precision_loss, reason = "a small number")]
+fn below(lines: usize) -> f64 {
+    lines as f64 * CAPTION
 }
 
 /// The arrows between the bars at these spots. Forced ones are numbered.

@@ -3,7 +3,7 @@
 //! If a recording does not state its unit, reports keep the recorded numbers, or say which unit they assume.
 
 use tribunal_checker::history::units::{self, SECOND};
-use tribunal_checker::history::{Clock, Function, History};
+use tribunal_checker::history::{Clock, Function, History, MadeUpTimes};
 
 /// Measures the time between instants of one history.
 #[derive(Clone, Copy, Debug)]
@@ -70,9 +70,55 @@ impl<'a> Ruler<'a> {
 
     /// The label of a later instant on that axis.
     pub fn offset(self, origin: i64, instant: i64) -> String {
+        // Where the events are ordered by their lines, a later one may have an earlier time.
+        if self.history.shown(instant) < self.history.shown(origin) {
+            return self.offset(instant, origin).replacen('+', "-", 1);
+        }
         match self.unit() {
             Some(_) => format!("+{}", self.between(origin, instant)),
             None => self.history.time_after(origin, instant),
         }
+    }
+
+    /// What the axis counts: `time`, `event` or `column`.
+    pub fn name(self) -> &'static str {
+        match self.history.made_up_times() {
+            _ if self.history.clock() == Clock::Columns => "column",
+            Some(MadeUpTimes::Positions) => "event",
+            _ => "time",
+        }
+    }
+
+    /// How the times on an axis with that name differ from the recorded ones.
+    pub fn changes(self) -> Vec<String> {
+        let history = self.history;
+        let made_up = history.made_up_times().and_then(|times| match times {
+            MadeUpTimes::Positions => None,
+            MadeUpTimes::Invocations => Some("a call without a recorded invocation has a made-up start"),
+            MadeUpTimes::StepsBack => Some("times that step back within a process are moved forward"),
+            MadeUpTimes::Doubled => Some("times are doubled, and starts are one later"),
+        });
+
+        let mut changes = Vec::from_iter(made_up.map(String::from));
+        if let Some(ticks) = history.widened_by() {
+            changes.push(format!(
+                "calls are widened, because their times are exact only to {}",
+                self.length(ticks)
+            ));
+        }
+        if history.is_widened() {
+            changes
+                .push(format!("ends are later by the clock error of {}", self.length(history.clock_error())));
+        }
+        changes
+    }
+
+    /// All of that, for a diagram whose axis has no name.
+    pub fn caption(self) -> Option<String> {
+        let mut parts = self.changes();
+        if self.name() != "time" {
+            parts.insert(0, format!("the numbers count {}s, because no times were recorded", self.name()));
+        }
+        if parts.is_empty() || !self.history.is_timed() { None } else { Some(parts.join("; ")) }
     }
 }

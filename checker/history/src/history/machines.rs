@@ -13,6 +13,7 @@ pub(super) struct Machines {
     pub(super) time_unit: Option<i64>,
     /// The resolution of the written times, if the reader has widened calls by it.
     pub(super) widened_by: Option<i64>,
+    pub(super) made_up_times: Option<MadeUpTimes>,
     /// The clock error was given as a duration, and the unit of the times had to be assumed.
     is_unit_assumed: bool,
     /// Each end is later by the clock error, so the operations of one process may overlap, and are still ordered.
@@ -25,6 +26,19 @@ pub(super) struct Machines {
     lacks_clients: bool,
     /// For the line of a request that was sent again: the lines of its later attempts.
     retries: Option<Arc<BTreeMap<u64, Vec<u64>>>>,
+}
+
+/// Which times of a history are not those of its recording.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MadeUpTimes {
+    /// All of them: they count the events.
+    Positions,
+    /// The starts of the operations whose invocations are missing.
+    Invocations,
+    /// Those at which the clock of a process stepped back.
+    StepsBack,
+    /// All are doubled, so that an end can come before a start of the same time.
+    Doubled,
 }
 
 /// The files of a joined history. Its lines are numbered through all of them.
@@ -182,6 +196,11 @@ impl History {
     /// Whether its instants are only places in a list of events that has no times.
     pub fn counts_events(&self) -> bool {
         self.counts_events
+    }
+
+    /// Which of its times were not recorded, apart from those that are widened.
+    pub fn made_up_times(&self) -> Option<MadeUpTimes> {
+        if self.counts_events { Some(MadeUpTimes::Positions) } else { self.machines.made_up_times }
     }
 
     /// Says how many nanoseconds one unit of the written times has.

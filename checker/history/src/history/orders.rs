@@ -94,6 +94,8 @@ pub struct Disagreement {
     pub is_in_pairs: bool,
     /// If clients take turns in the list: the lateness that remains if each has a clock of its own.
     pub lateness_with_offsets: Option<i64>,
+    /// The time steps far back from one client to the same other one more than once. A single step is the seam of two logs.
+    pub repeats_step: bool,
 }
 
 /// How much an order that was not taken puts a result in question.
@@ -164,7 +166,9 @@ impl Disagreement {
 
     /// Whether the list may be right, and the clocks of its clients far apart.
     fn may_come_from_offsets(&self) -> bool {
-        !self.is_in_pairs && self.lateness_with_offsets.is_some_and(|rest| rest <= self.tolerance)
+        self.repeats_step
+            && !self.is_in_pairs
+            && self.lateness_with_offsets.is_some_and(|rest| rest <= self.tolerance)
     }
 
     /// Whether the list is wrong even if they are.

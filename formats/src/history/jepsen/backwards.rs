@@ -18,7 +18,9 @@ impl Mapper<'_> {
         let datum = |field: Field| event.tape().datum(event.bytes, field.node);
         let time = event.field(Name::Time).and_then(|time| Typed::of(&datum(time)));
         let place = Place {
-            client: self.client(event)?.map(|client| (client.process.map(datum), client.kind == Kind::Invoke)),
+            client: self
+                .client(event)?
+                .map(|client| (client.process.map(datum), client.kind == Kind::Invoke)),
             index: clock(event, Name::Index),
             time: time.filter(|&time| time != Typed::Whole(-1)).map(Typed::rank),
         };
@@ -34,7 +36,7 @@ impl Mapper<'_> {
         let Some(backwards) = self.backwards.take() else { return Ok(()) };
         self.is_sorted = true;
         let (events, sorted) = backwards.sorted();
-        sorted.iter().for_each(|sorted| self.reader.note_sorted(sorted));
+        sorted.into_iter().for_each(|by| self.reader.note_sorted(by));
         events.iter().try_for_each(|held| self.event(&held.event()))
     }
 }

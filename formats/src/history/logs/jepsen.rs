@@ -10,15 +10,17 @@
 mod plain;
 
 use super::record::{Account, Expected, Frame, Record as Fields, list, name};
-use super::{FUNCTIONS, OF_LOGS, OF_STREAMS};
-use crate::clock::Unit;
+use super::{FUNCTIONS, OF_LOGS, OF_STREAMS, wants_times};
+use crate::clock::{Typed, Unit};
 use crate::error::{ErrorKind, ReadError, found};
 use crate::of_run;
+use crate::order::{self, Clock};
 use crate::recording::{Parsed, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_history::history::{
-    Datum, Function, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known, Value,
+    Datum, EventOrder, Function, HistoryBuilder, HistoryError, MadeUpTimes, Micro, Operation as Drawn,
+    Outcome as Known, Value,
 };
 use tribunal_versions::log::{Builder, Group, Operation, Outcome, Partition, Position, Record};
 
@@ -96,6 +98,10 @@ pub(super) struct Reader {
     groups: BTreeMap<i64, Group>,
     /// The number of events so far: the clock.
     now: i64,
+    /// Whether the times of events replace that clock, once the first has come.
+    is_by_time: Option<bool>,
+    /// Otherwise it compares the times with the positions.
+    clock: Clock,
     pub(super) unit: Unit,
     scratch: plain::Scratch,
     account: Account,
@@ -137,10 +143,11 @@ impl Reader {
             return Err("a \"start\", or the \"type\" of an event".into());
         }
         let outcome = if is_call { None } else { record.outcome()? };
-        if source.options.is_joined {
-            self.now = record
-                .time("time", &mut self.unit)?
-                .ok_or("a \"time\", which orders the events of several files")?;
+        let is_by_time = source.options.is_joined || wants_times(source) && record.has("time");
+        if *self.is_by_time.get_or_insert(is_by_time) {
+            self.now = record.time("time", &mut self.unit)?.ok_or("a \"time\", which orders the events")?;
+        } else {
+            self.watch(&record, client.1, is_call);
         }
         for role in ["type", "time", "index"] {
             record.take(role);
@@ -173,6 +180,13 @@ impl Reader {
         }
         self.account.add(source, &mut self.picture, (&event.rest, &event.f), false);
         Ok(())
+    }
+
+    fn watch(&mut self, record: &Fields, name: Value, is_call: bool) {
+        match Typed::of(record.get("time")) {
+            None | Some(Typed::Whole(-1)) => self.clock.switch_off(),
+            time => self.clock.event(time, Some((self.picture.process(name), is_call)), record.line),
+        }
     }
 
     /// The number of a client in the log, and its name in the picture.
@@ -369,8 +383,17 @@ impl Reader {
             self.unanswered(start, &call, source);
         }
         self.picture.set_clock(self.unit.clock());
+        if self.is_by_time == Some(false) {
+            self.picture.set_made_up_times(MadeUpTimes::Positions);
+        }
         let history = self.picture.finish().map(|history| history.with_log(Arc::new(self.log.finish())));
         let mut recording = self.account.close(source, "", history);
+        if source.options.wanted_order().is_none() && self.clock.contradicts(None).is_some() {
+            recording.needs_times = true;
+            recording.warnings.push(order::unsorted());
+        } else if source.options.tried_order.is_some() {
+            recording.notes.extend(order::note("events", EventOrder::Time));
+        }
 
         let Some((f, line)) = self.unknown else { return recording };
         let f = found(f.as_bytes());

@@ -106,7 +106,7 @@ impl Scan<'_> {
         known.unwrap_or_else(|| {
             let role = role(name, &self.source.options.mapping);
             let is_compared =
-                matches!(role, "start" | "end") || role == "time" && self.source.options.is_joined;
+                matches!(role, "start" | "end") || role == "time" && super::wants_times(self.source);
             self.units.extend(time_unit(name).filter(|_| is_compared));
             *self.role_of.entry(name.into()).or_insert(role)
         })

@@ -7,7 +7,7 @@ use crate::recording::{Parsed, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_history::history::{
-    Datum, Function, HistoryBuilder, HistoryError, Micro, Operation as Drawn, Outcome as Known,
+    Datum, Function, HistoryBuilder, HistoryError, MadeUpTimes, Micro, Operation as Drawn, Outcome as Known,
 };
 use tribunal_versions::log::Outcome as Became;
 use tribunal_versions::stream::{Action, Append, Builder, Operation, Outcome};
@@ -182,6 +182,7 @@ impl Streams {
         line: u64,
     ) -> Result<(), String> {
         let reader = self.readers.entry(String::new()).or_default();
+        reader.picture.set_made_up_times(MadeUpTimes::Positions);
         let action = match call {
             Call::Append { records, expects, fence, sets } => {
                 let mut token = |text: &Option<String>| text.as_ref().map(|text| reader.stream.token(text));

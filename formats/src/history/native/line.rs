@@ -32,7 +32,7 @@ use crate::header::Header;
 use crate::ledger::Ledger;
 use crate::mapping::{Hint, REQUEST, Warning};
 use crate::order::Clock;
-use crate::order::events::Backwards;
+use crate::order::events::{Backwards, SortedBy};
 use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Resolutions, Retries, Usage};
 use rustc_hash::FxHashMap;
@@ -96,8 +96,8 @@ pub(super) struct Draft<'s> {
     interval_units: Option<(Option<i64>, i64)>,
     resolutions: Resolutions,
     is_sorted: bool,
-    /// Only their times have put its records in order.
-    is_sorted_by_time: bool,
+    /// How its records were put in order before they came here.
+    sorted_by: Option<SortedBy>,
     /// A field has another name than the standard one.
     has_own_names: bool,
     /// The nanoseconds in the unit that the first operation has in the name of its time.
@@ -159,7 +159,7 @@ impl<'s> Draft<'s> {
                 .filter(|_| matches!(source.mode, Mode::First(_))),
             resolutions: Resolutions::default(),
             is_sorted: false,
-            is_sorted_by_time: false,
+            sorted_by: None,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,
             converted: None,

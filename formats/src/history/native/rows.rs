@@ -19,7 +19,7 @@ use super::line::{Draft, Scratch};
 use super::row::{Cell, Field, Row, Scanned};
 use crate::error::ReadError;
 use crate::ledger::Site;
-use crate::order::events::Sorted;
+use crate::order::events::SortedBy;
 use crate::recording::{Parsed, Source};
 use crate::usage::Usage;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
@@ -140,8 +140,8 @@ impl<'s> Rows<'s> {
     }
 
     /// Notes that the events have been sorted before they came here.
-    pub(crate) fn note_sorted(&mut self, sorted: &Sorted) {
-        self.draft.note_sorted(sorted);
+    pub(crate) fn note_sorted(&mut self, by: SortedBy) {
+        self.draft.note_sorted(by);
     }
 
     /// The history or its first error, with notes for the user.

@@ -18,6 +18,7 @@ use crate::json::Token;
 use crate::native::Rows;
 use crate::recording::{Sink, Source};
 use rustc_hash::FxHashSet;
+use tribunal_history::history::MadeUpTimes;
 
 /// One of PolyLin's data types.
 struct Object {
@@ -162,6 +163,7 @@ fn add_rows(
     let ends: FxHashSet<i64> = operations.iter().map(|operation| operation.end).collect();
     let has_ties = object.name != "set" && operations.iter().any(|operation| ends.contains(&operation.start));
     if has_ties {
+        rows.open().0.set_made_up_times(MadeUpTimes::Doubled);
         rows.note("an end comes before a start of the same time, as in PolyLin: a start t is shown as 2t + 1, an end as 2t".into());
     }
 

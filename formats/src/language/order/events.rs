@@ -6,7 +6,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::hash::Hash;
 use tribunal_base::sort::Sort;
-use tribunal_history::history::{Datum, EventOrder as By};
+use tribunal_history::history::Datum;
 
 /// A time in whole units, and billionths.
 type Time = (i64, u32);
@@ -27,21 +27,29 @@ impl<P> Place<P> {
     }
 }
 
+/// How records were put in order.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum SortedBy {
+    Index,
+    /// The newest came first. The new positions still order what has the same time.
+    Reversal,
+    /// The new positions say no more than the times.
+    Time,
+}
+
+impl SortedBy {
+    pub(crate) fn note(self) -> String {
+        let by = if self == Self::Index { "index" } else { "time" };
+        format!("the events do not pair up as they stand: they were put in the order of their {by}")
+    }
+}
+
 /// Another order of a list.
 #[derive(Debug)]
 pub(crate) struct Sorted {
     /// The old positions, in the new order.
     pub(crate) order: Vec<usize>,
-    by: By,
-    /// The new positions say nothing about events at the same time, so the times must be the instants.
-    pub(crate) needs_times: bool,
-}
-
-impl Sorted {
-    pub(crate) fn note(&self) -> String {
-        let by = if self.by == By::Index { "index" } else { "time" };
-        format!("the events do not pair up as they stand: they were put in the order of their {by}")
-    }
+    pub(crate) by: SortedBy,
 }
 
 /// The order in which more of the events pair up, if their indices or their times give one.
@@ -58,7 +66,8 @@ pub(crate) fn sort<P: Hash + Eq>(places: &[Place<P>]) -> Option<Sorted> {
     let times = column(places, |place| place.time);
     let counts_lines = indices.as_ref().is_some_and(|indices| indices.is_sorted());
     let indices = indices.filter(|indices| !indices.is_sorted());
-    let by_index = indices.as_deref().filter(|indices| times.is_none() || are_distinct(indices)).map(by_index);
+    let by_index =
+        indices.as_deref().filter(|indices| times.is_none() || are_distinct(indices)).map(by_index);
     let by_time = times.as_deref().map(|times| by_time(places, times, indices.as_deref()));
 
     let has_calls = places.iter().any(|place| matches!(place.client, Some((_, true))));
@@ -66,13 +75,14 @@ pub(crate) fn sort<P: Hash + Eq>(places: &[Place<P>]) -> Option<Sorted> {
         // Nothing can pair up, and the order of the answers is all that is known.
         let is_contradicted = !counts_lines || steps_back(places, |place| place.time);
         let sorted = by_index.or(if is_contradicted { by_time } else { None })?;
-        return if sorted.order.is_sorted() { None } else { Some(Sorted { needs_times: false, ..sorted }) };
+        return if sorted.order.is_sorted() { None } else { Some(sorted) };
     }
 
     // Otherwise the faults are calls that were abandoned, or that began before the log.
     let is_disordered = |sorted: &Sorted| match sorted.by {
-        By::Index => steps_back(places, |place| place.index),
-        _ => steps_back(places, |place| place.time) || !sorted.needs_times,
+        SortedBy::Index => steps_back(places, |place| place.index),
+        SortedBy::Reversal => true,
+        SortedBy::Time => steps_back(places, |place| place.time),
     };
     let candidates = by_index.into_iter().chain(by_time).filter(is_disordered);
     let counted = candidates.map(|sorted| (faults(sorted.order.iter().map(|&at| &places[at])), sorted));
@@ -125,7 +135,7 @@ fn by_index(indices: &[i64]) -> Sorted {
     // Of two events with the same index, the one further down is older.
     let mut order = Vec::from_iter((0..indices.len()).rev());
     order.sort_by_rank_of(|&at| indices[at]);
-    Sorted { order, by: By::Index, needs_times: false }
+    Sorted { order, by: SortedBy::Index }
 }
 
 fn by_time<P: Hash + Eq>(places: &[Place<P>], times: &[Time], indices: Option<&[i64]>) -> Sorted {
@@ -135,14 +145,15 @@ fn by_time<P: Hash + Eq>(places: &[Place<P>], times: &[Time], indices: Option<&[
     if descents > ascents {
         order.reverse();
     }
-    if descents > 0 && ascents == 0 && faults(order.iter().map(|&at| &places[at])) == 0 {
-        let has_own_index = indices.is_some_and(|indices| !indices.iter().rev().is_sorted());
-        return Sorted { order, by: By::Time, needs_times: has_own_index };
+    let has_own_index = indices.is_some_and(|indices| !indices.iter().rev().is_sorted());
+    let has_faults = || faults(order.iter().map(|&at| &places[at])) > 0;
+    if descents > 0 && ascents == 0 && !has_own_index && !has_faults() {
+        return Sorted { order, by: SortedBy::Reversal };
     }
 
     order.sort_by_rank_of(|&at| (times[at], indices.map(|indices| indices[at])));
     alternate(places, times, &mut order);
-    Sorted { order, by: By::Time, needs_times: true }
+    Sorted { order, by: SortedBy::Time }
 }
 
 /// Where a process has one call and one answer at the same time, puts first the one that can come next.
@@ -194,9 +205,9 @@ impl<T> Backwards<T> {
     }
 
     /// The events, and how they were [sorted](sort).
-    pub(crate) fn sorted(self) -> (Vec<T>, Option<Sorted>) {
+    pub(crate) fn sorted(self) -> (Vec<T>, Option<SortedBy>) {
         match sort(&self.places) {
-            Some(sorted) => (permuted(self.events, &sorted.order), Some(sorted)),
+            Some(sorted) => (permuted(self.events, &sorted.order), Some(sorted.by)),
             None => (self.events, None),
         }
     }

@@ -47,7 +47,8 @@ impl<'r> Stamps<'r> {
 
         forget_placeholders(&mut stamps);
         let mut seen = FxHashSet::default();
-        let indices = stamps.iter().map(|stamp| stamp.index.filter(|&index| seen.insert((stamp.client, index))));
+        let indices =
+            stamps.iter().map(|stamp| stamp.index.filter(|&index| seen.insert((stamp.client, index))));
         let indices = indices.collect::<Option<_>>().unwrap_or_default();
         Self { ticks: ticks(&stamps, &clients), indices, stamps, clients }
     }

@@ -8,7 +8,7 @@ use crate::format::ReadOptions;
 use crate::header::Header;
 use crate::mapping::Warning;
 use crate::names::Member;
-use crate::order::events::{self, Place};
+use crate::order::events::{self, Place, SortedBy};
 use crate::order::operations::{Stamp, Stamps, TimeField};
 use crate::{order, words};
 use std::sync::Arc;
@@ -17,9 +17,8 @@ use tribunal_history::history::{Datum, EventOrder as By};
 /// What has become of the order of some records.
 #[derive(Default)]
 pub(super) struct Arranged {
-    pub(super) has_moved: bool,
-    /// Their times have put them in order, and say all that is known about it.
-    pub(super) is_by_time: bool,
+    /// `None` if they have not moved.
+    pub(super) by: Option<SortedBy>,
     pub(super) note: Option<String>,
     pub(super) warning: Option<Warning>,
     pub(super) assumption: Option<Assumption>,
@@ -48,8 +47,7 @@ fn of_events(rows: &mut Vec<Record>) -> Arranged {
     };
 
     *rows = events::permuted(std::mem::take(rows), &sorted.order);
-    let note = Some(sorted.note());
-    Arranged { has_moved: true, is_by_time: sorted.needs_times, note, ..Arranged::default() }
+    Arranged { by: Some(sorted.by), note: Some(sorted.by.note()), ..Arranged::default() }
 }
 
 fn place(row: &Record) -> Place<Option<&Datum>> {
@@ -90,7 +88,8 @@ fn of_operations(rows: &mut Vec<Record>, options: &ReadOptions, header: Option<&
 
     let is_inferred = options.wanted_order().is_none();
     let note = if is_inferred { order::note("each client's operations", choice.taken) } else { None };
-    Arranged { has_moved: true, is_by_time: choice.taken == By::Time, note, warning: None, assumption }
+    let by = if choice.taken == By::Time { SortedBy::Time } else { SortedBy::Index };
+    Arranged { by: Some(by), note, warning: None, assumption }
 }
 
 fn time_field(rows: &[Record]) -> Option<TimeField<'_>> {

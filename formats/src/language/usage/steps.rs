@@ -19,10 +19,11 @@ use crate::header::Header;
 use crate::language::count;
 use crate::mapping::{Hint, REQUEST, TXN, Warning};
 use crate::names::{self, Member, Verb};
+use crate::order::events::SortedBy;
 use crate::recording::Source;
 
 use std::sync::Arc;
-use tribunal_history::history::{Datum, Function};
+use tribunal_history::history::{Datum, Function, MadeUpTimes};
 use tribunal_history::spec::SpecKind;
 
 const NO_CLIENTS: &str = "no field names the client, so each operation has a process of its own; if each file is one client, pass --join";
@@ -50,8 +51,9 @@ pub(crate) struct Interpretation {
     pub(crate) retries: Retries,
     /// Its processes are made up.
     pub(crate) lacks_clients: bool,
-    /// Only their times have put its records in order.
-    pub(crate) is_sorted_by_time: bool,
+    pub(crate) sorted_by: Option<SortedBy>,
+    /// Which of its times were not recorded.
+    pub(crate) made_up_times: Option<MadeUpTimes>,
     /// The records that the mapping drops.
     pub(super) dropped: Vec<Record>,
     /// The user's entries that concern some records, and cannot act on them.
@@ -88,7 +90,8 @@ impl Interpretation {
             has_statements: false,
             retries: Retries::default(),
             lacks_clients: false,
-            is_sorted_by_time: false,
+            sorted_by: None,
+            made_up_times: None,
             dropped: Vec::new(),
             idle: Vec::new(),
             initial,
@@ -266,8 +269,8 @@ impl Interpretation {
         self.is_sample &= !members::from_zero(&mut self.rows, &mut self.notes);
 
         let arranged = order::arrange(&mut self.rows, source.options, header);
-        self.is_sample &= !arranged.has_moved && arranged.assumption.is_none();
-        self.is_sorted_by_time = arranged.is_by_time;
+        self.is_sample &= arranged.by.is_none() && arranged.assumption.is_none();
+        self.sorted_by = arranged.by;
         self.notes.extend(arranged.note);
         self.warnings.extend(arranged.warning);
         arranged.assumption.into_iter().for_each(|assumption| self.meanings.list(assumption));
@@ -334,7 +337,7 @@ impl Interpretation {
         self.settle_results(source, &ops, has_header, spec)?;
         results::outcomes(&mut self.rows);
         self.notes.push(transactions.note(&self.rows));
-        statements::merge(&transactions, &mut self.rows, source.name)?;
+        self.made_up_times = statements::merge(&transactions, &mut self.rows, source.name)?;
         self.has_statements = true;
         Ok(true)
     }
@@ -368,6 +371,9 @@ impl Interpretation {
         }
         let is_truncated = self.meanings.mapping().truncated == Some(true) && !orphans.is_empty();
         start::add_invocations(&mut self.rows, &orphans, is_truncated);
+        if !orphans.is_empty() {
+            self.made_up_times = Some(MadeUpTimes::Invocations);
+        }
 
         let ops = pairs(&self.rows);
         calls::complete(&mut self.rows, &ops, false);
@@ -531,7 +537,7 @@ impl Interpretation {
                 let is_name = matches!(field.value, Datum::Int(_) | Datum::Text(_));
                 field.member.take_if(|member| *member == Member::Process && !is_name);
                 let needs_integer =
- field.member == Some(Member::Index) || field.member == Some(Member::Time) && !has_clock;
+                    field.member == Some(Member::Index) || field.member == Some(Member::Time) && !has_clock;
                 field.member.take_if(|member| {
                     !member.is_of_event() || needs_integer && !matches!(field.value, Datum::Int(_))
                 });

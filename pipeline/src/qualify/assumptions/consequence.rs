@@ -165,22 +165,26 @@ impl Claim<'_> {
 
 fn explanation(tried: &Tried<'_>) -> Option<Note> {
     let entries = tried.explanation()?.entries();
-    let Assumption { subject, line, .. } = tried.assumption;
     Some(Note::Info(format!(
-        "the violation depends on what {subject} means (line {line}), and assumes that {}; {entries}",
+        "the violation depends on what {} means{}, and assumes that {}; {entries}",
+        tried.assumption.subject,
+        place(tried.assumption),
         tried.assumption.meaning()
     )))
 }
 
 fn warning(assumption: &Assumption, depends: &str, what: &str, others: Vec<&Alternative>) -> Note {
-    let Assumption { subject, line, .. } = assumption;
-    let place = if *line > 0 { format!(" (line {line})") } else { String::new() };
+    let (subject, place) = (&assumption.subject, place(assumption));
     let entries = assumption.entries_from_taken(others);
     let separator = if entries.is_empty() { "" } else { "; " };
     Note::Warning(
         WarningKind::Assumption,
         format!("the result {depends} on what {subject} means{place}: {what}{separator}{entries}"),
     )
+}
+
+fn place(Assumption { line, .. }: &Assumption) -> String {
+    if *line > 0 { format!(" (line {line})") } else { String::new() }
 }
 
 fn word(finding: Finding) -> &'static str {

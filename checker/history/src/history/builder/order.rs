@@ -4,7 +4,7 @@ mod disagreement;
 
 use super::HistoryBuilder;
 use crate::history::orders::{Disagreement, EventOrder, Index, Orders};
-use crate::history::{Event, History, HistoryError, NEVER, OpId, ProcessId};
+use crate::history::{Event, History, HistoryError, MadeUpTimes, NEVER, OpId, ProcessId};
 use disagreement::Span;
 use tribunal_base::sort::Sort;
 
@@ -250,6 +250,12 @@ impl HistoryBuilder {
         }
     }
 
+    /// Takes the indices of the events for remarks.
+    #[doc(hidden)]
+    pub fn forget_indices(&mut self) {
+        self.marks.unindexed = true;
+    }
+
     /// The process of each operation, if the operations have no times.
     #[doc(hidden)]
     pub fn untimed_processes(&self) -> Option<&[ProcessId]> {
@@ -266,6 +272,12 @@ impl HistoryBuilder {
     #[doc(hidden)]
     pub fn set_widened_by(&mut self, ticks: Option<i64>) {
         self.machines.widened_by = ticks;
+    }
+
+    /// Says that some of the times were not recorded.
+    #[doc(hidden)]
+    pub fn set_made_up_times(&mut self, times: MadeUpTimes) {
+        self.machines.made_up_times = Some(times);
     }
 
     /// The processes, starts and ends of the operations. No end may be moved before its start.
@@ -336,8 +348,12 @@ impl History {
             for op in self.program_order(process) {
                 let (start, end) =
                     (&mut history.columns.start[op.index()], &mut history.columns.end[op.index()]);
-                *start = at(*start).max(now);
-                *end = at(*end).max(*start);
+                let recorded = (at(*start), at(*end));
+                *start = recorded.0.max(now);
+                *end = recorded.1.max(*start);
+                if recorded != (*start, *end) {
+                    history.machines.made_up_times = Some(MadeUpTimes::StepsBack);
+                }
                 now = if *end == NEVER { *start } else { *end };
             }
         }

@@ -51,7 +51,7 @@ impl Draft<'_> {
         let Some(backwards) = self.backwards.take() else { return };
         self.is_sorted = true;
         let (lines, sorted) = backwards.sorted();
-        sorted.iter().for_each(|sorted| self.note_sorted(sorted));
+        sorted.into_iter().for_each(|by| self.note_sorted(by));
         let mut scratch = Scratch::default();
         for (text, number, offset) in lines {
             let line = Line { bytes: text.as_bytes(), number, offset, end: LineEnd::Newline };

@@ -6,7 +6,7 @@ use crate::clock::Typed;
 use crate::error::ReadError;
 use crate::mapping::Warning;
 use crate::names::Member;
-use crate::order::events::Sorted;
+use crate::order::events::SortedBy;
 use crate::order::{self, operations, ties};
 use crate::recording::Mode;
 use crate::words;
@@ -15,17 +15,20 @@ use tribunal_history::history::{Clock, Datum, EventOrder as By, History, History
 
 impl Draft<'_> {
     /// Notes that the events have been sorted before they came here.
-    pub(in crate::history::native) fn note_sorted(&mut self, sorted: &Sorted) {
-        self.notes.push(sorted.note());
-        self.is_sorted_by_time = sorted.needs_times;
+    pub(in crate::history::native) fn note_sorted(&mut self, by: SortedBy) {
+        self.notes.push(by.note());
+        self.sorted_by = Some(by);
     }
 
     /// Makes the history of a list of events.
     pub(super) fn build_events(&mut self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
         let options = self.source.options;
+        if matches!(self.sorted_by, Some(SortedBy::Reversal | SortedBy::Time)) {
+            builder.forget_indices();
+        }
         let orders = Orders { is_joined: options.is_joined, ..builder.orders() };
-        let wanted = options.wanted_order();
-        let choice = orders.choose(wanted.or(self.is_sorted_by_time.then_some(By::Time)));
+        let implied = if self.sorted_by == Some(SortedBy::Time) { Some(By::Time) } else { None };
+        let choice = orders.choose(options.wanted_order().or(implied));
 
         // The times replace the positions, so only a copy can show the listed order later. Concatenated logs are not worth one.
         let is_listed_in_question = match choice.other {
@@ -66,12 +69,16 @@ impl Draft<'_> {
             return false;
         };
 
-        // Other recorders write the same format, and may count milliseconds.
-        let in_milliseconds = || By::tolerated_between([0, history.length()], Clock::Integers, Some(1_000_000));
-        times.step <= times.tolerance
-            && (times.lateness == 0
-                || history.likely_ticks_per_second().is_some()
-                || times.lateness <= in_milliseconds())
+        if times.step > times.tolerance {
+            return false;
+        }
+        if times.lateness == 0 {
+            return true;
+        }
+
+        // Jepsen counts nanoseconds from the start of a test. Other recorders write the same format with other clocks.
+        let in_milliseconds = By::tolerated_between([0, history.length()], Clock::Integers, Some(1_000_000));
+        history.epoch_unit().is_none() && (history.has_long_operations() || times.lateness <= in_milliseconds)
     }
 
     /// Says which order was taken, unless that goes without saying. Nothing orders the positions in different files.
@@ -80,10 +87,11 @@ impl Draft<'_> {
         match options.wanted_order() {
             Some(By::Position) => {}
             _ if options.is_joined && taken == By::Position => {
-                self.notes.push("some events have no \"time\", so nothing orders those of different files".into());
+                self.notes
+                    .push("some events have no \"time\", so nothing orders those of different files".into());
                 return history.without_times();
             }
-            _ if options.is_joined || self.is_sorted_by_time => {}
+            _ if options.is_joined || self.sorted_by == Some(SortedBy::Time) => {}
             Some(By::Time) if taken != By::Time => {
                 self.notes.push("some events have no time: they are in the order in which they stand".into());
             }
@@ -114,9 +122,11 @@ impl Draft<'_> {
     pub(super) fn review_operations(&mut self, history: &History) {
         let ties = if history.is_timed() && !history.is_apart() {
             ties::assumption(history, |op| (history.start(op), history.end(op)))
-        } else if self.is_sorted_by_time {
+        } else if !history.is_timed() && self.sorted_by == Some(SortedBy::Time) {
             let cells = self.ledger.cells(words::is_timestamp).find(|cells| cells.len() == history.len());
-            cells.and_then(|cells| ties::assumption(history, |op| Typed::of(&cells[op.index()].1).map(Typed::rank)))
+            cells.and_then(|cells| {
+                ties::assumption(history, |op| Typed::of(&cells[op.index()].1).map(Typed::rank))
+            })
         } else {
             None
         };

@@ -191,7 +191,8 @@ impl Draft<'_> {
         self.converted = interpretation.converted;
         self.retries = std::mem::take(&mut interpretation.retries);
         self.lacks_clients = interpretation.lacks_clients;
-        self.is_sorted_by_time = interpretation.is_sorted_by_time;
+        self.sorted_by = interpretation.sorted_by;
+        interpretation.made_up_times.into_iter().for_each(|times| self.builder.set_made_up_times(times));
         self.warnings.append(&mut interpretation.warnings);
         self.ledger.assumptions = interpretation.meanings.assumptions().to_vec();
         self.ledger.has_statements = interpretation.has_statements;

@@ -9,7 +9,7 @@ use crate::ledger::{Question, is_blank_error, may_matter, question, says_done};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
 use rustc_hash::FxHashMap;
-use tribunal_history::history::{Datum, Function, Outcome};
+use tribunal_history::history::{Datum, Function, MadeUpTimes, Outcome};
 
 /// The step that a statement with this function is.
 pub(in crate::language::usage) fn step_name(verb: Verb) -> Option<&'static str> {
@@ -25,7 +25,7 @@ pub(in crate::language::usage) fn step_name(verb: Verb) -> Option<&'static str> 
     })
 }
 
-/// Replaces the statements by their transactions.
+/// Replaces the statements by their transactions. Says if their times are only positions.
 ///
 /// # Errors
 /// If a statement lacks its key or its value, or leaves open whether it is part of what was committed.
@@ -33,7 +33,7 @@ pub(in crate::language::usage) fn merge(
     transactions: &Transactions,
     rows: &mut Vec<Record>,
     file: &str,
-) -> Result<(), ReadError> {
+) -> Result<Option<MadeUpTimes>, ReadError> {
     let mut events = rows.iter().filter(|row| row.is_operation());
     let has_times = events.all(|row| row.get(Member::Type).is_none() || row.some(Member::Time).is_some());
     let merger = Merger { rows, file, has_times };
@@ -50,7 +50,7 @@ pub(in crate::language::usage) fn merge(
     rows.retain(|row| !row.is_operation());
     rows.append(&mut merged);
     rows.sort_by_key(|row| (places.get(&row.line), row.line));
-    Ok(())
+    Ok(if has_times { None } else { Some(MadeUpTimes::Positions) })
 }
 
 struct Merger<'a> {

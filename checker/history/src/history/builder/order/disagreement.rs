@@ -69,18 +69,18 @@ pub(super) fn measure(
     let answered = spans.clone().filter_map(|span| Some((span.call, span.answer?)));
     let lateness = |(call, answer): (usize, usize)| latest_before[call].saturating_sub(times[answer]);
     found.lateness = answered.chain(timeouts).map(lateness).fold(0, i64::max);
-    found.is_in_pairs = is_serial && overlaps >= FEWEST_OVERLAPS.max(operations / 4);
+    found.is_in_pairs = is_serial && overlaps >= FEWEST_OVERLAPS.max(operations / 8);
     if found.lateness > 0 {
-        found.lateness_with_offsets = lateness_with_offsets(times, spans);
+        compare_clients(times, spans, &mut found);
     }
     found
 }
 
-/// What no constant offsets between the clocks of the clients explain. `None` if each client's events stand together.
+/// Finds out what constant offsets between the clocks of the clients explain.
 ///
 /// An offset that removes the steps back from one client to another adds as much to the steps in the other direction. So their sum
 /// stays. Longer cycles of clients are not looked at, so this is a lower bound.
-fn lateness_with_offsets(times: &[i64], spans: impl Iterator<Item = Span>) -> Option<i64> {
+fn compare_clients(times: &[i64], spans: impl Iterator<Item = Span>, found: &mut Disagreement) {
     let mut owners = vec![None; times.len()];
     for span in spans {
         for place in span.answer.into_iter().chain([span.call]) {
@@ -100,11 +100,16 @@ fn lateness_with_offsets(times: &[i64], spans: impl Iterator<Item = Span>) -> Op
             && other != process
         {
             take_turns |= own.is_some();
-            let step = steps.entry((other, process)).or_insert(i64::MIN);
-            *step = before.saturating_sub(time).max(*step);
+            let step = before.saturating_sub(time);
+            let longest = steps.entry((other, process)).or_insert(i64::MIN);
+            found.repeats_step |= step.min(*longest) > found.tolerance;
+            *longest = step.max(*longest);
         }
     }
 
-    let sums = steps.iter().filter_map(|(&(from, to), step)| Some(step.saturating_add(*steps.get(&(to, from))?)));
-    take_turns.then_some(sums.fold(rest, i64::max))
+    let sums =
+        steps.iter().filter_map(|(&(from, to), step)| Some(step.saturating_add(*steps.get(&(to, from))?)));
+    if take_turns {
+        found.lateness_with_offsets = Some(sums.fold(rest, i64::max));
+    }
 }
