@@ -74,7 +74,7 @@ pub(crate) struct ReadArgs {
     #[arg(long, value_name = "WHETHER", hide_short_help = true)]
     pub(crate) keyed: Option<KeyedArg>,
 
-    /// What orders invocations and responses [default: inferred]
+    /// What orders invocations and responses, or operations with one timestamp [default: inferred]
     #[arg(long, value_name = "ORDER", hide_short_help = true)]
     pub(crate) order: Option<OrderArg>,
 

@@ -6,6 +6,7 @@ mod cases;
 mod folders;
 mod layouts;
 mod mapping;
+mod orders;
 mod retries;
 mod signs;
 mod values;

@@ -40,7 +40,7 @@ pub(crate) enum SortedBy {
 impl SortedBy {
     pub(crate) fn note(self) -> String {
         let by = if self == Self::Index { "index" } else { "time" };
-        format!("the events do not pair up as they stand: they were put in the order of their {by}")
+        format!("the events are out of order: they were put in the order of their {by}")
     }
 }
 

@@ -113,9 +113,19 @@ fn a_spooled_pipe_reads_like_a_slice() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn without_inference_only_the_defaults_of_the_format_are_assumed() {
-    use AssumptionKind::{AbsentResult, Error, Failure, TimeUnit, Truncated, UnusedField, UnusedRefusal};
-    let defaults =
-        BTreeSet::from([AbsentResult, Error, Failure, Truncated, TimeUnit, UnusedField, UnusedRefusal]);
+    use AssumptionKind::{
+        AbsentResult, Error, Failure, Order, TimeUnit, Truncated, UnusedField, UnusedRefusal,
+    };
+    let defaults = BTreeSet::from([
+        AbsentResult,
+        Error,
+        Failure,
+        Order,
+        Truncated,
+        TimeUnit,
+        UnusedField,
+        UnusedRefusal,
+    ]);
     let options = ReadOptions::new().mapping(Mapping::from_toml("infer = false", "").unwrap());
 
     for (seed, mut rng) in seeds() {

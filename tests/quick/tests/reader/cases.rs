@@ -40,6 +40,7 @@ files! {
     an_addition_to_a_counter_keeps_its_sum,
     an_excerpt_makes_no_result_absent,
     notes_of_the_reader_have_their_kind,
+    orders_that_disagree_are_an_assumption,
     the_header_names_the_type_of_mapped_lines_too,
     the_old_value_that_an_append_returns_is_checked,
     transactions_need_no_function,

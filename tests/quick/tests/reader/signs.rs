@@ -114,17 +114,17 @@ fn written_late(mut records: Vec<Value>) -> Vec<Value> {
 }
 
 #[test]
-fn a_violation_that_only_the_order_of_events_causes_names_the_times() {
-    let mut violated = 0;
+fn a_violation_that_only_the_order_of_events_causes_is_a_question() {
+    let mut asked = 0;
     for spec in ["register", "queue", "stack"] {
         for seed in 1..=by_tier(1, 5) {
             let events = written_late(correct(spec, seed));
             assert_eq!(run(&["check", "--order", "time"], &events).code, 0, "{spec} {seed}");
 
             let checked = run(&["check"], &events);
-            violated += usize::from(checked.code == 1);
+            asked += usize::from(checked.code == 2);
             assert!(
-                checked.code == 0 || checked.out.contains("--order time"),
+                checked.code == 0 || checked.code == 2 && checked.out.contains("--order time"),
                 "{spec} {seed}: {}",
                 checked.out
             );
@@ -132,7 +132,7 @@ fn a_violation_that_only_the_order_of_events_causes_names_the_times() {
         }
     }
 
-    assert!(violated >= by_tier(1, 5), "{violated}");
+    assert!(asked >= by_tier(1, 5), "{asked}");
 }
 
 /// Operations of these clients, one after the other. Each takes one unit of time and has ten to itself.
