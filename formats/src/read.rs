@@ -17,7 +17,7 @@ use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{self, Input, is_gap};
 use crate::language::hints;
-use crate::recording::{Mode, Parsed, Recording, Sink, Source};
+use crate::recording::{Mode, OrderNeeds, Parsed, Recording, Sink, Source};
 use crate::research::{chronos, polylin, violin};
 use crate::sections;
 use crate::{
@@ -160,7 +160,7 @@ fn read_all<'i>(
     let is_asked = AtomicBool::new(false);
     let (mut delivered, mut by_line) = (0, None);
     let first = read_input(open()?, Mode::First(&is_asked), name, options, &mut |parsed| {
-        if parsed.needs_times || needs_second_reading(&parsed, is_asked.load(Ordering::Relaxed), options) {
+        if needs_second_reading(&parsed, is_asked.load(Ordering::Relaxed), options) {
             by_line = Some(parsed);
             return ControlFlow::Break(());
         }
@@ -171,7 +171,7 @@ fn read_all<'i>(
         return first;
     }
 
-    let needs_times = by_line.as_ref().is_some_and(|parsed| parsed.needs_times);
+    let needs_times = by_line.as_ref().is_some_and(|parsed| parsed.needs == Some(OrderNeeds::Times));
     let options = &ReadOptions { tried_order: needs_times.then_some(EventOrder::Time), ..options.clone() };
     read_input(open()?, Mode::Together, name, options, &mut |parsed| {
         if delivered > 0 {
@@ -183,6 +183,10 @@ fn read_all<'i>(
 }
 
 fn needs_second_reading(parsed: &Parsed, is_asked: bool, options: &ReadOptions) -> bool {
+    if parsed.needs.is_some() {
+        return true;
+    }
+
     let is_by_line = parsed.format.has_records() && !mapped::needs_records(parsed.format, options);
     // The runner writes only standard words, and inference must not overrule an outcome because of its reason.
     let is_exact = parsed.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);

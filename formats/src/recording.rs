@@ -29,8 +29,16 @@ pub(crate) struct Parsed {
     pub(crate) history: Result<History, ReadError>,
     pub(crate) notes: Vec<String>,
     pub(crate) warnings: Vec<Warning>,
-    /// Its times contradict its lines, and its reader can follow them only if it is told so beforehand.
-    pub(crate) needs_times: bool,
+    pub(crate) needs: Option<OrderNeeds>,
+}
+
+/// What a second reading needs in order to follow the times, which the first one could not.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum OrderNeeds {
+    /// All records, even if their words need no inference.
+    Records,
+    /// To know from the start that the times decide.
+    Times,
 }
 
 impl From<Recording> for Parsed {
@@ -41,7 +49,7 @@ impl From<Recording> for Parsed {
 
 impl Parsed {
     pub(crate) fn new(name: String, format: Format, history: Result<History, ReadError>) -> Self {
-        Self { name, format, history, notes: Vec::new(), warnings: Vec::new(), needs_times: false }
+        Self { name, format, history, notes: Vec::new(), warnings: Vec::new(), needs: None }
     }
 
     pub(crate) fn warn(&mut self, text: String) {
@@ -93,7 +101,7 @@ impl Parsed {
                 matches!(first.kind, ErrorKind::History(_))
             }
             (Err(error), Err(_)) => error.kind != ErrorKind::Call,
-            (Err(_), Ok(_)) => by_line.needs_times,
+            (Err(_), Ok(_)) => by_line.needs == Some(OrderNeeds::Times),
             _ => false,
         };
         let Some(mut by_line) = by_line.filter(is_better) else { return self };

@@ -54,6 +54,7 @@ impl Alternative {
             Method::NumeralsApart => numerals::apart(history.clone()),
             Method::ByClock => history.by_clock(),
             Method::Like(other) => history.ordered_like(other)?,
+            Method::Detached(ops) => rebuilt::with_detached(history, ops)?.history.ok()?,
             Method::Reversed(ties) => rebuilt::with_reversed(history, ties)?.history.ok()?,
             Method::Unit | Method::DataType { functions: [], is_reversed: false, .. } => history.clone(),
             &Method::DataType { spec, functions, is_reversed } => {

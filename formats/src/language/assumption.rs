@@ -82,7 +82,9 @@ pub(crate) enum Method {
     /// The records are read in this order, once for all models.
     InOrder(EventOrder, Arc<OnceLock<Option<History>>>),
     /// The operations of each of these groups are in the reverse order.
-    Reversed(Arc<[Vec<OpId>]>),
+    Reversed(Vec<Vec<OpId>>),
+    /// These operations, in their order, get processes of their own.
+    Detached(Vec<OpId>),
     /// The times have the unit of the entries.
     Unit,
     /// The functions are those of another data type, which has these names for them, and may have the reverse order.

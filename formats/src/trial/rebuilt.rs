@@ -82,6 +82,16 @@ pub(super) fn as_type(
     })
 }
 
+pub(super) fn with_detached(history: &History, ops: &[OpId]) -> Option<Parsed> {
+    reread(history, &Mapping::default(), &|op, fields| {
+        if ops.binary_search(&op).is_ok()
+            && let Some((_, process)) = fields.iter_mut().find(|(name, _)| **name == *"process")
+        {
+            *process = Datum::text(&format!("{process} #{op}"));
+        }
+    })
+}
+
 /// `None` if the history refers to operations by their ids, which follow their lines.
 pub(super) fn with_reversed(history: &History, groups: &[Vec<OpId>]) -> Option<Parsed> {
     let mut keys = (0..history.key_count()).map(KeyId::from_index);

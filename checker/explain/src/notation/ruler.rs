@@ -117,7 +117,7 @@ impl<'a> Ruler<'a> {
     pub fn caption(self) -> Option<String> {
         let mut parts = self.changes();
         if self.name() != "time" {
-            parts.insert(0, format!("the numbers count {}s, because no times were recorded", self.name()));
+            parts.insert(0, format!("the numbers count {}s, and are no times", self.name()));
         }
         if parts.is_empty() || !self.history.is_timed() { None } else { Some(parts.join("; ")) }
     }

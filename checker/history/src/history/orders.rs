@@ -6,8 +6,8 @@
 //! Every reader measures its records as [`Orders`], and [`Orders::choose`] decides for all of them:
 //!
 //! - The *listed* order is that of the positions, or of an index that does more than count them.
-//! - Where the times clearly contradict the positions, the times decide. They overrule such an index only if clocks that differ
-//!   cannot explain that.
+//! - Where the times clearly contradict the positions, the times decide. An index stands if clocks that differ may be the
+//!   cause. For one that counts lines, that takes repeated steps back which a constant offset for each client removes.
 //! - Any other disagreement leaves the listed order, and names the other one as a [`Doubt`].
 //!
 //! **When do times contradict a list?** Recorded times can step back: a client reads the clock and writes the event a moment
@@ -139,13 +139,8 @@ impl Orders {
             let may_be_sequenced = listed != Position && times.may_come_from_offsets();
             return if may_be_sequenced { doubted(Time, listed, Doubt::Slight) } else { sure(Time) };
         }
-        if times.is_clear() && (listed == Position || times.rules_out_offsets()) {
-            let doubt = match self.index {
-                _ if !times.may_come_from_offsets() => Doubt::Remote,
-                // Clients may have drawn their numbers from one counter.
-                Index::CountsLines => Doubt::Open,
-                _ => Doubt::Slight,
-            };
+        if times.is_clear() && self.yields_to(&times) {
+            let doubt = if times.may_come_from_offsets() { Doubt::Slight } else { Doubt::Remote };
             return doubted(Time, listed, doubt);
         }
 
@@ -153,6 +148,16 @@ impl Orders {
             Some(doubt) => doubted(listed, Time, doubt),
             None if self.index == Index::Unconfirmed => doubted(listed, EventOrder::Index, Doubt::Slight),
             None => sure(listed),
+        }
+    }
+
+    /// Whether the listed order yields to times that contradict it.
+    fn yields_to(&self, times: &Disagreement) -> bool {
+        match self.index {
+            Index::Absent | Index::Unconfirmed => true,
+            // Clients with clocks of their own may have drawn their numbers from one counter.
+            Index::CountsLines => !times.may_come_from_offsets(),
+            Index::Independent => times.rules_out_offsets(),
         }
     }
 }
@@ -168,7 +173,7 @@ impl Disagreement {
     fn may_come_from_offsets(&self) -> bool {
         self.repeats_step
             && !self.is_in_pairs
-            && self.lateness_with_offsets.is_some_and(|rest| rest <= self.tolerance)
+            && self.lateness_with_offsets.is_some_and(|rest| rest <= self.tolerance / 10)
     }
 
     /// Whether the list is wrong even if they are.

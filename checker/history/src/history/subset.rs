@@ -1,8 +1,8 @@
 //! A part of a history as a history of its own.
 
 use super::{
-    Crash, Event, EventKind, Function, History, HistoryBuilder, KeyId, LockId, Micro, NEVER, OpId, Operation,
-    Outcome, ProcessId, ProgramOrder, Value,
+    Crash, Event, EventKind, Function, History, HistoryBuilder, KeyId, LockId, MadeUpTimes, Micro, NEVER,
+    OpId, Operation, Outcome, ProcessId, ProgramOrder, Value,
 };
 use crate::sort;
 use tribunal_base::sort::Sort;
@@ -55,6 +55,9 @@ impl History {
         part.logs(ids.last().copied(), None);
         part.crashes();
         let mut history = part.builder.finish().expect("a part of a history is one");
+        if self.counts_events || self.has_clock() {
+            history.machines.made_up_times = Some(MadeUpTimes::Positions);
+        }
         if self.has_latest() {
             self.hand_on_latest(&ids, pending, &mut history);
         }

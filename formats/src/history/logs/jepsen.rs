@@ -15,7 +15,7 @@ use crate::clock::{Typed, Unit};
 use crate::error::{ErrorKind, ReadError, found};
 use crate::of_run;
 use crate::order::{self, Clock};
-use crate::recording::{Parsed, Source};
+use crate::recording::{OrderNeeds, Parsed, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tribunal_history::history::{
@@ -389,7 +389,7 @@ impl Reader {
         let history = self.picture.finish().map(|history| history.with_log(Arc::new(self.log.finish())));
         let mut recording = self.account.close(source, "", history);
         if source.options.wanted_order().is_none() && self.clock.contradicts(None).is_some() {
-            recording.needs_times = true;
+            recording.needs = Some(OrderNeeds::Times);
             recording.warnings.push(order::unsorted());
         } else if source.options.tried_order.is_some() {
             recording.notes.extend(order::note("events", EventOrder::Time));

@@ -98,6 +98,8 @@ pub(super) struct Draft<'s> {
     is_sorted: bool,
     /// How its records were put in order before they came here.
     sorted_by: Option<SortedBy>,
+    /// Only all its records together can show their order.
+    is_order_open: bool,
     /// A field has another name than the standard one.
     has_own_names: bool,
     /// The nanoseconds in the unit that the first operation has in the name of its time.
@@ -160,6 +162,7 @@ impl<'s> Draft<'s> {
             resolutions: Resolutions::default(),
             is_sorted: false,
             sorted_by: None,
+            is_order_open: false,
             has_own_names: source.format == Format::Porcupine,
             time_unit: None,
             converted: None,

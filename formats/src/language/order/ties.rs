@@ -7,7 +7,7 @@ use crate::mapping::Hint;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{History, OpId, ProcessId};
 
-/// The assumption that such lines are in order. The other reading has each tie the other way round.
+/// The assumption that such lines are in order. The other reading has each tie the other way round, or unordered.
 ///
 /// # Complexity
 /// O(n) if the lines of each client are in order; else O(n log n).
@@ -21,7 +21,15 @@ pub(crate) fn assumption<T: Ord>(history: &History, times: impl Fn(OpId) -> T) -
     let taken = Hint::option("operations at the same time are in the order of their lines", "--order time");
     let other = Hint::option("they are not", "sort the lines of each client");
     let assumption = Assumption::about(AssumptionKind::Order, LINES, line, taken);
-    Some(assumption.or_by(Method::Reversed(ties.into()), other, Risk::Both))
+    if history.is_timed() {
+        return Some(assumption.or_by(Method::Reversed(ties), other, Risk::Both));
+    }
+
+    // Timestamps are often coarse, and then some of many ties may be right and some wrong.
+    let mut later = Vec::from_iter(ties.iter().flat_map(|tie| &tie[1..]).copied());
+    later.sort_by_rank();
+    let assumption = assumption.or_by(Method::Reversed(ties), other.clone(), Risk::MayHide);
+    Some(assumption.or_by(Method::Detached(later), other, Risk::MayAccuse))
 }
 
 /// The ties among the operations of one client that its lines do not settle.

@@ -279,6 +279,8 @@ fn a_diagram_says_which_of_its_times_were_not_recorded() {
     }
 
     let durations = r#"{"process":0,"f":"write","value":3,"start_ms":100,"latency_ms":4}
+        {"process":2,"f":"read","value":3,"start_ms":105,"latency_ms":4}
+        {"process":3,"f":"read","value":3,"start_ms":105,"latency_ms":3}
         {"process":1,"f":"read","value":null,"start_ms":120,"latency_ms":4}"#;
     for diagram in diagrams(durations, &[]) {
         assert!(diagram.contains("calls are widened"), "{diagram}");

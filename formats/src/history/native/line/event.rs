@@ -374,8 +374,8 @@ impl Draft<'_> {
             Token::Int(time) if row.scanned.is_some() => Some(time),
             // The unit of any other time depends on the whole column.
             token if row.scanned.is_some() => {
-                if token != Token::Absent && token != Token::Null {
-                    self.source.ask_for_all_records();
+                if typed(token).is_some() {
+                    self.leave_order_open();
                 }
                 None
             }

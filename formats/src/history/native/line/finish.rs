@@ -8,7 +8,7 @@ use crate::format::NilRead;
 use crate::input::Line;
 use crate::language::hints;
 use crate::mapping::{Mapping, Warning};
-use crate::recording::{Mode, Parsed};
+use crate::recording::{Mode, OrderNeeds, Parsed};
 
 use crate::{absent, numerals, order, usage};
 use std::sync::atomic::Ordering;
@@ -90,6 +90,7 @@ impl Draft<'_> {
         let parsed = Parsed {
             notes: self.notes,
             warnings: self.warnings,
+            needs: self.is_order_open.then_some(OrderNeeds::Records),
             ..self.source.recording(&self.name, history)
         };
         self.ledger.conclude(parsed, &self.source, mapping)

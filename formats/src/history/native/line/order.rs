@@ -48,7 +48,7 @@ impl Draft<'_> {
         let (history, choice, method) = match (self.complete(builder), listed) {
             (Err(_), Some((taken, listed))) if orders.index != Index::Absent => {
                 // A clock was set back during the run, or the events are paired wrongly.
-                self.source.ask_for_all_records();
+                self.leave_order_open();
                 (listed, Choice { taken, other: Some((By::Time, Doubt::Open)) }, Some(Method::ByClock))
             }
             (history, Some((_, listed))) => (history?, choice, Some(Method::Like(listed))),
@@ -110,10 +110,15 @@ impl Draft<'_> {
             && self.ledger.cells(is_stamp).any(|cells| operations::steps_back(cells.iter().filter_map(stamp)))
     }
 
+    pub(super) fn leave_order_open(&mut self) {
+        self.source.ask_for_all_records();
+        self.is_order_open = matches!(self.source.mode, Mode::First(_));
+    }
+
     /// Only the records can be sorted. The warning stays if they are not read.
     pub(super) fn ask_for_sorted_records(&mut self) {
         if !matches!(self.source.mode, Mode::Together) && self.has_stamps_out_of_order() {
-            self.source.ask_for_all_records();
+            self.leave_order_open();
             self.warnings.push(order::unsorted());
         }
     }
