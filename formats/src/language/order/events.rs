@@ -68,7 +68,7 @@ pub(crate) fn sort<P: Hash + Eq>(places: &[Place<P>]) -> Option<Sorted> {
     let indices = indices.filter(|indices| !indices.is_sorted());
     let by_index =
         indices.as_deref().filter(|indices| times.is_none() || are_distinct(indices)).map(by_index);
-    let by_time = times.as_deref().map(|times| by_time(places, times, indices.as_deref()));
+    let by_time = times.as_deref().and_then(|times| by_time(places, times, indices.as_deref()));
 
     let has_calls = places.iter().any(|place| matches!(place.client, Some((_, true))));
     if !has_calls {
@@ -138,7 +138,8 @@ fn by_index(indices: &[i64]) -> Sorted {
     Sorted { order, by: SortedBy::Index }
 }
 
-fn by_time<P: Hash + Eq>(places: &[Place<P>], times: &[Time], indices: Option<&[i64]>) -> Sorted {
+/// `None` if only a guess could pair the events.
+fn by_time<P: Hash + Eq>(places: &[Place<P>], times: &[Time], indices: Option<&[i64]>) -> Option<Sorted> {
     let mut order = Vec::from_iter(0..times.len());
     let descents = times.windows(2).filter(|two| two[0] > two[1]).count();
     let ascents = times.windows(2).filter(|two| two[0] < two[1]).count();
@@ -148,12 +149,23 @@ fn by_time<P: Hash + Eq>(places: &[Place<P>], times: &[Time], indices: Option<&[
     let has_own_index = indices.is_some_and(|indices| !indices.iter().rev().is_sorted());
     let has_faults = || faults(order.iter().map(|&at| &places[at])) > 0;
     if descents > 0 && ascents == 0 && !has_own_index && !has_faults() {
-        return Sorted { order, by: SortedBy::Reversal };
+        return Some(Sorted { order, by: SortedBy::Reversal });
+    }
+
+    let is_shuffled = 4 * ascents.min(descents) >= times.len();
+    if is_shuffled && indices.is_none() && has_twins(places) {
+        return None;
     }
 
     order.sort_by_rank_of(|&at| (times[at], indices.map(|indices| indices[at])));
     alternate(places, times, &mut order);
-    Sorted { order, by: SortedBy::Time }
+    Some(Sorted { order, by: SortedBy::Time })
+}
+
+/// Whether a process has two calls, or two answers, at the same time.
+fn has_twins<P: Hash + Eq>(places: &[Place<P>]) -> bool {
+    let mut seen = FxHashSet::default();
+    places.iter().any(|place| place.client.is_some() && !seen.insert((&place.client, place.time)))
 }
 
 /// Where a process has one call and one answer at the same time, puts first the one that can come next.

@@ -46,6 +46,7 @@ fn open_ties<T: Ord>(history: &History, ops: &[OpId], times: &impl Fn(OpId) -> T
     let seams = by_line.windows(2).filter(|two| times(two[0]) > times(two[1]));
     let seams = Vec::from_iter(seams.map(|two| history.line(two[1])));
     let is_newest_first = !seams.is_empty() && by_line.windows(2).all(|two| times(two[0]) >= times(two[1]));
+    let is_shuffled = seams.len() > 1 && 4 * seams.len() >= ops.len();
 
     let run = |op: OpId| seams.partition_point(|&seam| seam <= history.line(op));
     let is_open = |tie: &&[OpId]| {
@@ -54,7 +55,7 @@ fn open_ties<T: Ord>(history: &History, ops: &[OpId], times: &impl Fn(OpId) -> T
             // One step back may also be the seam between two logs.
             lines[0] < lines[1] || lines[0] > lines[1] && seams.len() == 1
         } else {
-            tie.iter().any(|&op| run(op) != run(tie[0]))
+            is_shuffled && lines[0] != lines[1] || tie.iter().any(|&op| run(op) != run(tie[0]))
         }
     };
     ops.chunk_by(is_tie).filter(is_open).map(<[OpId]>::to_vec).collect()
