@@ -93,7 +93,8 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
     let alone = style.map(|_| "http://www.w3.org/2000/svg");
     html! {
         svg .timeline .narrow[is_narrow] style=[is_narrow.then(|| format!("min-width:{}px", number(SMALLEST * width)))]
-            xmlns=[alone] width=(number(width)) height=(number(full_height)) viewBox={ "0 0 " (number(width)) " " (number(full_height)) }
+            xmlns=[alone] width=(number(width)) height=(number(full_height))
+            viewBox={ "0 0 " (number(width)) " " (number(full_height)) }
             font-family=(LETTERS) role="img" aria-label=(spoken(history, cause)) {
             @if let Some(style) = style {
                 style { (PreEscaped(style)) }

@@ -2,7 +2,7 @@
 
 use super::{Draft, Style};
 use crate::assumption::Method;
-use crate::clock::Typed;
+use crate::clock::{DAY, Typed};
 use crate::error::ReadError;
 use crate::mapping::Warning;
 use crate::names::Member;
@@ -12,6 +12,9 @@ use crate::recording::Mode;
 use crate::words;
 use tribunal_history::history::orders::{Choice, Doubt, Index, Orders};
 use tribunal_history::history::{Clock, Datum, EventOrder as By, History, HistoryBuilder, OpId};
+
+/// In nanoseconds.
+const MILLISECOND: i64 = 1_000_000;
 
 impl Draft<'_> {
     /// Notes that the events have been sorted before they came here.
@@ -68,7 +71,6 @@ impl Draft<'_> {
         let Some(times) = orders.times.filter(|times| is_of_jepsen && !times.is_in_pairs) else {
             return false;
         };
-
         if times.step > times.tolerance {
             return false;
         }
@@ -77,8 +79,11 @@ impl Draft<'_> {
         }
 
         // Jepsen counts nanoseconds from the start of a test. Other recorders write the same format with other clocks.
-        let in_milliseconds = By::tolerated_between([0, history.length()], Clock::Integers, Some(1_000_000));
-        history.epoch_unit().is_none() && (history.has_long_operations() || times.lateness <= in_milliseconds)
+        let length = history.length();
+        let may_be_milliseconds = length <= DAY / MILLISECOND && !history.has_long_operations();
+        let is_long_in_milliseconds =
+            times.lateness > By::tolerated_between([0, length], Clock::Integers, Some(MILLISECOND));
+        history.epoch_unit().is_none() && !(may_be_milliseconds && is_long_in_milliseconds)
     }
 
     /// Says which order was taken, unless that goes without saying. Nothing orders the positions in different files.
@@ -110,6 +115,7 @@ impl Draft<'_> {
             && self.ledger.cells(is_stamp).any(|cells| operations::steps_back(cells.iter().filter_map(stamp)))
     }
 
+    /// Asks for a second reading, also where no words would need one.
     pub(super) fn leave_order_open(&mut self) {
         self.source.ask_for_all_records();
         self.is_order_open = matches!(self.source.mode, Mode::First(_));
