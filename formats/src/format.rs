@@ -226,8 +226,8 @@ pub struct ReadOptions {
     pub nil_read: Option<NilRead>,
     /// Whether values of Jepsen's formats are `[key value]` pairs of independent keys. If absent, it is detected from the calls.
     pub keyed: Option<bool>,
-    /// What decides the order of events, and of a client's operations that have one timestamp each. If absent, their index decides,
-    /// or else their position, unless the times contradict it.
+    /// What decides the order of events, and of a client's operations that have one timestamp each. If
+    /// absent, their index decides, or else their position, unless the times contradict it.
     pub order: Option<EventOrder>,
     /// The order of another reading.
     pub(crate) tried_order: Option<By>,

@@ -50,7 +50,8 @@ pub(crate) fn unsorted() -> Warning {
     )
 }
 
-/// The assumption that a choice is right, if it leaves a doubt. `method` makes the history of the other order.
+/// The assumption that a choice is right, if it leaves a doubt. `method` makes the history of the other
+/// order.
 pub(crate) fn assumption(choice: Choice, method: impl FnOnce(By) -> Method) -> Option<Assumption> {
     let (other, doubt) = choice.other?;
     let risks: &[Risk] = match doubt {
@@ -78,7 +79,8 @@ fn hint(order: By) -> Hint {
     }
 }
 
-/// Measures how the times of events disagree with the order in which they come, where a reader keeps no list of them.
+/// Measures how the times of events disagree with the order in which they come, where a reader keeps no list
+/// of them.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Clock {
     /// An event has no time, or the options name the order.

@@ -56,8 +56,8 @@ impl Hint {
         Self::new(case, Mapping { ignore: paths.into_iter().map(Into::into).collect(), ..Mapping::default() })
     }
 
-    /// The end of a message: some advice, which may be empty, and then the hints. Those of one message are all entries, or all
-    /// options.
+    /// The end of a message: some advice, which may be empty, and then the hints. Those of one message are
+    /// all entries, or all options.
     pub(crate) fn offer<'h>(advice: &str, hints: impl IntoIterator<Item = &'h Self>) -> String {
         let (entries, options): (Vec<&Self>, Vec<&Self>) =
             hints.into_iter().partition(|hint| hint.option.is_empty());

@@ -1,27 +1,29 @@
 //! Chooses among the three ways in which a recording says what came first: position, index and time.
 //!
-//! Records are in time order if one recorder wrote them. Concatenated logs of several clients are not. Such a list says that the
-//! second client began after the first had finished. A checker that believes this reports false violations and misses real ones.
+//! Records are in time order if one recorder wrote them. Concatenated logs of several clients are not. Such a
+//! list says that the second client began after the first had finished. A checker that believes this reports
+//! false violations and misses real ones.
 //!
 //! Every reader measures its records as [`Orders`], and [`Orders::choose`] decides for all of them:
 //!
 //! - The *listed* order is that of the positions, or of an index that does more than count them.
-//! - Where the times clearly contradict the positions, the times decide. An index stands if clocks that differ may be the
-//!   cause. For one that counts lines, that takes repeated steps back which a constant offset for each client removes.
+//! - Where the times clearly contradict the positions, the times decide. An index stands if clocks that
+//!   differ may be the cause. For one that counts lines, that takes repeated steps back which a constant
+//!   offset for each client removes.
 //! - Any other disagreement leaves the listed order, and names the other one as a [`Doubt`].
 //!
-//! **When do times contradict a list?** Recorded times can step back: a client reads the clock and writes the event a moment
-//! later, after others have written theirs. But a recorder that writes calls before they are made, and answers after they arrive,
-//! cannot produce this:
+//! **When do times contradict a list?** Recorded times can step back: a client reads the clock and writes the
+//! event a moment later, after others have written theirs. But a recorder that writes calls before they are
+//! made, and answers after they arrive, cannot produce this:
 //!
 //! ```text
 //!   place   e at 540 … call of a … answer to a at 130
 //! ```
 //!
-//! When `a` was called, `e` had been written, so time 540 had passed. The time of an answer is never earlier than its call. So an
-//! answer that is older than an event before its call proves that the list is not in time order. So does an operation that is
-//! older than an earlier one of its own client. Clocks of different machines differ a little, so the gap must be more than 0.1 s,
-//! or a tenth of the recording.
+//! When `a` was called, `e` had been written, so time 540 had passed. The time of an answer is never earlier
+//! than its call. So an answer that is older than an event before its call proves that the list is not in
+//! time order. So does an operation that is older than an earlier one of its own client. Clocks of different
+//! machines differ a little, so the gap must be more than 0.1 s, or a tenth of the recording.
 
 use super::Clock;
 use super::units::{self, SECOND};
@@ -39,13 +41,15 @@ pub enum EventOrder {
 }
 
 impl EventOrder {
-    /// How far a clock may step back, in a recording of this length, without contradicting the order of its events.
+    /// How far a clock may step back, in a recording of this length, without contradicting the order of its
+    /// events.
     #[must_use]
     pub fn tolerated(span: i64) -> i64 {
         Self::tolerated_between([0, span], Clock::Integers, None)
     }
 
-    /// The same, for a recording with this first and last time. Times that show no unit are taken for nanoseconds.
+    /// The same, for a recording with this first and last time. Times that show no unit are taken for
+    /// nanoseconds.
     #[doc(hidden)]
     pub fn tolerated_between([first, last]: [i64; 2], clock: Clock, unit: Option<i64>) -> i64 {
         let stated = units::ticks_per_second(clock, unit, first);
@@ -94,7 +98,8 @@ pub struct Disagreement {
     pub is_in_pairs: bool,
     /// If clients take turns in the list: the lateness that remains if each has a clock of its own.
     pub lateness_with_offsets: Option<i64>,
-    /// The time steps far back from one client to the same other one more than once. A single step is the seam of two logs.
+    /// The time steps far back from one client to the same other one more than once. A single step is the
+    /// seam of two logs.
     pub repeats_step: bool,
 }
 

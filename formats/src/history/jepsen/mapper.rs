@@ -1,6 +1,7 @@
 //! What Jepsen's formats specify about an event: who is a client, and whether values have keys. The reader of all formats does the rest.
 //!
-//! - The position of an event in the list is its time, unless [its index or its time](crate::order) says otherwise.
+//! - The position of an event in the list is its time, unless [its index or its time](crate::order) says
+//!   otherwise.
 //! - A client is a process that is an integer, or a name other than `nemesis` whose function is one of a data type.
 //! - `:fail` did not happen, `:info` is indeterminate, and so is a call without a response.
 //! - The value of a read, dequeue, pop or poll comes from its response. Other functions give their value in the call. If their

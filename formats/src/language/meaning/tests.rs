@@ -270,7 +270,7 @@ fn the_newest_may_come_first() {
         assert_eq!(words(&history), "write(null)2 read(null)2");
         let spans: Vec<_> = history.ops().map(|op| (history.start(op), history.end(op))).collect();
         assert_eq!(spans, expected);
-        assert!(notes[0].contains("begins with an answer"), "{notes:?}");
+        assert!(notes[0].contains("were put in the order of their"), "{notes:?}");
     }
 }
 

@@ -1,7 +1,8 @@
-//! Sorts calls and answers that do not pair up as they stand: the newest first, as log viewers export them, or in no order at all.
+//! Sorts calls and answers that do not pair up as they stand: the newest first, as log viewers export them,
+//! or in no order at all.
 //!
-//! This comes before [the choice of an order](tribunal_history::history::orders), which needs the pairs. A list that pairs up is
-//! never sorted, so its operations keep their ids.
+//! This comes before [the choice of an order](tribunal_history::history::orders), which needs the pairs. A
+//! list that pairs up is never sorted, so its operations keep their ids.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::hash::Hash;
@@ -21,7 +22,8 @@ pub(crate) struct Place<P> {
 }
 
 impl<P> Place<P> {
-    /// Whether a list that begins with this event should be held back: it is an answer, and says where it belongs.
+    /// Whether a list that begins with this event should be held back: it is an answer, and says where it
+    /// belongs.
     pub(crate) fn begins_backwards(&self) -> bool {
         matches!(self.client, Some((_, false))) && (self.index.is_some() || self.time.is_some())
     }
@@ -90,7 +92,8 @@ pub(crate) fn sort<P: Hash + Eq>(places: &[Place<P>]) -> Option<Sorted> {
     if fewest < as_listed { Some(sorted) } else { None }
 }
 
-/// Counts the answers without a call, the calls of a busy process, and the answers that are older than their calls.
+/// Counts the answers without a call, the calls of a busy process, and the answers that are older than their
+/// calls.
 fn faults<'p, P: Hash + Eq + 'p>(places: impl Iterator<Item = &'p Place<P>>) -> usize {
     let mut open = FxHashMap::default();
     let mut faults = 0;
@@ -107,7 +110,8 @@ fn faults<'p, P: Hash + Eq + 'p>(places: impl Iterator<Item = &'p Place<P>>) -> 
     faults
 }
 
-/// The index or the time of each event, if all those of clients have one. Any other without it stays behind its predecessor.
+/// The index or the time of each event, if all those of clients have one. Any other without it stays behind
+/// its predecessor.
 fn column<P, K: Copy>(places: &[Place<P>], of: impl Fn(&Place<P>) -> Option<K>) -> Option<Vec<K>> {
     let mut previous = places.iter().find_map(&of)?;
     let mut column = Vec::with_capacity(places.len());

@@ -1,6 +1,7 @@
 //! The order of whole operations that have one timestamp, or an index, and no interval.
 //!
-//! These order the operations of each client. They give no real time, because nobody knows how long an operation took.
+//! These order the operations of each client. They give no real time, because nobody knows how long an
+//! operation took.
 
 use crate::clock::{Typed, Unit, factor};
 use crate::names::units::time_unit;
@@ -137,7 +138,8 @@ impl<'r> Stamps<'r> {
         lateness
     }
 
-    /// How the times are written. `None` if they cannot be compared as they stand, as times of day around midnight.
+    /// How the times are written. `None` if they cannot be compared as they stand, as times of day around
+    /// midnight.
     fn clock(&self) -> Option<Clock> {
         let mut times = self.stamps.iter().filter_map(|stamp| stamp.time);
         if times.clone().all(|time| matches!(time, Typed::Whole(_))) {
@@ -149,7 +151,8 @@ impl<'r> Stamps<'r> {
         Some(unit.clock())
     }
 
-    /// Whether each value has one timestamp, which its reads repeat. A stale read then steps back, and sorting would hide it.
+    /// Whether each value has one timestamp, which its reads repeat. A stale read then steps back, and
+    /// sorting would hide it.
     fn are_versions(&self) -> bool {
         let mut of_value = FxHashMap::default();
         let mut is_repeated = false;
@@ -163,7 +166,8 @@ impl<'r> Stamps<'r> {
         is_repeated
     }
 
-    /// A `time` may also be a duration. That goes up and down, while logs that were put together step back only at their seams.
+    /// A `time` may also be a duration. That goes up and down, while logs that were put together step back
+    /// only at their seams.
     fn looks_like_instants(&self, field: &TimeField<'_>) -> bool {
         let steps = self.steps(&self.ticks).count();
         let descents = self.steps(&self.ticks).filter(|&step| step < 0).count();

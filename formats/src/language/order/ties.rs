@@ -1,4 +1,5 @@
-//! Operations of one client that have the same times. Their lines order them, which is a guess if its other lines are out of order.
+//! Operations of one client that have the same times. Their lines order them, which is a guess if its other
+//! lines are out of order.
 
 use super::LINES;
 use crate::assumption::{Assumption, AssumptionKind, Method};
@@ -7,7 +8,8 @@ use crate::mapping::Hint;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{History, OpId, ProcessId};
 
-/// The assumption that such lines are in order. The other reading has each tie the other way round, or unordered.
+/// The assumption that such lines are in order. The other reading has each tie the other way round, or
+/// unordered.
 ///
 /// # Complexity
 /// O(n) if the lines of each client are in order; else O(n log n).
@@ -40,7 +42,8 @@ fn open_ties<T: Ord>(history: &History, ops: &[OpId], times: &impl Fn(OpId) -> T
         return Vec::new();
     }
 
-    // The lines at which the time steps back. Between two of them, one recorder has probably written the lines as they came.
+    // The lines at which the time steps back. Between two of them, one recorder has probably written the
+    // lines as they came.
     let mut by_line = ops.to_vec();
     by_line.sort_by_rank_of(|&op| history.line(op));
     let seams = by_line.windows(2).filter(|two| times(two[0]) > times(two[1]));

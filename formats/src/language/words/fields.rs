@@ -216,7 +216,8 @@ pub(crate) fn clock(name: &str) -> Option<(Member, Option<i64>)> {
     }
 }
 
-/// Whether a name says that a field is an instant, and not which end of an operation it is. A unit by itself may be a duration.
+/// Whether a name says that a field is an instant, and not which end of an operation it is. A unit by itself
+/// may be a duration.
 pub(crate) fn is_timestamp(name: &str) -> bool {
     matches!(word(name), Some(Word::Clock(Member::Time, _)))
         && words(name).iter().any(|word| CLOCKS.contains(&&**word))

@@ -1,4 +1,5 @@
-//! One run with its lines in many orders, in every format that has times. Each file must get the verdicts of the plain native one.
+//! One run with its lines in many orders, in every format that has times. Each file must get the verdicts of
+//! the plain native one.
 
 use crate::support::{folder, pipe_in, run_in};
 use fastrand::Rng;
@@ -125,7 +126,8 @@ fn permute(lines: &mut [Line<'_>], rng: &mut Rng) {
     }
 }
 
-/// Gives the lines no index, or one that counts them all, or those of each client or node, or that follows the times.
+/// Gives the lines no index, or one that counts them all, or those of each client or node, or that follows
+/// the times.
 fn number(lines: &mut [Line<'_>], rng: &mut Rng) {
     let mut order = Vec::from_iter(0..lines.len());
     if rng.bool() {

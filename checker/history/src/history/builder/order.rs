@@ -1,4 +1,5 @@
-//! The times and indices of a list of events, and how the list gets the order that is [chosen](crate::history::orders) by them.
+//! The times and indices of a list of events, and how the list gets the order that is
+//! [chosen](crate::history::orders) by them.
 
 mod disagreement;
 
@@ -118,8 +119,8 @@ impl Marks {
         Some(ranks)
     }
 
-    /// The same, unless the indices only count the lines. If each client counts by itself, they say nothing about the order
-    /// between clients.
+    /// The same, unless the indices only count the lines. If each client counts by itself, they say nothing
+    /// about the order between clients.
     fn independent_ranks(&self) -> Option<Vec<i64>> {
         if self.unindexed || !self.shuffled { None } else { self.ranks() }
     }
@@ -363,8 +364,8 @@ impl History {
         copy
     }
 
-    /// The same history with the instants of another one, which was built from the same events in another order. `None` if that has
-    /// other operations.
+    /// The same history with the instants of another one, which was built from the same events in another
+    /// order. `None` if that has other operations.
     #[doc(hidden)]
     pub fn ordered_like(&self, other: &Self) -> Option<Self> {
         if self.columns.process != other.columns.process {

@@ -33,7 +33,8 @@ impl Draft<'_> {
         let implied = if self.sorted_by == Some(SortedBy::Time) { Some(By::Time) } else { None };
         let choice = orders.choose(options.wanted_order().or(implied));
 
-        // The times replace the positions, so only a copy can show the listed order later. Concatenated logs are not worth one.
+        // The times replace the positions, so only a copy can show the listed order later. Concatenated logs
+        // are not worth one.
         let is_listed_in_question = match choice.other {
             Some((_, Doubt::Remote)) => orders.index != Index::Absent,
             other => other.is_some(),
@@ -65,7 +66,8 @@ impl Draft<'_> {
         Ok(self.noted(history, choice.taken))
     }
 
-    /// Jepsen's threads read the clock a moment before they append an event, and its lists are right all the same.
+    /// Jepsen's threads read the clock a moment before they append an event, and its lists are right all the
+    /// same.
     fn is_usual_for_jepsen(&self, orders: &Orders, history: &History) -> bool {
         let is_of_jepsen = self.source.is_jepsen() && history.clock() == Clock::Integers;
         let Some(times) = orders.times.filter(|times| is_of_jepsen && !times.is_in_pairs) else {
@@ -78,7 +80,8 @@ impl Draft<'_> {
             return true;
         }
 
-        // Jepsen counts nanoseconds from the start of a test. Other recorders write the same format with other clocks.
+        // Jepsen counts nanoseconds from the start of a test. Other recorders write the same format with
+        // other clocks.
         let length = history.length();
         let may_be_milliseconds = length <= DAY / MILLISECOND && !history.has_long_operations();
         let is_long_in_milliseconds =
@@ -86,7 +89,8 @@ impl Draft<'_> {
         history.epoch_unit().is_none() && !(may_be_milliseconds && is_long_in_milliseconds)
     }
 
-    /// Says which order was taken, unless that goes without saying. Nothing orders the positions in different files.
+    /// Says which order was taken, unless that goes without saying. Nothing orders the positions in different
+    /// files.
     fn noted(&mut self, history: History, taken: By) -> History {
         let options = self.source.options;
         match options.wanted_order() {
@@ -129,7 +133,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Questions the order of whole operations with the same times, and says if `--order` had nothing to decide.
+    /// Questions the order of whole operations with the same times, and says if `--order` had nothing to
+    /// decide.
     pub(super) fn review_operations(&mut self, history: &History) {
         let ties = if history.is_timed() && !history.is_apart() {
             ties::assumption(history, |op| (history.start(op), history.end(op)))

@@ -78,8 +78,8 @@ pub(super) fn measure(
 
 /// Finds out what constant offsets between the clocks of the clients explain.
 ///
-/// An offset that removes the steps back from one client to another adds as much to the steps in the other direction. So their sum
-/// stays. Longer cycles of clients are not looked at, so this is a lower bound.
+/// An offset that removes the steps back from one client to another adds as much to the steps in the other
+/// direction. So their sum stays. Longer cycles of clients are not looked at, so this is a lower bound.
 fn compare_clients(times: &[i64], spans: impl Iterator<Item = Span>, found: &mut Disagreement) {
     let mut owners = vec![None; times.len()];
     for span in spans {
