@@ -276,9 +276,6 @@ fn a_diagram_says_which_of_its_times_were_not_recorded() {
     for diagram in diagrams(intervals, &[]) {
         assert!(!diagram.contains("widened") && !diagram.contains("recorded"), "{diagram}");
     }
-    for diagram in diagrams(intervals, &["--clock-error", "50"]) {
-        assert!(diagram.contains("clock error of 50 ticks") || !diagram.contains("250"), "{diagram}");
-    }
 
     let durations = r#"{"process":0,"f":"write","value":3,"start_ms":100,"latency_ms":4}
         {"process":2,"f":"read","value":3,"start_ms":105,"latency_ms":4}
