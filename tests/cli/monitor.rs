@@ -367,6 +367,13 @@ fn a_clock_that_contradicts_the_stream_is_told() {
     let message = result["error"]["message"].as_str().unwrap_or_default();
     assert!(code == 2 && message.contains("order of their time") && message.contains("check"), "{result}");
     assert_eq!(monitor(&["--order", "position"], logs).0, 1);
+
+    // An index that counts the lines changes nothing.
+    let numbered = |(index, line): (usize, &str)| line.replace('{', &format!("{{\"index\":{index},")) + "\n";
+    let indexed: String = logs.lines().enumerate().map(numbered).collect();
+    assert_eq!(agreement::agreed(&[], &indexed), 0);
+    assert_eq!(monitor(&[], &padded(&indexed)).0, 2);
+
     let stale = logs.replace(":100", ":600").replace(":130", ":700");
     let (code, out, _) = monitor(&[], &padded(&stale));
     assert!(code == 1 && out.contains("in the order in which they came"), "{out}");

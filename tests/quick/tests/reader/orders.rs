@@ -10,6 +10,7 @@ use std::path::Path;
 use tribunal::formats::ReadOptions;
 use tribunal::formats::columns::{self, Cell, Heading};
 use tribunal::{Check, Model};
+use tribunal_checker::history::History;
 
 /// Times are milliseconds from the start of the run.
 struct Call {
@@ -179,7 +180,7 @@ fn csv(lines: &[Line<'_>]) -> String {
     rows.map(|row| row.join(",") + "\n").collect()
 }
 
-fn exit_of_frame(lines: &[Line<'_>], model: Model) -> u8 {
+fn frame(lines: &[Line<'_>]) -> History {
     let read = columns::read(&ReadOptions::new(), |pass| {
         let mut heading = Heading::new(lines[0].fields.keys().map(String::as_str));
         let mut table = pass.table("frame");
@@ -190,15 +191,11 @@ fn exit_of_frame(lines: &[Line<'_>], model: Model) -> u8 {
         Ok::<_, Infallible>((vec![table.finish(&heading)], ()))
     });
     let Ok((mut recordings, ())) = read;
-    Check::new(model).history(&recordings.remove(0).history.unwrap()).exit_code()
+    recordings.remove(0).history.unwrap()
 }
 
-/// Calls `test` with the permuted lines of each run, a model, and the exit code of the native file.
-fn for_each_run(
-    count: u64,
-    shapes: &[Shape],
-    test: impl Fn(&[Line<'_>], Model, u8, &mut Rng) -> Result<(), String>,
-) {
+/// Calls `test` with the permuted lines of each run and a model. It returns an exit code and a report.
+fn for_each_run(count: u64, shapes: &[Shape], test: impl Fn(&[Line<'_>], Model, &mut Rng) -> (i32, String)) {
     let mut exits = [0; 2];
     for seed in 0..count {
         let mut rng = Rng::with_seed(seed);
@@ -214,9 +211,15 @@ fn for_each_run(
         let mut lines = lines(&calls, shape, rng.choice(SPELLINGS).unwrap());
         permute(&mut lines, &mut rng);
         number(&mut lines, &mut rng);
-        if let Err(report) = test(&lines, model, expected, &mut rng) {
-            panic!("seed {seed}: {model} should exit with {expected}\n{report}\n{}", json_lines(&lines));
-        }
+        let (exit, report) = test(&lines, model, &mut rng);
+
+        // An index that repeats on whole operations may also be the id of a transaction, which is another question.
+        let is_about_role = exit == 2 && report.contains(r#"txn = "index""#);
+        assert!(
+            exit == i32::from(expected) || is_about_role,
+            "seed {seed}: {model} should exit with {expected}\n{report}\n{}",
+            json_lines(&lines)
+        );
     }
     assert!(exits.iter().all(|&count| count > 0), "{exits:?}");
 }
@@ -225,45 +228,45 @@ const SHAPES: [Shape; 3] = [Shape::Intervals, Shape::Events, Shape::Timestamps];
 
 #[test]
 fn the_order_of_lines_changes_no_verdict() {
-    for_each_run(tribunal_tiers::cases(150, 3_000), &SHAPES, |lines, model, expected, rng| {
+    for_each_run(tribunal_tiers::cases(150, 3_000), &SHAPES, |lines, model, rng| {
         let report = Check::new(model).bytes(rng.choice(SYNTAXES).unwrap()(lines));
-        if report.exit_code() == expected { Ok(()) } else { Err(report.to_string()) }
+        (report.exit_code().into(), report.to_string())
     });
 }
 
 #[test]
 fn nor_does_the_order_of_the_rows_of_a_frame() {
-    for_each_run(tribunal_tiers::cases(40, 600), &SHAPES, |lines, model, expected, _| {
-        let exit = exit_of_frame(lines, model);
-        if exit == expected { Ok(()) } else { Err(format!("it exits with {exit}")) }
+    for_each_run(tribunal_tiers::cases(40, 600), &SHAPES, |lines, model, _| {
+        let report = Check::new(model).history(&frame(lines));
+        (report.exit_code().into(), report.to_string())
     });
 }
 
 #[test]
 fn nor_does_the_way_in_which_lines_are_cut_into_files() {
-    for_each_run(tribunal_tiers::cases(30, 400), &SHAPES, |lines, model, expected, rng| {
+    for_each_run(tribunal_tiers::cases(30, 400), &SHAPES, |lines, model, rng| {
         let syntax = rng.choice(SYNTAXES).unwrap();
         let (first, second) = lines.split_at(rng.usize(1..lines.len()));
         let files = folder(&[("a", &syntax(first)), ("b", &syntax(second))]);
         let ran = run_in(files.path(), &["check", "--join", "-m", &model.to_string(), "a", "b"]);
-        if ran.code == i32::from(expected) { Ok(()) } else { Err(ran.out + &ran.err) }
+        (ran.code, ran.out + &ran.err)
     });
 }
 
 #[test]
 fn the_times_can_be_asked_for() {
-    for_each_run(tribunal_tiers::cases(30, 400), &SHAPES[1..], |lines, model, expected, rng| {
+    for_each_run(tribunal_tiers::cases(30, 400), &SHAPES[1..], |lines, model, rng| {
         let args = ["check", "--order", "time", "-m", &model.to_string(), "-"];
         let ran = pipe_in(Path::new("."), &args, &rng.choice(SYNTAXES).unwrap()(lines));
-        let is_quiet = !ran.out.contains("--order");
-        if ran.code == i32::from(expected) && is_quiet { Ok(()) } else { Err(ran.out + &ran.err) }
+        assert!(!ran.out.contains("--order"), "{}", ran.out);
+        (ran.code, ran.out + &ran.err)
     });
 }
 
 /// What a diagram of these lines says, in the terminal and on the page.
-fn diagrams(lines: &str, options: &[&str]) -> [String; 2] {
+fn diagrams(lines: &str) -> [String; 2] {
     ["human", "html"].map(|format| {
-        let ran = pipe_in(Path::new("."), &[&["check", "-", "--format", format], options].concat(), lines);
+        let ran = pipe_in(Path::new("."), &["check", "-", "--format", format], lines);
         assert_eq!(ran.code, 1, "{}{}", ran.out, ran.err);
         ran.out.split_whitespace().collect::<Vec<_>>().join(" ")
     })
@@ -273,15 +276,15 @@ fn diagrams(lines: &str, options: &[&str]) -> [String; 2] {
 fn a_diagram_says_which_of_its_times_were_not_recorded() {
     let intervals = r#"{"process":0,"f":"write","value":3,"start":100,"end":200}
         {"process":1,"f":"read","value":null,"start":700,"end":800}"#;
-    for diagram in diagrams(intervals, &[]) {
-        assert!(!diagram.contains("widened") && !diagram.contains("recorded"), "{diagram}");
+    for diagram in diagrams(intervals) {
+        assert!(!diagram.contains("widened") && !diagram.contains("made-up"), "{diagram}");
     }
 
     let durations = r#"{"process":0,"f":"write","value":3,"start_ms":100,"latency_ms":4}
         {"process":2,"f":"read","value":3,"start_ms":105,"latency_ms":4}
         {"process":3,"f":"read","value":3,"start_ms":105,"latency_ms":3}
         {"process":1,"f":"read","value":null,"start_ms":120,"latency_ms":4}"#;
-    for diagram in diagrams(durations, &[]) {
+    for diagram in diagrams(durations) {
         assert!(diagram.contains("calls are widened"), "{diagram}");
     }
 
@@ -289,7 +292,7 @@ fn a_diagram_says_which_of_its_times_were_not_recorded() {
         {"type":"ok","process":0,"f":"write","value":3}
         {"type":"invoke","process":1,"f":"read"}
         {"type":"ok","process":1,"f":"read","value":null}"#;
-    let [terminal, page] = diagrams(events, &[]);
+    let [terminal, page] = diagrams(events);
     assert!(terminal.contains("event 0 1") && page.contains("count events"), "{terminal}\n{page}");
 
     let truncated = r#"{"type":"ok","process":0,"f":"write","value":3,"time":20}
@@ -297,7 +300,7 @@ fn a_diagram_says_which_of_its_times_were_not_recorded() {
         {"type":"ok","process":0,"f":"write","value":4,"time":40}
         {"type":"invoke","process":1,"f":"read","time":50}
         {"type":"ok","process":1,"f":"read","value":3,"time":60}"#;
-    for diagram in diagrams(truncated, &[]) {
+    for diagram in diagrams(truncated) {
         assert!(diagram.contains("made-up start"), "{diagram}");
     }
 }
