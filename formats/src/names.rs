@@ -15,7 +15,7 @@ use rustc_hash::FxHashMap;
 use std::sync::LazyLock;
 use strsim::levenshtein;
 use tribunal_base::sort::Sort;
-use tribunal_history::history::{Function, OperationLevel, Outcome};
+use tribunal_history::history::{Datum, Function, OperationLevel, Outcome};
 use tribunal_history::spec::SpecKind;
 
 macro_rules! members {
@@ -395,6 +395,22 @@ pub(crate) fn is_missing(status: &str) -> bool {
         &*plain(status),
         "notfound" | "keynotfound" | "nosuchkey" | "nokey" | "errnokey" | "errkeynotfound" | "missing"
     )
+}
+
+/// The name of a field without its namespace. In EDN, `#:bank{:from 1}` has the field `bank/from`.
+pub(crate) fn local(name: &str) -> &str {
+    name.split_once('/').map_or(name, |(_, local)| local)
+}
+
+/// The place of the field of an object that has this name, or else has it in some namespace.
+pub(crate) fn position(fields: &[(Box<str>, Datum)], name: &str) -> Option<usize> {
+    let exact = fields.iter().position(|(own, _)| **own == *name);
+    exact.or_else(|| fields.iter().position(|(own, _)| local(own) == name))
+}
+
+/// The value of that field.
+pub(crate) fn field<'f>(fields: &'f [(Box<str>, Datum)], name: &str) -> Option<&'f Datum> {
+    position(fields, name).map(|at| &fields[at].1)
 }
 
 /// The name in lower case and without the characters that are ignored.

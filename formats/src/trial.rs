@@ -10,7 +10,7 @@ use crate::language::risk::Risk;
 use crate::mapping::Hint;
 use crate::{absent, numerals};
 use rustc_hash::FxHashSet;
-use tribunal_history::history::{Datum, Function, History, OpId, Value};
+use tribunal_history::history::{Function, History, OpId, Value};
 use tribunal_history::spec::SpecKind;
 
 /// At most this many fields are tried as times.
@@ -110,8 +110,11 @@ impl Alternative {
 
 /// Some formats infer the initial value after the records are read.
 fn with_initial_of(history: &History, other: History) -> History {
-    let initial = history.values().get(history.default_initial()).filter(|initial| *initial != Datum::Null);
-    initial.iter().fold(other, History::with_initial)
+    let is_unset = history.default_initial() == Value::NULL && other.default_initial() == Value::NULL;
+    match history.values().get(history.default_initial()) {
+        Some(initial) if !is_unset => other.with_initial(&initial),
+        _ => other,
+    }
 }
 
 /// The operations on registers whose results an expiry could explain: those that found nothing, or not what they expected. A cas from

@@ -29,7 +29,7 @@ mod steps;
 pub(crate) use answer::{Beside, record_drained};
 
 use crate::event::{Event, Name};
-use crate::names::Verb;
+use crate::names::{self, Verb};
 use crate::scan::{Kind, Node, Tape, Token};
 use steps::step_kind;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, Micro, Value};
@@ -233,6 +233,17 @@ impl Words<'_> {
             {
                 spelled.function = Function::Txn;
                 self.exclusive(value, is_call, builder, micros)?;
+            }
+            (Function::Transfer, Some(value)) => {
+                let mut transfer = event.tape().datum(event.bytes, value);
+                if let Datum::Map(fields) = &mut transfer {
+                    fields
+                        .iter_mut()
+                        .filter(|field| field.0.contains('/'))
+                        .for_each(|field| field.0 = names::local(&field.0).into());
+                    transfer = Datum::map(std::mem::take(fields));
+                }
+                micros.push(Micro::new(function, key, builder.datum(&transfer)));
             }
             (_, Some(value)) => {
                 let value = self.intern(value, builder);

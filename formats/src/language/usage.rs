@@ -65,7 +65,7 @@ mod written;
 mod zeros;
 
 pub(crate) use frames::may_be_altered;
-pub(crate) use functions::is_known as is_function;
+pub(crate) use functions::{is_known as is_function, likely_meaning};
 pub(crate) use mapper::FieldMapper;
 pub(crate) use missing::offer;
 pub(crate) use named::nearer;

@@ -2,7 +2,7 @@
 
 use super::{Fault, Spelled, Words};
 use crate::event::Name;
-use crate::names::Verb;
+use crate::names::{self, Verb};
 use crate::scan::{Node, Token};
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Micro, OpId, Value};
 
@@ -221,7 +221,7 @@ impl Words<'_> {
     pub(super) fn echoed(&self, answer: Node, sent: Value, builder: &mut HistoryBuilder) -> Value {
         let came_back = self.intern(answer, builder);
         let Datum::Map(members) = self.event.tape().datum(self.event.bytes, answer) else { return came_back };
-        let member = |name: &str| members.iter().find(|(of, _)| &**of == name).map(|(_, value)| value);
+        let member = |name: &str| names::field(&members, name);
         let is_response = came_back != sent && member("type") == Some(&Datum::text("echo_ok"));
         if is_response { builder.datum(member("echo").unwrap_or(&Datum::Null)) } else { came_back }
     }

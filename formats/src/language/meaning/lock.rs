@@ -2,6 +2,7 @@
 
 use super::{Fault, Words};
 use crate::event::Name;
+use crate::names;
 use crate::names::Verb;
 use crate::scan::{Node, Token};
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Value};
@@ -42,9 +43,7 @@ impl Words<'_> {
         let (event, tape) = (self.event, self.event.tape());
         let number = |node: Node| matches!(tape.token(node), Token::Int(_)).then_some(node);
         let inside = |node: Node| match tape.datum(event.bytes, node) {
-            Datum::Map(pairs) => {
-                pairs.into_iter().find(|(name, _)| &**name == "fence").map(|(_, fence)| fence)
-            }
+            Datum::Map(pairs) => names::field(&pairs, "fence").cloned(),
             _ => None,
         };
         if let Some(fence) = event.node(Name::Fence).or_else(|| event.node(Name::Result)).and_then(number) {

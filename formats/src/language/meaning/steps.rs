@@ -2,6 +2,7 @@
 
 use super::{Fault, Words};
 use crate::event::Name;
+use crate::names;
 use crate::scan::{Node, Token};
 use std::collections::BTreeMap;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, Micro, Value};
@@ -143,7 +144,7 @@ impl Words<'_> {
         let wrong = || Fault::new(Name::Value, "a transfer such as {\"from\":1,\"to\":2,\"amount\":5}");
         let value = value.map(|value| self.event.tape().datum(self.event.bytes, value));
         let Some(Datum::Map(pairs)) = value else { return Err(wrong()) };
-        let member = |name: &str| pairs.iter().find(|(of, _)| &**of == name).map(|(_, value)| value);
+        let member = |name: &str| names::field(&pairs, name);
         let (Some(from), Some(to), Some(Datum::Int(amount))) =
             (member("from"), member("to"), member("amount"))
         else {

@@ -29,7 +29,7 @@ use crate::error::{ErrorKind, ReadError, shorten};
 use crate::language::risk::Risk;
 
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test, Warning};
-use crate::names::{Member, Verb};
+use crate::names::{Member, Verb, local};
 use crate::words::answers::{Tells, tells};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
@@ -235,7 +235,9 @@ pub(super) fn of_objects(
     {
         let Datum::Map(fields) = &field.value else { continue };
         let member = |names: &[&str]| {
-            fields.iter().find(|(name, _)| names.contains(&&*name.trim_start_matches('_').to_lowercase()))
+            fields
+                .iter()
+                .find(|(name, _)| names.contains(&&*local(name).trim_start_matches('_').to_lowercase()))
         };
         // A struct whose fields are all omitted has neither a value nor a yes.
         let is_empty = fields.is_empty() && may(verb, Answer::Value) && stores_scalars;

@@ -126,7 +126,7 @@ fn step<'p>(value: &Datum, path: &'p str) -> Option<(usize, Option<&'p str>)> {
     let (first, rest) = path.split_once('.').map_or((path, None), |(first, rest)| (first, Some(rest)));
     match value {
         Datum::Map(fields) => {
-            let named = |name: &str| fields.iter().position(|field| *field.0 == *name);
+            let named = |name: &str| names::position(fields, name);
             named(path).map(|at| (at, None)).or_else(|| Some((named(first)?, rest)))
         }
         Datum::List(items) => first.parse().ok().filter(|&at| at < items.len()).map(|at| (at, rest)),

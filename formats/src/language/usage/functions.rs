@@ -6,6 +6,7 @@ pub(super) use crate::words::plain;
 
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
+use crate::names::units::words;
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
@@ -90,16 +91,24 @@ pub(crate) fn is_known(name: &str) -> bool {
 
 /// What the function of a record is by its name alone, before functions are inferred.
 pub(super) fn likely_verb(row: &Record) -> Option<Verb> {
-    row.verb().or_else(|| {
-        let word = plain(row.function()?);
+    likely_meaning(row.function()?)
+}
+
+/// What a function is by its name alone.
+pub(crate) fn likely_meaning(name: &str) -> Option<Verb> {
+    Verb::called(name).or_else(|| {
+        let word = plain(name);
         OTHERS.iter().find(|(name, _)| *name == word).and_then(|(_, standard)| Verb::called(standard))
     })
 }
 
 /// Whether the name of a function says that it returns the previous value.
 pub(super) fn gives_back(name: &str) -> bool {
-    let name = plain(name);
-    ["get", "swap", "exchange", "xchg", "fetch"].iter().any(|word| name.contains(word))
+    let word = plain(name);
+    // Other words end in "get", such as "target".
+    word.starts_with("get")
+        || words(name).iter().any(|word| word == "get")
+        || ["swap", "exchange", "xchg", "fetch"].iter().any(|part| word.contains(part))
 }
 
 /// The standard names of the functions that the mapping has not renamed. `in_company` lets the other functions decide, too.

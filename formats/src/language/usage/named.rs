@@ -99,8 +99,14 @@ pub(super) fn settle(
             _ => false,
         }
     };
+    let needs_deletes = spec.is_none() && deletes::contradict(rows, &ops);
+    if needs_deletes {
+        // A deque has `put` and `remove` too.
+        kinds.retain(|kind| kind.name != SpecKind::Deque.name());
+    }
     let is_new = is_asked
-        || spec.is_none() && (ops.iter().any(says_more) || deletes::contradict(rows, &ops))
+        || needs_deletes
+        || spec.is_none() && ops.iter().any(says_more)
         || !own.is_empty()
         || !functions::have_a_type(&words, spec) && !ops.iter().any(|op| heard::has_steps(&rows[op.call]));
     let may_be_versioned = kinds.iter().any(Type::has_versions)
@@ -159,6 +165,7 @@ pub(super) fn settle(
         return Ok(None);
     }
 
+    results::fill_missing_cells(&mut heard, &calls, rows, &ops);
     idle.extend(entries::apply_meanings(&mut heard, &mut calls, kind, rows, &ops)?);
     if meanings.mapping().quoted_numbers == Some(true) {
         entries::unquote(&mut heard, &calls);

@@ -312,6 +312,7 @@ impl<'r> Results<'r> {
             Promise::OldValue if self.verb == Verb::PutIfAbsent && self.has_refusals => Choice::NOT_OLD,
             Promise::OldValue => Choice::OLD.doubted(Risk::Explains),
             _ if self.are_in_value || self.has_refusals => Choice::NOT_OLD,
+            _ if self.verb == Verb::Is(Function::Cas) => Choice::NOT_OLD.doubted(Risk::Explains),
             Promise::Either if self.verb == Verb::Delete && !self.is_beside_void => {
                 Choice::NOT_OLD.doubted(Risk::MayHide)
             }

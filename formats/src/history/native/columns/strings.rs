@@ -16,6 +16,7 @@ use crate::format::ReadOptions;
 use crate::json::Token;
 use crate::mapping::{ERROR, Mapping};
 use crate::names::{self, Member, Verb};
+use crate::usage::likely_meaning;
 use crate::words;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -145,7 +146,7 @@ impl<'o> StringColumns<'o> {
 
     fn verb(&self, cells: &[Cell<'_>]) -> Option<Verb> {
         let name = self.word(Member::F, cells)?;
-        Verb::called(self.mapping.functions.get(name).map_or(name, |standard| standard))
+        likely_meaning(self.mapping.functions.get(name).map_or(name, |standard| standard))
     }
 
     /// What an update stores. It is in `new` or in `value`, and the other one may be filled.

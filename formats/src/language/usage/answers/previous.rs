@@ -5,9 +5,10 @@ use super::super::old_values::{self, Choice, Promise, Results, Returned, Stored}
 use super::super::{Field, Op, Record};
 use super::{Functions, Rules, as_recorded, means, ok, outcome, reply, responses};
 use crate::assumption::{Assumption, AssumptionKind};
+use crate::error::shorten;
 use crate::language::quoted;
 use crate::language::risk::Risk;
-use crate::mapping::{Effect, Hint, Meaning, Rule, Test};
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb};
 use crate::words::answers::{Tells, tells};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,18 +24,75 @@ pub(super) struct Update<'r> {
 }
 
 /// The updates of a history that may return old values.
-pub(super) fn updates<'r>(rows: &'r [Record], ops: &'r [Op], stored: &Stored<'_>) -> Vec<Update<'r>> {
-    let mut by_name: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+pub(super) fn updates<'r>(by_name: &Responses<'r>, stored: &Stored<'_>) -> Vec<Update<'r>> {
+    let is_beside_void = by_name.values().any(|responses| is_void_write(responses));
+    let update =
+        |(name, responses): (&&'r str, &Vec<_>)| Update::new(name, responses, is_beside_void, stored);
+    by_name.iter().filter_map(update).collect()
+}
+
+/// The successful updates whose results have no meaning yet, by their recorded names.
+pub(super) fn open_responses<'r>(rows: &'r [Record], ops: &'r [Op]) -> Responses<'r> {
+    let mut by_name = Responses::new();
     for (call, row, verb) in responses(rows, ops).filter(|&(.., verb)| old_values::may_return(verb)) {
         if row.outcome() == Some(Outcome::Ok) && row.meaning.is_none_or(|meaning| meaning == Meaning::Value) {
             by_name.entry(call.recorded().unwrap_or_default()).or_default().push((call, row, verb));
         }
     }
-
-    let is_beside_void = by_name.values().any(|responses| is_void_write(responses));
-    let update = |(name, responses): (_, Vec<_>)| Update::new(name, &responses, is_beside_void, stored);
-    by_name.into_iter().filter_map(update).collect()
+    by_name
 }
+
+/// Whether the results of responses are in the field that otherwise repeats the argument.
+fn are_in_value(responses: &[Response<'_>]) -> bool {
+    responses.iter().all(|(_, row, _)| row.event().is_some() && row.get(Member::Result).is_none())
+}
+
+/// The assumption about updates that lack the old value, where none has a null: an empty cell or an omitted field
+/// may say that nothing was there. `returns_old_values` means that the others have shown what they return.
+/// `is_none` is what the mapping says about absent results.
+pub(super) fn of_absent(
+    name: &str,
+    responses: &[Response<'_>],
+    functions: &Functions<'_>,
+    (returns_old_values, is_none): (bool, Option<bool>),
+) -> Option<Assumption> {
+    let member = if are_in_value(responses) { Member::Value } else { Member::Result };
+    let &(_, first, verb) =
+        responses.iter().find(|(_, row, _)| row.get(member).or(row.get(Member::Ok)).is_none())?;
+    let is_promised = || verb == Verb::Is(Function::Write) && old_values::is_null_a_result(name, verb);
+    if verb == Verb::Is(Function::Cas)
+        || !(returns_old_values || is_promised())
+        || responses.iter().any(|(_, row, _)| row.get(member) == Some(&Datum::Null))
+    {
+        return None;
+    }
+
+    let when = vec![
+        (Member::F.name().into(), functions.only(&BTreeSet::from([name]))),
+        (Member::Outcome.name().into(), Test::is(Datum::text(Outcome::Ok.name()))),
+        (member.name().into(), Test::Present(false)),
+        (Member::Ok.name().into(), Test::Present(false)),
+    ];
+    let rule = Rule { when, then: means(Meaning::None) };
+
+    // A row of a data frame, which has no text, has no other way to say null.
+    let is_null = returns_old_values && (first.text.is_empty() || is_none == Some(true));
+    match is_none {
+        Some(false) => None,
+        _ if !is_null => {
+            let subject = format!("`{}` without a result", shorten(name));
+            let taken = Hint::new(
+                "it was not recorded",
+                Mapping { absent_is_none: Some(false), ..Mapping::default() },
+            );
+            let assumption = Assumption::about(AssumptionKind::PreviousValue, subject, first.line, taken);
+            Some(assumption.or(Hint::rule("nothing was there", rule), Risk::MayHide).by_default())
+        }
+        _ => Some(Assumption::of_rules(AssumptionKind::PreviousValue, [rule])),
+    }
+}
+
+type Responses<'r> = BTreeMap<&'r str, Vec<Response<'r>>>;
 
 /// An invocation, its response and their function.
 type Response<'r> = (&'r Record, &'r Record, Verb);
@@ -55,9 +113,8 @@ impl<'r> Update<'r> {
         is_beside_void: bool,
         stored: &Stored<'_>,
     ) -> Option<Self> {
-        let &(_, first, verb) = responses.first()?;
-        let are_in_value =
-            first.event().is_some() && responses.iter().all(|(_, row, _)| row.get(Member::Result).is_none());
+        let &(.., verb) = responses.first()?;
+        let are_in_value = are_in_value(responses);
 
         let mut replies = Vec::new();
         let mut all = Vec::new();

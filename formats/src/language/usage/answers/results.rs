@@ -71,7 +71,8 @@ pub(in crate::language::usage) fn of_results(
         stored.contains(value) || appends && is_built_of(value, &|part| stored.contains(part))
     };
 
-    let updates = previous::updates(rows, ops, &stored);
+    let open = previous::open_responses(rows, ops);
+    let updates = previous::updates(&open, &stored);
     let returning: BTreeSet<&str> =
         updates.iter().filter(|update| update.returns_old_values()).map(|update| update.name).collect();
 
@@ -106,6 +107,16 @@ pub(in crate::language::usage) fn of_results(
 
     let functions = Functions::of(rows, ops);
     let mut assumptions = vec![rules.finish(AssumptionKind::ResultWord)];
+    // Under a header, an absent result was not recorded.
+    let is_none = source.options.mapping.absent_is_none.or(if has_header { Some(false) } else { None });
+    for (name, responses) in &open {
+        assumptions.extend(previous::of_absent(
+            name,
+            responses,
+            &functions,
+            (returning.contains(name), is_none),
+        ));
+    }
     let of_update = |update: &Update<'_>| update.assumptions(&functions, &stored, has_header);
     assumptions.extend(updates.iter().flat_map(of_update));
 

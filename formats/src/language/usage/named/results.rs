@@ -15,7 +15,7 @@ use crate::mapping::{Hint, Test};
 use crate::names::{Member, Verb};
 use crate::words::answers::Tells;
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};
 
@@ -226,6 +226,26 @@ pub(super) fn doubts(
         ));
     }
     doubts
+}
+
+/// Gives null to the updates of a data frame that lack their old value, if others of their function have one. A row of
+/// a frame, which has no text, has no other way to say null.
+pub(super) fn fill_missing_cells(all: &mut [Heard<'_>], calls: &[Reading], rows: &[Record], ops: &[Op]) {
+    if ops.iter().any(|op| !rows[op.call].text.is_empty()) {
+        return;
+    }
+
+    let returning: BTreeSet<&str> = all.iter().filter(|op| op.result.is_some()).map(|op| op.word).collect();
+    for (op, (call, _)) in all.iter_mut().zip(calls) {
+        let takes_value = !call.looks() && !call.parameters.is_empty();
+        if call.returns == Returns::Value
+            && takes_value
+            && op.outcome == Outcome::Ok
+            && returning.contains(op.word)
+        {
+            op.result.get_or_insert(Datum::Null);
+        }
+    }
 }
 
 /// An `insert` that always says yes fits a plain write too, which is the first call of that name.
