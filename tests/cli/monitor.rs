@@ -374,6 +374,18 @@ fn a_clock_that_contradicts_the_stream_is_told() {
     assert_eq!(agreement::agreed(&[], &indexed), 0);
     assert_eq!(monitor(&[], &padded(&indexed)).0, 2);
 
+    // But it stands where the clients take turns, and one clock is an hour ahead.
+    let event = |index: u64| {
+        let (process, kind) = (index / 2 % 2, ["invoke", "ok"][index as usize % 2]);
+        let (f, time) =
+            (["write", "read"][process as usize], index * 1000 + (1 - process) * 3_600_000_000_000);
+        let value = index / 4;
+        format!(
+            r#"{{"type":"{kind}","index":{index},"time":{time},"process":{process},"f":"{f}","value":{value}}}"#
+        ) + "\n"
+    };
+    assert_eq!(monitor(&[], &padded(&String::from_iter((0..40).map(event)))).0, 0);
+
     let stale = logs.replace(":100", ":600").replace(":130", ":700");
     let (code, out, _) = monitor(&[], &padded(&stale));
     assert!(code == 1 && out.contains("in the order in which they came"), "{out}");

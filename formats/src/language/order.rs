@@ -9,7 +9,7 @@ use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::clock::{Timed, Typed, Unit};
 use crate::format::ReadOptions;
 use crate::mapping::{Hint, Warning};
-use tribunal_history::history::orders::{Choice, Disagreement, Doubt, Orders};
+use tribunal_history::history::orders::{Choice, Disagreement, Doubt, Index, Offsets, Orders};
 use tribunal_history::history::{EventOrder as By, HistoryBuilder, ProcessId};
 
 /// What an assumption about the order is about.
@@ -92,6 +92,8 @@ pub(crate) struct Clock {
     before: Vec<Option<i64>>,
     /// The greatest amount by which an answer was too old, and its line.
     worst: Option<(i64, u64)>,
+    /// Set if the events have an index, which stands if the clocks of the clients only differ.
+    offsets: Option<Offsets>,
 }
 
 impl Clock {
@@ -108,7 +110,7 @@ impl Clock {
                 time
             }
             // Only all times together could show whether it is in order.
-            None if matches!(typed, Typed::Local(_)) => {
+            None if matches!(typed, Typed::Local(_)) && self.offsets.is_none() => {
                 self.worst = Some((i64::MAX, line));
                 return;
             }
@@ -124,9 +126,20 @@ impl Clock {
                 let late = before.saturating_sub(time);
                 self.worst = self.worst.filter(|&(worst, _)| worst >= late).or(Some((late, line)));
             }
+            // Most streams never step back, and need not pay for this.
+            if let Some(offsets) = &mut self.offsets
+                && self.worst.is_some_and(|(late, _)| late > 0)
+            {
+                offsets.add(process, time);
+            }
         }
         let (first, last) = self.span.unwrap_or((time, time));
         self.span = Some((first.min(time), last.max(time)));
+    }
+
+    /// Notes that the events have an index.
+    pub(crate) fn note_index(&mut self) {
+        self.offsets.get_or_insert_default();
     }
 
     /// Stops checking, because something else orders the events.
@@ -143,8 +156,14 @@ impl Clock {
     pub(crate) fn contradicts(&self, unit: Option<i64>) -> Option<u64> {
         let ((first, last), (late, line)) = (self.span?, self.worst?);
         let tolerance = By::tolerated_between([first, last], self.unit.clock(), unit);
-        let times = Disagreement { lateness: late, tolerance, ..Disagreement::default() };
-        let choice = Orders { times: Some(times), ..Orders::default() }.choose(None);
+        let mut times = Disagreement { lateness: late, tolerance, ..Disagreement::default() };
+        let mut index = Index::Absent;
+        if let Some(offsets) = &self.offsets {
+            offsets.explain(&mut times);
+            index = Index::CountsLines;
+        }
+
+        let choice = Orders { is_joined: false, index, times: Some(times) }.choose(None);
         (!self.off && choice.taken == By::Time).then_some(line)
     }
 
@@ -158,6 +177,10 @@ impl Clock {
         }
         if let Some((late, _)) = &mut self.worst {
             scale(late);
+        }
+        // The same steps come again in the new unit.
+        if let Some(offsets) = &mut self.offsets {
+            *offsets = Offsets::default();
         }
     }
 }

@@ -25,6 +25,10 @@
 //! time order. So does an operation that is older than an earlier one of its own client. Clocks of different
 //! machines differ a little, so the gap must be more than 0.1 s, or a tenth of the recording.
 
+mod offsets;
+
+pub use offsets::Offsets;
+
 use super::Clock;
 use super::units::{self, SECOND};
 

@@ -357,6 +357,9 @@ impl Draft<'_> {
     /// Compares the time of an event with earlier times, if events are checked as they come.
     fn watch(&mut self, row: &Row<'_>, client: Option<(ProcessId, bool)>) {
         if let Some(clock) = &mut self.followed {
+            if row.has(Field::Index) {
+                clock.note_index();
+            }
             clock.event(typed(row.get(Field::Time)), client, row.line);
         }
     }

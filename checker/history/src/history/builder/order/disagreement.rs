@@ -1,8 +1,7 @@
 //! Measures how the times of events differ from the order in which they are listed.
 
 use crate::history::ProcessId;
-use crate::history::orders::Disagreement;
-use rustc_hash::FxHashMap;
+use crate::history::orders::{Disagreement, Offsets};
 
 /// A few calls that overlap by their times may come from a recorder that reads the clock a moment early.
 const FEWEST_OVERLAPS: usize = 3;
@@ -22,7 +21,8 @@ enum Role {
     Answer,
 }
 
-/// `times` are those of all events in the listed order. `timeouts` are the places of calls and of their unknown outcomes.
+/// `times` are those of all events in the listed order. `timeouts` are the places of calls and of their
+/// unknown outcomes.
 ///
 /// # Complexity
 /// O(n).
@@ -76,10 +76,6 @@ pub(super) fn measure(
     found
 }
 
-/// Finds out what constant offsets between the clocks of the clients explain.
-///
-/// An offset that removes the steps back from one client to another adds as much to the steps in the other
-/// direction. So their sum stays. Longer cycles of clients are not looked at, so this is a lower bound.
 fn compare_clients(times: &[i64], spans: impl Iterator<Item = Span>, found: &mut Disagreement) {
     let mut owners = vec![None; times.len()];
     for span in spans {
@@ -88,28 +84,9 @@ fn compare_clients(times: &[i64], spans: impl Iterator<Item = Span>, found: &mut
         }
     }
 
-    let mut steps: FxHashMap<(ProcessId, ProcessId), i64> = FxHashMap::default();
-    let mut own_times: FxHashMap<ProcessId, i64> = FxHashMap::default();
-    let mut previous = None;
-    let mut take_turns = false;
-    let mut rest = 0;
+    let mut offsets = Offsets::default();
     for (process, time) in owners.iter().zip(times).filter_map(|(&owner, &time)| Some((owner?, time))) {
-        let own = own_times.insert(process, time);
-        rest = rest.max(own.map_or(0, |own| own.saturating_sub(time)));
-        if let Some((other, before)) = previous.replace((process, time))
-            && other != process
-        {
-            take_turns |= own.is_some();
-            let step = before.saturating_sub(time);
-            let longest = steps.entry((other, process)).or_insert(i64::MIN);
-            found.repeats_step |= step.min(*longest) > found.tolerance;
-            *longest = step.max(*longest);
-        }
+        offsets.add(process, time);
     }
-
-    let sums =
-        steps.iter().filter_map(|(&(from, to), step)| Some(step.saturating_add(*steps.get(&(to, from))?)));
-    if take_turns {
-        found.lateness_with_offsets = Some(sums.fold(rest, i64::max));
-    }
+    offsets.explain(found);
 }
