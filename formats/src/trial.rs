@@ -64,7 +64,8 @@ impl Alternative {
         Some(other.with_machines_of(history).with_time_unit(self.hint.mapping.units.start))
     }
 
-    /// For the role of an unused field: what it makes of a part of the history, whose operations are ascending.
+    /// For the role of an unused field: what it makes of a part of the history, whose operations are
+    /// ascending.
     #[doc(hidden)]
     pub fn read_part(&self, part: &History, ops: &[OpId]) -> Option<History> {
         let other = match &self.method {

@@ -113,8 +113,8 @@ fn is_one_step(tape: &Tape, bytes: &[u8], step: Node) -> bool {
     name.is_some_and(|name| step_kind(name).is_some()) && (1..=2).contains(&parts.count())
 }
 
-/// Whether a list that begins with a micro-operation makes a transaction of this function. Jepsen calls those `read`
-/// or `write` too. But an operation with a key of its own, or on a container, stores that list.
+/// Whether a list that begins with a micro-operation makes a transaction of this function. Jepsen calls those
+/// `read` or `write` too. But an operation with a key of its own, or on a container, stores that list.
 pub(crate) fn takes_steps(function: Function, has_key: bool, are_all_steps: impl FnOnce() -> bool) -> bool {
     match function {
         Function::Txn => true,

@@ -1,7 +1,8 @@
 //! Whether `7` and `"7"` are one value, for the built-in data types whose calls are identified by name.
 //!
-//! These types take them for one, because clients of Redis return only strings. That is right if a history shows
-//! that its store changes the spelling. Otherwise each such string gets quotes of its own, which no number equals.
+//! These types take them for one, because clients of Redis return only strings. That is right if a history
+//! shows that its store changes the spelling. Otherwise each such string gets quotes of its own, which no
+//! number equals.
 
 use super::risk::Risk;
 use crate::assumption::{Assumption, AssumptionKind, Method};
@@ -11,7 +12,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::{Datum, Function, History, KeyId, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::value::number;
-use tribunal_history::spec::named::{Call, Returns};
+use tribunal_history::spec::named::{Call, Definition, Returns};
 
 /// A store that keeps the spelling does not return only strings this many times by chance.
 const MANY: usize = 24;
@@ -59,8 +60,8 @@ pub(crate) fn settle(
             (history, doubt)
         }
         None => {
-            let note = "numbers and the strings that spell them are different values here, so these strings are shown \
-                        in quotes; with quoted_numbers = true in [read] they are the same";
+            let note = "numbers and the strings that spell them are different values here, so these strings \
+                        are shown in quotes; with quoted_numbers = true in [read] they are the same";
             (apart(history), Some(about(line, false).noted(note)))
         }
     }
@@ -102,7 +103,7 @@ fn is_numeral(text: &[u8]) -> bool {
 /// The calls of the history's data type, by their names. The order of a set would change with quotes.
 fn calls_of(history: &History) -> FxHashMap<Value, &'static Call> {
     let kind = history.declared_spec().and_then(SpecKind::named).filter(|&kind| kind != SpecKind::OrderedSet);
-    let calls = kind.and_then(SpecKind::definition).into_iter().flat_map(|definition| definition.calls());
+    let calls = kind.and_then(SpecKind::definition).into_iter().flat_map(Definition::calls);
     calls.filter_map(|call| Some((history.values().find(&Datum::text(call.name))?, call))).collect()
 }
 
@@ -213,7 +214,7 @@ impl Census {
             for (step, value) in [(ARGUMENT, argument), (RESULT, result)] {
                 let Some(mut datum) = history.values().get(value) else { continue };
                 visit(call, step, &mut datum, &mut |role, value| {
-                    census.add(role, value, is_done, history.line(op))
+                    census.add(role, value, is_done, history.line(op));
                 });
             }
         }

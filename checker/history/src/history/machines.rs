@@ -199,6 +199,7 @@ impl History {
     }
 
     /// Which of its times were not recorded, apart from those that are widened.
+    #[doc(hidden)]
     pub fn made_up_times(&self) -> Option<MadeUpTimes> {
         if self.counts_events { Some(MadeUpTimes::Positions) } else { self.machines.made_up_times }
     }

@@ -63,8 +63,8 @@ kinds! {
     PreviousValue:
         "the old value, returned by an update; the old or new content, returned by an append",
         "a read at that moment",
-        "a nested null, a number that nobody wrote, or a value that contradicts the flag of its cas says nothing; \
-         [stored flags](#old-values) are old values, or yes and no";
+        "a nested null, a number that nobody wrote, or a value that contradicts the flag of its cas says \
+         nothing; [stored flags](#old-values) are old values, or yes and no";
     Error:
         "an error or an unknown status, other than a timeout",
         "an unknown outcome, unless the record has one",

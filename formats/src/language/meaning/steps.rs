@@ -93,8 +93,8 @@ impl Words<'_> {
         Ok(())
     }
 
-    /// Whether a result omits or changes an update of its request, or the order of those on one key. A request may leave
-    /// a value open, and a result may have more steps.
+    /// Whether a result omits or changes an update of its request, or the order of those on one key. A
+    /// request may leave a value open, and a result may have more steps.
     pub(super) fn changes_write(&self, request: Node, result: Node) -> bool {
         let fits = |asked: &Update, done: &Update| {
             asked.kind == done.kind

@@ -103,8 +103,8 @@ impl<'r> Functions<'r> {
         Self(calls.filter_map(|call| call.recorded().zip(call.function())).collect())
     }
 
-    /// The test that only the functions with these recorded names pass. A test for `write` would also take the
-    /// `getset` that has become a write.
+    /// The test that only the functions with these recorded names pass. A test for `write` would also take
+    /// the `getset` that has become a write.
     fn only(&self, names: &BTreeSet<&str>) -> Test {
         let others = || self.0.iter().filter(|(recorded, _)| !names.contains(recorded));
         if others().any(|(_, standard)| names.contains(standard)) {
@@ -115,16 +115,17 @@ impl<'r> Functions<'r> {
     }
 }
 
-/// The doubt about results that inference has replaced. Whoever writes tribunal's header knows how to say null, so
-/// these may be what a store has really returned.
+/// The doubt about results that inference has replaced. Whoever writes tribunal's header knows how to say
+/// null, so these may be what a store has really returned.
 pub(super) fn as_recorded<'r>(
-    replaced: impl Iterator<Item = (&'r Record, &'r Field)> + Clone,
+    replaced: impl IntoIterator<Item = (&'r Record, &'r Field)>,
 ) -> Option<Assumption> {
-    let (first, said) = replaced.clone().next()?;
-    let values: BTreeSet<&Datum> = replaced.clone().map(|(_, said)| &said.value).collect();
+    let replaced: Vec<(&Record, &Field)> = replaced.into_iter().collect();
+    let &(first, said) = replaced.first()?;
+    let values: BTreeSet<&Datum> = replaced.iter().map(|(_, said)| &said.value).collect();
     let rule = |count: usize| {
         let listed = Test::OneOf(values.iter().take(count).map(|&value| value.clone()).collect());
-        rule_for(replaced.clone().map(|(row, _)| row), &said.name, listed, means(Meaning::Value))
+        rule_for(replaced.iter().map(|&(row, _)| row), &said.name, listed, means(Meaning::Value))
     };
 
     let subject = format!("the result {}", shorten(&said.value.to_string()));
@@ -208,8 +209,8 @@ fn reply<'r>(call: &Record, row: &'r Record, verb: Verb) -> Option<&'r Field> {
     }
 }
 
-/// The rules for results that are objects, as the clients of databases return them. `initial` are values although
-/// nobody wrote them.
+/// The rules for results that are objects, as the clients of databases return them. `initial` are values
+/// although nobody wrote them.
 pub(super) fn of_objects(
     rows: &[Record],
     ops: &[Op],
@@ -266,7 +267,7 @@ pub(super) fn of_objects(
             replaced.push((row, field));
         }
     }
-    [rules.finish(AssumptionKind::Layout)].into_iter().chain(as_recorded(replaced.into_iter())).collect()
+    [rules.finish(AssumptionKind::Layout)].into_iter().chain(as_recorded(replaced)).collect()
 }
 
 /// The rules for Redis' blocking pops, which return the name of the list with the value.

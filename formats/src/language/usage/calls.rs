@@ -20,8 +20,8 @@ pub(super) fn share_functions(rows: &mut [Record], ops: &[Op]) {
     }
 }
 
-/// Completes calls with the information in their answers. Until `functions_are_known`, the value that a `remove`
-/// returns stays where it is, because it may be a result.
+/// Completes calls with the information in their answers. Until `functions_are_known`, the value that a
+/// `remove` returns stays where it is, because it may be a result.
 pub(super) fn complete(rows: &mut [Record], ops: &[Op], functions_are_known: bool) {
     let takes_value = |call: &Record| {
         let is_called = [Member::Value, Member::Old, Member::New].iter().any(|&at| call.get(at).is_some());

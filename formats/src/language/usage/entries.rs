@@ -138,7 +138,8 @@ fn integer(value: &Datum, of_null: i64) -> Option<i64> {
     }
 }
 
-/// The results that rules list as values, so that inference takes them neither for words such as `nil` nor apart.
+/// The results that rules list as values, so that inference takes them neither for words such as `nil` nor
+/// apart.
 pub(super) fn words_that_are_values(given: &Mapping) -> Vec<Datum> {
     let rules = given.rules.iter().filter(|rule| rule.then.result == Some(Meaning::Value));
     let mut words = Vec::new();

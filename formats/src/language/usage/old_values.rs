@@ -1,7 +1,7 @@
 //! Whether the results of an update are the values that it found.
 //!
-//! A store may hold 0, `false` or `"OK"`, so no result shows that by itself. It is decided once for each recorded
-//! function, from its name and all its results:
+//! A store may hold 0, `false` or `"OK"`, so no result shows that by itself. It is decided once for each
+//! recorded function, from its name and all its results:
 //!
 //! | the results | are |
 //! | --- | --- |
@@ -21,7 +21,7 @@ use crate::words::answers::{Tells, tells};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Function};
-use tribunal_history::spec::named::Returns;
+use tribunal_history::spec::named::{Definition, Returns};
 use tribunal_history::spec::{Answer, SpecKind};
 
 /// Old values of a store that also holds others do not all look like flags this many times by chance.
@@ -88,7 +88,7 @@ impl Promise {
             return Self::OldValue;
         }
 
-        let calls = SpecKind::Map.definition().into_iter().flat_map(|map| map.calls());
+        let calls = SpecKind::Map.definition().into_iter().flat_map(Definition::calls);
         let returns: Vec<Returns> =
             calls.filter(|call| call.is_called(&word)).map(|call| call.returns).collect();
         if returns.contains(&Returns::Value) {
@@ -222,7 +222,8 @@ impl<'r> Results<'r> {
         }
     }
 
-    /// Whether most responses repeat the argument of their write. One that has another value is then an error.
+    /// Whether most responses repeat the argument of their write. One that has another value is then an
+    /// error.
     pub(super) fn repeat_arguments(&self) -> bool {
         let echoes = self.all.iter().filter(|result| result.is_echo).count();
         self.are_in_value
@@ -370,8 +371,8 @@ impl<'r> Results<'r> {
         }
     }
 
-    /// The assumption that a choice is, if the opposite fits too. `functions` selects the records, and `field` has
-    /// their results.
+    /// The assumption that a choice is, if the opposite fits too. `functions` selects the records, and
+    /// `field` has their results.
     pub(super) fn doubt(
         &self,
         choice: Choice,

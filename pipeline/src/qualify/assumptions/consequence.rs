@@ -30,8 +30,8 @@ impl Claim<'_> {
             && differing.is_empty()
         {
             let message = format!(
-                "the violation depends on what {subject} means: if {}, the history is violated too, but by other \
-                 results; {}",
+                "the violation depends on what {subject} means: if {}, the history is violated too, but by \
+                 other results; {}",
                 other.meaning(),
                 assumption.entries([other])
             );
@@ -70,7 +70,8 @@ impl Claim<'_> {
         Err(Question { message: format!("the verdict depends on what {message}"), line: *line })
     }
 
-    /// The reading of a field that has the results of all reads. Without it, a report would blame sound reads.
+    /// The reading of a field that has the results of all reads. Without it, a report would blame sound
+    /// reads.
     fn misread_results<'t>(&self, tried: &Tried<'t>) -> Option<&'t Alternative> {
         let is_violation = self.finding == Finding::Violated && !self.is_bound;
         tried

@@ -1,7 +1,7 @@
 //! Whether the operations that a report blames mean something else by a field that was not used.
 //!
-//! A history may be violated under both readings, but in different places. Its verdict then stands, and a warning
-//! keeps the user from looking for a bug where there may be none.
+//! A history may be violated under both readings, but in different places. Its verdict then stands, and a
+//! warning keeps the user from looking for a bug where there may be none.
 
 use super::inquiry::Finding;
 use super::verdict;

@@ -213,7 +213,8 @@ fn for_each_run(count: u64, shapes: &[Shape], test: impl Fn(&[Line<'_>], Model, 
         number(&mut lines, &mut rng);
         let (exit, report) = test(&lines, model, &mut rng);
 
-        // An index that repeats on whole operations may also be the id of a transaction, which is another question.
+        // An index that repeats on whole operations may also be the id of a transaction, which is another
+        // question.
         let is_about_role = exit == 2 && report.contains(r#"txn = "index""#);
         assert!(
             exit == i32::from(expected) || is_about_role,

@@ -1,5 +1,5 @@
-//! A value is opaque. Runs of all data types get values that look like flags, statuses, nothing or each other, and
-//! their verdicts are compared with the oracle's on plain names.
+//! A value is opaque. Runs of all data types get values that look like flags, statuses, nothing or each
+//! other, and their verdicts are compared with the oracle's on plain names.
 
 mod runs;
 mod spelling;

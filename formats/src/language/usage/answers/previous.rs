@@ -47,9 +47,9 @@ fn are_in_value(responses: &[Response<'_>]) -> bool {
     responses.iter().all(|(_, row, _)| row.event().is_some() && row.get(Member::Result).is_none())
 }
 
-/// The assumption about updates that lack the old value, where none has a null: an empty cell or an omitted field
-/// may say that nothing was there. `returns_old_values` means that the others have shown what they return.
-/// `is_none` is what the mapping says about absent results.
+/// The assumption about updates that lack the old value, where none has a null: an empty cell or an omitted
+/// field may say that nothing was there. `returns_old_values` means that the others have shown what they
+/// return. `is_none` is what the mapping says about absent results.
 pub(super) fn of_absent(
     name: &str,
     responses: &[Response<'_>],
@@ -201,8 +201,8 @@ impl<'r> Update<'r> {
         }
     }
 
-    /// The other reading of numbers that are taken for previous values, although one was never written, or is the
-    /// write's own. Revisions and sizes are often among the written values by chance.
+    /// The other reading of numbers that are taken for previous values, although one was never written, or is
+    /// the write's own. Revisions and sizes are often among the written values by chance.
     fn may_be_counts(&self, selected: &Test, stored: &Stored<'_>) -> Option<Assumption> {
         let is_write = matches!(self.results.verb, Verb::Is(Function::Write | Function::Put));
         if !is_write || self.results.promise == Promise::OldValue {

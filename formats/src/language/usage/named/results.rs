@@ -26,8 +26,8 @@ const RETURNING: [(&str, Verb); 3] = [
     ("get-and-delete", Verb::Delete),
 ];
 
-/// Decides what the words return that name several calls, such as `put`, `remove` and `take`. Returns the doubts
-/// about that.
+/// Decides what the words return that name several calls, such as `put`, `remove` and `take`. Returns the
+/// doubts about that.
 ///
 /// # Errors
 /// If the responses of a write repeat its argument, but one has another value.
@@ -97,7 +97,7 @@ pub(super) fn choose(
 
 /// Whether the lists that a function returns were each stored as one value, or are batches of values.
 fn one_or_several<'r>(
-    results: impl Iterator<Item = &'r Datum> + Clone,
+    mut results: impl Iterator<Item = &'r Datum> + Clone,
     stored: &Stored<'_>,
 ) -> Option<Returns> {
     // An empty list is more likely a batch.
@@ -105,13 +105,14 @@ fn one_or_several<'r>(
         *result == Datum::Null || stored.contains(result) && *result != Datum::List(Vec::new())
     };
     let mut others = results.clone().filter(|result| !is_one(result));
-    let is_batch = |result: &Datum| matches!(result, Datum::List(items) if items.iter().all(|item| stored.contains(item)));
+    let is_batch = |result: &Datum| match result {
+        Datum::List(items) => items.iter().all(|item| stored.contains(item)),
+        _ => false,
+    };
 
     if others.clone().next().is_none() {
         Some(Returns::Value)
-    } else if others.any(is_batch)
-        && results.clone().all(|result| matches!(result, Datum::List(_) | Datum::Null))
-    {
+    } else if others.any(is_batch) && results.all(|result| matches!(result, Datum::List(_) | Datum::Null)) {
         Some(Returns::List)
     } else {
         None
@@ -228,8 +229,8 @@ pub(super) fn doubts(
     doubts
 }
 
-/// Gives null to the updates of a data frame that lack their old value, if others of their function have one. A row of
-/// a frame, which has no text, has no other way to say null.
+/// Gives null to the updates of a data frame that lack their old value, if others of their function have one.
+/// A row of a frame, which has no text, has no other way to say null.
 pub(super) fn fill_missing_cells(all: &mut [Heard<'_>], calls: &[Reading], rows: &[Record], ops: &[Op]) {
     if ops.iter().any(|op| !rows[op.call].text.is_empty()) {
         return;

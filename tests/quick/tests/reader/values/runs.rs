@@ -122,8 +122,8 @@ impl Run {
         run
     }
 
-    /// Whether all results of a function are what one without results records: null for `put`, and in a response
-    /// the argument.
+    /// Whether all results of a function are what one without results records: null for `put`, and in a
+    /// response the argument.
     pub(super) fn hides_results(&self, has_events: bool) -> bool {
         let always = |alias: &str, says_nothing: fn(&Call) -> bool| {
             let mut calls =
