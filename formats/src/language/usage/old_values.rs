@@ -233,6 +233,15 @@ impl<'r> Results<'r> {
             && self.all.iter().all(|result| *result.value != Datum::Null)
     }
 
+    /// Whether a put-if-absent has returned only null, and so rarely that it may always have been refused.
+    /// Redis' `SET NX` says no that way.
+    pub(super) fn may_be_refusals(&self) -> bool {
+        self.verb == Verb::PutIfAbsent
+            && !self.are_in_value
+            && count(&self.all) < super::EXAMPLES as u64
+            && self.all.iter().all(|result| *result.value == Datum::Null)
+    }
+
     fn is_write(&self) -> bool {
         matches!(self.verb, Verb::Is(Function::Write | Function::Put))
     }
@@ -332,7 +341,9 @@ impl<'r> Results<'r> {
             // Java's `putIfAbsent` may have found a 1 that the key began with.
             let are_ones = flags.iter().all(|result| *result.value == Datum::Int(1));
             let fits = self.promise == Promise::OldValue && are_ones && are_few(flags);
-            return Choice::NOT_OLD.doubted_if(fits, Risk::Both);
+            let choice =
+                if fits && count(flags) < super::EXAMPLES as u64 { Choice::OLD } else { Choice::NOT_OLD };
+            return choice.doubted_if(fits, Risk::Both);
         }
 
         let stores_flags = stored.all(|value| flag(value).is_some());
@@ -434,5 +445,9 @@ fn of_promised_flags(sorted: &Sorted<'_>, stored: &Stored<'_>) -> Choice {
 }
 
 fn are_few(results: &[Returned<'_>]) -> bool {
-    results.iter().map(|result| result.weight).sum::<u64>() < FEW
+    count(results) < FEW
+}
+
+fn count(results: &[Returned<'_>]) -> u64 {
+    results.iter().map(|result| result.weight).sum()
 }

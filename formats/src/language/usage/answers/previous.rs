@@ -143,6 +143,11 @@ impl<'r> Update<'r> {
         self.choice.are_old
     }
 
+    /// Its first result, if its nulls are taken for old values and may be refusals too.
+    pub(super) fn unclear_null(&self) -> Option<(&'r Record, &'r Field)> {
+        if self.choice.are_old && self.results.may_be_refusals() { Some(self.replies[0]) } else { None }
+    }
+
     /// Its rules, and their other readings.
     pub(super) fn assumptions(
         &self,

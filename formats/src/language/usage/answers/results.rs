@@ -123,6 +123,9 @@ pub(in crate::language::usage) fn of_results(
     let has_old_values =
         !returning.is_empty() || rows.iter().any(|row| row.meaning == Some(Meaning::Previous));
     let context = Context { source, functions, by_function, has_old_values, has_header };
+    if let [update] = &updates[..] {
+        context.nulls_are_old_values(update)?;
+    }
     for replies in context.by_function.values().filter(|replies| !replies.all.is_empty()) {
         match replies.verb {
             verb if may(verb, Answer::Value) => assumptions.extend(of_words(replies, has_header)),
@@ -211,6 +214,15 @@ impl<'r> Replies<'r> {
         self.all.iter().filter(|reply| {
             reply.tells.is_none() && !matches!(reply.said.value, Datum::Null | Datum::Bool(_))
         })
+    }
+
+    /// Whether some are in the field for results, and not in that for values.
+    fn has_results(&self) -> bool {
+        self.all.iter().any(|reply| reply.said.member == Some(Member::Result))
+    }
+
+    fn observes(&self) -> bool {
+        may(self.verb, Answer::Value) || may(self.verb, Answer::Done)
     }
 
     fn with(&self, value: &Datum) -> Option<&Reply<'r>> {
@@ -342,16 +354,13 @@ impl<'r> Context<'r> {
     /// Whether a function returns nothing, as far as the records show. Its field for results is then null only because all records have
     /// that field, or because a recorder wrote down whatever was returned.
     fn is_void(&self, replies: &Replies<'_>) -> bool {
-        let has_results =
-            |replies: &Replies<'_>| replies.all.iter().any(|reply| reply.said.member == Some(Member::Result));
         let mut others = self.by_function.values().filter(|other| other.verb != replies.verb);
-        let observes = |other: &Replies<'_>| may(other.verb, Answer::Value) || may(other.verb, Answer::Done);
         self.has_header
             || self.has_old_values
             || replies.is_constant()
-            || others.any(has_results)
+            || others.any(Replies::has_results)
             || self.by_function.len() == 1 && replies.all.len() == replies.successes
-            || !self.by_function.values().any(observes) && replies.verb != Verb::Is(Function::Txn)
+            || !self.by_function.values().any(Replies::observes) && replies.verb != Verb::Is(Function::Txn)
     }
 
     /// Null may say that the function returns nothing, that it was refused, or that nothing was there.
@@ -362,6 +371,16 @@ impl<'r> Context<'r> {
         let says_done = replies.all.iter().any(|reply| reply.tells == Some(Tells::Done));
         let is_clear = !says_done && (replies.values().next().is_some() || self.is_void(replies));
         if is_clear { Ok(()) } else { Err(self.ask(null)) }
+    }
+
+    /// Where the reads have their results elsewhere, a field that holds only null is there to say something.
+    fn nulls_are_old_values(&self, update: &Update<'_>) -> Result<(), ReadError> {
+        let Some((row, said)) = update.unclear_null() else { return Ok(()) };
+        let mut others = self.by_function.values();
+        if self.has_header || others.clone().any(Replies::has_results) || !others.any(Replies::observes) {
+            return Ok(());
+        }
+        Err(question(self.source.name, row.line, update.name, &said.name, &said.value, Question::Result))
     }
 
     /// Numbers that appends return are left unchecked only if they are the places at which reads show the elements.
