@@ -100,6 +100,13 @@ fn is_numeral(text: &[u8]) -> bool {
     !digits.is_empty() && digits.iter().all(u8::is_ascii_digit)
 }
 
+/// Only what is neither a string nor a collection is copied.
+fn is_integer(history: &History, value: Value) -> bool {
+    let values = history.values();
+    let is_other = values.with_text(value, |_| ()).is_some() || values.is_list(value) || values.is_map(value);
+    !is_other && matches!(values.get(value), Some(Datum::Int(_)))
+}
+
 /// The calls of the history's data type, by their names. The order of a set would change with quotes.
 fn calls_of(history: &History) -> FxHashMap<Value, &'static Call> {
     let kind = history.declared_spec().and_then(SpecKind::named).filter(|&kind| kind != SpecKind::OrderedSet);
@@ -193,7 +200,8 @@ impl Census {
         let calls = calls_of(history);
         let computes =
             |op| call_of(history, &calls, op).is_some_and(|(_, call)| COMPUTING.contains(&call.name));
-        if calls.is_empty() || !may_have_numerals(history) || history.ops().any(computes) {
+        let is_string = |value| history.values().with_text(value, is_numeral) == Some(true);
+        if calls.is_empty() || !may_have(history, &calls, is_string) || history.ops().any(computes) {
             return None;
         }
 
@@ -206,6 +214,10 @@ impl Census {
                 return None;
             }
             leaves(Role::Stores, &mut value, &mut |role, value| census.add(role, value, false, 0));
+        }
+
+        if census.integers.all.is_empty() && !may_have(history, &calls, |value| is_integer(history, value)) {
+            return None;
         }
 
         for op in history.ops().filter(|&op| history.outcome(op) != Outcome::Fail) {
@@ -259,21 +271,25 @@ impl Census {
     }
 }
 
-/// Whether some argument or result is a string of digits, or may have one inside. Most histories are decided
-/// here, without a copy of any value.
-fn may_have_numerals(history: &History) -> bool {
+/// Whether some argument or result passes a test, or may have a value inside that does. Most histories are
+/// decided here, without a copy of any value.
+fn may_have(
+    history: &History,
+    calls: &FxHashMap<Value, &'static Call>,
+    test: impl Fn(Value) -> bool,
+) -> bool {
     let values = history.values();
+    let has_entries = calls.values().any(|call| call.returns == Returns::Entries);
+    let may_pass = |item: &Option<Value>| item.is_none_or(|item| test(item) || values.is_list(item));
+
     let mut elements = Vec::new();
-    let mut has_string = |value: Value| {
-        let is_one = |value| values.with_text(value, is_numeral) == Some(true);
-        let may_be_one = |item: &Option<Value>| item.is_none_or(|item| is_one(item) || values.is_list(item));
-        is_one(value)
-            || values.is_map(value)
-            || values.elements(value, &mut elements) && elements.iter().any(may_be_one)
-    };
     let mut data = history
         .ops()
         .filter_map(|op| history.call_values(op))
         .flat_map(|[.., argument, result]| [argument, result]);
-    data.any(|value| value.as_small_int().is_none() && has_string(value))
+    data.any(|value| {
+        test(value)
+            || has_entries && values.is_map(value)
+            || values.elements(value, &mut elements) && elements.iter().any(may_pass)
+    })
 }
