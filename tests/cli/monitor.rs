@@ -384,7 +384,9 @@ fn a_clock_that_contradicts_the_stream_is_told() {
             r#"{{"type":"{kind}","index":{index},"time":{time},"process":{process},"f":"{f}","value":{value}}}"#
         ) + "\n"
     };
-    assert_eq!(monitor(&[], &padded(&String::from_iter((0..40).map(event)))).0, 0);
+    let skewed = String::from_iter((0..40).map(event));
+    assert_eq!(agreement::agreed(&[], &skewed), 0);
+    assert_eq!(monitor(&[], &skewed.replacen('\n', &format!("{}\n", " ".repeat(4 << 20)), 1)).0, 0);
 
     let stale = logs.replace(":100", ":600").replace(":130", ":700");
     let (code, out, _) = monitor(&[], &padded(&stale));

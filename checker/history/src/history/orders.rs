@@ -180,9 +180,9 @@ impl Disagreement {
 
     /// Whether the list may be right, and the clocks of its clients far apart.
     fn may_come_from_offsets(&self) -> bool {
-        self.repeats_step
-            && !self.is_in_pairs
-            && self.lateness_with_offsets.is_some_and(|rest| rest <= self.tolerance / 10)
+        // If one recorder has waited for each answer, nothing but the offsets can make its times step back.
+        let allowed = if self.is_in_pairs { 0 } else { self.tolerance / 10 };
+        self.repeats_step && self.lateness_with_offsets.is_some_and(|rest| rest <= allowed)
     }
 
     /// Whether the list is wrong even if they are.
