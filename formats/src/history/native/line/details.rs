@@ -133,10 +133,6 @@ impl Draft<'_> {
         }
 
         let Ok(verb) = verb(row) else { return false };
-        // Such a response says that it has written, and so does its null.
-        if is_response && verb == names::Verb::PutIfAbsent {
-            return false;
-        }
         let name = if found.recorded.is_empty() { verb.name() } else { &found.recorded };
         usage::is_null_a_result(name, verb)
     }
