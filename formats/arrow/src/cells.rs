@@ -4,7 +4,6 @@
 //! Times and durations are nanoseconds. A float that is whole is an integer: data frames make floats of integers where a cell
 //! of the column is missing. NaN is a missing cell.
 
-use crate::strings::is_string;
 use arrow_array::cast::AsArray;
 use arrow_array::types::{
     ArrowPrimitiveType, Date32Type, Date64Type, Decimal32Type, Decimal64Type, Decimal128Type, Decimal256Type,
@@ -294,6 +293,13 @@ fn object(members: impl Iterator<Item = Result<(String, String), String>>) -> Re
 fn json(array: &ArrayRef, row: usize) -> Result<String, String> {
     let one = array.slice(row, 1);
     Ok(spelled(Column::new(&one)?.cell(0)))
+}
+
+pub(crate) fn is_string(data_type: &DataType) -> bool {
+    match data_type {
+        DataType::Dictionary(_, values) => is_string(values),
+        other => matches!(other, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View),
+    }
 }
 
 /// A nested cell as JSON. Inside another cell, a text is always a JSON string.

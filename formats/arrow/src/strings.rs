@@ -1,8 +1,7 @@
 //! Finds how a table uses null. That decides what its strings mean ([`tribunal_formats::columns::strings`]).
 
-use crate::cells::Column;
+use crate::cells::{Column, is_string};
 use arrow_array::RecordBatch;
-use arrow_schema::DataType;
 use tribunal_formats::ReadOptions;
 use tribunal_formats::columns::Cell;
 use tribunal_formats::columns::strings::{NullUsage, StringColumns, VerbatimStrings};
@@ -47,12 +46,5 @@ pub(crate) fn observe(columns: &StringColumns<'_>, width: usize, batch: &RecordB
             cells[*at] = column.cell(row);
         }
         columns.observe(&cells, usage);
-    }
-}
-
-pub(crate) fn is_string(data_type: &DataType) -> bool {
-    match data_type {
-        DataType::Dictionary(_, values) => is_string(values),
-        other => matches!(other, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View),
     }
 }

@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | keep only the data of similar records, and infer from a few of each class | [`repeats`], [`sample`] |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
-//! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`old_values`], [`balances`] |
+//! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
 //! | decide the clock, and convert the times | [`times`] |
 //! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`order`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`errors`], [`swaps`], [`entries`], [`results`], [`statements`] |
 //!
@@ -40,7 +40,6 @@ mod members;
 mod missing;
 mod named;
 mod nameless;
-mod old_values;
 mod order;
 mod overlap;
 mod packed;
@@ -64,13 +63,13 @@ mod workloads;
 mod written;
 mod zeros;
 
+pub(crate) use answers::old_values::is_null_a_result;
 pub(crate) use frames::may_be_altered;
 pub(crate) use functions::{is_known as is_function, likely_meaning};
 pub(crate) use mapper::FieldMapper;
 pub(crate) use missing::offer;
 pub(crate) use named::nearer;
 pub(crate) use nameless::Nameless;
-pub(crate) use old_values::is_null_a_result;
 pub(crate) use packed::Packed;
 pub(crate) use record::{Record, Standard};
 pub(crate) use retries::Retries;

@@ -12,6 +12,7 @@
 //! What no rule explains is left over, and the [ledger](crate::ledger) decides about it.
 
 mod nested;
+pub(super) mod old_values;
 mod previous;
 mod results;
 mod statuses;

@@ -1,8 +1,8 @@
 //! The rules for updates that return the value that they found. [`old_values`] decides which do.
 
 use super::super::functions::plain;
-use super::super::old_values::{self, Choice, Promise, Results, Returned, Stored};
 use super::super::{Field, Op, Record};
+use super::old_values::{self, Choice, Promise, Results, Returned, Stored};
 use super::{Functions, Rules, as_recorded, means, ok, outcome, reply, responses};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::shorten;

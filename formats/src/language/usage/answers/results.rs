@@ -1,8 +1,8 @@
 //! Infers what the results of each function mean, from all of them together. Where they fit two meanings, it asks.
 
 use super::super::functions::plain;
-use super::super::old_values::Stored;
 use super::super::{Field, Op, Record};
+use super::old_values::Stored;
 use super::previous::{self, Update};
 use super::{
     Functions, Rules, as_recorded, is_built_of, may, means, ok, outcome, reply, responses, rule_for,

@@ -1,7 +1,7 @@
 //! The results of calls that are identified by name, where they may be values or say something else.
 
 use super::super::answers::as_recorded;
-use super::super::old_values::{Promise, Results, Returned, Stored};
+use super::super::answers::old_values::{Promise, Results, Returned, Stored};
 use super::super::{Field, Op, Record};
 use super::errors::word;
 use super::heard::Heard;

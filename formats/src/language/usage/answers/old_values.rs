@@ -10,8 +10,8 @@
 //! | of `del` or `setnx`, or include a flag that nobody stored | flags |
 //! | are few stored flags, or the store holds only flags | either, so the other reading is checked |
 
-use super::answers::{may, means, ok, yes_or_no};
-use super::functions::{gives_back, plain};
+use super::super::functions::{gives_back, plain};
+use super::{may, means, ok, yes_or_no};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
@@ -28,7 +28,7 @@ use tribunal_history::spec::{Answer, SpecKind};
 const FEW: u64 = 8;
 
 /// The values that a history passes to its store, or that its keys begin with, and how often.
-pub(super) struct Stored<'r>(FxHashMap<&'r Datum, usize>);
+pub(crate) struct Stored<'r>(FxHashMap<&'r Datum, usize>);
 
 impl<'r> FromIterator<&'r Datum> for Stored<'r> {
     fn from_iter<I: IntoIterator<Item = &'r Datum>>(values: I) -> Self {
@@ -41,12 +41,12 @@ impl<'r> FromIterator<&'r Datum> for Stored<'r> {
 }
 
 impl Stored<'_> {
-    pub(super) fn contains(&self, value: &Datum) -> bool {
+    pub(crate) fn contains(&self, value: &Datum) -> bool {
         self.0.contains_key(value)
     }
 
     /// Whether an update may have found its own argument, because that was stored another time.
-    pub(super) fn repeats(&self, value: &Datum) -> bool {
+    pub(crate) fn repeats(&self, value: &Datum) -> bool {
         self.0.get(value).is_some_and(|&count| count > 1)
     }
 
@@ -65,7 +65,7 @@ impl Stored<'_> {
 
 /// What the name of a function says about its results.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Promise {
+pub(crate) enum Promise {
     OldValue,
     Flag,
     /// Some interfaces return the old value under this name.
@@ -75,7 +75,7 @@ pub(super) enum Promise {
 
 impl Promise {
     /// That of a recorded name. `tribunal specs map` lists what each returns.
-    pub(super) fn of(name: &str, verb: Verb) -> Self {
+    pub(crate) fn of(name: &str, verb: Verb) -> Self {
         let word = plain(name);
         if verb == Verb::Is(Function::Cas) {
             return if word.contains("exchange") || word.contains("xchg") {
@@ -102,7 +102,7 @@ impl Promise {
 }
 
 /// Whether a function may return the value that it found.
-pub(super) fn may_return(verb: Verb) -> bool {
+pub(crate) fn may_return(verb: Verb) -> bool {
     may(verb, Answer::Before) || may(verb, Answer::Found)
 }
 
@@ -120,31 +120,31 @@ pub(crate) fn is_null_a_result(name: &str, verb: Verb) -> bool {
 
 /// The result of a successful operation.
 #[derive(Clone, Copy)]
-pub(super) struct Returned<'r> {
-    pub(super) value: &'r Datum,
+pub(crate) struct Returned<'r> {
+    pub(crate) value: &'r Datum,
     /// It equals the argument.
-    pub(super) is_echo: bool,
+    pub(crate) is_echo: bool,
     /// How many operations it stands for.
-    pub(super) weight: u64,
+    pub(crate) weight: u64,
 }
 
 /// The results of one recorded function.
-pub(super) struct Results<'r> {
-    pub(super) verb: Verb,
-    pub(super) promise: Promise,
-    pub(super) all: Vec<Returned<'r>>,
+pub(crate) struct Results<'r> {
+    pub(crate) verb: Verb,
+    pub(crate) promise: Promise,
+    pub(crate) all: Vec<Returned<'r>>,
     /// They are in the field in which a response may repeat its argument.
-    pub(super) are_in_value: bool,
+    pub(crate) are_in_value: bool,
     /// Some operation says in another field that it was refused.
-    pub(super) has_refusals: bool,
+    pub(crate) has_refusals: bool,
     /// The recorder writes null for the writes, which return nothing.
-    pub(super) is_beside_void: bool,
+    pub(crate) is_beside_void: bool,
 }
 
 /// The reading that is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Choice {
-    pub(super) are_old: bool,
+pub(crate) struct Choice {
+    pub(crate) are_old: bool,
     /// Set if the opposite fits too.
     doubt: Option<Risk>,
 }
@@ -202,7 +202,7 @@ struct Sorted<'r> {
 }
 
 impl<'r> Results<'r> {
-    pub(super) fn choose(&self, stored: &Stored<'_>) -> Choice {
+    pub(crate) fn choose(&self, stored: &Stored<'_>) -> Choice {
         if self.repeat_arguments() {
             return Choice::NOT_OLD;
         }
@@ -224,7 +224,7 @@ impl<'r> Results<'r> {
 
     /// Whether most responses repeat the argument of their write. One that has another value is then an
     /// error.
-    pub(super) fn repeat_arguments(&self) -> bool {
+    pub(crate) fn repeat_arguments(&self) -> bool {
         let echoes = self.all.iter().filter(|result| result.is_echo).count();
         self.are_in_value
             && self.is_write()
@@ -235,10 +235,10 @@ impl<'r> Results<'r> {
 
     /// Whether a put-if-absent has returned only null, and so rarely that it may always have been refused.
     /// Redis' `SET NX` says no that way.
-    pub(super) fn may_be_refusals(&self) -> bool {
+    pub(crate) fn may_be_refusals(&self) -> bool {
         self.verb == Verb::PutIfAbsent
             && !self.are_in_value
-            && count(&self.all) < super::EXAMPLES as u64
+            && count(&self.all) < super::super::EXAMPLES as u64
             && self.all.iter().all(|result| *result.value == Datum::Null)
     }
 
@@ -341,8 +341,11 @@ impl<'r> Results<'r> {
             // Java's `putIfAbsent` may have found a 1 that the key began with.
             let are_ones = flags.iter().all(|result| *result.value == Datum::Int(1));
             let fits = self.promise == Promise::OldValue && are_ones && are_few(flags);
-            let choice =
-                if fits && count(flags) < super::EXAMPLES as u64 { Choice::OLD } else { Choice::NOT_OLD };
+            let choice = if fits && count(flags) < super::super::EXAMPLES as u64 {
+                Choice::OLD
+            } else {
+                Choice::NOT_OLD
+            };
             return choice.doubted_if(fits, Risk::Both);
         }
 
@@ -384,7 +387,7 @@ impl<'r> Results<'r> {
 
     /// The assumption that a choice is, if the opposite fits too. `functions` selects the records, and
     /// `field` has their results.
-    pub(super) fn doubt(
+    pub(crate) fn doubt(
         &self,
         choice: Choice,
         (name, functions): (&str, &Test),
