@@ -108,7 +108,11 @@ def test_rows_keep_the_order_of_their_files(spark, way, tmp_path):
     frame = spark.read.parquet(str(tmp_path))
     for source in (tmp_path, f"{tmp_path}/{{9,10}}.parquet", frame.filter("process = 0")):
         assert tribunal.spark.check(source, "causal").verdict == "consistent"
-    assert tribunal.spark.check(frame.orderBy("f"), "causal").verdict == "violated"
+
+    # Now the write is the last row, although it has the first time.
+    reordered = tribunal.spark.check(frame.orderBy("f"), "causal")
+    assert reordered.verdict == "error"
+    assert "the order of the lines" in str(reordered)
 
 
 def test_sparks_own_reader_keeps_nanoseconds_and_all_columns(spark, tmp_path):
