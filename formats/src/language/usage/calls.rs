@@ -1,6 +1,7 @@
 //! Information about a call that only its answer has. Some harnesses record everything when the answer comes.
 
 use super::answers::tells_of;
+use super::written::{ARGUMENTS, passes_values};
 use super::{Op, Record};
 use crate::names::{Member, Verb};
 use std::collections::BTreeSet;
@@ -24,15 +25,12 @@ pub(super) fn share_functions(rows: &mut [Record], ops: &[Op]) {
 /// `remove` returns stays where it is, because it may be a result.
 pub(super) fn complete(rows: &mut [Record], ops: &[Op], functions_are_known: bool) {
     let takes_value = |call: &Record| {
-        let is_called = [Member::Value, Member::Old, Member::New].iter().any(|&at| call.get(at).is_some());
+        let is_called = ARGUMENTS.iter().any(|&at| call.get(at).is_some());
         match call.verb() {
             _ if is_called => false,
             None | Some(Verb::Delete) => false,
             Some(Verb::Is(Function::Remove)) => functions_are_known,
-            Some(verb) => {
-                let function = verb.function();
-                !function.returns_value() && !function.is_sync() && function != Function::Inc
-            }
+            Some(verb) => passes_values(verb),
         }
     };
 
@@ -53,8 +51,7 @@ pub(super) fn complete(rows: &mut [Record], ops: &[Op], functions_are_known: boo
         if rows[call].verb().is_none_or(|verb| verb.function() == Function::Txn) {
             continue;
         }
-        let arguments: &[Member] =
-            if takes_value(&rows[call]) { &[Member::Value, Member::Old, Member::New] } else { &[] };
+        let arguments: &[Member] = if takes_value(&rows[call]) { &ARGUMENTS } else { &[] };
         for &member in [Member::Key, Member::Lock, Member::Mode].iter().chain(arguments) {
             let Some(value) =
                 rows[answer].some(member).filter(|_| rows[call].some(member).is_none()).cloned()

@@ -15,15 +15,19 @@ pub(super) fn arguments_of_updates<'r>(rows: &'r [Record], ops: &[Op]) -> impl I
     ops.iter().flat_map(|op| passed_by(&rows[op.call]))
 }
 
+/// The fields in which an update passes values.
+pub(super) const ARGUMENTS: [Member; 3] = [Member::Value, Member::Old, Member::New];
+
+/// Whether the arguments of a function are values of the store, and not amounts or modes.
+pub(super) fn passes_values(verb: Verb) -> bool {
+    let function = verb.function();
+    !function.returns_value() && !function.is_sync() && function != Function::Inc
+}
+
 /// The values that an update writes or expects.
 pub(super) fn passed_by(row: &Record) -> impl Iterator<Item = &Datum> {
     let verb = row.verb();
-    let members: &[Member] = match verb.map(Verb::function) {
-        Some(function) if !function.returns_value() && !function.is_sync() && function != Function::Inc => {
-            &[Member::Value, Member::Old, Member::New]
-        }
-        _ => &[],
-    };
+    let members: &[Member] = if verb.is_some_and(passes_values) { &ARGUMENTS } else { &[] };
     let is_pair = verb == Some(Verb::Is(Function::Cas)) && row.get(Member::Old).is_none();
 
     members.iter().filter_map(|&member| row.some(member)).flat_map(move |value| match value {

@@ -14,7 +14,7 @@ use crate::language::risk::Risk;
 use crate::mapping::{Hint, Test};
 use crate::names::{Member, Verb};
 use crate::words::answers::Tells;
-use std::cell::OnceCell;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::named::{Call, Definition, Returns};
@@ -46,8 +46,7 @@ pub(super) fn choose(
         }
     }
 
-    let stored = OnceCell::new();
-    let stored = || stored.get_or_init(|| stored_values(all, &types, initial));
+    let stored = LazyCell::new(|| stored_values(all, &types, initial));
     let mut doubts = Vec::new();
     let mut chosen = Vec::new();
     for (word, mut group) in by_word {
@@ -56,7 +55,7 @@ pub(super) fn choose(
         let may_return = |returns| calls.iter().any(|call| call.returns == returns);
         if may_return(Returns::Value) && may_return(Returns::List) {
             let results = group.iter().filter_map(|&at| all[at].result.as_ref());
-            chosen.push((one_or_several(results, stored()), group));
+            chosen.push((one_or_several(results, &stored), group));
             continue;
         }
 
@@ -77,7 +76,7 @@ pub(super) fn choose(
             return Err(wrong_call(all[group[stray]].line, found, "its argument, as in the other responses"));
         }
 
-        let choice = results.choose(stored());
+        let choice = results.choose(&stored);
         let name = response.recorded().unwrap_or(word);
         // A map checks a null in any case.
         if results.all.iter().any(|result| *result.value != Datum::Null) {
@@ -207,6 +206,7 @@ pub(super) fn doubts(
     }
 
     doubts.extend(confirmed.map(may_be_conditional));
+    let stored = LazyCell::new(|| stored_values(all, &[kind.definition], initial));
     for responses in echoes.into_values() {
         let first = responses[0].0;
         let name = first.recorded().unwrap_or_default();
@@ -218,7 +218,7 @@ pub(super) fn doubts(
             has_refusals: false,
             is_beside_void: false,
         };
-        let choice = results.choose(&stored_values(all, &[kind.definition], initial));
+        let choice = results.choose(&stored);
         doubts.extend(results.doubt(
             choice,
             (name, &Test::is(Datum::text(name))),
