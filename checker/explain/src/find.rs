@@ -17,6 +17,7 @@ pub(crate) mod row;
 mod split;
 pub(crate) mod transactions;
 mod transfers;
+pub(crate) mod used_up;
 
 use crate::minimise::Smallest;
 use crate::self_check::assert_not_refuted;
@@ -118,11 +119,14 @@ pub(crate) fn violation(
         None => Subject { model: subject.model.on(subject.history), ..subject },
     };
 
-    let wrong = match refutation {
-        Refutation::Transactions(refuted) => transactions::first(own, refuted, claims),
+    let count = used_up::rule(own.history, refutation);
+    let is_counted = count.is_some();
+    let wrong = match (refutation, count) {
+        (Refutation::Transactions(refuted), _) => transactions::first(own, refuted, claims),
+        (_, Some(rule)) => used_up::add(own, rule, claims),
         _ => objects::find(own, refutation, smallest, claims),
     };
-    if !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {
+    if !is_counted && !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {
         counterexample::complete(own, smallest.part.as_ref(), claims);
     }
 

@@ -1,5 +1,6 @@
 //! The step between the verdict and the report: finds the smallest part of a violated history, with bounded effort.
 
+use crate::find::used_up;
 use crate::subject::Subject;
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::engine::{Options, check_for, crashed};
@@ -93,7 +94,7 @@ pub fn smallest(
     ) {
         return Smallest { numbered: Numbered::of(history, limits), ..nothing };
     }
-    if replicated::applies(model, spec) {
+    if replicated::applies(model, spec) || used_up::rule(history, refutation).is_some() {
         return nothing;
     }
     let limits = with_bounded_tables(history, limits);

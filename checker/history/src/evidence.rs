@@ -313,6 +313,9 @@ pub enum OneStep {
     Torn,
     /// The recorder found that no state of a correct store gives its response.
     Impossible,
+    /// A register changed to the value that it found more often than the value was stored. Names the
+    /// operations that show the changes, in their order, and then all stores that may have made one.
+    UsedUp,
 }
 
 impl OneStep {
@@ -331,6 +334,7 @@ impl OneStep {
         Self::WrongSum,
         Self::Torn,
         Self::Impossible,
+        Self::UsedUp,
     ];
 
     /// The `kind` in the certificate.
@@ -350,6 +354,7 @@ impl OneStep {
             Self::WrongSum => "wrong-sum",
             Self::Torn => "torn",
             Self::Impossible => "impossible",
+            Self::UsedUp => "used-up",
         }
     }
 

@@ -1,11 +1,12 @@
 //! A rule that one operation breaks, in words.
 
 use super::Told;
+use crate::find::used_up;
 use crate::notation::{count, did, found, value, who, words};
 use crate::state::{Correction, State};
 use crate::subject::Subject;
 use tribunal_checker::certificate::OneStep;
-use tribunal_checker::history::{Datum, Function, History, OpId};
+use tribunal_checker::history::{Datum, Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_claims::Rule;
@@ -14,8 +15,40 @@ pub(super) fn tell(subject: Subject<'_>, rule: &Rule) -> Told {
     let Some(kind) = rule.kind() else {
         return format!("{} does not fit", words(subject.history, rule.operation)).into();
     };
+    if kind == OneStep::UsedUp {
+        return used_up(subject.history, rule);
+    }
     let instead = subject.by_rule(kind, rule.operation, &rule.with);
     Told { instead, ..subject.one_step(kind, rule.operation, &rule.with).into() }
+}
+
+/// The count of the changes to a value, and of its stores.
+fn used_up(history: &History, rule: &Rule) -> Told {
+    let read = rule.operation;
+    let stores = used_up::stores(history, rule);
+    let changes = (rule.with.len() - stores.len()).div_ceil(2);
+    let timeouts = stores.iter().filter(|&&op| history.outcome(op) == Outcome::Info).count();
+
+    let value = found(history, history.micro(read).value);
+    let summary = format!(
+        "{}, but the writes of that value were used up: {} to {value} need a write each, and only {} \
+         can have made them",
+        did(history, read),
+        count(changes, "change"),
+        count(stores.len(), "write"),
+    );
+
+    let mut details = vec![format!(
+        "A change shows in two operations: one left or found another value, and a later one found {value}. \
+         The last two changes are shown"
+    )];
+    if timeouts > 0 {
+        let timeouts = count(timeouts, "write");
+        details.push(format!(
+            "The count includes {timeouts} without an answer. Such a write happens at most once"
+        ));
+    }
+    Told { summary, details, instead: Some(format!("no write of {value} is left").into()) }
 }
 
 impl Subject<'_> {

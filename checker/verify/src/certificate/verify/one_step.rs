@@ -1,6 +1,7 @@
 //! Violations that one operation shows by itself.
 
 mod outdated;
+mod used_up;
 
 use super::Case;
 use super::fault::{Fault, refuted};
@@ -24,6 +25,7 @@ pub(super) fn check(case: &Case<'_>, kind: OneStep, read: OpId, with: &[OpId]) -
         OneStep::MissingWrite => logs::missing(case, read, with),
         OneStep::FutureRead => outdated::future(case, read, with),
         OneStep::Outdated => outdated::outdated(case, read, with),
+        OneStep::UsedUp => used_up::check(case, read, with),
         OneStep::Torn => torn(case, read),
         OneStep::Impossible => refuted("an impossible response is looked up before all else"),
         OneStep::Lost | OneStep::Returned | OneStep::Repeated | OneStep::WrongSum => {
