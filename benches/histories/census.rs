@@ -1,8 +1,9 @@
 //! How many workloads get a verdict, if every factor is drawn at random. After tuning, use another `--seed`.
 //!
-//! This file has the core models on registers. [`types`] has the other data types, and [`profiles`] asks
-//! whether `profile` ends.
+//! This file has the core models on registers. [`types`] has the other data types, [`faults`] has tests
+//! of stores with a bug, and [`profiles`] asks whether `profile` ends.
 
+mod faults;
 mod profiles;
 mod types;
 
@@ -116,7 +117,8 @@ fn between(least: u32, most: u32, random: &mut Rng) -> usize {
 /// Runs the benchmark, and returns whether no verdict was wrong.
 pub(crate) fn run(arguments: &Arguments) -> bool {
     let count = if arguments.full { 200 } else { 30 };
-    let is_right = core_models(count, arguments) & types::run(count, arguments);
+    let is_right =
+        core_models(count, arguments) & types::run(count, arguments) & faults::run(count, arguments);
     profiles::run(count, arguments);
     is_right
 }
