@@ -5,6 +5,7 @@ mod causal;
 mod check;
 mod client_centric;
 mod dispatch;
+mod easier;
 mod extensions;
 mod finding;
 mod heuristic;

@@ -25,6 +25,7 @@ pub(super) mod shape;
 pub(super) mod table;
 pub(super) mod timed_chains;
 mod turns;
+mod used_up;
 mod windows;
 
 use super::heuristic::Stretches;
@@ -42,8 +43,8 @@ use crate::spec::{Decoder, Scope, SpecKind};
 use crate::verdict::Verdict;
 use crate::{problem, sync};
 use premises::{
-    CERTAIN, COARSE, EVIDENCE, FITS_PLAIN_SEARCH, FIXED_ORDER, FOOTPRINTS, LONG, NO_TIES, ONE_OBJECT,
-    PATIENT, SPREAD, TIES, UNKNOWN_OUTCOMES, WHOLE, WORTH_A_PASS,
+    CERTAIN, COARSE, EVIDENCE, FITS_PLAIN_SEARCH, FIXED_ORDER, FOOTPRINTS, LONG, MANY, NO_TIES, ONE_OBJECT,
+    PATIENT, SPREAD, TIES, TIMEOUTS, UNKNOWN_OUTCOMES, UNREDUCED, WHOLE, WORTH_A_PASS,
 };
 use shape::Share::{self, Asked, Brief, Direct, Lengthy, OnePass, Short};
 use table::Search::{Complete, Factored, Recent};
@@ -82,9 +83,13 @@ const REGISTER: &[Row] = &[
     row("windows",            &[CERTAIN, WHOLE, NO_TIES, LONG, EVIDENCE],  OnePass, rows::windows),
     row("ties",               &[CERTAIN, TIES, SPREAD],                    Asked,   by_key::decide),
     row("reads-from-in-time", &[CERTAIN],                                  Asked,   rows::reads_from_in_time),
+    // The monitor takes this part, so it costs less than any search.
+    row("easier-history",     &[MANY, EVIDENCE, UNREDUCED],                Asked,   rows::without_repeats),
     BY_PROCESS,
     // A short turn of the complete search decides most histories before an incomplete one is tried.
     row("search",             &[CERTAIN, EVIDENCE, PATIENT],               Short,   rows::search),
+    row("used-up",            &[CERTAIN, ONE_OBJECT, MANY, TIMEOUTS],      OnePass, rows::used_up),
+    row("easier-history",     &[MANY, EVIDENCE, PATIENT, UNREDUCED],       Asked,   rows::without_refusals),
     row("local-search",       &[CERTAIN, EVIDENCE, PATIENT],               Asked,   rows::guess),
     COMPLETE,
 ];

@@ -95,6 +95,16 @@ pub const PROCEDURES: &[Procedure] = &[
         "moments at which only one value is possible",
     ),
     procedure(
+        "used-up",
+        "that a register changed to a value more often than the value was stored",
+        "such a value, and writes of unknown outcome",
+    ),
+    procedure(
+        "easier-history",
+        "that registers violate a core model, because a part of the history does",
+        "a violation without the refused cas calls or repeated values, or of one key, client or stretch",
+    ),
+    procedure(
         "reads-from-in-time",
         "transactions on several keys, by who read from whom",
         "values that nearly never repeat",

@@ -5,6 +5,7 @@
 
 pub(crate) mod assume;
 pub(crate) mod by_key;
+mod easier;
 pub(crate) mod known_reads;
 pub(crate) mod rows;
 pub(crate) mod saturation;
@@ -18,7 +19,7 @@ use crate::history::{OpId, Outcome};
 use crate::limits::{Meter, Stop, search_by};
 use crate::minimise;
 use crate::model::{Guarantees, Model};
-use crate::problem::reads_from::Registers;
+use crate::problem::reads_from::{Kind, NONE, Registers, UNKNOWN};
 use rustc_hash::FxHashSet;
 
 pub(crate) use table::{Found, Premise, Question, Row, Table};
@@ -64,21 +65,30 @@ pub(crate) fn scanned(name: &'static str, scan: impl FnOnce() -> Finding) -> Fin
 /// A cas of unknown outcome does not show a violation by itself. The operations that read from it are needed to show that it
 /// happened.
 fn certain(scope: Scope<'_>, registers: &Registers, finding: Finding) -> Finding {
-    let Err(Refutation::OneStep { read, with, .. }) = &finding.evidence else { return finding };
-    if scope.history.outcome(*read) == Outcome::Ok {
-        return finding;
+    let named = match &finding.evidence {
+        Err(step @ Refutation::OneStep { read, .. }) if scope.history.outcome(*read) != Outcome::Ok => {
+            step.named()
+        }
+        Err(core) if finding.suspected && scope.evidence && registers.cas > 0 => core.named(),
+        _ => return finding,
+    };
+
+    let mut readers = vec![NONE; registers.len()];
+    for node in registers.nodes().rev().filter(|&node| registers.source(node) < UNKNOWN) {
+        readers[registers.source(node) as usize] = node;
     }
-    let mut met = vec![*read];
-    met.extend(with);
-    let mut node = registers.nodes().find(|&node| registers.op(node) == *read);
-    while let Some(cas) = node.filter(|&node| scope.history.outcome(registers.op(node)) == Outcome::Info) {
-        node = registers.nodes().find(|&other| registers.source(other) == cas);
-        match node.map(|reader| registers.op(reader)) {
-            Some(reader) if !met.contains(&reader) => met.push(reader),
-            _ => break,
+
+    let mut doubtful = registers.nodes_of(named.clone());
+    let mut suspects = named;
+    while let Some(node) = doubtful.pop() {
+        let reader = std::mem::replace(&mut readers[node as usize], NONE);
+        if reader != NONE && registers.kind(node) == Kind::Cas && registers.is_unanswered(node) {
+            suspects.push(registers.op(reader));
+            doubtful.push(reader);
         }
     }
-    Finding::suspects(met).by(finding.method)
+    let Finding { evidence, suspected, .. } = Finding::suspects(suspects);
+    Finding { evidence, suspected, ..finding }
 }
 
 /// Makes a small core of the operations from which a violation follows, where evidence matters.

@@ -29,6 +29,7 @@ pub(super) const TABLE: Table = Table {
         Turns("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
         Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
+        Turns("easier-history",  &[LARGE, WHOLE],                            rows::easier),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
         Turns("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
         Turns("assumed-sources", &[REPEATED, LARGE],                         rows::assume_patiently),

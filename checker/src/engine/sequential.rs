@@ -72,6 +72,9 @@ const WHOLE: &[Row] = &[
     row!("linearization", _,        [TIMES],         Asked,    linearization_in_turns),
 ];
 
+/// Once, for a component before its first turn.
+const OPENING: &[Row] = &[row!("easier-history", Register, [CERTAIN, LONG], Own, simplified)];
+
 /// For a component, or one of its objects, in each turn.
 #[rustfmt::skip]
 const COMPONENT: &[Row] = &[
@@ -92,7 +95,11 @@ const COMPONENT: &[Row] = &[
 ];
 
 /// Once, for a component that is still open after its first turn.
-const FLOOR: &[Row] = &[row!("plain-search", _, [FITS_PLAIN_SEARCH], Own, plain)];
+#[rustfmt::skip]
+const FLOOR: &[Row] = &[
+    row!("plain-search",   _,        [FITS_PLAIN_SEARCH], Own, plain),
+    row!("easier-history", Register, [CERTAIN, LONG],     Own, pieces),
+];
 
 /// Finds operations that violate a weaker model by themselves. The weaker models use this one, so the caller brings them.
 pub(crate) type Weaker = fn(&History, &Meter) -> Option<Vec<OpId>>;

@@ -2,6 +2,7 @@
 
 mod agreement;
 mod awkward;
+mod easier;
 mod levels;
 mod recovery;
 mod resumed;

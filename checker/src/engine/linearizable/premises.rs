@@ -35,6 +35,21 @@ pub(super) const FOOTPRINTS: Premise =
 pub(super) const UNKNOWN_OUTCOMES: Premise =
     Premise { holds: |asked| asked.has_unknown_outcomes, otherwise: "all outcomes are known" };
 
+pub(super) const TIMEOUTS: Premise = Premise {
+    holds: |asked| asked.has_unknown_outcomes && asked.is_atomic,
+    otherwise: "all outcomes are known, or reads may be stale",
+};
+
+pub(super) const UNREDUCED: Premise = Premise {
+    holds: |asked| !asked.is_easier && asked.is_atomic,
+    otherwise: "only a part is checked, or reads may be stale",
+};
+
+pub(super) const MANY: Premise = Premise {
+    holds: |asked| asked.length > asked.budgets.few_operations,
+    otherwise: "the object has few operations",
+};
+
 pub(super) const WHOLE: Premise =
     Premise { holds: |asked| !asked.is_window, otherwise: "the part is a window" };
 

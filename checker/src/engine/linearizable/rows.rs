@@ -3,7 +3,8 @@
 use super::compiled::Compiled;
 use super::shape::{Shape, Share};
 use super::table::Question;
-use super::{Budgets, oracle, timed_chains};
+use super::{Budgets, oracle, refutation, timed_chains};
+use crate::engine::easier::{self, Reduction};
 use crate::engine::heuristic::Sweep;
 use crate::engine::judgement::CheckError;
 use crate::engine::monitors;
@@ -14,7 +15,7 @@ use crate::engine::total_order::{self, known_reads_from, plain_search};
 use crate::engine::work::{self, Budget, HEURISTIC_STEP, PROCESS_STEP, STEP};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop, try_ask};
+use crate::limits::{Meter, Stop, ask_for_answer, try_ask};
 use crate::minimise::total_order::{Oracle, Violation, refute_suffix, with_longest};
 use crate::problem::levels;
 use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
@@ -26,6 +27,8 @@ use tribunal_base::sort::Sort;
 const KNOWN: u64 = 16;
 /// The complete search is quick to refute a shorter register, and tells more about it.
 const LONG: usize = 1_000;
+/// The operations that a direct procedure passes over in the time of a step at a dead end.
+const PASS: u64 = 8;
 
 type Passes = Result<Option<Answer>, CheckError>;
 
@@ -96,7 +99,7 @@ fn confirmed(
 }
 
 pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let (part, Shape { ask, budgets, .. }) = (asked.part, asked.shape);
+    let (part, shape @ Shape { ask, budgets, .. }) = (asked.part, asked.shape);
     let Part { history, kind, model, ops, after, meter, .. } = *part;
     let widest = match ask {
         Ask::Existence => 0,
@@ -113,6 +116,7 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
         thin_air(last)
             .and_then(|_| thin_air(ops))
             .or_else(|| refute_before(part, prefix, stuck, u64::MAX, &until_found(part, budgets, steps)))
+            .or_else(|| refute_directly(part, shape, steps))
     };
 
     let sweep = Sweep { history, model, ops, problem, refutes, widest, stretches: budgets.stretches, meter };
@@ -120,6 +124,49 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
         Err(refutation) => Some(Answer::Conflict(Clue::Shown(refutation))),
     }))
+}
+
+/// The refutations that take no search, if a pass over the part costs about as much as these steps. The
+/// sweep asks for them at a dead end, because it may widen for seconds before the rows below it get a turn.
+fn refute_directly(part: &Part<'_>, shape: Shape<'_>, steps: u64) -> Option<Refutation> {
+    if !shape.is_atomic || shape.is_easier || steps < part.ops.len() as u64 / PASS {
+        return None;
+    }
+    if shape.has_unknown_outcomes
+        && let found @ Some(_) = ask_for_answer("used-up", || super::used_up::refute(part))
+    {
+        return found;
+    }
+    ask_for_answer("easier-history", || refute_easier(part, shape, Reduction::Repeats, steps))
+}
+
+pub(super) fn used_up(asked: &mut Question<'_, '_>, _: u64) -> Passes {
+    Ok(super::used_up::refute(asked.part).map(Answer::shown))
+}
+
+pub(super) fn without_repeats(asked: &mut Question<'_, '_>, steps: u64) -> Passes {
+    Ok(refute_easier(asked.part, asked.shape, Reduction::Repeats, steps).map(Answer::shown))
+}
+
+pub(super) fn without_refusals(asked: &mut Question<'_, '_>, steps: u64) -> Passes {
+    Ok(refute_easier(asked.part, asked.shape, Reduction::Refusals, steps).map(Answer::shown))
+}
+
+/// The easier part goes down the table, for a full turn at most.
+fn refute_easier(part: &Part<'_>, shape: Shape<'_>, reduction: Reduction, steps: u64) -> Option<Refutation> {
+    let budgets = shape.budgets;
+    let ask = Ask::Within(steps.min(work::steps(budgets.full_turn)));
+
+    easier::refute(part.history, part.ops, &[reduction], part.meter, |ops, meter| {
+        let part = &Part { ops, meter, ..*part };
+        let shape = Shape { is_easier: true, ..Shape::of(part, ask, budgets) };
+        let decoder = &mut Decoder::new(part.history);
+
+        match Question::new(part, decoder, shape).decide().ok()?.answer {
+            Answer::Conflict(clue) => refutation::refute(part, budgets, decoder, clue).ok(),
+            _ => None,
+        }
+    })
 }
 
 /// Checks that take about so many steps together, until one finds a violation. Those that shrink it then have no such bound.
@@ -140,10 +187,10 @@ fn until_found(
 }
 
 pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
-    let (part, Shape { ask, budgets, .. }) = (asked.part, asked.shape);
+    let (part, Shape { ask, budgets, is_easier, .. }) = (asked.part, asked.shape);
     super::windows::decide(part, budgets.least_window, &|decoder, ops| {
         let window = Part { ops, ..*part };
-        let shape = Shape { is_window: true, ..Shape::of(&window, ask, budgets) };
+        let shape = Shape { is_window: true, is_easier, ..Shape::of(&window, ask, budgets) };
         Ok(Question::new(&window, decoder, shape).decide()?.answer)
     })
 }

@@ -6,6 +6,7 @@ use crate::engine::work;
 use crate::history::{OpId, Outcome};
 use crate::model::Model;
 use crate::problem::leases::end_by_themselves;
+use crate::problem::levels;
 use crate::spec::named::Definition;
 use crate::spec::{SpecKind, object_of};
 
@@ -34,6 +35,10 @@ pub(crate) struct Shape<'a> {
     pub redelivers: bool,
     /// The part is a window of a longer one.
     pub is_window: bool,
+    /// The part is an [easier](crate::engine::easier) one of a longer one.
+    pub is_easier: bool,
+    /// Every operation takes effect between its call and its return, whatever level it asked for.
+    pub is_atomic: bool,
 }
 
 /// Which of the [`Budgets`] a row gets.
@@ -75,6 +80,8 @@ impl<'a> Shape<'a> {
             is_coarse: false,
             redelivers: false,
             is_window: false,
+            is_easier: false,
+            is_atomic: false,
         }
     }
 
@@ -95,6 +102,7 @@ impl<'a> Shape<'a> {
             history_has_ties: !after.is_empty(),
             is_joined: has_ties && ops.iter().any(|op| object(op) != object(&ops[0])),
             is_coarse: has_ties && 2 * ops.iter().filter(is_within_tick).count() > ops.len(),
+            is_atomic: matches!(model, Model::Linearizable | Model::Strict) && !levels::count(history, model),
             redelivers: kind == SpecKind::Queue && end_by_themselves(history),
             ..Self::plain(kind, model, ask, ops.len(), budgets)
         }

@@ -30,9 +30,16 @@ use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::limits::{Charged, Stop};
 use crate::problem::reads_from::{Kind, Moments, NONE, Parts, UNKNOWN, releases};
-use estimate::Estimate;
+use estimate::{Estimate, Prices};
 use std::ops::Range;
 use tribunal_base::sort::Sort;
+
+pub(crate) use estimate::{EAGER, LAZY};
+
+/// The words in which the estimate keeps what a process knows. They bound how far a reader may lag behind:
+/// by some hundred writes, or by a partition of two thousand. The second takes twice the memory.
+pub(crate) const RECENT: usize = 12;
+pub(crate) const PARTITION: usize = 32;
 
 /// The work for an operation in a window, at the rate of the solver.
 const WORK: usize = 64;
@@ -50,12 +57,17 @@ const STUCK: u32 = 1 << 4;
 ///
 /// # Errors
 /// The limit that was reached, or [`Stop::Budget`].
-pub(crate) fn decide(asked: Question<'_>, patience: u32) -> Found {
+pub(crate) fn decide<const WORDS: usize>(
+    asked: Question<'_>,
+    prices: &'static [Prices],
+    patience: u32,
+) -> Found {
     let Question { scope, registers, meter, .. } = asked;
     let mut memory = Charged::new(meter);
-    memory.now(registers.len() * Estimate::BYTES)?;
+    memory.now(registers.len() * Estimate::<WORDS>::BYTES)?;
 
-    let estimate = Estimate::new(scope.model, registers, Moments::new(scope.history, registers).order());
+    let likely = Moments::new(scope.history, registers).order();
+    let estimate = Estimate::<WORDS>::new(scope.model, registers, likely, prices);
     Repair {
         asked,
         estimate,
@@ -65,9 +77,9 @@ pub(crate) fn decide(asked: Question<'_>, patience: u32) -> Found {
     .run(patience)
 }
 
-struct Repair<'a> {
+struct Repair<'a, const WORDS: usize> {
     asked: Question<'a>,
-    estimate: Estimate<'a>,
+    estimate: Estimate<'a, WORDS>,
     parts: Parts<'a>,
     /// By node, while a window is collected.
     is_taken: Vec<bool>,
@@ -88,7 +100,7 @@ struct Progress {
     suspects: Vec<u32>,
 }
 
-impl Repair<'_> {
+impl<const WORDS: usize> Repair<'_, WORDS> {
     fn run(&mut self, patience: u32) -> Found {
         let registers = self.asked.registers;
         let length = registers.len() as u32;

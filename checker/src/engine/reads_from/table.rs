@@ -56,6 +56,8 @@ pub(crate) struct Budgets {
     pub(crate) first_turn: Budget,
     /// Each turn has this many times the work of the previous one.
     pub(crate) growth: u64,
+    /// The work for each easier history.
+    pub(crate) easier_part: Budget,
     /// Views with more entries than this are written as windows.
     pub(crate) most_in_views: usize,
 }
@@ -71,6 +73,7 @@ impl Table {
             work_per_counter: 2,
             first_turn: Budget { fixed: 1 << 16, each: 1 << 13 },
             growth: 4,
+            easier_part: Budget { fixed: 1 << 16, each: 1 << 9 },
             most_in_views: crate::engine::finding::MOST_ENTRIES,
         },
         label: |_, _, _, _| Ok(None),

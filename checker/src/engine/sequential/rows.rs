@@ -3,10 +3,11 @@
 use super::premises::fits_solver;
 use super::registers;
 use super::table::{Passes, Question, Share};
+use crate::engine::easier::{self, Reduction};
 use crate::engine::heuristic::Operations;
 use crate::engine::linearizable;
 use crate::engine::total_order::answer::{Answer, Clue, of_search};
-use crate::engine::total_order::part::{Part, Subject};
+use crate::engine::total_order::part::{Ask, Part, Subject};
 use crate::engine::total_order::{chain_search, known_reads_from, plain_search, thin_air};
 use crate::engine::work::{self, HEURISTIC_STEP, STEP};
 use crate::history::{History, OpId};
@@ -112,6 +113,32 @@ pub(super) fn beam(asked: &mut Question<'_>, steps: u64) -> Passes {
 pub(super) fn plain(asked: &mut Question<'_>, _: u64) -> Passes {
     let decoder = &mut Decoder::new(asked.part.history);
     Ok(plain_search::decide(&asked.part, decoder, work::steps(asked.budgets.plain_search)))
+}
+
+pub(super) fn simplified(asked: &mut Question<'_>, _: u64) -> Passes {
+    Ok(refute_easier(asked, &[Reduction::Repeats, Reduction::Refusals]))
+}
+
+/// These take a dozen passes. Each key has had a turn alone already.
+pub(super) fn pieces(asked: &mut Question<'_>, _: u64) -> Passes {
+    Ok(refute_easier(asked, &[easier::STRETCHES, Reduction::Clients]))
+}
+
+/// Each part goes down the table with a few steps for each operation, which skips the searches that only
+/// find orders.
+fn refute_easier(asked: &Question<'_>, reductions: &[Reduction]) -> Option<Answer> {
+    let Question { part: whole, budgets, .. } = *asked;
+
+    let refutation = easier::refute(whole.history, whole.ops, reductions, whole.meter, |ops, meter| {
+        let part = Part { ops, meter, ..whole };
+        let ask = Ask::Within(budgets.short_search.steps(ops.len()));
+
+        match Question::new(part, ask, budgets).decide().ok()? {
+            Answer::Conflict(clue) => Some(super::refute(part, clue, budgets)),
+            _ => None,
+        }
+    });
+    refutation.map(Answer::shown)
 }
 
 /// Forced orders check the smaller parts too, because a search would be lost in most of them.

@@ -6,7 +6,7 @@
 
 use super::premises::fits_solver;
 use super::table::{Passes, Question, Row};
-use super::{Budgets, FLOOR, WHOLE, refute};
+use super::{Budgets, FLOOR, OPENING, WHOLE, refute};
 use crate::engine::judgement::CheckError;
 use crate::engine::lanes::Lanes;
 use crate::engine::total_order::answer::Answer;
@@ -167,6 +167,13 @@ impl<'a> Component<'a> {
     fn decide(&mut self, turn: Turn<'_>, is_last: bool) -> Result<Answer<Refutation>, CheckError> {
         let Turn { whole, budgets, steps, .. } = turn;
         let part = Part { ops: self.ops, ..whole };
+
+        if self.is_new
+            && let Some(answer) = Question::new(part, Ask::Within(steps), budgets).put_to(OPENING)?
+        {
+            self.is_open = false;
+            return Ok(answer.map_conflict(|clue| refute(part, clue, budgets)));
+        }
 
         // The turn grows with the length of the history, so the objects of a long component share it.
         let is_long = part.ops.len() > budgets.few_operations;

@@ -1,7 +1,7 @@
 //! The polynomial algorithms, the search and the definitions must agree.
 
 use super::small::{self, table};
-use crate::engine::reads_from::{Question, assume, decide, rows, with_core};
+use crate::engine::reads_from::{Question, decide, rows, with_core};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::engine::{CheckError, Labelling, Options, check};
@@ -282,7 +282,7 @@ fn assumptions_agree_with_the_definition() {
                 let asked = Question { table: &table(model), scope, registers: &registers, meter: &meter };
                 let briefly = Question { meter: &meter.with_work(1 << 15), ..asked };
                 let Some(found) =
-                    rows::known_reads(asked).unwrap().or_else(|| assume::decide(briefly, 64).ok()?)
+                    rows::known_reads(asked).unwrap().or_else(|| rows::assume_briefly(briefly).ok()?)
                 else {
                     continue;
                 };

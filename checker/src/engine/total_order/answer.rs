@@ -74,6 +74,13 @@ impl<O> Answer<Refutation, O> {
     }
 }
 
+impl Answer {
+    /// A conflict whose evidence is ready.
+    pub(crate) fn shown(refutation: Refutation) -> Self {
+        Self::Conflict(Clue::Shown(refutation))
+    }
+}
+
 /// The answer of a search that respects the order of each process.
 pub(crate) fn of_search(outcome: Result<Answer<DeadEnd>, Stop>) -> Answer {
     outcome.unwrap_or_else(Answer::not_begun).with_clue()

@@ -12,7 +12,7 @@ use tribunal::checker::verdict::Verdict;
 use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal_definitions::generate::Random;
 
-fn generated(options: &str) -> Vec<Value> {
+pub(super) fn generated(options: &str) -> Vec<Value> {
     let (mut text, mut errors) = (Vec::new(), Vec::new());
     let args = ["tribunal", "generate"].into_iter().chain(options.split(' '));
     let code = tribunal::cli::run(args, std::io::empty(), &mut text, &mut errors);
@@ -20,7 +20,7 @@ fn generated(options: &str) -> Vec<Value> {
     serde_json::Deserializer::from_slice(&text).into_iter().map(Result::unwrap).collect()
 }
 
-fn history(lines: &[Value]) -> History {
+pub(super) fn history(lines: &[Value]) -> History {
     read(&lines.iter().map(Value::to_string).collect::<Vec<_>>().join("\n"))
 }
 
@@ -29,7 +29,7 @@ fn read(text: &str) -> History {
 }
 
 /// Whether a model holds. The procedure must have an answer, and the evidence must be verified.
-fn holds(name: &str, history: &History, model: &str, procedure: &str) -> bool {
+pub(super) fn holds(name: &str, history: &History, model: &str, procedure: &str) -> bool {
     let model = Model::from_name(model).unwrap();
     let (mut options, procedures) = (Options::default(), Procedures::without(Vec::new()));
     options.limits.memory = Some(1 << 25);

@@ -5,6 +5,7 @@ mod anomalies;
 mod claims_of_logs;
 mod counterexamples;
 mod doors;
+mod faults;
 mod hard;
 mod implied;
 mod machines;

@@ -336,23 +336,27 @@ fn each_procedure_can_be_left_out() {
     let access = |at: i64| json!({ "process": at / 300, "f": if at % 2 == 0 { "write" } else { "read" }, "value": at / 2 % 3 });
     let threads = ((0..600).map(|at| format!("{}\n", access(at))).collect(), "sequential");
 
+    let spent = super::faults::timeouts_and_reads(2, 3).iter().map(|line| format!("{line}\n")).collect();
+
     let histories = LONG.par_iter().chain(KNOWN_SOURCES).map(generated);
-    histories.chain(named).chain([sums, versions, logs, threads]).for_each(|(text, model)| {
-        let (verdict, asked) = judged(&text, model, &[]);
-        assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");
-        for &name in
-            asked.iter().filter(|name| procedure_named(name).is_none_or(|procedure| procedure.optional))
-        {
-            let (said, still) = judged(&text, model, &[name]);
-            assert!(
-                said == verdict || said == "unknown",
-                "{model} without {name}: {said}, not {verdict}\n{text}"
-            );
-            assert!(!still.contains(name));
-            seen.lock().unwrap().extend(still);
-        }
-        seen.lock().unwrap().extend(asked);
-    });
+    histories.chain(named).chain([sums, versions, logs, threads, (spent, "linearizable")]).for_each(
+        |(text, model)| {
+            let (verdict, asked) = judged(&text, model, &[]);
+            assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");
+            for &name in
+                asked.iter().filter(|name| procedure_named(name).is_none_or(|procedure| procedure.optional))
+            {
+                let (said, still) = judged(&text, model, &[name]);
+                assert!(
+                    said == verdict || said == "unknown",
+                    "{model} without {name}: {said}, not {verdict}\n{text}"
+                );
+                assert!(!still.contains(name));
+                seen.lock().unwrap().extend(still);
+            }
+            seen.lock().unwrap().extend(asked);
+        },
+    );
     let seen = seen.into_inner().unwrap();
     let all: BTreeSet<&str> = PROCEDURES.iter().map(|procedure| procedure.name).collect();
     assert!(seen.is_subset(&all), "not in the table: {:?}", seen.difference(&all));

@@ -3,7 +3,7 @@
 //! A source costs more the longer ago it was replaced, and much more if its reader knows that it was overwritten. Conflicts add to
 //! these costs. All this is only an estimate, on which no verdict rests.
 
-use super::knowledge::{HORIZON, Knowledge};
+use super::knowledge::Knowledge;
 use crate::model::Model;
 use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, UNKNOWN};
 use rustc_hash::FxHashMap;
@@ -13,7 +13,7 @@ use tribunal_base::sort::Sort;
 
 /// What makes a source dear.
 #[derive(Clone, Copy)]
-struct Prices {
+pub(crate) struct Prices {
     /// For each write since it was replaced.
     staleness: u64,
     /// For each write that its reader learns from it.
@@ -25,15 +25,22 @@ struct Prices {
     overwritten: u64,
 }
 
-/// Where the repairs get stuck with some prices, they begin again with the next ones.
-const PRICES: [Prices; 3] = [
-    // Most reads of real stores are fresh.
-    Prices { staleness: 8, news: 0, future: 500, reordered: 160, overwritten: 3200 },
-    // If the recorded order is far off, a process that knows little has the most choices left.
-    Prices { staleness: 2, news: 8, future: 500, reordered: 160, overwritten: 3200 },
-    // The order of the writes is right, however stale the reads are.
-    Prices { staleness: 2, news: 0, future: 2400, reordered: 1600, overwritten: 8000 },
-];
+/// Most reads of real stores are fresh.
+const FRESH: Prices = Prices { staleness: 8, news: 0, future: 500, reordered: 160, overwritten: 3200 };
+
+/// If the recorded order is far off, a process that knows little has the most choices left.
+const CAUTIOUS: Prices = Prices { staleness: 2, news: 8, ..FRESH };
+
+/// A process that falls behind can explain a wrong read by a write that it has not seen yet.
+const LAGGING: Prices = Prices { staleness: 0, ..CAUTIOUS };
+
+/// The order of the writes is right, however stale the reads are.
+const ORDERLY: Prices = Prices { staleness: 2, news: 0, future: 2400, reordered: 1600, overwritten: 8000 };
+
+/// Where the repairs get stuck with some prices, they begin again with the next ones. The first ones shape
+/// all that comes before that place.
+pub(crate) const EAGER: &[Prices] = &[FRESH, CAUTIOUS, ORDERLY];
+pub(crate) const LAZY: &[Prices] = &[LAGGING, CAUTIOUS, FRESH];
 
 /// The price for each write that a future or reordered source has to overtake.
 const OVERTAKEN: u64 = 32;
@@ -72,10 +79,11 @@ struct Choice {
     conflicts: u32,
 }
 
-pub(super) struct Estimate<'a> {
+pub(super) struct Estimate<'a, const WORDS: usize> {
     registers: &'a Registers,
     brings: Brings,
     orders: Orders,
+    prices: &'static [Prices],
     /// The nodes in their likely order.
     likely: Vec<u32>,
     /// The writers of each class, and the writes to each key, in that order.
@@ -92,9 +100,9 @@ pub(super) struct Estimate<'a> {
     replaced_at: Vec<u32>,
     choices: Vec<Choice>,
     /// What its process knows after it.
-    knows: Vec<Knowledge>,
+    knows: Vec<Knowledge<WORDS>>,
     /// What its process passes on with a write, unless that is all it knows.
-    tells: Vec<Knowledge>,
+    tells: Vec<Knowledge<WORDS>>,
 
     /// By read and source.
     penalties: FxHashMap<(u32, u32), u64>,
@@ -103,11 +111,16 @@ pub(super) struct Estimate<'a> {
     restarts: usize,
 }
 
-impl<'a> Estimate<'a> {
+impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
     /// The bytes for each operation.
-    pub(super) const BYTES: usize = 2 * size_of::<Knowledge>() + 56;
+    pub(super) const BYTES: usize = 2 * size_of::<Knowledge<WORDS>>() + 56;
 
-    pub(super) fn new(model: Model, registers: &'a Registers, likely: Vec<u32>) -> Self {
+    pub(super) fn new(
+        model: Model,
+        registers: &'a Registers,
+        likely: Vec<u32>,
+        prices: &'static [Prices],
+    ) -> Self {
         let (brings, orders) = match model {
             Model::Causal => (Brings::Causes, Orders::EachProcess),
             Model::CausalWeak => (Brings::Causes, Orders::Nobody),
@@ -146,6 +159,7 @@ impl<'a> Estimate<'a> {
             registers,
             brings,
             orders,
+            prices,
             writers,
             writes: Csr::new(registers.keys, writes.map(|&node| (registers.key(node), node))),
             likely,
@@ -154,8 +168,8 @@ impl<'a> Estimate<'a> {
             replaced_at,
             previous_on_key: registers.program_order_within(registers.keys, key),
             choices: registers.sources.all().iter().map(choice).collect(),
-            knows: vec![Knowledge::default(); length],
-            tells: vec![Knowledge::default(); if brings == Brings::Causes { 0 } else { length }],
+            knows: vec![Knowledge::after(0); length],
+            tells: vec![Knowledge::after(0); if brings == Brings::Causes { 0 } else { length }],
             penalties: FxHashMap::default(),
             latest: Vec::new(),
             restarts: 0,
@@ -178,7 +192,7 @@ impl<'a> Estimate<'a> {
         self.numbers[node as usize]
     }
 
-    fn told_by(&self, node: u32) -> &Knowledge {
+    fn told_by(&self, node: u32) -> &Knowledge<WORDS> {
         self.tells.get(node as usize).unwrap_or(&self.knows[node as usize])
     }
 
@@ -258,7 +272,7 @@ impl<'a> Estimate<'a> {
     }
 
     /// What a read learns from a write. If the write is still to come, so are some reads of its process, and those are left out.
-    fn lesson(&self, write: u32, read: u32) -> Knowledge {
+    fn lesson(&self, write: u32, read: u32) -> Knowledge<WORDS> {
         let mut lesson = Knowledge::after(self.number(read));
         let earlier = |&node: &u32| Some(self.registers.previous(node)).filter(|&previous| previous != NONE);
 
@@ -274,13 +288,13 @@ impl<'a> Estimate<'a> {
         lesson
     }
 
-    fn find_latest(&mut self, read: u32, knows: &Knowledge) {
+    fn find_latest(&mut self, read: u32, knows: &Knowledge<WORDS>) {
         let mut latest = std::mem::take(&mut self.latest);
         latest.clear();
 
         for &write in self.earlier_writes(read).iter().rev() {
             let number = self.number(write);
-            let is_old = self.number(read) - number > HORIZON;
+            let is_old = self.number(read) - number > Knowledge::<WORDS>::HORIZON;
             if is_old && !latest.is_empty() {
                 break;
             }
@@ -295,7 +309,7 @@ impl<'a> Estimate<'a> {
     }
 
     /// The candidates are the recent writes of the value, and a few on either side. Each conflict adds some.
-    fn cheapest(&self, read: u32, knows: &Knowledge) -> Choice {
+    fn cheapest(&self, read: u32, knows: &Knowledge<WORDS>) -> Choice {
         let class = self.registers.sources.class_of(read).expect("the read is open");
         let (writers, choice) = (self.writers.of(class), self.choices[read as usize]);
         let before = |number: u32| {
@@ -303,7 +317,8 @@ impl<'a> Estimate<'a> {
         };
 
         let (present, extra) = (before(self.number(read)), 2 + choice.conflicts as usize / 2);
-        let recent = before(self.number(read).saturating_sub(HORIZON)).max(present.saturating_sub(MOST));
+        let recent = before(self.number(read).saturating_sub(Knowledge::<WORDS>::HORIZON))
+            .max(present.saturating_sub(MOST));
         let candidates = &writers[recent.saturating_sub(extra)..writers.len().min(present + extra)];
 
         let (mut best, mut least, mut second) = (NONE, u64::MAX, u64::MAX);
@@ -320,8 +335,9 @@ impl<'a> Estimate<'a> {
         Choice { source: best, margin: (second < u64::MAX).then(|| second - least), ..choice }
     }
 
-    fn cost(&self, read: u32, source: u32, knows: &Knowledge) -> u64 {
-        let (prices, now) = (PRICES[self.restarts % PRICES.len()], self.number(read));
+    fn cost(&self, read: u32, source: u32, knows: &Knowledge<WORDS>) -> u64 {
+        let prices = self.prices[self.restarts % self.prices.len()];
+        let now = self.number(read);
         let staleness = prices.staleness * u64::from(now.saturating_sub(self.replaced_at(read, source)));
         if source == INITIAL {
             return staleness + if self.latest.is_empty() { 0 } else { prices.overwritten };

@@ -4,25 +4,23 @@
 
 use tribunal_base::bits;
 
-const WORDS: u32 = 12;
-
 /// The words for the present and the near future.
 const AHEAD: u32 = 3;
 
-/// A write this much older than the present is known to everyone.
-pub(super) const HORIZON: u32 = (WORDS - AHEAD) * u64::BITS;
-
-#[derive(Clone, Copy, Default)]
-pub(super) struct Knowledge {
+#[derive(Clone, Copy)]
+pub(super) struct Knowledge<const WORDS: usize> {
     /// The number of the first word.
     first: u32,
-    words: [u64; WORDS as usize],
+    words: [u64; WORDS],
 }
 
-impl Knowledge {
+impl<const WORDS: usize> Knowledge<WORDS> {
+    /// A write this much older than the present is known to everyone.
+    pub(super) const HORIZON: u32 = (WORDS as u32 - AHEAD) * u64::BITS;
+
     /// What everyone knows after so many writes.
     pub(super) fn after(writes: u32) -> Self {
-        Self { first: writes.saturating_sub(HORIZON) / u64::BITS, ..Self::default() }
+        Self { first: writes.saturating_sub(Self::HORIZON) / u64::BITS, words: [0; WORDS] }
     }
 
     fn word(&self, number: u32) -> u64 {
