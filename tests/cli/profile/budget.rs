@@ -66,3 +66,13 @@ fn a_requirement_a_timeout_and_a_format_for_programs_lift_the_budget() {
     let results = objects(&profile(&["--format", "jsonl"]).out);
     assert!(results.iter().all(|result| result["verdict"] != "unknown"), "{results:?}");
 }
+
+#[test]
+fn a_figure_gets_a_verdict_for_every_core_model() {
+    let figure = "A: Acq(K) W(u)1 Acq(M) W(v)2 Rel(K) Rel(M)\nB: Acq(K) R(u)1 R(v)NIL\nC: Acq(M) R(v)2\n";
+    let folder = folder(&[("locks.hist", figure)]);
+    assert_eq!(run_in(folder.path(), &["check", "-m", "release", "locks.hist"]).code, 1);
+
+    let ran = run_in(folder.path(), &["profile", "locks.hist"]);
+    assert!(ran.out.contains("✗ release") && !ran.out.contains("open after"), "{}", ran.out);
+}

@@ -34,12 +34,18 @@ const LEAST_SHARES: usize = 2;
 /// The shares of a model in the first round of a long history. The second round has twice as many.
 const SHARES_IF_LONG: usize = 4;
 
+/// Shares grow with the history, but a search has a fixed cost too. So up to this many operations, a
+/// preferred model has these shares in the second round. Its steps are cheap there.
+const SMALL: usize = 200;
+const SHARES_IF_SMALL: usize = 256;
+
 /// Which models of a profile may stay open.
 #[derive(Clone, Copy, Debug)]
 pub struct ProfileBudget<'a> {
     /// These are searched to the end.
     pub unbounded: &'a [Model],
-    /// These come before the other hard ones, in this order, and so get more steps.
+    /// These come before the other hard ones, in this order, and so get more steps. On a small history they
+    /// get far more.
     pub preferred: &'a [Model],
 }
 
@@ -108,8 +114,9 @@ pub(super) fn entries(
             let waiting = if round == Round::First { &[] } else { &models[at + 1..] };
             let hard = [&open[..], waiting].concat();
             let may_stay_open = budget.is_some_and(|budget| budget.bounds(model, &hard, lattice));
+            let is_preferred = budget.is_some_and(|budget| budget.preferred.contains(&model));
             let allowance = match may_stay_open {
-                true => allowance_of_budget(round, history.len(), left_open),
+                true => allowance_of_budget(round, history.len(), left_open, is_preferred),
                 false if models.len() == 1 => Allowance::new(i64::MAX),
                 false => allowance_without_budget(round, history.len()),
             };
@@ -153,7 +160,7 @@ fn allowance_without_budget(round: Round, operations: usize) -> Allowance {
 /// Whether it does must not depend on the number of threads, so it gets only one. A long history needs them
 /// all in the first round. They may change which models reach the second, so there each model has the same
 /// shares.
-fn allowance_of_budget(round: Round, operations: usize, left_open: usize) -> Allowance {
+fn allowance_of_budget(round: Round, operations: usize, left_open: usize, is_preferred: bool) -> Allowance {
     let looks = SHARE_LOOKS + operations / OPERATIONS_PER_SHARE_LOOK;
     let steps = SHARE_STEPS + operations * SHARE_STEPS_PER_OPERATION;
     let of_shares = |shares: usize| Allowance::with_steps((shares * looks) as i64, (shares * steps) as i64);
@@ -162,6 +169,7 @@ fn allowance_of_budget(round: Round, operations: usize, left_open: usize) -> All
         (Round::First, true) => of_shares(SHARES_IF_LONG),
         (_, true) => of_shares(2 * SHARES_IF_LONG).alone(),
         (Round::First, false) => of_shares(1).alone(),
+        (_, false) if is_preferred && operations <= SMALL => of_shares(SHARES_IF_SMALL).alone(),
         (_, false) => of_shares(MOST_SHARES.unbounded_shr(left_open as u32).max(LEAST_SHARES)).alone(),
     }
 }
