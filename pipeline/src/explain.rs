@@ -23,6 +23,9 @@ use tribunal_explain::Explanation;
 use tribunal_explain::make::{Numbered, Smallest, explain, settled, smallest};
 use tribunal_report::{Answer, Note, Outcome};
 
+const OUT_OF_STEPS: &str = "shrinking ran out of steps, so there may be a smaller counterexample; \
+                            `tribunal shrink` searches for longer";
+
 /// A refutation, with the check that found it.
 pub struct Violation<'a> {
     /// The history as the engine got it.
@@ -40,6 +43,8 @@ struct Explained {
     part: Option<Shrunk>,
     /// The limit that has cut it short.
     stop: Option<Stop>,
+    /// The search for the part has not reached its end.
+    is_unfinished: bool,
 }
 
 impl Violation<'_> {
@@ -63,6 +68,7 @@ impl Violation<'_> {
             within(&whole.rest_of(limits), || explain(&history, model, spec, refutation, &smallest));
         Explained {
             explanation: explanation.unwrap_or_else(|_| unexplained()),
+            is_unfinished: smallest.is_unfinished,
             part: smallest.part,
             stop: stop.or_else(|| whole.check().err()),
         }
@@ -105,6 +111,7 @@ impl Violation<'_> {
                     .then(|| steps(history, model, spec, &shrunk.operations, &check(rest())))
                     .flatten(),
                 part: Some(shrunk.clone()),
+                is_unfinished: !shrunk.minimal,
                 numbered: Numbered::of(history, &rest()),
                 settle,
                 limits: rest(),
@@ -140,12 +147,19 @@ impl Pipeline {
         let explained = caught(|| {
             let violation =
                 Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
-            let Explained { explanation, stop, .. } =
+            let Explained { explanation, stop, is_unfinished, .. } =
                 violation.explain_within(&limits, &allowance(refutation, case.history.len(), looks));
             let simpler = counterexample::certificates(refutation, &explanation);
-            (explanation, simpler, stop)
+            let note = match stop {
+                Some(stop) => Some(Note::cut_short(case.supervisor.cause(stop))),
+                None if is_unfinished && !counterexample::has_proof(&explanation) => {
+                    Some(Note::Info(OUT_OF_STEPS.into()))
+                }
+                None => None,
+            };
+            (explanation, simpler, note)
         });
-        let (explanation, simpler, stop) = match explained {
+        let (explanation, simpler, note) = match explained {
             Ok(explained) => explained,
             Err(fault) => return note_fault(outcome, &fault),
         };
@@ -160,7 +174,7 @@ impl Pipeline {
         };
 
         outcome.explanation = Some(explanation);
-        outcome.notes.extend(stop.map(|stop| Note::cut_short(case.supervisor.cause(stop))));
+        outcome.notes.extend(note);
         if let Some(simpler) = simpler.into_iter().find(is_valid) {
             outcome.answer = Answer::Violated(simpler);
         }

@@ -5,6 +5,7 @@ use crate::subject::Subject;
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::engine::{Options, check_for, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
+use tribunal_checker::isolation::has_counts;
 use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, least_size, shrink, shrink_around};
@@ -37,6 +38,8 @@ const TABLES_EACH: u64 = 1 << 10;
 pub struct Smallest {
     /// A smallest violated part.
     pub part: Option<Shrunk>,
+    /// The search for it has ended at its budget or at a limit, with or without a part.
+    pub is_unfinished: bool,
     /// The steps that lead to the violation, if the model requires one order.
     pub steps: Option<Steps>,
     /// What is wrong, where the answers carry their order.
@@ -108,6 +111,9 @@ pub fn smallest(
     let options = ShrinkOptions { check, effort };
     let meter = Meter::start(&options.check.limits);
     let shrunk = shrink(history, model, spec, refutation, &options);
+    // More steps would not shrink these two any further.
+    let is_unfinished = !shrunk.minimal && !history.is_picture() && !has_counts(history);
+    let nothing = Smallest { is_unfinished, ..nothing };
     if matches!(refutation, Refutation::Clocked { .. }) {
         return Smallest { part: Some(shrunk), ..nothing };
     }

@@ -49,10 +49,7 @@ pub(super) fn of_report(
     limits: Limits,
 ) -> Option<Shrunk> {
     let Violation { history, model, spec, settle, .. } = *violation;
-    let is_proof = |claim: &Claim| {
-        matches!(claim, Claim::Reason(_) | Claim::Forced(_) | Claim::Cases(_) | Claim::Rule(_))
-    };
-    let has_proof = explanation.claims.iter().any(is_proof);
+    let has_proof = has_proof(explanation);
     // A search that ended at once leaves the whole history, which is no place to go on from.
     let part = part.filter(|part| is_reduced(history, part));
     let is_minimal = part.is_some_and(|part| part.minimal);
@@ -78,6 +75,13 @@ pub(super) fn of_report(
         ShrinkOptions { check: Options { spec: Some(spec), settle, limits }, ..ShrinkOptions::default() };
     Some(shrink_around(history, model, spec, &start, kept, &options))
         .filter(|shrunk| is_reduced(history, shrunk))
+}
+
+/// Whether an explanation gives a reason that needs no small counterexample.
+pub(super) fn has_proof(explanation: &Explanation) -> bool {
+    let mut claims = explanation.claims.iter();
+    claims
+        .any(|claim| matches!(claim, Claim::Reason(_) | Claim::Forced(_) | Claim::Cases(_) | Claim::Rule(_)))
 }
 
 fn is_reduced(history: &History, part: &Shrunk) -> bool {

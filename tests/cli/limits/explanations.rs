@@ -121,6 +121,25 @@ fn a_limit_on_the_explanation_is_named_and_the_verdict_stands() {
     }
 }
 
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: uses up the steps of shrinking")]
+fn a_counterexample_says_if_shrinking_ran_out_of_steps() {
+    for (length, is_unfinished) in [(4, false), (600, true)] {
+        // The last two elements leave in the wrong order. Values repeat, so few operations can be left out.
+        let mut values = Vec::from_iter((0..length).map(|at| at % 3));
+        let mut ops = Vec::from_iter(values.iter().map(|&value| ("enqueue", value)));
+        values.swap(length - 2, length - 1);
+        ops.extend(values.iter().map(|&value| ("dequeue", value)));
+
+        let lines = ops.iter().enumerate().map(|(at, (f, value))| {
+            format!("{}\n", json!({"process": 0, "f": f, "value": value, "start": 2 * at, "end": 2 * at + 1}))
+        });
+        let ran = run_in(folder(&[("h.jsonl", &String::from_iter(lines))]).path(), &["check", "h.jsonl"]);
+        assert_eq!(ran.code, 1);
+        assert_eq!(ran.out.contains("shrinking ran out of steps"), is_unfinished, "{}", ran.out);
+    }
+}
+
 /// Strings that grow when they are escaped, or that have many bytes for each letter.
 fn long_strings() -> [String; 4] {
     let pile = format!("a{}", "\u{301}".repeat(15));
