@@ -111,6 +111,20 @@ fn one_history_of_several() {
     assert_eq!(ran.out.lines().count(), 2, "{}", ran.out);
 }
 
+#[test]
+fn each_history_finds_its_own_results_in_any_order() {
+    let verdict = |number: usize| [("consistent", CONSISTENT), ("violated", VIOLATED)][number % 2];
+    let text = (0..12).map(|number| format!("{{\"history\":\"{number}\"}}\n{}", verdict(number).1));
+    let folder = folder(&[("many.jsonl", &String::from_iter(text))]);
+
+    let results = run_in(folder.path(), &["check", "--format", "jsonl", "many.jsonl"]).out;
+    let reversed = Vec::from_iter(results.lines().rev()).join("\n");
+    std::fs::write(folder.path().join("results"), reversed).unwrap();
+
+    let expected = (0..12).map(|at| format!("many.jsonl#{at}: linearizable: {}: verified\n", verdict(at).0));
+    assert_eq!(run_in(folder.path(), &["certify", "many.jsonl", "results"]).out, String::from_iter(expected));
+}
+
 /// What `check` says of such transactions, one after the other, and what `certify` says of that.
 fn torn(transactions: &[&str]) -> (serde_json::Value, String) {
     let mut text = String::from("{\"tribunal\":1,\"spec\":\"multi-register\"}\n");

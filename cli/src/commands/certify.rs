@@ -11,7 +11,7 @@ use crate::inputs::{self, Input};
 use crate::report::{Exit, Joiner, Look, ProfileView, Renderer, ReportFormat, Totals, Verification, Worth};
 use crate::units;
 use crate::watchdog::{self, Watchdog};
-use claim::{Claim, claims};
+use claim::{Claim, ClaimIndex, claims};
 use clap::Args;
 use clap::builder::EnumValueParser;
 use std::ops::ControlFlow;
@@ -91,7 +91,8 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     let progress = console.progress_below(&[split(&args.history).0.into()], args.folders, &args.output);
     let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
-    let mut session = Session { args, claims, watchdog, found: false };
+    let mut session =
+        Session { args, index: ClaimIndex::new(&claims), claims: &claims, watchdog, found: false };
     let renderer = Renderer {
         format: args.format,
         look,
@@ -137,7 +138,8 @@ fn exit(worths: &[Worth]) -> Exit {
 /// The history, read once, and the claims about it.
 struct Session<'a> {
     args: &'a CertifyArgs,
-    claims: Vec<Claim>,
+    claims: &'a [Claim],
+    index: ClaimIndex<'a>,
     watchdog: Arc<Watchdog>,
     /// The requested history was found.
     found: bool,
@@ -209,13 +211,10 @@ impl Session<'_> {
             Ok(history) => self.args.read.reader().adapt(history),
             Err(error) => return emit(Verification::error(&name, model, error.to_string())),
         };
-        let about = self
-            .claims
-            .iter()
-            .filter(|claim| claim.is_about(&name, model) || claim.is_about_joined(&name, &history, model));
-        let claims: Vec<&Claim> = about.filter(|claim| claim.claims_something()).collect();
+        let mut claims = self.index.about(&name, &history, model);
+        claims.retain(|claim| claim.claims_something());
         // A single claim about a history that had another path when the claim was made.
-        let claims = match (claims.as_slice(), self.claims.as_slice()) {
+        let claims = match (claims.as_slice(), self.claims) {
             ([], [claim]) if claim.is_of(model) => vec![claim],
             _ => claims,
         };

@@ -3,6 +3,7 @@
 use crate::report::Machines;
 use serde::Deserialize;
 use serde_json::value::RawValue;
+use std::collections::{BTreeSet, HashMap};
 use std::ffi::OsStr;
 use std::path::Path;
 use tribunal_checker::history::History;
@@ -43,16 +44,15 @@ struct Raw {
 
 impl Claim {
     /// Whether it is about the history of that name, and of the model that was asked for.
-    pub(super) fn is_about(&self, name: &str, model: Option<Model>) -> bool {
+    fn is_about(&self, name: &str, model: Option<Model>) -> bool {
         self.is_of(model) && self.history.as_ref().is_none_or(|history| history == name)
     }
 
     /// Whether it is about the same joined files, whose history has another name if they were given in another way.
-    pub(super) fn is_about_joined(&self, name: &str, history: &History, model: Option<Model>) -> bool {
+    fn is_about_joined(&self, name: &str, history: &History, model: Option<Model>) -> bool {
         fn bare(files: &[String]) -> impl Iterator<Item = Option<&OsStr>> {
             files.iter().map(|file| Path::new(file).file_name())
         }
-        let part = |name: &str| name.rsplit_once('#').map(|(_, part)| part.to_owned());
 
         self.is_of(model)
             && self.history.as_deref().and_then(part) == part(name)
@@ -67,6 +67,46 @@ impl Claim {
     /// Whether it is of the model that was asked for.
     pub(super) fn is_of(&self, model: Option<Model>) -> bool {
         model.is_none() || self.model.is_none() || self.model == model
+    }
+}
+
+/// The name of a history inside its file.
+fn part(name: &str) -> Option<&str> {
+    name.rsplit_once('#').map(|(_, part)| part)
+}
+
+/// Finds the claims about a history without looking at all others.
+pub(super) struct ClaimIndex<'a> {
+    claims: &'a [Claim],
+    /// The numbers of the claims. Those without a name fit any history.
+    by_name: HashMap<Option<&'a str>, Vec<usize>>,
+    /// Those of the claims about joined files, by the [`part`] of their names.
+    by_part: HashMap<Option<&'a str>, Vec<usize>>,
+}
+
+impl<'a> ClaimIndex<'a> {
+    pub(super) fn new(claims: &'a [Claim]) -> Self {
+        let mut index = Self { claims, by_name: HashMap::new(), by_part: HashMap::new() };
+        for (number, claim) in claims.iter().enumerate() {
+            let name = claim.history.as_deref();
+            index.by_name.entry(name).or_default().push(number);
+            if !claim.machines.joined.is_empty() {
+                index.by_part.entry(name.and_then(part)).or_default().push(number);
+            }
+        }
+        index
+    }
+
+    /// The claims about a history and the model that was asked for, in their order.
+    pub(super) fn about(&self, name: &str, history: &History, model: Option<Model>) -> Vec<&'a Claim> {
+        let joined = history.files().and_then(|_| self.by_part.get(&part(name)));
+        let lists = [self.by_name.get(&Some(name)), self.by_name.get(&None), joined];
+        let numbers = BTreeSet::from_iter(lists.into_iter().flatten().flatten().copied());
+
+        let claims = numbers.into_iter().map(|number| &self.claims[number]);
+        claims
+            .filter(|claim| claim.is_about(name, model) || claim.is_about_joined(name, history, model))
+            .collect()
     }
 }
 
