@@ -113,7 +113,7 @@ fn absent_and_null(history: &History) -> (Vec<(OpId, usize)>, usize) {
 }
 
 /// What a read returns if nothing is there.
-fn empty(history: &History, initial: &[Datum]) -> Datum {
+pub(crate) fn empty(history: &History, initial: &[Datum]) -> Datum {
     // Recorders leave out zeros as they do nulls.
     let initial = initial.first().cloned().or_else(|| history.values().get(history.default_initial()));
     let zero = initial.filter(|initial| [Datum::Int(0), Datum::text("")].contains(initial));

@@ -1,6 +1,7 @@
 //! Readings that contradict the words of a recording. A violation stands, but names one that would remove it.
 
 use super::rebuilt;
+use crate::absent;
 use crate::assumption::Refusals;
 use crate::assumption::{Assumption, AssumptionKind, Assumptions, Change, Method, Spelling};
 use crate::error::shorten;
@@ -106,6 +107,11 @@ fn of_sentinel(
     (is_likely && strays.iter().all(|&op| history.micro(op).value == sentinel)).then_some(())?;
 
     let sentinel = history.values().get(sentinel)?;
+    // An initial 0 already stands for nothing, so the other reading would be the same history.
+    if sentinel == absent::empty(history, &[]) && strays.iter().all(|&op| history.function(op) == Read) {
+        return None;
+    }
+
     let subject = format!("the result {}", shorten(&sentinel.to_string()));
     let standard = history.function(first).name();
     let names = inferred.iter().filter(|name| **name.1 == *standard).map(|name| &**name.0);
