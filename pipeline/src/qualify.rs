@@ -1,5 +1,6 @@
 //! The third stage: a verdict that rests on an assumption says so, and so does a pass that proves nothing.
 
+pub(crate) mod ambiguous_reads;
 #[cfg(feature = "formats")]
 pub(crate) mod assumptions;
 pub mod coverage;

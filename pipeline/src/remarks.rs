@@ -1,7 +1,9 @@
 //! What follows the evidence: what a pass did not test, and the recording mistake that a violation looks like.
 
 use crate::explain::{signs, unsupported};
+use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::tested::{self, Obligations};
+use crate::qualify::written_values::WrittenValues;
 use crate::qualify::{coverage, guards, reads};
 use crate::{caught, clock_error};
 use tribunal_checker::history::History;
@@ -32,6 +34,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         }
     }
 
+    warn_of_few_values(outcomes, history, required);
     mark_untested(outcomes, history, required);
 
     let has_failed =
@@ -71,6 +74,24 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         let is_needed = |sign: &Note| excuse.is_none() || !matches!(sign, Note::Mistake(Mistake::Clocks, _));
         outcome.notes.extend(sign.ok().flatten().filter(is_needed));
         outcome.notes.extend(excuse.map(Note::Info));
+    }
+}
+
+/// Warns of the passes in which most reads could have seen several writes.
+fn warn_of_few_values(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
+    // A profile that has passed in real time does not rest on the models that nobody has asked for.
+    let holds_in_real_time = outcomes
+        .iter()
+        .any(|outcome| outcome.model.is_in_real_time() && outcome.verdict() == (Kind::Consistent, false));
+    let mut warning = None;
+
+    for outcome in outcomes.iter_mut().filter(|outcome| is_pass(outcome, required)) {
+        let is_relied_on = !holds_in_real_time || required.contains(&outcome.model);
+        if is_relied_on && AmbiguousReads::matter(history, outcome.model) {
+            let warning = warning
+                .get_or_insert_with(|| AmbiguousReads::of(history).warning(WrittenValues::of(history)));
+            outcome.notes.extend(warning.clone());
+        }
     }
 }
 

@@ -138,6 +138,18 @@ def test_one_key_tests_a_model_for_all(small_workers, tmp_path):
     assert "warning: [untested]" in str(trial)
 
 
+def test_the_reads_of_all_keys_decide_whether_values_are_few(small_workers, tmp_path):
+    """No key has enough reads for the warning by itself."""
+    for repeating, expected in ((6, True), (3, False)):
+        rows = []
+        for at in range(8 * 16):
+            key, turn = divmod(at, 16)
+            value = turn // 2 % (2 if key < repeating else 8)
+            rows.append(operation(0, "read" if turn % 2 else "write", f"k{key}", value, 2 * at, 2 * at + 1))
+        trial = tribunal.dask.check(saved(rows, tmp_path / str(repeating)), "cache")
+        assert ("few-values" in [warning["name"] for warning in trial.warnings]) == expected
+
+
 @pytest.mark.parametrize("mark", ["index", "time"])
 @pytest.mark.parametrize("memory", [None, 1])
 def test_events_that_have_lost_their_order(mark, memory, monkeypatch, tmp_path):

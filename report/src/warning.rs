@@ -39,6 +39,9 @@ kinds! {
     FewSuccesses = "few-successes",
         "Fewer than a tenth of the operations succeeded, or fewer than `--require-ops`.",
         "Check that the store was up, and give it time between faults.";
+    FewValues = "few-values",
+        "The model ignores real time, and most reads returned a value that several writes of their key have.",
+        "Write unique values.";
     Vacuous = "vacuous",
         "The history is empty, or none of its results could have been wrong.",
         "Record reads with their results.";

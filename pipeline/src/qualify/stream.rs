@@ -1,5 +1,6 @@
 //! What a pass is worth, for a stream whose operations are not kept. It applies the rules for files event by event.
 
+use super::ambiguous_reads::{AccessCounter, AmbiguousReads};
 use super::coverage::{self, Lifetime};
 use super::reads;
 use super::substance::Substance;
@@ -20,6 +21,8 @@ pub struct StreamCoverage {
     /// `None` once a read has tested the model, or if the rule does not cover the model.
     search: Option<Search>,
     values: ValueCounter,
+    /// `None` under a model with real time.
+    accesses: Option<AccessCounter>,
     now: i64,
     processes: Vec<Option<Lifetime>>,
     last_response: i64,
@@ -33,6 +36,9 @@ impl StreamCoverage {
     pub fn invocation(&mut self, stream: &mut HistoryBuilder, op: OpId, model: Model) {
         if self.now == 0 {
             self.search = stream.lend(|history| Obligations::of(model, history)).map(Search::of_stream);
+            if !model.needs_times() {
+                self.accesses = Some(AccessCounter::default());
+            }
         }
         self.now += 1;
         reads::add_event(&mut self.reads, stream, op, false);
@@ -48,6 +54,9 @@ impl StreamCoverage {
         self.search.take_if(|search| stream.lend(|history| search.add(history, op, spec)));
         if self.values.counts.varied == 0 {
             stream.lend(|history| self.values.add(history, op));
+        }
+        if let Some(accesses) = self.accesses.as_mut().filter(|accesses| !accesses.is_full()) {
+            stream.lend(|history| accesses.add(history, op));
         }
 
         if stream.outcome(op) == Effect::Info {
@@ -116,6 +125,12 @@ impl StreamCoverage {
             pass.notes.extend(coverage::splits(history, pass.model, &|process| {
                 *self.processes.get(process.index())?
             }));
+
+            if let Some(accesses) = &self.accesses
+                && AmbiguousReads::matter(history, pass.model)
+            {
+                pass.notes.extend(accesses.counts().warning(self.values.counts));
+            }
 
             if let (Some(search), Some(spec)) = (&self.search, pass.spec)
                 && tested::applies(history, spec)

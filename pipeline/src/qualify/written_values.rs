@@ -58,7 +58,7 @@ impl ValueCounter {
         }
 
         let function = history.function(op);
-        let is_of_map = function == Function::Call && history.declared_spec() == Some(SpecKind::Map.name());
+        let is_of_map = is_call_of_map(history, op);
         // Any other operation has its new value, if it has one, in its last step.
         let skipped =
             if function == Function::Txn { 0 } else { history.micros(op).count().saturating_sub(1) };
@@ -91,8 +91,12 @@ impl ValueCounter {
     }
 }
 
+pub(super) fn is_call_of_map(history: &History, op: OpId) -> bool {
+    history.function(op) == Function::Call && history.declared_spec() == Some(SpecKind::Map.name())
+}
+
 /// The value that an update of a map stores, if that does not depend on the old one.
-fn stored(history: &History, op: OpId) -> Option<Value> {
+pub(super) fn stored(history: &History, op: OpId) -> Option<Value> {
     let [name, _, argument, _] = history.call_values(op)?;
     match &*history.values().plain(name) {
         "set" | "get-and-set" | "delete" | "get-and-delete" => Some(argument),

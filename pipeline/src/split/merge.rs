@@ -3,6 +3,7 @@
 use super::{Obstacle, PartFacts, SliceFacts};
 use crate::conclude::Requirements;
 use crate::qualify::FEWEST;
+use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::coverage::{self, Lifetime};
 use crate::qualify::lost_order::LostOrder;
 use crate::qualify::written_values::WrittenValues;
@@ -53,7 +54,9 @@ pub fn merge(
     if record.verdict == Kind::Consistent && !record.vacuous {
         let mut lost_order = LostOrder::default();
         let mut values = WrittenValues::default();
+        let mut ambiguous_reads = AmbiguousReads::default();
         for part in &parts {
+            ambiguous_reads += part.ambiguous_reads;
             lost_order += part.lost_order;
             values += part.values;
         }
@@ -61,6 +64,7 @@ pub fn merge(
         record.notes.extend(stands_still.then_some(Note::CoarseClock).or_else(|| lost_order.warning()));
         record.notes.extend(warnings_of_slices(slices, record.operations, model));
         record.notes.extend(values.warning());
+        record.notes.extend(ambiguous_reads.warning(values));
         // One machine does not warn if each client has only one call.
         has_exact_warnings &= !stands_still;
     }
@@ -114,11 +118,12 @@ fn add_up(whole: &mut Record, parts: &[PartFacts]) {
 /// has it.
 fn warnings_of_parts(gravest: &Record, parts: &[PartFacts]) -> Vec<Note> {
     use WarningKind::{
-        CoarseClock, FewSuccesses, NoOverlap, SplitClients, UnreadWrites, Untested, UnusedInput, Vacuous,
+        CoarseClock, FewSuccesses, FewValues, NoOverlap, SplitClients, UnreadWrites, Untested, UnusedInput,
+        Vacuous,
     };
 
     let mut notes = Vec::new();
-    let mut kinds = vec![CoarseClock, FewSuccesses, NoOverlap, SplitClients, UnreadWrites];
+    let mut kinds = vec![CoarseClock, FewSuccesses, FewValues, NoOverlap, SplitClients, UnreadWrites];
     for record in [gravest].into_iter().chain(parts.iter().map(|part| &part.record)) {
         let new = Vec::from_iter(record.warnings.iter().filter(|warning| {
             // All others are doubts about the part's own verdict.

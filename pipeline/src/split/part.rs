@@ -2,6 +2,7 @@
 
 use super::slice::{SliceWriter, SlicedCall, UniqueName};
 use super::{Obstacle, WIDENED, objects};
+use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::coverage;
 use crate::qualify::lost_order::LostOrder;
 use crate::qualify::written_values::WrittenValues;
@@ -22,9 +23,10 @@ pub struct PartFacts {
     pub(super) clock: String,
     pub(super) inferred: BTreeSet<String>,
     pub(super) has_doubts: bool,
-    /// These two are counted only for a pass.
+    /// These three are counted only for a pass.
     pub(super) lost_order: LostOrder,
     pub(super) values: WrittenValues,
+    pub(super) ambiguous_reads: AmbiguousReads,
 }
 
 impl PartFacts {
@@ -49,11 +51,13 @@ impl PartFacts {
         let passed = history.filter(|_| record.verdict == Kind::Consistent);
         let lost_order = passed.filter(|_| model.needs_times()).map(LostOrder::of).unwrap_or_default();
         let values = passed.map(WrittenValues::of).unwrap_or_default();
+        let by_values = passed.filter(|history| AmbiguousReads::matter(history, model));
+        let ambiguous_reads = by_values.map(AmbiguousReads::of).unwrap_or_default();
         // The sums decide whether the whole history has this warning, which shares its name with another.
         if let Some(counted) = values.warning().as_ref().and_then(Note::warning) {
             record.warnings.retain(|warning| warning.message != counted.message);
         }
-        Self { record, obstacle, clock, inferred: applied, has_doubts, lost_order, values }
+        Self { record, obstacle, clock, inferred: applied, has_doubts, lost_order, values, ambiguous_reads }
     }
 }
 

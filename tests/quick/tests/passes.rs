@@ -1,6 +1,7 @@
 //! A pass says whether it could have failed, and a warning can fail a job.
 
 mod bounds;
+mod few_values;
 mod harnesses;
 mod jobs;
 mod mutation;

@@ -1,6 +1,7 @@
 //! The operations of a history, as columns.
 
 use super::{Function, History, KeyId, LockId, NEVER, OpId, Outcome, ProcessId, Value};
+use rustc_hash::FxHashSet;
 use tribunal_base::csr::Csr;
 
 /// The columns of the operations; row = [`OpId`].
@@ -276,6 +277,13 @@ impl History {
             object: columns.micro_object[i],
             value: columns.micro_value[i],
         })
+    }
+
+    /// The operations that have one of these values in some micro-operation.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn ops_with_values(&self, values: &FxHashSet<Value>) -> Vec<OpId> {
+        self.ops().filter(|&op| self.micros(op).any(|micro| values.contains(&micro.value))).collect()
     }
 
     /// The first micro-operation: the only one, except for `cas` and `txn`.
