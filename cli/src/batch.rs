@@ -68,19 +68,33 @@ pub(crate) struct ReadHistory {
     pub(crate) file: Option<PathBuf>,
     /// The state that its checker shares with other threads.
     pub(crate) desk: Arc<Desk>,
+    pub(crate) position: Position,
+}
+
+/// Where the results of a history stand in the report: the place of its job, and its number in that job.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct Position(usize, usize);
+
+impl Position {
+    /// For a history that is checked again after all others, or not at all.
+    pub(crate) const LAST: Self = Self(usize::MAX, 0);
 }
 
 impl ReadHistory {
+    /// An entry that has no position yet.
+    fn new(name: String, content: Result<(History, Vec<String>), Fault>, file: Option<PathBuf>) -> Self {
+        Self { name, content, file, desk: Arc::default(), position: Position::LAST }
+    }
+
     /// An entry for a history that should be there but is missing.
     fn without(error: FormatError) -> Self {
-        let (name, content) = (error.file.to_string(), Err(Fault::Error(error)));
-        Self { name, content, file: None, desk: Arc::default() }
+        Self::new(error.file.to_string(), Err(Fault::Error(error)), None)
     }
 
     /// An entry for an input that was not read to its end.
     fn unread(input: &Input, fault: Fault) -> Self {
         input.give_up();
-        Self { name: input.name(), content: Err(fault), file: input.file(), desk: Arc::default() }
+        Self::new(input.name(), Err(fault), input.file())
     }
 }
 
@@ -163,12 +177,7 @@ pub(crate) fn in_order<T: Send + 'static>(
                     let unread = inputs::expand(&histories, listing, &output).skip(read);
                     let unread = unread.filter(|input| !matches!(input, Input::End(_))).map(|input| {
                         let stop = over.unwrap_or(Stop::Interrupted);
-                        work(ReadHistory {
-                            name: input.name(),
-                            content: Err(Fault::Stopped(stop)),
-                            file: None,
-                            desk: Arc::default(),
-                        })
+                        work(ReadHistory::new(input.name(), Err(Fault::Stopped(stop)), None))
                     });
                     return emit(unread.collect());
                 }
@@ -188,9 +197,11 @@ fn in_turn<T>(
 ) -> io::Result<()> {
     let mut stdin = Some(reading.stdin);
     let mut result = Ok(());
+    let mut place = 0;
     for input in inputs::expand(&reading.histories, reading.listing, &reading.output) {
         let mut tell = |history| {
-            result = emit(vec![work(history)]);
+            result = emit(vec![work(ReadHistory { position: Position(place, 0), ..history })]);
+            place += 1;
             if result.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         };
         let flow = match &input {
@@ -316,7 +327,7 @@ fn read(
     let mut pass_on = |Recording { name, history, notes, .. }: Recording| {
         meter.history_found();
         let content = history.map(|history| (history, notes)).map_err(fault);
-        flow = deliver(ReadHistory { name, content, file: input.file(), desk: Arc::default() });
+        flow = deliver(ReadHistory::new(name, content, input.file()));
         flow
     };
     let fault = match caught(|| input.read(stdin, options, (timer, meter), &mut pass_on)) {

@@ -9,7 +9,7 @@ use tribunal_checker::engine::{COLUMNS, Options};
 use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_explain::notation::{who, words};
-use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, WarningKind, rates};
+use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, Severity, WarningKind, rates};
 
 const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
     (Guarantees::READ_YOUR_WRITES, AnomalyKind::ReadYourWrites),
@@ -88,7 +88,11 @@ impl Pipeline {
     }
 
     fn measure_models(&self, outcomes: &mut [Outcome], case: Case<'_>, bounded: &[AnomalyKind]) {
-        let own = Vec::from_iter(outcomes.iter().map(|outcome| self.kinds_to_show(outcome, case.history)));
+        let only_names = bounded.is_empty() && case.supervisor.only_names(Severity::Failing);
+        let own = Vec::from_iter(outcomes.iter().map(|outcome| match outcome.answer.kind() {
+            Kind::Violated if only_names => Vec::new(),
+            _ => self.kinds_to_show(outcome, case.history),
+        }));
         let mut kinds = AnomalyKind::ALL.to_vec();
         kinds.retain(|kind| bounded.contains(kind) || own.iter().any(|own| own.contains(kind)));
 

@@ -13,7 +13,7 @@ use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, CORE, Kind, Note, Outcome, Standing};
+use tribunal_report::{Answer, CORE, Kind, Note, Outcome, Record, Severity, Standing};
 
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
@@ -129,8 +129,10 @@ impl Pipeline {
     /// Explains the violations of a profile. A violation that follows from another one shares its explanation.
     fn explained(&self, mut outcomes: Vec<Outcome>, case: Case<'_>, required: &[Model]) -> Vec<Outcome> {
         let because = |outcome: &Outcome| outcome.standing.and_then(|standing| standing.because);
-        for outcome in outcomes.iter_mut().filter(|outcome| because(outcome).is_none()) {
-            self.explain(outcome, case, 0);
+        if !severity(&outcomes, required).is_some_and(|severity| case.supervisor.only_names(severity)) {
+            for outcome in outcomes.iter_mut().filter(|outcome| because(outcome).is_none()) {
+                self.explain(outcome, case, 0);
+            }
         }
         for index in 0..outcomes.len() {
             let is_violated = matches!(outcomes[index].answer, Answer::Violated(_));
@@ -208,6 +210,17 @@ impl Pipeline {
         without_pretence(&mut outcome, history);
         outcome
     }
+}
+
+/// What the violations of a profile will mean for its job, if none of them is known.
+fn severity(outcomes: &[Outcome], required: &[Model]) -> Option<Severity> {
+    let violated = outcomes.iter().filter(|outcome| outcome.answer.kind() == Kind::Violated);
+    let records = violated.map(|outcome| {
+        let mut record = Record::of(outcome);
+        record.is_optional = !required.contains(&outcome.model);
+        record
+    });
+    Severity::of(&Vec::from_iter(records))
 }
 
 /// Marks the results that only ran out of their budget.

@@ -15,7 +15,7 @@ use tribunal_checker::history::Files;
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::as_registers;
-use tribunal_report::{Answer, Kind, Note, Outcome};
+use tribunal_report::{Answer, Kind, Note, Outcome, Severity};
 
 impl Pipeline {
     /// The results of a history, one for each model. [`conclude`](Self::conclude) makes its report of them.
@@ -69,10 +69,14 @@ impl Pipeline {
         let mut outcome = counted.during(|| self.decide(case, model.in_ticks(case.history)));
         self.qualify(&mut outcome, case);
 
-        self.explain(&mut outcome, case, i64::MAX - counted.left());
+        let is_explained = !case.supervisor.only_names(Severity::Failing);
+        if is_explained {
+            self.explain(&mut outcome, case, i64::MAX - counted.left());
+        }
         self.justify(&mut outcome, case);
         self.check_pair(&mut outcome, case);
-        if self.detail != Detail::Verdicts
+        if is_explained
+            && self.detail != Detail::Verdicts
             && !is_by_steps(&outcome, case.history)
             && let Err(fault) = caught(|| self.survey(&mut outcome, case))
         {

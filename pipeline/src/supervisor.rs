@@ -8,6 +8,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Allowance, Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
+use tribunal_report::Severity;
 
 /// A step lasts as long as this is held.
 pub type Guard = Option<Arc<dyn Any>>;
@@ -33,6 +34,12 @@ pub trait Supervisor {
 
     /// In a profile: these hard models wait for their verdicts beside the one that is decided next.
     fn leaving_open(&self, _models: &[Model]) {}
+
+    /// Whether a report will only name this history if it has violations of this severity. It may say so only
+    /// of a history that passes `Pipeline::can_skip_explanations`.
+    fn only_names(&self, _severity: Severity) -> bool {
+        false
+    }
 
     /// An explanation begins, which may take this long.
     fn explaining(&self, _timeout: Option<Duration>) -> Guard {

@@ -1,6 +1,7 @@
 //! From outcomes to one output: each history is rendered on the thread that checked it, and the pieces are joined in
 //! their order.
 
+use super::abridged::Abridger;
 use super::case::Case;
 use super::github::Annotations;
 use super::headline::{Headline, JobFailure, add_answers, in_terminal, order};
@@ -167,7 +168,11 @@ impl Renderer {
     }
 
     /// The places of the results that a terminal shows, with the one that decides the exit code first.
-    fn shown(&self, records: &[Record], headlines: &[Headline]) -> impl Iterator<Item = usize> + use<> {
+    pub(crate) fn shown(
+        &self,
+        records: &[Record],
+        headlines: &[Headline],
+    ) -> impl Iterator<Item = usize> + use<> {
         let mut places = order(records, headlines);
         places.retain(|&at| !self.quiet || needs_attention(&records[at]));
         places.into_iter()
@@ -187,7 +192,7 @@ fn needs_attention(record: &Record) -> bool {
 }
 
 /// The worst verdict of a history, with the history's name, if the verdict is serious.
-fn gravest(records: &[Record]) -> Option<(Kind, String)> {
+pub(crate) fn gravest(records: &[Record]) -> Option<(Kind, String)> {
     let news = records.iter().filter(|record| record.known.is_none());
     let worst = news.max_by_key(|record| record.verdict.gravity())?;
     if worst.verdict.gravity() <= Kind::Consistent.gravity() {
@@ -209,6 +214,7 @@ pub struct Joiner {
     /// The warnings that belong to no result.
     job_warnings: Vec<String>,
     named: Named,
+    abridger: Abridger,
     matrix: Matrix,
     /// The text of profiles, which must wait for the matrix above it.
     held: String,
@@ -226,6 +232,7 @@ impl Joiner {
             annotations: Annotations::default(),
             job_warnings: Vec::new(),
             named: Named::default(),
+            abridger: Abridger::default(),
             matrix: Matrix::default(),
             held: String::new(),
         }
@@ -248,6 +255,9 @@ impl Joiner {
                     self.named.add(kind, name);
                 }
                 self.text(&text)
+            }
+            Piece::Abridgeable(forms) => {
+                self.abridger.choose(forms).into_iter().map(|piece| self.piece(piece)).collect()
             }
             Piece::Row(row) => {
                 self.matrix.rows.push(*row);
@@ -336,7 +346,7 @@ impl Joiner {
 
     fn end_for_terminal(&mut self, totals: &Totals, failure: Option<JobFailure>) -> String {
         let Renderer { look, quiet, walks, profiles, .. } = self.renderer;
-        let mut held = self.take_held();
+        let mut held = self.take_held() + &self.abridger.hint(&look);
 
         let has_profiles = self.matrix.rows.iter().any(Row::is_read);
         if has_profiles && profiles == ProfileView::BriefWithHint && !quiet && !walks {

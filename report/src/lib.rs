@@ -15,6 +15,7 @@ pub use timeline::draw;
 pub use tribunal_explain::Explanation;
 use tribunal_explain::{self as explain, notation, text};
 
+mod abridged;
 mod case;
 mod exit;
 mod finding;
@@ -45,6 +46,7 @@ mod script;
 mod warning;
 
 pub use {
+    abridged::{Abridgeable, EXPLAINED, Severity},
     exit::{Exit, INTERRUPTED, Tally},
     github::plain,
     headline::{add_answers, overruled},

@@ -1,5 +1,6 @@
 //! How results are written, and a rendered part of them.
 
+use super::abridged::Abridgeable;
 use super::case::Case;
 #[cfg(feature = "check")]
 use super::html::Section;
@@ -42,6 +43,8 @@ pub enum Piece {
     Text(String),
     /// For people: the report of a history, and its entry for the last line.
     Told(String, Option<(Kind, String)>),
+    /// For people: the pieces of a violated history, which a long report may only name.
+    Abridgeable(Abridgeable),
     /// For test reports.
     Case(Box<Case>),
     /// For the matrix. It comes before the other pieces of its history.

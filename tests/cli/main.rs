@@ -22,6 +22,7 @@ mod input;
 mod languages;
 mod limits;
 mod listings;
+mod many_violations;
 mod markdown;
 mod monitor;
 mod outputs;

@@ -6,7 +6,7 @@
 
 use super::ending::Ending;
 use super::reorder::ReorderBuffer;
-use super::{Fault, Held, ReadHistory, Reading, STACK, Work, read};
+use super::{Fault, Held, Position, ReadHistory, Reading, STACK, Work, read};
 use crate::desk::Desk;
 use crate::inputs::{Input, Timer};
 use crate::memory;
@@ -104,12 +104,15 @@ impl<T> Job<T> {
     }
 
     /// Does the work on a history; breaks if the job was taken away.
-    fn judge(&self, history: ReadHistory, work: &Work<T>) -> ControlFlow<()> {
+    fn judge(&self, mut history: ReadHistory, work: &Work<T>) -> ControlFlow<()> {
         let now =
             Now { name: history.name.clone(), file: history.file.clone(), desk: Arc::clone(&history.desk) };
         match &mut *lock(&self.state) {
             None => return ControlFlow::Break(()),
-            Some(state) => state.now = Some(now),
+            Some(state) => {
+                state.now = Some(now);
+                history.position = Position(self.place, state.results.len());
+            }
         }
         let result = work(history);
         match &mut *lock(&self.state) {
@@ -246,19 +249,14 @@ impl<T: Send + 'static> Crew<T> {
         };
         let unread = || match input {
             Some(input) => ReadHistory::unread(input, Fault::Stopped(stop)),
-            None => ReadHistory {
-                name: name.clone(),
-                content: Err(Fault::Stopped(stop)),
-                file: None,
-                desk: Arc::default(),
-            },
+            None => ReadHistory::new(name.clone(), Err(Fault::Stopped(stop)), None),
         };
         let goes_on = now.is_some() && !is_over;
         // Of several histories in a file, the others were not read.
         let has_others = now.as_ref().is_some_and(|now| now.name != name) && input.is_some();
         let left = now.map(|Now { name, file, desk }| {
             let content = Err(Fault::LeftBehind(stop));
-            ReadHistory { name, content, file, desk }
+            ReadHistory { name, content, file, desk, position: Position(job.place, results.len()) }
         });
         results.push((self.work)(left.unwrap_or_else(unread)));
         if let Some(input) = input.filter(|_| goes_on) {

@@ -9,6 +9,7 @@ mod judge;
 mod judged;
 mod pace;
 mod procedures;
+mod quota;
 mod reports;
 mod retry;
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
@@ -29,6 +30,7 @@ pub(super) use judge::Judge;
 use judged::Judged;
 use pace::Pace;
 use procedures::ProcedureArgs;
+use quota::Quota;
 use reports::Reports;
 use retry::Waiting;
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
@@ -148,7 +150,8 @@ pub(crate) struct ResultArgs {
     #[arg(long, value_name = "FILE", value_parser = reports::parse, help_heading = "Output")]
     report: Vec<(PathBuf, ReportFormat)>,
 
-    /// Show an example of each anomaly or failing key, and every model of a profile
+    /// Explain every violated history, with an example of each anomaly or failing key, and show every model
+    /// of a profile
     #[arg(long, help_heading = "Output")]
     all: bool,
 
@@ -188,6 +191,11 @@ impl ResultArgs {
             (false, true) => Detail::AllViolations(look),
             (false, false) => Detail::FirstViolation,
         }
+    }
+
+    /// Whether text for people explains only the first violated histories.
+    fn abridges(&self) -> bool {
+        !self.all && !self.explain && !self.no_explain
     }
 
     /// Whether the results go to standard output, as text for people.
@@ -312,6 +320,11 @@ pub(super) fn try_all(
     let has_time_limit = args.limits.timeout.is_some() || args.total_timeout.is_some();
     let is_for_people = renderers.iter().all(|renderer| renderer.format.is_for_people())
         && args.results.certificate_folder().is_none();
+    // A checkpoint keeps every explanation, because the run that resumes it may have other inputs.
+    let is_only_text = renderers.iter().all(|renderer| renderer.format == ReportFormat::Human)
+        && args.results.certificate_folder().is_none()
+        && checkpoint.is_none();
+    let abridges = args.results.abridges();
     let pipeline = Pipeline {
         reader,
         settle: args.settle,
@@ -334,6 +347,8 @@ pub(super) fn try_all(
         procedures: args.procedures,
         unwritten: (histories.len() > 1 || histories.iter().any(|path| path.is_dir())).then(Default::default),
         sources,
+        abridges,
+        quota: if abridges && is_only_text { Some(Quota::default()) } else { None },
         ..Judge::new(pipeline, args.limits.timeout, watchdog, renderers, args.results.certificates)
     });
     let worker = Arc::clone(&judge);

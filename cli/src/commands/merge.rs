@@ -9,8 +9,8 @@ use crate::console::{Console, Output};
 use crate::inputs;
 use crate::job_warnings::{Denied, undecided};
 use crate::report::{
-    Carried, Exit, Joiner, Look, ProblemKind, ProfileView, Record, Renderer, ReportFormat, Tally,
-    WarningKind, add_answers,
+    Carried, Exit, Joiner, Look, Piece, ProblemKind, ProfileView, Record, Renderer, ReportFormat, Severity,
+    Tally, WarningKind, add_answers,
 };
 use clap::Args;
 use parts::{Merged, Part};
@@ -86,7 +86,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
         let requirements = Requirements { models: required.clone(), operations, is_strict: false, warnings };
 
         tally.add(&conclude(results, &requirements, args.require_ops.is_some(), unknown_passes));
-        for piece in renderer.render_records(results) {
+        for piece in render(results, &renderer) {
             output.print(&joiner.piece(piece))?;
         }
     }
@@ -123,6 +123,22 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     }
     let is_printed = args.output.prints(args.format);
     Ok(tally.conclude(unknown_passes, is_printed, &mut |warning| console.warn(warning)))
+}
+
+/// The results of one history. As in `check`, text for people explains only the first violated ones.
+fn render(results: &[(Record, String)], renderer: &Renderer) -> Vec<Piece> {
+    let pieces = renderer.render_records(results);
+    if renderer.format != ReportFormat::Human {
+        return pieces;
+    }
+
+    let records = Vec::from_iter(results.iter().map(|(record, _)| record.clone()));
+    match Severity::of(&records) {
+        Some(severity) => {
+            vec![renderer.abridgeable(severity, records, None, &Tally::default(), Some(pieces))]
+        }
+        None => pieces,
+    }
 }
 
 /// The policy for one history. What its job has allowed stays so, and what it has denied passes only if `merge` allows that by name.

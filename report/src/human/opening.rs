@@ -6,6 +6,7 @@ use crate::look::{Look, Role, plain_width};
 use crate::record::{Kind, Record};
 use crate::text::{clean, clean_lines};
 use crate::{Exit, NOTHING, Note, VACUOUS};
+use std::collections::BTreeSet;
 
 /// The openings of one history's results. It remembers what they have said, so that none says it again.
 pub(crate) struct Openings<'a> {
@@ -156,6 +157,21 @@ pub(crate) fn line(
         Some((size, others)) => format!("{head}\n{}{}", lines(&format!("{size};")), lines(others)),
         None => format!("{head}\n{}", lines(&facts)),
     }
+}
+
+/// `a.jsonl: causal: VIOLATED`, with the names of its warnings in place of all that explains it.
+pub(crate) fn name_violation(record: &Record, look: &Look) -> String {
+    let name = look.paint(Role::Name, &clean(&record.history));
+    let word = look.paint(Role::Bad, "VIOLATED");
+    let expected = if record.known.is_some() { " as expected" } else { "" };
+    let mut text = format!("{name}: {}: {word}{expected}", record.model);
+
+    let warnings = BTreeSet::from_iter(record.open_warnings().map(|warning| warning.name.name()));
+    if !warnings.is_empty() {
+        let names = Vec::from_iter(warnings).join(", ");
+        text += &look.paint(Role::Doubt, &format!(" (warning: {names})"));
+    }
+    text + "\n" + &about_violation(record, look)
 }
 
 /// Why there is no verdict.

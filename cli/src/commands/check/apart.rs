@@ -1,9 +1,9 @@
 //! Finds out whether files that were checked apart are one history: one has read a value that only another wrote.
 
-use crate::batch::read_again;
+use crate::batch::{Position, read_again};
 use crate::inputs::{Input, Timer};
 use crate::progress::Meter;
-use crate::report::{Kind, Outcome};
+use crate::report::{EXPLAINED, Kind, Outcome};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -16,13 +16,16 @@ const VALUES: usize = 256;
 const FILES: usize = 64;
 const BYTES: u64 = 256 << 20;
 
-/// The keys and values of counterexamples that nobody wrote in their own files.
+/// The keys and values of counterexamples that nobody wrote in their own files. Only the first violated files
+/// count, because threads decide whether the later ones have counterexamples.
 #[derive(Default)]
-pub(super) struct Unwritten(Mutex<BTreeMap<(Datum, Datum), PathBuf>>);
+pub(super) struct Unwritten(Mutex<BTreeMap<(Position, PathBuf), Vec<KeyAndValue>>>);
+
+type KeyAndValue = (Datum, Datum);
 
 impl Unwritten {
     /// Takes in the results of a file.
-    pub(super) fn add(&self, file: &Path, history: &History, outcomes: &[Outcome]) {
+    pub(super) fn add(&self, position: Position, file: &Path, history: &History, outcomes: &[Outcome]) {
         let is_violated = |outcome: &&Outcome| outcome.answer.kind() == Kind::Violated;
         let Some(outcome) =
             outcomes.iter().find(is_violated).filter(|outcome| file == Path::new(&outcome.history))
@@ -41,15 +44,23 @@ impl Unwritten {
             !own.contains(read) && history.values().find(&read.1) != Some(history.default_initial())
         });
 
-        // The least ones are kept, so that the order of the threads does not matter.
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        for value in values {
-            let reader = all.entry(value).or_insert_with(|| file.into());
-            *reader = file.min(reader).into();
+        let mut files = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        files.insert((position, file.into()), values);
+        if files.len() > EXPLAINED {
+            files.pop_last();
         }
-        while all.len() > VALUES {
-            all.pop_last();
+    }
+
+    /// Takes the least values, each with the first file that has read it.
+    fn take_readers(&self) -> BTreeMap<KeyAndValue, PathBuf> {
+        let files = std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        let mut readers = BTreeMap::new();
+        for ((_, file), values) in files {
+            for value in values {
+                readers.entry(value).or_insert_with(|| file.clone());
+            }
         }
+        readers.into_iter().take(VALUES).collect()
     }
 
     /// The advice to join the inputs, if one of them wrote such a value.
@@ -59,7 +70,7 @@ impl Unwritten {
         options: &ReadOptions,
         timer: &Timer,
     ) -> Option<String> {
-        let all = std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        let all = self.take_readers();
         if all.is_empty() {
             return None;
         }

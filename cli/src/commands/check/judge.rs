@@ -11,11 +11,13 @@ use super::checkpoint::{self, Earlier};
 use super::judged::{Judged, Known, Open, is_open};
 use super::pace::Pace;
 use super::procedures::ProcedureArgs;
+use super::quota::Quota;
 use super::{Certificates, reports};
-use crate::batch::{Fault, ReadHistory};
+use crate::batch::{Fault, Position, ReadHistory};
 use crate::desk::Desk;
 use crate::report::{
-    Answer, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemKind, Record, Renderer, WarningKind,
+    Answer, Carried, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemKind, Record, Renderer, ReportFormat,
+    Severity, WarningKind,
 };
 use crate::shard::Shard;
 use crate::watchdog::Watchdog;
@@ -45,6 +47,10 @@ pub(crate) struct Judge {
     pub(super) sources: Sources,
     /// `None` unless several files are checked apart.
     pub(super) unwritten: Option<Unwritten>,
+    /// Text for people explains only the first violated histories.
+    pub(super) abridges: bool,
+    /// `None` if something needs the explanations of all others, too.
+    pub(super) quota: Option<Quota>,
     /// For each rule of the pipeline: whether it has matched a history of any shard.
     pub(super) matched: Vec<AtomicBool>,
 }
@@ -72,16 +78,48 @@ impl Judge {
             procedures: ProcedureArgs::default(),
             sources: Sources::default(),
             unwritten: None,
+            abridges: false,
+            quota: None,
         }
     }
 
     /// A report in the forms of all outputs.
     pub(crate) fn render(&self, report: &HistoryReport) -> Vec<Piece> {
+        self.render_at(report, Position::LAST)
+    }
+
+    fn render_at(&self, report: &HistoryReport, position: Position) -> Vec<Piece> {
         #[cfg(test)]
         report.history.iter().for_each(|_| tests::trip(&report.outcomes[0].history, "told"));
         reports::for_each(&self.renderers, |renderer| {
-            report.render(renderer, self.carried(report.operations()))
+            if self.abridges && renderer.format == ReportFormat::Human {
+                self.render_abridged(report, renderer, position)
+            } else {
+                report.render(renderer, self.carried(report.operations()))
+            }
         })
+    }
+
+    fn render_abridged(&self, report: &HistoryReport, renderer: &Renderer, position: Position) -> Vec<Piece> {
+        let records = Vec::from_iter(report.outcomes.iter().map(Record::of));
+        let Some(severity) = Severity::of(&records) else { return report.render(renderer, Carried::None) };
+
+        let explained = if self.only_names(severity, position) {
+            None
+        } else {
+            Some(report.render(renderer, Carried::None))
+        };
+        let piece =
+            renderer.abridgeable(severity, records, report.history.as_ref(), &report.tally, explained);
+        if let Some(quota) = &self.quota {
+            quota.add(severity, position);
+        }
+        vec![piece]
+    }
+
+    /// Whether a violated history is known to come too late for an explanation.
+    fn only_names(&self, severity: Severity, position: Position) -> bool {
+        self.quota.as_ref().is_some_and(|quota| quota.is_used_up(severity, position))
     }
 
     pub(super) fn unmatched_rules(&self) -> impl Iterator<Item = &Rule> {
@@ -96,7 +134,7 @@ impl Judge {
 
     /// Like `judge`, but a history that hits a limit may wait for a retry.
     pub(super) fn judge_or_wait(&self, read: ReadHistory, waits: bool) -> Option<Judged> {
-        let ReadHistory { name, content, file, desk } = read;
+        let ReadHistory { name, content, file, desk, position } = read;
         for (rule, matched) in self.pipeline.rules.iter().zip(&self.matched) {
             matched.fetch_or((rule.matches)(&name), Ordering::Relaxed);
         }
@@ -120,7 +158,7 @@ impl Judge {
                     #[cfg(test)]
                     tests::trip(&name, "judged");
                     let history = self.pipeline.reader.adapt(history);
-                    let supervisor = &self.supervisor_at(&desk, &name, &history);
+                    let supervisor = &self.supervisor_at(&desk, &name, &history, position);
                     let mut outcomes = self.pipeline.outcomes(Case {
                         name: &name,
                         history: &history,
@@ -129,7 +167,7 @@ impl Judge {
                     });
                     self.sources.attach(&mut outcomes, &history, file.as_deref());
                     if let Some((unwritten, file)) = self.unwritten.as_ref().zip(file.as_deref()) {
-                        unwritten.add(file, &history, &outcomes);
+                        unwritten.add(position, file, &history, &outcomes);
                     }
                     (Some(history), outcomes)
                 });
@@ -147,12 +185,22 @@ impl Judge {
             let open = Open { name, history, notes: said, outcomes, file, known };
             return Some(Judged { open: Some(Box::new(open)), ..Judged::default() });
         }
-        Some(self.tell(outcomes, history, known))
+        Some(self.tell_at(position, outcomes, history, known))
     }
 
     /// The results of a history in their output form, and what they mean.
     pub(super) fn tell(
         &self,
+        outcomes: Vec<Outcome>,
+        history: Option<History>,
+        known: Option<Known>,
+    ) -> Judged {
+        self.tell_at(Position::LAST, outcomes, history, known)
+    }
+
+    fn tell_at(
+        &self,
+        position: Position,
         mut outcomes: Vec<Outcome>,
         history: Option<History>,
         known: Option<Known>,
@@ -167,7 +215,10 @@ impl Judge {
         let report = self.pipeline.conclude(outcomes, history);
         let mut tally = report.tally;
 
-        let told = caught(|| (self.render(&report), self.files(&report.outcomes, report.history.as_ref())));
+        let told = caught(|| {
+            let files = self.files(&report.outcomes, report.history.as_ref());
+            (self.render_at(&report, position), files)
+        });
         let (results, files) = told.unwrap_or_else(|fault| {
             let errors = report.outcomes.iter().map(|outcome| unreported(outcome, &fault)).collect();
             let errors = self.pipeline.conclude(errors, None);

@@ -4,7 +4,7 @@
 use super::Report;
 use super::judge::Judge;
 use super::judged::{Judged, Open, is_open};
-use crate::batch::{self, Fault, ReadHistory, read_again};
+use crate::batch::{self, Fault, Position, ReadHistory, read_again};
 use crate::console::Output;
 use crate::desk::Desk;
 use crate::inputs::Timer;
@@ -165,7 +165,7 @@ impl Judge {
             }
             return judged;
         };
-        let supervisor = &self.supervisor_at(desk, &name, &history);
+        let supervisor = &self.supervisor_at(desk, &name, &history, Position::LAST);
         let case = Case { name: &name, history: &history, notes: &notes, supervisor };
         let mut outcomes = self.answered(case, outcomes);
         self.sources.attach(&mut outcomes, &history, file.as_deref());

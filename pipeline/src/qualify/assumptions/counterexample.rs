@@ -16,12 +16,15 @@ use tribunal_report::{Note, Outcome, WarningKind};
 const MOST_OPERATIONS: usize = 1 << 10;
 
 impl Pipeline {
+    /// Whether the history of this name has the same warnings and the same severity if nobody explains its
+    /// violations.
+    pub fn can_skip_explanations(&self, name: &str, history: &History) -> bool {
+        unused_fields(history).next().is_none() && self.rules_for(name).all(|rule| rule.violates.is_empty())
+    }
+
     /// Adds a warning to an explained violation if it rests on an unused field.
     pub(crate) fn question_counterexample(&self, outcome: &mut Outcome, case: Case<'_>) {
-        let is_of_field = |assumption: &&Assumption| {
-            matches!(assumption.kind, AssumptionKind::UnusedField | AssumptionKind::UnusedRefusal)
-        };
-        let mut fields = Assumption::all(case.history).iter().filter(is_of_field).peekable();
+        let mut fields = unused_fields(case.history).peekable();
         let (Some(explanation), Some(_)) = (&outcome.explanation, fields.peek()) else { return };
 
         let (mut ops, pending) = match explanation.counterexample() {
@@ -59,6 +62,12 @@ impl Pipeline {
             outcome.notes.push(warning(field, other, case.history));
         }
     }
+}
+
+fn unused_fields(history: &History) -> impl Iterator<Item = &Assumption> {
+    Assumption::all(history).iter().filter(|assumption| {
+        matches!(assumption.kind, AssumptionKind::UnusedField | AssumptionKind::UnusedRefusal)
+    })
 }
 
 /// Whether an operation has returned something else, or has another outcome.

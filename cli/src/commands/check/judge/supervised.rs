@@ -1,8 +1,9 @@
 //! Puts the stages of the pipeline under the program's watchdog, its display of progress and its checkpoint.
 
 use super::Judge;
+use crate::batch::Position;
 use crate::desk::Desk;
-use crate::report::Size;
+use crate::report::{Severity, Size};
 use crate::watchdog::StopHandle;
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -12,7 +13,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
-use tribunal_pipeline::{Guard, Supervisor, Task};
+use tribunal_pipeline::{Guard, Question, Supervisor, Task};
 
 /// The work on one history.
 pub(crate) struct Supervised<'a> {
@@ -20,6 +21,8 @@ pub(crate) struct Supervised<'a> {
     name: &'a str,
     /// Where a batch sees the work, so that it can go on without it.
     desk: Option<(&'a Desk, Size)>,
+    /// Its position in a batch, if it can do without explanations.
+    position: Option<Position>,
     /// The threads of a check, unless it runs in the pool of a batch.
     threads: Option<usize>,
     /// The hard models of a profile that wait, as progress shows them.
@@ -30,7 +33,7 @@ impl Judge {
     /// For a history that the calling thread checks.
     #[cfg(feature = "check")]
     pub(crate) fn supervisor<'a>(&'a self, name: &'a str, threads: Option<usize>) -> Supervised<'a> {
-        Supervised { judge: self, name, desk: None, threads, open: RefCell::default() }
+        Supervised { judge: self, name, desk: None, position: None, threads, open: RefCell::default() }
     }
 
     /// For a history of a batch.
@@ -39,9 +42,11 @@ impl Judge {
         desk: &'a Desk,
         name: &'a str,
         history: &History,
+        position: Position,
     ) -> Supervised<'a> {
         let desk = Some((desk, Size::of(history)));
-        Supervised { judge: self, name, desk, threads: None, open: RefCell::default() }
+        let position = if self.pipeline.can_skip_explanations(name, history) { Some(position) } else { None };
+        Supervised { judge: self, name, desk, position, threads: None, open: RefCell::default() }
     }
 
     /// The limits of work that begins now, and the handle that ends it.
@@ -59,6 +64,12 @@ impl Supervised<'_> {
             desk.begin(size, &handle);
         }
         (Limits { threads: self.threads, ..limits }, handle)
+    }
+
+    /// Whether nobody will look at a refutation. The severity of a profile is known only at its end.
+    fn shows_only_verdicts(&self) -> bool {
+        let is_check = matches!(self.judge.pipeline.question, Question::Models(_));
+        self.judge.shows_only_verdicts() || is_check && self.only_names(Severity::Failing)
     }
 }
 
@@ -85,7 +96,7 @@ impl Supervisor for Supervised<'_> {
             Some(searches) if !task.purpose.is_brief => {
                 engine::resume_for(task.purpose, task.history, task.model, &task.options(limits), searches)
             }
-            None if judge.shows_only_verdicts() => {
+            None if self.shows_only_verdicts() => {
                 Task { purpose: Purpose { wants_small_evidence: false, ..task.purpose }, ..*task }.run(limits)
             }
             _ => task.run(limits),
@@ -110,6 +121,10 @@ impl Supervisor for Supervised<'_> {
     fn leaving_open(&self, models: &[Model]) {
         let names = Vec::from_iter(models.iter().map(Model::to_string)).join(", ");
         self.open.replace(if names.is_empty() { names } else { format!(" (also open: {names})") });
+    }
+
+    fn only_names(&self, severity: Severity) -> bool {
+        self.position.is_some_and(|position| self.judge.only_names(severity, position))
     }
 
     fn explaining(&self, timeout: Option<Duration>) -> Guard {
