@@ -11,7 +11,9 @@ use tribunal_quorum::{
     Stopped, Verdict, WhatIf, Workload, judge, measure, minimal_quorums, what_ifs,
 };
 use tribunal_report::quorum::clients::Clients;
-use tribunal_report::quorum::{Listing, ONE_LEADER, Outcome, Product, SIGNED_DATA, Stale, Visibility};
+use tribunal_report::quorum::{
+    Listing, ONE_LEADER, OWN_TERMS, Outcome, Product, SIGNED_DATA, Stale, Visibility,
+};
 
 use crate::supervisor::Guard;
 
@@ -133,9 +135,9 @@ fn safe_protocol(
         return None;
     }
     let (protocol, sentence) = match rules.protocol.clone() {
-        Protocol::Register | Protocol::Raft { change: MembershipChange::None } => {
-            (Protocol::FlexiblePaxos, ONE_LEADER)
-        }
+        Protocol::Register => (Protocol::FlexiblePaxos, ONE_LEADER),
+        // Raft has a leader already. Its elections must meet because two candidates may stand in one term.
+        Protocol::Raft { change: MembershipChange::None } => (Protocol::FlexiblePaxos, OWN_TERMS),
         Protocol::ByzantineMasking { fail_prone } => {
             (Protocol::ByzantineDissemination { fail_prone }, SIGNED_DATA)
         }
@@ -151,8 +153,10 @@ fn safe_protocol(
 
 fn add_durability(outcome: &mut Outcome, work: &Work<'_>) {
     if outcome.caveats.knows(Figure::Quorums(Side::Write)) {
-        let copies = |limits: &Limits| durability::fewest_copies(&outcome.system, &outcome.down, limits);
-        outcome.fewest_copies = work.step("counting the copies of a write", copies).transpose();
+        let found = work.step("counting the copies of a write", |limits| {
+            durability::of(&outcome.system, &outcome.down, limits)
+        });
+        outcome.durability = Some(found);
     }
 }
 
@@ -198,7 +202,7 @@ fn measured(
         asks_for_staleness: false,
         product: None,
         safe_protocol: None,
-        fewest_copies: None,
+        durability: None,
         clients: Clients::default(),
         asks_for_load: asks_for_load(config),
         system: system.clone(),

@@ -68,7 +68,9 @@ impl Dialect {
             Self::Riak(_) => caveats.assumptions.extend(riak::ASSUMPTIONS),
             Self::Mongodb(settings) => mongodb::declare(settings, &mut caveats),
             Self::Kafka(_) => kafka::declare(&mut caveats),
-            Self::Zookeeper(_) => caveats.assumptions.push(elections::ZOOKEEPER_ASSUMPTION),
+            Self::Zookeeper(_) => {
+                caveats.assumptions.extend([elections::ZOOKEEPER_ASSUMPTION, elections::ZOOKEEPER_LOST_DISK]);
+            }
             Self::Etcd(_) => caveats.assumptions.push(elections::ETCD_ASSUMPTION),
             Self::Elasticsearch(_) => elections::declare_elasticsearch(&mut caveats),
         }

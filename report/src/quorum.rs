@@ -8,6 +8,7 @@ use crate::Exit;
 
 pub mod clients;
 pub(crate) mod drawing;
+pub mod durability;
 pub mod human;
 pub mod json;
 pub mod sizes;
@@ -15,6 +16,8 @@ pub(crate) mod words;
 
 /// What a report says of the protocols under which unsafe quorums are safe.
 pub const ONE_LEADER: &str = "safe if one leader orders the writes: --protocol flexible-paxos";
+pub const OWN_TERMS: &str =
+    "safe if no two candidates share a term, as with the ballots of Paxos: --protocol flexible-paxos";
 pub const SIGNED_DATA: &str = "safe if writers sign their data: --protocol byzantine-dissemination";
 
 /// All results for one configuration.
@@ -23,8 +26,8 @@ pub struct Outcome {
     pub judgement: Judgement,
     /// If it is unsafe: the sentence about a protocol under which it is safe.
     pub safe_protocol: Option<&'static str>,
-    /// A smallest set of replicas that may be alone in holding an acknowledged write, where the model tells.
-    pub fewest_copies: Option<Result<ReplicaSet, Stopped>>,
+    /// `None` where the model does not tell.
+    pub durability: Option<Result<durability::Durability, Stopped>>,
     pub clients: clients::Clients,
     /// The measures of the model. A report shows only those that the `caveats` know.
     pub measures: Measures,

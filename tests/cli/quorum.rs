@@ -1,5 +1,6 @@
 //! `tribunal quorum` end to end: exit codes, the JSON schema, drawings, errors.
 
+mod durability;
 mod products;
 mod reports;
 mod sizes;

@@ -63,7 +63,8 @@ pub(super) enum QuorumFormat {
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Exit code: 0 safe, 1 unsafe or a requirement missed, 2 bad input, 3 undecided.")]
 pub(crate) struct QuorumArgs {
-    /// The configuration: TOML, JSON, or `-` for standard input.
+    /// The configuration: TOML, JSON, or `-` for standard input. It describes quorums, or the settings of
+    /// Cassandra, Kafka, MongoDB, etcd, ZooKeeper, Riak or Elasticsearch.
     config: Option<PathBuf>,
     /// The number of replicas, named n1, n2, ….
     #[arg(short, allow_hyphen_values = true)]

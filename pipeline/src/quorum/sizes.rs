@@ -12,8 +12,10 @@ use tribunal_quorum::{
 };
 use tribunal_report::quorum::sizes::{SafePair, SafeSizes};
 
-/// The fields of such a question. Any other one asks about a single pair, and must not be ignored.
+/// The fields of such a question.
 const SECTIONS: [&str; 4] = ["n", "nodes", "quorum", "rules"];
+/// These ask about a single pair, and must not be ignored.
+const OF_ONE_PAIR: [&str; 5] = ["fail_p", "down", "workload", "require", "staleness"];
 const QUORUM_FIELDS: [&str; 4] = ["n", "votes", "r", "w"];
 
 /// Enough for any number of replicas with one vote each.
@@ -22,18 +24,23 @@ const MOST_PAIRS: usize = tribunal_quorum::MAX_REPLICAS;
 /// The safe sizes, or `None` if the configuration is no such question.
 ///
 /// # Errors
-/// If the replicas, the given size or the rules are not valid.
+/// If the replicas, the given size or the rules are not valid, or if a field needs the size that is left out.
 pub fn safe_sizes(configuration: &Value, limits: &Limits) -> Result<Option<SafeSizes>, QuorumError> {
     let quorum = configuration.get("quorum");
     let is_given = |field| quorum.is_some_and(|quorum| quorum.get(field).is_some());
     let has_replicas = ["n", "nodes"].iter().any(|field| configuration.get(field).is_some());
     if is_given("r") && is_given("w")
         || !(has_replicas || is_given("n") || is_given("votes"))
-        || !has_only(configuration, &SECTIONS)
+        || !has_only(configuration, &[&SECTIONS[..], &OF_ONE_PAIR].concat())
         || !quorum.is_none_or(|quorum| has_only(quorum, &QUORUM_FIELDS))
         || !has_plain_rules(configuration)
     {
         return Ok(None);
+    }
+    if let Some(field) = OF_ONE_PAIR.into_iter().find(|field| configuration.get(field).is_some()) {
+        let missing = if is_given("r") { "quorum.w" } else { "quorum.r" };
+        let mend = format!("give both r and w (-r and -w), or leave out {field} to list the safe sizes");
+        return Err(QuorumError::new(missing, format!("{field} needs one pair of sizes"), mend));
     }
 
     let mut whole = configuration.clone();
@@ -45,7 +52,7 @@ pub fn safe_sizes(configuration: &Value, limits: &Limits) -> Result<Option<SafeS
 
     let search = SizeSearch { system: &system, votes: voting.votes(), total: voting.total(), rules, limits };
     let mut sizes = SafeSizes {
-        replicas: system.replicas().len(),
+        system: (*system).clone(),
         votes: voting.total(),
         given_r: is_given("r").then_some(voting.r()),
         given_w: is_given("w").then_some(voting.w()),
@@ -54,6 +61,7 @@ pub fn safe_sizes(configuration: &Value, limits: &Limits) -> Result<Option<SafeS
         stopped: None,
         least_w: None,
         r_with_leader: None,
+        copies: None,
     };
     sizes.stopped = search.answer(&mut sizes).err();
     sizes.is_complete &= sizes.stopped.is_none();
@@ -84,6 +92,10 @@ struct SizeSearch<'a> {
 
 impl SizeSearch<'_> {
     fn answer(&self, sizes: &mut SafeSizes) -> Result<(), Stopped> {
+        if sizes.given_w.is_some() {
+            sizes.copies = Some(fewest_copies(self.system, self.system.writes(), self.limits)?);
+        }
+
         match (sizes.given_r, sizes.given_w) {
             (Some(r), _) => {
                 let pair = self.least_w(r)?.map(|w| self.pair(r, w));
@@ -154,14 +166,15 @@ impl SizeSearch<'_> {
     fn pair(&self, r: u64, w: u64) -> Result<SafePair, Stopped> {
         let system = self.with(r, w);
         let survives = |found: Resilience| found.survives;
-        let copies = fewest_copies(&system, &ReplicaSet::new(), self.limits)?;
+        let copies = fewest_copies(&system, system.writes(), self.limits)?;
 
         Ok(SafePair {
             r,
             w,
             read_resilience: resilience(system.reads(), self.limits).map(survives)?,
             write_resilience: resilience(system.writes(), self.limits).map(survives)?,
-            write_copies: copies.map_or(0, |copies| copies.len()),
+            write_copies: copies.disks.len(),
+            write_copy_zones: copies.zones.as_ref().map(ReplicaSet::len),
         })
     }
 }

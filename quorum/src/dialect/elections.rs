@@ -21,8 +21,12 @@ pub(super) const ETCD_ASSUMPTION: &str =
     "a member that restarts has kept its disk, and --unsafe-no-fsync is off";
 
 /// ZooKeeper Administrator's Guide, "Unsafe Options".
-pub(super) const ZOOKEEPER_ASSUMPTION: &str =
-    "no listed server is an observer, each keeps its disk, and forceSync is on";
+pub(super) const ZOOKEEPER_ASSUMPTION: &str = "no listed server is an observer, and forceSync is on";
+
+/// ZooKeeper Administrator's Guide, "Enabling db existence validation".
+pub(super) const ZOOKEEPER_LOST_DISK: &str = "a server that has lost its disk does not vote before it has \
+    caught up, which needs zookeeper.db.autocreate=false (since 3.6); by default it votes at once, so one \
+    lost disk can lose an acknowledged write";
 
 /// An etcd (or other Raft) cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]

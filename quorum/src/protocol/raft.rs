@@ -37,7 +37,8 @@ pub(super) fn checks(system: &QuorumSystem, change: MembershipChange, limits: &L
     match change {
         MembershipChange::None => {
             let rule = "every election quorum meets every commit quorum";
-            checks.push(phases("elect-commit", rule, ["elect", "commit"], [old, new], limits));
+            let check = phases("elect-commit", rule, ["elect", "commit"], [old, new], limits);
+            checks.push(Check { prevents: "a leader that lacks a committed entry".to_owned(), ..check });
             let rule = "any two election quorums meet";
             checks.push(phases("elect-elect", rule, ["elect", "other elect"], [old, old], limits));
         }

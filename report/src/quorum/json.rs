@@ -8,6 +8,7 @@ use tribunal_quorum::{
 };
 
 use super::clients::{Guarantee, GuaranteeStatus};
+use super::durability::Copies;
 use super::{Listing, Outcome, Stale};
 
 /// The whole result.
@@ -151,6 +152,13 @@ fn metrics(outcome: &Outcome) -> Value {
     for (side, tolerance) in [("read", &measures.reads), ("write", &measures.writes)] {
         one_tolerance(&mut object, outcome, side, tolerance);
     }
+    if let Some(durability) = &outcome.durability {
+        let durability = durability.as_ref().ok();
+        copies(&mut object, "write", durability.and_then(|all| all.new.as_ref()));
+        if !outcome.down.is_empty() {
+            copies(&mut object, "earlier_write", durability.and_then(|all| all.earlier.as_ref()));
+        }
+    }
     object.insert("nondominated".to_owned(), json!(measures.nondominated.ok()));
     for (side, own) in ["read", "write"].into_iter().zip(&measures.influence) {
         let names = |set: &ReplicaSet| outcome.system.names(set);
@@ -186,6 +194,14 @@ fn metrics(outcome: &Outcome) -> Value {
         unknown_load(&mut object, reason);
     }
     Value::Object(object)
+}
+
+/// The fields on the durability of some writes.
+pub(super) fn copies(object: &mut Map<String, Value>, writes: &str, copies: Option<&Copies>) {
+    object.insert(format!("{writes}_copies"), json!(copies.map(|copies| copies.disks.len())));
+    if let Some(zones) = copies.and_then(Copies::zone_count) {
+        object.insert(format!("{writes}_copy_zones"), json!(zones));
+    }
 }
 
 /// The fields of [`load`] and [`one_strategy`], without figures.

@@ -1,11 +1,12 @@
 //! The answer to a configuration that leaves out a size: the least sizes that are safe.
 
+use super::durability::{ANY_WRITE, Copies};
 use crate::Exit;
 use crate::look::{Look, Role};
 use crate::notation::count;
 use serde::Serialize;
 use serde_json::{Value, json};
-use tribunal_quorum::{Stopped, Verdict};
+use tribunal_quorum::{QuorumSystem, Stopped, Verdict};
 
 /// The headings of the table.
 pub(crate) const COLUMNS: [&str; 5] = ["r", "w", "reads survive", "writes survive", "data survives"];
@@ -17,7 +18,8 @@ pub(crate) const CAPTION: &str = "Reads and writes stay available with that many
 
 /// The least safe sizes of the quorums that were left out.
 pub struct SafeSizes {
-    pub replicas: usize,
+    /// It has the replicas, and `all` for each size that was left out.
+    pub system: QuorumSystem,
     pub votes: u64,
     pub given_r: Option<u64>,
     pub given_w: Option<u64>,
@@ -30,6 +32,8 @@ pub struct SafeSizes {
     pub least_w: Option<u64>,
     /// If so: the least `r` with which the given `w` is safe under one leader.
     pub r_with_leader: Option<u64>,
+    /// Where a write of the given `w` is. That does not depend on `r`, nor on whether it is safe.
+    pub copies: Option<Copies>,
 }
 
 /// A safe pair, and what it survives.
@@ -41,16 +45,24 @@ pub struct SafePair {
     pub write_resilience: usize,
     /// The fewest replicas with data that hold an acknowledged write.
     pub write_copies: usize,
+    /// The fewest zones that hold one, if any are given.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub write_copy_zones: Option<usize>,
 }
 
 impl SafePair {
     pub(crate) fn cells(&self) -> [String; 5] {
+        let disks = self.write_copies.saturating_sub(1);
+        let data = match self.write_copy_zones {
+            Some(zones) => format!("{disks} lost, or {}", count(zones.saturating_sub(1), "zone")),
+            None => format!("{disks} lost"),
+        };
         [
             self.r.to_string(),
             self.w.to_string(),
             format!("{} down", self.read_resilience),
             format!("{} down", self.write_resilience),
-            format!("{} lost", self.write_copies.saturating_sub(1)),
+            data,
         ]
     }
 }
@@ -74,8 +86,9 @@ impl SafeSizes {
 
     /// What follows the verdict in the first line.
     pub(crate) fn subject(&self) -> String {
-        let mut subject = count(self.replicas, "replica");
-        if u64::try_from(self.replicas) != Ok(self.votes) {
+        let replicas = self.system.replicas().len();
+        let mut subject = count(replicas, "replica");
+        if u64::try_from(replicas) != Ok(self.votes) {
             subject += &format!(", {} votes", self.votes);
         }
         subject.extend(self.given_r.map(|r| format!(", N_R = {r}")));
@@ -108,6 +121,11 @@ impl SafeSizes {
 
         remarks.extend(self.least_w.map(|w| format!("to make it safe: w={w}")));
         remarks.extend(self.r_with_leader.map(|r| format!("{} and r={r}", super::ONE_LEADER)));
+
+        // Otherwise the table has it.
+        if self.pairs.is_empty() {
+            remarks.extend(self.copies.iter().flat_map(|copies| copies.lines(ANY_WRITE, &self.system)));
+        }
         remarks
     }
 
@@ -136,12 +154,16 @@ impl SafeSizes {
     }
 
     pub fn json(&self) -> Value {
-        json!({
+        let mut object = json!({
             "tribunal": 1,
             "verdict": self.verdict().to_string(),
             "safe_pairs": self.pairs,
             "all": self.is_complete,
             "statements": self.remarks(),
-        })
+        });
+        if let (Some(copies), Some(fields)) = (&self.copies, object.as_object_mut()) {
+            super::json::copies(fields, "write", Some(copies));
+        }
+        object
     }
 }

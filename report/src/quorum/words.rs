@@ -78,14 +78,14 @@ fn proposal(outcome: &Outcome) -> Option<String> {
     Some(format!("to make it safe: r={r}, w={w}"))
 }
 
-/// The rule of a check, with the inequality that proves it or with the trouble that it no longer prevents.
+/// What a check came to. Only a rule that holds is stated here, because it reads as a fact.
 pub(crate) fn rule(check: &Check, dash: &str) -> String {
     let rule = &check.rule;
     match (check.exact, proof(check)) {
         (_, Some(inequality)) => format!("{rule} ({})", numbers(inequality)),
         (Ok(true), None) => format!("{rule} {dash} holds"),
-        (Ok(false), None) => format!("{rule} {dash} allows {}", check.prevents),
-        (Err(stopped), None) => format!("{rule} {dash} undecided: {stopped}"),
+        (Ok(false), None) => format!("broken, which allows {}", check.prevents),
+        (Err(stopped), None) => format!("undecided: {stopped}"),
     }
 }
 
@@ -96,7 +96,11 @@ pub(crate) fn remarks(outcome: &Outcome, check: &Check) -> Vec<String> {
     });
     let fix = (!check.fix.is_empty()).then(|| format!("fix: {}", check.fix.join(", or ")));
 
-    let mut remarks = Vec::from_iter(inequality.into_iter().chain(fix).reduce(|a, b| format!("{a}; {b}")));
+    let mut remarks = Vec::new();
+    if check.exact != Ok(true) {
+        remarks.push(format!("the rule requires that {}", check.rule));
+    }
+    remarks.extend(inequality.into_iter().chain(fix).reduce(|a, b| format!("{a}; {b}")));
     if check.id == WRITE_WRITE && check.exact != Ok(true) && outcome.is_register() {
         remarks.push("needed where a write takes its lock or its version from its write quorum".to_owned());
     }
@@ -136,25 +140,12 @@ pub(crate) fn survival(outcome: &Outcome) -> Vec<(&'static str, Vec<String>)> {
         ("reads", tolerated(outcome, Side::Read, &outcome.measures.reads)),
         ("writes", tolerated(outcome, Side::Write, &outcome.measures.writes)),
     ];
-    rows.extend(durability(outcome).map(|line| ("data", vec![line])));
+    match &outcome.durability {
+        Some(Ok(durability)) => rows.push(("data", durability.lines(&outcome.system))),
+        Some(Err(stopped)) => rows.push(("data", vec![format!("durability not known: {stopped}")])),
+        None => {}
+    }
     rows
-}
-
-fn durability(outcome: &Outcome) -> Option<String> {
-    let copies = match outcome.fewest_copies.as_ref()? {
-        Ok(copies) => copies,
-        Err(stopped) => return Some(format!("durability not known: {stopped}")),
-    };
-
-    let names = outcome.system.names(copies).join(" ");
-    Some(match copies.len() {
-        0 => "an acknowledged write may be on no disk".to_owned(),
-        1 => format!("an acknowledged write may be lost with 1 disk, that of {names}"),
-        disks => format!(
-            "an acknowledged write survives {}; it may be lost with those of {names}",
-            count(disks - 1, "lost disk")
-        ),
-    })
 }
 
 fn tolerated(Outcome { system, caveats, .. }: &Outcome, side: Side, tolerance: &Tolerance) -> Vec<String> {

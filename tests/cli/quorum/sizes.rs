@@ -88,6 +88,39 @@ fn a_question_about_one_pair_needs_both_sizes() {
 }
 
 #[test]
+fn a_field_that_needs_both_sizes_is_named_with_both_flags() {
+    for sizes in [&[][..], &["-r", "2"], &["-w", "majority"]] {
+        for (option, field) in [("--fail-p=0.1", "fail_p"), ("--down=n1", "down"), ("--stale=1", "staleness")]
+        {
+            let (code, text) = human(&[&["-n", "5", option], sizes].concat(), "");
+            assert!(code == 2 && text.contains(field) && text.contains("-r and -w"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_broken_rule_is_not_stated_as_a_fact() {
+    for protocol in ["register", "raft", "flexible-paxos", "byzantine-masking", "sloppy"] {
+        let words = ["-n", "6", "-r", "2", "-w", "3", "--protocol", protocol];
+        let text = Vec::from_iter(human(&words, "").1.split_whitespace()).join(" ");
+        let (_, result) = json(&words, "");
+
+        let checks = result["checks"].as_array().unwrap();
+        assert!(checks.iter().any(|check| check["exact"] == false), "{protocol}");
+        for check in checks {
+            let fact = format!("{}: {}", check["id"].as_str().unwrap(), check["rule"].as_str().unwrap());
+            assert_eq!(check["exact"], text.contains(&fact), "{text}");
+        }
+    }
+}
+
+#[test]
+fn one_leader_is_no_remedy_for_elections_that_miss_each_other() {
+    let (code, text) = human(&["-n", "7", "-r", "3", "-w", "5", "--protocol", "raft"], "");
+    assert!(code == 1 && text.contains("share a term") && !text.contains("if one leader"), "{text}");
+}
+
+#[test]
 fn the_protocol_that_a_report_names_makes_it_safe() {
     let named = regex_lite::Regex::new("--protocol ([a-z-]+)").unwrap();
     for (words, expected) in [
