@@ -32,8 +32,12 @@ pub(crate) enum Cause {
     /// A record lacks this standard field or argument.
     Lacks(&'static str),
     UnknownFunction,
+    /// The field for the type of an event has another word.
+    UnknownType,
     /// The records do not fit an entry of the mapping.
     Entry,
+    /// The input is several runs, one after the other.
+    SeveralRuns,
     /// The input ends inside a list or a record.
     Unfinished,
 }

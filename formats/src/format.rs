@@ -248,6 +248,8 @@ pub struct ReadOptions {
     pub(crate) is_joined: bool,
     /// The input is JSON Lines that were made of the records of other files, so a pattern has been applied.
     pub(crate) is_converted: bool,
+    /// The records are those of clients, even if they look like the events of a protocol.
+    pub(crate) is_no_protocol: bool,
     /// A history that cannot be `keyed` is an error.
     pub(crate) insists_on_keys: bool,
     /// The values that the caller gives the keys at first.

@@ -5,10 +5,11 @@ mod paths;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::format::Format;
 use crate::ledger::says_done;
-use crate::mapping::{Mapping, Questions, Test, inline_key, last_part, toml_test, toml_value};
+use crate::mapping::{Hint, Mapping, Questions, Test, inline_key, last_part, toml_test, toml_value};
 use crate::names::Member;
-use crate::recording::Recording;
+use crate::recording::{Parsed, Recording};
 use crate::survey::{Found, ReadAs, Shape, Term};
+use crate::trial::hints_for_times;
 use crate::words::{is_no, says_done_by_name, says_found_by_name};
 use tribunal_history::history::{Datum, OpId, Outcome};
 
@@ -17,6 +18,10 @@ const ASKED: usize = 20;
 
 /// At most this many fields are examined for the paths of standard ones.
 const FIELDS: usize = 256;
+
+/// Begins the draft for records that look like the events of a protocol.
+const OF_PROTOCOL: &str = "# It is read as the log of a protocol. If its records are the operations of \
+    clients, name their function as `f`.\n\n";
 
 /// How a history was read.
 #[derive(Clone, Debug)]
@@ -35,7 +40,9 @@ pub struct Inspection {
     pub shapes: Vec<Shape>,
     missing: Vec<Member>,
     errors: Vec<(String, Test)>,
-    /// The same history, read by the paths of its nested fields.
+    /// The entries that a check would offer for its fields and its lines.
+    offers: Vec<Hint>,
+    /// The reading that is drafted in its place: by the paths of its nested fields, or as no protocol.
     pub(crate) nested: Option<Box<Self>>,
 }
 
@@ -50,13 +57,22 @@ impl From<Recording> for Inspection {
             shapes,
             missing,
             errors: Vec::new(),
+            offers: Vec::new(),
             nested: None,
         }
     }
 }
 
 impl Inspection {
-    pub(crate) fn new(recording: Recording, found: Option<Found>, given: &Mapping) -> Self {
+    pub(crate) fn new(parsed: Parsed, found: Option<Found>, given: &Mapping) -> Self {
+        let mut offers = match &parsed.history {
+            Ok(history) => hints_for_times(history),
+            Err(error) => error.advice.hints.clone(),
+        };
+        // The draft has its own questions about single words.
+        offers.retain(|hint| !hint.mapping.fields.is_empty() || hint.mapping.makes_events());
+
+        let recording = parsed.inspected();
         let Some(Found { mut mapping, fields, functions, shapes, missing, errors }) = found else {
             return recording.into();
         };
@@ -65,18 +81,31 @@ impl Inspection {
         if recording.history.is_err() {
             mapping.rules.clone_from(&given.rules);
             mapping.is_complete = given.is_complete;
+
+            // Inference may have given a field the role that caused the error.
+            let offered = Vec::from_iter(offers.iter().flat_map(|hint| &hint.mapping.fields));
+            mapping.fields.retain(|place| {
+                given.fields.contains(place) || offered.iter().all(|other| other.paths != place.paths)
+            });
         }
-        Self { recording, mapping: Some(mapping), fields, functions, shapes, missing, errors, nested: None }
+
+        let mapping = Some(mapping);
+        Self { recording, mapping, fields, functions, shapes, missing, errors, offers, nested: None }
     }
 
     /// The text of its mapping, with a comment for each open question.
     #[doc(hidden)]
     pub fn draft(&self) -> Option<String> {
         if let Some(nested) = &self.nested {
-            return nested.draft();
+            let preamble = if self.recording.format == Format::Protocol { OF_PROTOCOL } else { "" };
+            return Some(format!("{preamble}{}", nested.draft()?));
         }
 
         let mut questions = Questions::default();
+        self.offers.iter().for_each(|hint| questions.offer(hint));
+        let offered = Vec::from_iter(self.offers.iter().map(|hint| &hint.mapping));
+        let has_events = offered.iter().any(|entries| entries.makes_events());
+
         let unused = Vec::from_iter(self.fields.iter().filter(|field| field.is_unexplained()).take(ASKED));
 
         if !unused.is_empty() {
@@ -97,6 +126,10 @@ impl Inspection {
         if !unused.is_empty() || self.recording.history.is_err() {
             let nested = self.nested_fields();
             for &member in &self.missing {
+                let is_time = matches!(member, Member::Start | Member::End);
+                if is_time && has_events || offered.iter().any(|entries| entries.has_role(member.name())) {
+                    continue;
+                }
                 let candidates =
                     nested.get(member.name()).map(|paths| format!(" Perhaps {}.", paths.join(" or ")));
                 questions.fields.push(format!(
@@ -109,6 +142,9 @@ impl Inspection {
         }
 
         for function in self.functions.iter().filter(|function| function.is_unexplained()).take(ASKED) {
+            if offered.iter().any(|entries| entries.functions.contains_key(&*function.name)) {
+                continue;
+            }
             questions.functions.push(format!(
                 "{} = \"NAME\"  # Is it read, write, cas, or another of `tribunal specs`?",
                 inline_key(&function.name)
@@ -116,7 +152,9 @@ impl Inspection {
         }
 
         for field in self.fields.iter().filter(|field| !field.words.is_empty()).take(ASKED) {
-            self.ask_about_words(field, &mut questions.rules);
+            if offered.iter().all(|entries| !entries.tests(&field.name)) {
+                self.ask_about_words(field, &mut questions.rules);
+            }
         }
         for (path, test) in &self.errors {
             questions.rules.extend([

@@ -300,6 +300,11 @@ impl Mapping {
         self.rules.iter().flat_map(|rule| &rule.when).any(|(path, _)| is_within(path, name))
     }
 
+    /// Whether its rules tell invocations from responses.
+    pub(crate) fn makes_events(&self) -> bool {
+        ["invoke", "ok"].iter().all(|&event| self.rules.iter().any(|rule| rule.then.event == Some(event)))
+    }
+
     /// The paths by which rules choose a function.
     pub(crate) fn paths_of_functions(&self) -> impl Iterator<Item = &str> {
         self.rules

@@ -220,7 +220,8 @@ fn read_input(
         input.next_line()?;
     }
     // The events of a protocol are JSON Lines, or a table, too.
-    let may_be_protocol = matches!(options.format, None | Some(Format::Native | Format::Table));
+    let may_be_protocol =
+        !options.is_no_protocol && matches!(options.format, None | Some(Format::Native | Format::Table));
     let found = match mapped::detect(&mut input, name, options)? {
         None if may_be_protocol => protocol::detect(input.peek(detect::HEAD)?, options),
         found => found,

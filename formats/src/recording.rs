@@ -78,6 +78,7 @@ impl Parsed {
             (Err(error), Err(first)) if [&error.kind, &first.kind].contains(&&ErrorKind::Unexplained) => {
                 false
             }
+            (Err(error), Err(_)) if error.is(Cause::SeveralRuns) => false,
             // The error has entries for a mapping.
             (Err(error), Err(_)) if error.has_hints() && matches!(error.kind, ErrorKind::History(_)) => false,
             // The first reading stopped at a word, before it came to the broken syntax.

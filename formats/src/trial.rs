@@ -5,7 +5,7 @@ mod siblings;
 mod violations;
 mod warnings;
 
-use crate::assumption::{ALL_LINES, Alternative, Assumptions, Method};
+use crate::assumption::{ALL_LINES, Alternative, AssumptionKind, Assumptions, Method};
 use crate::language::risk::Risk;
 use crate::mapping::Hint;
 use crate::{absent, numerals};
@@ -101,12 +101,22 @@ impl Alternative {
 
     /// For a history without times: the entries for the unused fields that may be its times.
     pub fn entries_for_times(history: &History) -> Option<String> {
-        let clocks = Assumptions::of(history)?.alternatives().filter(|other| other.risk == Risk::LosesTimes);
-        let timed = clocks
-            .take(CLOCKS)
-            .filter(|other| other.read(history, None).is_some_and(|other| other.is_timed()));
-        Some(Hint::offer("", timed.map(|other| &other.hint))).filter(|entries| !entries.is_empty())
+        Some(Hint::offer("", &hints_for_times(history))).filter(|entries| !entries.is_empty())
     }
+}
+
+/// The readings that give a history without times some.
+pub(crate) fn hints_for_times(history: &History) -> Vec<Hint> {
+    let Some(assumptions) = Assumptions::of(history) else { return Vec::new() };
+
+    // If an operation has two lines, the time of one line is not that of the operation.
+    if let Some(doubt) = assumptions.list.iter().find(|doubt| doubt.kind == AssumptionKind::TwoLines) {
+        return doubt.others.iter().map(|other| other.hint.clone()).collect();
+    }
+
+    let clocks = assumptions.alternatives().filter(|other| other.risk == Risk::LosesTimes).take(CLOCKS);
+    let timed = clocks.filter(|other| other.read(history, None).is_some_and(|other| other.is_timed()));
+    timed.map(|other| other.hint.clone()).collect()
 }
 
 /// Some formats infer the initial value after the records are read.

@@ -145,6 +145,11 @@ impl Pipeline {
             self.check_pair(outcome, case);
         }
         remarks::add(&mut outcomes, case.history, required);
+
+        #[cfg(feature = "formats")]
+        if let Some(first) = outcomes.iter_mut().find(|outcome| outcome.is_telling()) {
+            first.notes.extend(crate::qualify::coverage::offer_of_times(case.history));
+        }
         outcomes
     }
 

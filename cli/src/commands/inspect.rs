@@ -150,17 +150,17 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
         let state = match guess.kind {
             AssumptionKind::Failure | AssumptionKind::Version => "Left to inference",
             // The draft asks about each kind.
-            AssumptionKind::Error => continue,
+            AssumptionKind::Error | AssumptionKind::TwoLines => continue,
             kind if kind == AssumptionKind::Level || guess.others.iter().any(Alternative::infers_again) => {
                 "Check this, because the mapping settles it"
             }
             _ => continue,
         };
+        let place = if guess.line > 0 { format!(" (line {})", guess.line) } else { String::new() };
         _ = writeln!(
             text,
-            "# {state}: {} (line {}). It assumes that {}.",
+            "# {state}: {}{place}. It assumes that {}.",
             guess.subject,
-            guess.line,
             clean(guess.meaning()).replace('\n', " ")
         );
     }
@@ -208,6 +208,7 @@ fn describe(inspection: &Inspection, read: &ReadArgs, text: &mut String) {
 fn remarks(history: &History) -> Vec<Note> {
     let mut remarks = signs::of_history(history, infer(history).ok());
     remarks.extend(coverage::warnings(history, true));
+    remarks.extend(coverage::offer_of_times(history));
     remarks
 }
 

@@ -116,13 +116,20 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> ReadError {
 
 /// For an input that is none of the known other things.
 fn advice(extension: &str, head: &[u8]) -> String {
-    let fault = if !super::first_members(head).is_empty() {
+    let has_fields = !super::first_members(head).is_empty();
+    let is_table = matches!(extension, "csv" | "tsv");
+    if !has_fields && table::is_punctuated(head) {
+        return "describe these lines of text with `pattern` in a mapping; or log each operation as JSON"
+            .into();
+    }
+
+    let fault = if has_fields {
         "no format fits these fields"
     } else if table::is_headless(head) {
         table::HELP
     } else if table::is_spaced(head) {
-        "name the columns with `columns` in a mapping, or describe the lines with `pattern`"
-    } else if matches!(extension, "csv" | "tsv") || table::has_rows(head) {
+        "name the columns with `columns` in a mapping"
+    } else if is_table || table::has_rows(head) {
         "these columns do not show one operation in each row, with a function such as read or write"
     } else {
         return "no format fits; write each operation as a line such as \
@@ -131,7 +138,10 @@ fn advice(extension: &str, head: &[u8]) -> String {
                 --input-format"
             .into();
     };
-    format!("{fault}; {SEE_INSPECT}")
+
+    // Text may look like a table by chance.
+    let of_text = if has_fields || is_table { "" } else { "; or describe the lines with `pattern`" };
+    format!("{fault}{of_text}; {SEE_INSPECT}")
 }
 
 /// For operations that are wrapped in something else: what the wrapper is, and how to extract them.

@@ -17,7 +17,7 @@ mod text;
 use crate::error::{Cause, ErrorKind, ReadError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::{Token, typed};
-use crate::mapping::{Mapping, TXN, Warning};
+use crate::mapping::{Mapping, TXN, Test, Warning};
 use crate::names::{Member, Verb, nearly};
 use crate::native::{Cell, Rows};
 use crate::recording::{Mode, Sink, Source};
@@ -117,6 +117,22 @@ pub(crate) fn is_headless(head: &[u8]) -> bool {
         .is_some_and(|(separator, cells)| separator != b' ' && cells.len() > 2 && cells.iter().any(is_data))
 }
 
+/// Whether the separators in the first line are only punctuation, as in `10:00:00,123 INFO c1 put(k, 1)`. The
+/// first cells of such a line have several words, or a bracket that does not close.
+pub(crate) fn is_punctuated(head: &[u8]) -> bool {
+    let Some((separator, cells)) = first_row(head) else { return false };
+    let has_phrase = cells.iter().take(2).any(|cell| {
+        let is_open = cell.matches(['(', '[', '{']).count() > cell.matches([')', ']', '}']).count();
+        is_open || cell.split_whitespace().count() > 2
+    });
+
+    // A header has no digits, and a row has its function in a cell of its own.
+    separator != b' '
+        && has_phrase
+        && cells.iter().any(|cell| cell.contains(|c: char| c.is_ascii_digit()))
+        && cells.iter().all(|cell| Verb::called(cell).is_none())
+}
+
 /// Whether the first lines are rows with single spaces between their cells, and a function among these.
 pub(crate) fn is_spaced(head: &[u8]) -> bool {
     let is_row = |line: &[u8]| {
@@ -143,6 +159,13 @@ fn member_of(name: &str, mapping: &Mapping) -> Option<Member> {
 /// The columns of which every row of an operation has one.
 fn telling_columns(names: &[String], mapping: &Mapping) -> Vec<String> {
     use Member::{Event, F, History, Tribunal, Type, Value};
+
+    // An empty cell may be what makes a row a response.
+    let mut tests = mapping.rules.iter().filter(|rule| rule.then.event.is_some()).flat_map(|rule| &rule.when);
+    if tests.any(|(_, test)| *test == Test::Present(false)) {
+        return names.iter().filter(|name| !name.is_empty()).cloned().collect();
+    }
+
     let gives_kind = |name: &str| {
         mapping.rules.iter().any(|rule| {
             (rule.then.f.is_some() || rule.then.event.is_some())

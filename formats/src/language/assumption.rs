@@ -245,7 +245,7 @@ pub(crate) struct Assumptions {
 }
 
 /// How records say what only a violation puts in question.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Spelling {
     pub(crate) refusals: Refusals,
     /// The field that has the results of reads.
@@ -255,7 +255,7 @@ pub(crate) struct Spelling {
 }
 
 /// The reading in which all calls without success have timed out.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Refusals {
     /// The operations whose records say so in their own words, in their order.
     pub(crate) changes: Vec<Change>,
@@ -286,6 +286,21 @@ pub(crate) trait Replay: Debug + Send + Sync {
 impl Assumptions {
     pub(crate) fn of(history: &History) -> Option<&Self> {
         history.doubts()
+    }
+
+    /// A history with one more assumption, before its records are attached.
+    pub(crate) fn put_first(assumption: Assumption, history: History) -> History {
+        let none = Self::default();
+        let known = Self::of(&history).unwrap_or(&none);
+        let all = Self {
+            list: [assumption].into_iter().chain(known.list.iter().cloned()).collect(),
+            unused: known.unused.clone(),
+            examples: known.examples.clone(),
+            functions: known.functions.clone(),
+            spelling: known.spelling.clone(),
+            records: OnceLock::new(),
+        };
+        history.with_doubts(Arc::new(all))
     }
 
     pub(crate) fn alternatives(&self) -> impl Iterator<Item = &Alternative> {

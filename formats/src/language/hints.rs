@@ -2,11 +2,14 @@
 
 use crate::assumption::{Assumption, AssumptionKind, is_unused};
 use crate::error::{Advice, Cause, ErrorKind, ReadError};
-use crate::format::ReadOptions;
+use crate::format::{Format, ReadOptions};
+use crate::language::count;
 use crate::mapping::{Hint, Mapping, is_below, is_within};
 use crate::names::Member;
 use crate::recording::Parsed;
-use tribunal_history::history::{History, HistoryError, Outcome};
+use crate::usage::come_in_twos;
+use std::collections::BTreeSet;
+use tribunal_history::history::{Datum, Function, History, HistoryError, Outcome};
 
 /// At most this many fields are offered for one meaning.
 const OFFERED: usize = 4;
@@ -31,10 +34,15 @@ impl Complaint<'_> {
         let places = |member| !entries.paths(member).is_empty();
 
         match (self, &after.history) {
+            // If the field does tell two lines apart, the invocations become reads without results.
+            (Self::Error(error), after) if error.is(Cause::UnknownType) && !entries.ignore.is_empty() => {
+                after.as_ref().is_ok_and(have_reads_results)
+            }
             // The hint must not lose the result that the error is about.
             (Self::Error(error), Ok(history)) => {
                 !history.is_empty()
                     && (entries.ignore.is_empty() || !has_read_without_result(history, error.line))
+                    && !((places(Member::Value) || places(Member::Result)) && mixes_objects(history))
             }
             // An input may have several faults, so another error is progress, unless the hint is its cause.
             (Self::Error(error), Err(next)) => {
@@ -42,7 +50,8 @@ impl Complaint<'_> {
                     || next.is(Cause::Entry)
 // The response to that call has come after all.
 || entries.abandoned && next.kind != ErrorKind::Unexplained
-                    || places(Member::Process) && is_overlap(next)
+                    || places(Member::Process) && entries.rules.is_empty() && is_overlap(next)
+                    || !entries.functions.is_empty() && is_wrong_response(next)
                     || places(Member::Result) && next.line <= error.line)
             }
             (Self::Unused { name, history: before }, Ok(history)) => {
@@ -71,6 +80,48 @@ pub(crate) fn keep_helpful(error: &mut ReadError, read: &dyn Fn(&Mapping) -> Par
             error.advice.hints.push(hint);
         }
     }
+
+    // Lines that are whole operations are neither invocations nor responses.
+    let hints = &mut error.advice.hints;
+    if error.advice.cause == Some(Cause::UnknownType)
+        && hints.iter().any(|hint| hint.mapping.rules.is_empty())
+    {
+        hints.retain(|hint| hint.mapping.rules.is_empty());
+    }
+}
+
+/// Offers the entries for calls on two lines. `after` is the reading with them.
+pub(crate) fn offer_two_lines(error: &mut ReadError, hint: Hint, after: &Parsed) {
+    if Complaint::Error(error).is_settled(&hint, after) {
+        // Any other remedy would take each line for an operation.
+        *error.advice = Advice { hints: vec![hint], ..Advice::default() };
+    } else if after.history.as_ref().is_err_and(|next| next.is(Cause::UnknownFunction)) {
+        // Only the user knows what the functions mean, and needs both entries.
+        error.advice.hints.insert(0, hint);
+    } else {
+        return;
+    }
+
+    if error.kind == ErrorKind::Content {
+        error.kind = ErrorKind::Unexplained;
+    }
+}
+
+/// Replaces the advice of an error that comes from several runs in one file. No entry can separate them.
+pub(crate) fn advise_to_split(error: &mut ReadError, restarts: &[u64], format: Format) {
+    let [first, later @ ..] = restarts else { return };
+    let more = match later.len() as u64 {
+        0 => String::new(),
+        more => format!(", and {} after that", count(more, "more time")),
+    };
+    let remedy = match format {
+        Format::Native => "split the file, or begin each run with a line {\"history\":\"NAME\"}",
+        _ => "split it into one file for each run",
+    };
+
+    let text =
+        format!("the times start again at line {first}{more}, so this looks like several runs: {remedy}");
+    *error.advice = Advice { text, cause: Some(Cause::SeveralRuns), hints: Vec::new() };
 }
 
 /// Adds the roles of an unused field to its error, because ignoring it could cause a false alarm. Strict
@@ -132,7 +183,31 @@ fn has_read_without_result(history: &History, line: u64) -> bool {
     })
 }
 
-fn is_overlap(error: &ReadError) -> bool {
+/// Whether more than two thirds of its successful reads have a result.
+fn have_reads_results(history: &History) -> bool {
+    let succeeded = history.ops().filter(|&op| history.outcome(op) == Outcome::Ok);
+    let reads = Vec::from_iter(succeeded.filter(|&op| history.function(op).returns_value()));
+    let with_result = reads.iter().filter(|&&op| history.micro(op).value.is_known()).count();
+    3 * with_result > 2 * reads.len() && !come_in_twos(history)
+}
+
+/// Whether either all writes or all reads have objects, and the others none. A value is then taken from the
+/// wrong depth of its record, and no read could find it.
+fn mixes_objects(history: &History) -> bool {
+    let [written, read] = [&[Function::Write, Function::Put][..], &[Function::Read]].map(|functions| {
+        let ops = history.ops().filter(|&op| functions.contains(&history.function(op)));
+        let values = ops.filter_map(|op| history.values().get(history.micro(op).value));
+        let data = values.filter(|value| *value != Datum::Null);
+        BTreeSet::from_iter(data.map(|value| matches!(value, Datum::Map(_))))
+    });
+    !written.is_empty() && !read.is_empty() && written.is_disjoint(&read)
+}
+
+fn is_wrong_response(error: &ReadError) -> bool {
+    matches!(&error.kind, ErrorKind::History(error) if matches!(**error, HistoryError::WrongResponse { .. }))
+}
+
+pub(crate) fn is_overlap(error: &ReadError) -> bool {
     let ErrorKind::History(error) = &error.kind else { return false };
     matches!(**error, HistoryError::Overlap { .. } | HistoryError::StillInFlight { .. })
 }

@@ -26,7 +26,7 @@
 mod column;
 mod derived;
 mod groups;
-
+mod polarity;
 mod reading;
 mod results;
 mod retries;
@@ -36,6 +36,7 @@ mod updates;
 
 pub(crate) use column::{Column, Context, Idleness};
 pub(crate) use groups::{client, join_keys, may_name_objects};
+pub(crate) use polarity::opposite;
 pub(crate) use reading::{Part, Reading};
 pub(crate) use retries::repeated_id;
 pub(crate) use settled::means_success;

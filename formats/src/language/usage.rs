@@ -12,6 +12,7 @@
 //! | keep only the data of similar records, and infer from a few of each class | [`repeats`], [`sample`] |
 //! | apply a [`Mapping`] | [`apply`], [`reshape`], [`keys`], [`retries`] |
 //! | infer one through [`meanings`]; their word lists are frozen | [`members`], [`flags`], [`missing`], [`values`], [`functions`], [`answers`], [`balances`] |
+//! | find what an error should say about the layout of the whole file | [`two_lines`], [`restart`] |
 //! | decide the clock, and convert the times | [`times`] |
 //! | standard steps, which follow the mapping and the conventions of the format | [`variants`], [`frames`], [`clients`], [`order`], [`overlap`], [`vectors`], [`appends`], [`calls`], [`start`], [`workloads`], [`zeros`], [`errors`], [`swaps`], [`entries`], [`results`], [`statements`] |
 //!
@@ -46,6 +47,7 @@ mod packed;
 mod record;
 mod repeats;
 mod reshape;
+mod restart;
 mod results;
 mod retries;
 mod sample;
@@ -56,6 +58,7 @@ mod survey;
 mod swaps;
 mod times;
 mod triggers;
+mod two_lines;
 mod values;
 mod variants;
 mod vectors;
@@ -81,11 +84,13 @@ pub(crate) use times::{
     Converted, Resolutions, convert_alone, has_coarse_ends, has_distant_ends, has_several_units,
 };
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
+pub(crate) use two_lines::come_in_twos;
 
 use crate::error::{Cause, ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
+use crate::mapping::{Hint, Mapping};
 use crate::names::Member;
 use crate::recording::Source;
 use field::{Field, Layouts};
@@ -172,6 +177,24 @@ impl Usage {
     /// Whether its lines are calls and answers.
     pub(crate) fn has_events(&self) -> bool {
         self.rows.iter().any(|row| row.get(Member::Type).is_some())
+    }
+
+    /// The entries that make events of the records, if each call has [two lines](two_lines).
+    pub(crate) fn two_lines(self, mapping: &Mapping) -> Option<Hint> {
+        two_lines::hint(&self.mapped(mapping), mapping)
+    }
+
+    /// The lines at which [another run](restart) begins.
+    pub(crate) fn restarts(self, mapping: &Mapping) -> Vec<u64> {
+        restart::lines(&self.mapped(mapping))
+    }
+
+    /// The records as a mapping leaves them, without inference.
+    fn mapped(self, mapping: &Mapping) -> Vec<Record> {
+        let mut rows = self.repeats.restore(self.rows, &..);
+        rows.iter_mut().for_each(|row| apply::whole(row, mapping));
+        rows.retain(|row| !row.is_dropped() && row.is_of_client());
+        rows
     }
 
     /// Gives the records their standard form. `header` is tribunal's header, if the history has one, and `history` its name.

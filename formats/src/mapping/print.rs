@@ -1,6 +1,6 @@
 //! Writes a mapping as TOML, which [`parse`](super::parse) reads back as the same mapping.
 
-use super::{DURATION, Effect, Mapping, Pattern, Place, Rule, Test, Units};
+use super::{DURATION, Effect, Hint, Mapping, Pattern, Place, Rule, Test, Units};
 use std::fmt::{self, Write as _};
 use tribunal_history::history::{Datum, units};
 
@@ -11,6 +11,29 @@ pub(crate) struct Questions {
     pub(crate) fields: Vec<String>,
     pub(crate) functions: Vec<String>,
     pub(crate) rules: Vec<String>,
+}
+
+impl Questions {
+    /// Adds the entries of a hint, each in its part and under its condition.
+    pub(crate) fn offer(&mut self, Hint { case, mapping, .. }: &Hint) {
+        let condition = format!("If {case}:");
+        let fields = Vec::from_iter(mapping.fields.iter().map(entry_of));
+        let functions = Vec::from_iter(mapping.function_entries());
+        for (part, entries) in [(&mut self.fields, fields), (&mut self.functions, functions)] {
+            if !entries.is_empty() {
+                part.push(condition.clone());
+                part.extend(entries);
+            }
+        }
+
+        if !mapping.rules.is_empty() {
+            self.rules.extend([String::new(), condition]);
+        }
+        for rule in &mapping.rules {
+            self.rules.push("[[read.rules]]".into());
+            self.rules.extend(entries_of(rule));
+        }
+    }
 }
 
 impl fmt::Display for Mapping {

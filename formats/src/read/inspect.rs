@@ -36,6 +36,12 @@ pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<In
             mappings.filter_map(|mapping| survey(bytes, name, &options.clone().mapping(mapping)).ok());
         let nested = readings.filter_map(|all| all.into_iter().next()).find(|other| first.agrees_with(other));
         first.nested = nested.map(Box::new);
+
+        // Clients may log vector clocks too, and then need a mapping.
+        if first.recording.format == Format::Protocol && options.spec.is_none() {
+            let of_clients = ReadOptions { is_no_protocol: true, ..options.clone() };
+            first.nested = as_records(bytes, name, &of_clients).map(Box::new);
+        }
     }
     Ok(inspections)
 }
@@ -59,7 +65,7 @@ fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspect
             }
             found = names.as_ref().and_then(|names| names.take(&parsed.name));
         }
-        inspections.push(Inspection::new(parsed.inspected(), found, &options.mapping));
+        inspections.push(Inspection::new(parsed, found, &options.mapping));
     }
     Ok(inspections)
 }
@@ -67,8 +73,15 @@ fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspect
 /// Like [`inspect`], for records in JSON, EDN or a table whose names show no format. `error` says that, and stays their error.
 #[doc(hidden)]
 pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError) -> Option<Inspection> {
+    let mut inspection = as_records(bytes, &error.file, options)?;
+    inspection.recording.history = Err(error.clone().help("it needs a mapping, which --format toml drafts"));
+    Some(inspection)
+}
+
+/// Inspects an input by its syntax alone. `None` if it has no records.
+fn as_records(bytes: &[u8], name: &str, options: &ReadOptions) -> Option<Inspection> {
     (!options.has_pattern()).then_some(())?;
-    let mut input = Input::new(bytes, &error.file).ok()?;
+    let mut input = Input::new(bytes, name).ok()?;
     let whole = input.peek(LIMIT).ok()?.utf8_chunks().next()?.valid().trim_end();
     let (text, mut records) = (whole.trim_start(), Cow::Borrowed(bytes));
     let (mut mapping, mut has_header) = (options.mapping.clone(), false);
@@ -91,7 +104,7 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
     } else {
         let (_, cells) = table::first_row(text.as_bytes())?;
         has_header = !table::is_headless(text.as_bytes()) && !table::is_spaced(text.as_bytes());
-        if has_header && !table::has_rows(text.as_bytes()) {
+        if has_header && !table::has_rows(text.as_bytes()) || table::is_punctuated(text.as_bytes()) {
             return None;
         }
 
@@ -101,13 +114,12 @@ pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError)
     };
 
     let mut inspection =
-        inspect(&records, &error.file, &options.clone().format(format).mapping(mapping)).ok()?.pop()?;
+        inspect(&records, name, &options.clone().format(format).mapping(mapping)).ok()?.pop()?;
     if has_header {
         inspection.mapping.as_mut()?.columns.clear();
         if let Some(nested) = &mut inspection.nested {
             nested.mapping.as_mut()?.columns.clear();
         }
     }
-    inspection.recording.history = Err(error.clone().help("it needs a mapping, which --format toml drafts"));
     Some(inspection).filter(|inspection| !inspection.fields.is_empty())
 }

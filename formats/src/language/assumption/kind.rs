@@ -93,6 +93,10 @@ kinds! {
         "lines, indices and times that disagree",
         "[the listed order, unless the times clearly contradict it](recording.md#the-order-of-events)",
         "the other order";
+    TwoLines:
+        "lines without times that come in twos for each client, such as `Storing` and `Stored`",
+        "each is an operation",
+        "they are an invocation and its response";
     AbsentResult:
         "a successful read without a result",
         "the result was not recorded",

@@ -177,6 +177,10 @@ pub(super) struct Suspicion {
     /// It may say that effects expire. Otherwise it may say that operations had none.
     pub(super) is_expiry: bool,
     pub(super) warning: Warning,
+    /// The function of the first suspect operation, and the path and the value of what it has.
+    pub(super) function: Box<str>,
+    pub(super) path: Box<str>,
+    pub(super) value: Datum,
 }
 
 impl Suspicion {
@@ -185,6 +189,7 @@ impl Suspicion {
         let is_expiry = about == Question::Expiry;
         let what = if is_expiry { "effects may have expired" } else { "operations may have been refused" };
         let warning = Warning::new(format!("{what} according to the unused field {}", Datum::text(name)));
-        Self { is_expiry, warning: warning.offering(about.advice(), hints(function, path, value, about)) }
+        let warning = warning.offering(about.advice(), hints(function, path, value, about));
+        Self { is_expiry, warning, function: function.into(), path: path.into(), value: value.clone() }
     }
 }

@@ -7,9 +7,10 @@
 //! | follows from used fields, or is in all records | no warning, unless a role fits it closely; a note if it could be a part of the key |
 //! | anything else | a warning |
 
+use super::advice::{Question, Suspicion};
 use super::fields::Class;
 use super::{Entry, Ledger, SHOWN};
-use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Method, Spelling};
+use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Example, Method, Spelling};
 use crate::language::risk::Risk;
 use crate::language::{count, quoted};
 
@@ -164,6 +165,7 @@ impl Entry {
         if whole.cells.iter().all(|(_, value)| is_success(value)) {
             self.suspicion = None;
         }
+        self.suspect_opposite(own, context);
         proposals.refusals.extend(self.refusal(context.history));
 
         let idleness = self.idleness(whole, context);
@@ -206,6 +208,19 @@ impl Entry {
         if !needs_warning {
             self.lines = 0;
         }
+    }
+
+    /// Suspects the other value of a flag, if the history contradicts that its no is a refusal.
+    fn suspect_opposite(&mut self, own: &[Arc<Column>], context: &Context<'_>) {
+        let Some(first) = self.suspicion().filter(|suspicion| !suspicion.is_expiry) else { return };
+        let Some(flag) = own.iter().find(|column| column.name == first.path) else { return };
+        let Some((value, suspects)) = roles::opposite(flag, &first.value, context) else { return };
+
+        let name = &self.column.name;
+        self.suspicion = Some(Suspicion::new(&first.function, name, (&flag.name, value), Question::Result));
+        let op = suspects[0];
+        self.example = own[0].cell(op).map(|value| Example { op, name: name.clone(), value: value.clone() });
+        self.suspects = suspects;
     }
 
     /// The assumption that a suspect field is neither a refusal nor an expiry.

@@ -9,7 +9,7 @@ use crate::names::Member;
 use crate::words::fields::{Word, word};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
-use tribunal_history::history::{Datum, Function, OpId, ProcessId, Value};
+use tribunal_history::history::{Datum, Function, History, OpId, Outcome, ProcessId, Value};
 
 /// A field follows from the client if this many operations repeat the value of an earlier one of their client.
 const REPEATS: usize = 4;
@@ -320,6 +320,10 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
             beside(Member::Start, "it is the start", DURATION, duration),
             beside(Member::End, "it is the end", DURATION, duration),
         ]
+    } else if let Some(end) = others.iter().find(|end| are_close(column, end, history)) {
+        vec![overlapping(beside(Member::Start, "it is the start", Member::End.name(), end), context)]
+    } else if let Some(start) = others.iter().find(|start| are_close(start, column, history)) {
+        vec![overlapping(beside(Member::End, "it is the end", Member::Start.name(), start), context)]
     } else {
         vec![Reading::of_field(
             column,
@@ -328,4 +332,24 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
             Risk::LosesTimes,
         )]
     }
+}
+
+/// Whether two fields give each successful operation an interval that is short beside the whole recording.
+/// Neither is then an instant, although the intervals of a client overlap.
+fn are_close(start: &Column, end: &Column, history: &History) -> bool {
+    let succeeded = history.ops().filter(|&op| history.outcome(op) == Outcome::Ok);
+    let intervals = succeeded.map(|op| Some((time(start.get(op)?)?, time(end.get(op)?)?)));
+    let Some(intervals) = intervals.collect::<Option<Vec<_>>>() else { return false };
+
+    let starts = intervals.iter().map(|(start, _)| start.0);
+    let Some((first, last)) = starts.clone().min().zip(starts.max()) else { return false };
+    let longest = first.abs_diff(last).div_ceil(2);
+    intervals.iter().all(|(start, end)| start <= end && start.0.abs_diff(end.0) <= longest)
+        && intervals.iter().any(|(start, end)| start < end)
+}
+
+/// The same reading, for clients with several calls in flight.
+fn overlapping(mut reading: Reading, context: &Context<'_>) -> Reading {
+    reading.mapping.overlap = !context.mapping.overlap;
+    reading
 }

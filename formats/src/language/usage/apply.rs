@@ -14,6 +14,13 @@ use conditions::{Tested, tested};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::{Answer, answers};
 
+/// Applies all entries that need no other record.
+pub(super) fn whole(row: &mut Record, mapping: &Mapping) {
+    let mut recorded = Recorded::of(row, mapping);
+    names(row, mapping, &mut recorded);
+    rules(row, mapping, recorded);
+}
+
 /// Applies the `fields` and `functions` of the user's mapping, and keeps what its rules need.
 pub(super) fn names<'m>(row: &mut Record, mapping: &'m Mapping, recorded: &mut Recorded<'m>) {
     fields(row, mapping);

@@ -15,7 +15,7 @@ pub(super) fn share_functions(rows: &mut [Record], ops: &[Op]) {
         };
         let is_same = rows[answer].recorded().is_none_or(|name| Some(name) == rows[call].recorded());
         if let Some(function) = rows[call].function().filter(|_| is_same).map(str::to_owned) {
-            rows[answer].rename(&function);
+            rows[answer].inherit(&function);
             rows[answer].called = rows[answer].called.take().or_else(|| rows[call].called.clone());
         }
     }

@@ -1,10 +1,12 @@
 //! Which of the unused fields of a record are proposed for a standard field that it lacks, and in which order.
 
+use super::apply::{inside, locate};
 use super::zeros::reads;
 use super::{Field, Record};
 use crate::names::Member;
 use rustc_hash::FxHashSet;
 use std::cmp::Reverse;
+use tribunal_history::history::Datum;
 
 /// At most this many are proposed for one meaning, because each is tried.
 pub(super) const MOST: usize = 16;
@@ -26,8 +28,10 @@ pub(super) fn ranked<'r>(
     let fit = |said: &Field| {
         let cells = |of_reads: bool| -> FxHashSet<_> {
             let rows = rows().filter(|row| reads(row) == of_reads);
-            rows.filter_map(|row| Some((row.get(Member::Key).filter(|_| is_value), row.named(&said.name)?)))
-                .collect()
+            rows.filter_map(|row| {
+                Some((row.get(Member::Key).filter(|_| is_value), at_path(row, &said.name)?))
+            })
+            .collect()
         };
         let (read, written) = (cells(true), cells(false));
         let mut keys = FxHashSet::default();
@@ -46,4 +50,24 @@ pub(super) fn ranked<'r>(
         fields.retain(|field| field.0.0);
     }
     fields.into_iter().map(|field| field.1).take(MOST).collect()
+}
+
+/// A field, and those inside it under their paths. The parsers limit the depth of this recursion.
+pub(super) fn with_inner(field: &Field) -> Vec<Field> {
+    let mut all = vec![field.clone()];
+    if let Datum::Map(fields) = &field.value {
+        for (name, value) in fields.iter().take(MOST) {
+            all.extend(with_inner(&Field::named(
+                &format!("{}.{name}", &*field.name),
+                value.clone(),
+                field.at,
+            )));
+        }
+    }
+    all
+}
+
+fn at_path<'r>(row: &'r Record, path: &str) -> Option<&'r Datum> {
+    let (at, rest) = locate(row, path)?;
+    inside(&row.fields[at].value, rest)
 }

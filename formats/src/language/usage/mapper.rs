@@ -28,9 +28,7 @@ impl<'m> FieldMapper<'m> {
         said.iter_mut().zip(fields).for_each(|(said, field)| said.value = field.1);
 
         let mut row = Record::new(0, 0, "", said);
-        let mut recorded = apply::Recorded::of(&row, self.mapping);
-        apply::names(&mut row, self.mapping, &mut recorded);
-        apply::rules(&mut row, self.mapping, recorded);
+        apply::whole(&mut row, self.mapping);
         row
     }
 

@@ -81,7 +81,8 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
         Hint::field(format!("{} is the {role}", Datum::text(&field.name)), role, &field.name)
     };
     let mut wanted = |role: &str, fits: &dyn Fn(&Datum) -> bool| {
-        let fields = candidates::ranked(role, unused().filter(|field| fits(&field.value)), row, later);
+        let fields = Vec::from_iter(unused().flat_map(candidates::with_inner));
+        let fields = candidates::ranked(role, fields.iter().filter(|field| fits(&field.value)), row, later);
         offers.extend(fields.into_iter().map(|field| entry(role, field)));
     };
 
@@ -121,6 +122,7 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
         () if lacks(Member::End) && !lacks(Member::Start) => {
             wanted("end", &is_time);
             wanted("outcome", &is_outcome);
+            offers.extend(end_named_as_result(row, later).map(|field| entry("end", field)));
         }
         () => {}
     }
@@ -147,6 +149,17 @@ pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> Rea
         error.kind = ErrorKind::Unexplained;
     }
     error.hints(offers)
+}
+
+/// The field that only its name has made the result, such as `response`, if it is never before the start.
+fn end_named_as_result<'r>(row: &'r Record, later: &[Record]) -> Option<&'r Field> {
+    let field = row.field(Member::Result).filter(|field| !field.is_placed && field.value != Datum::Null)?;
+    let mut rows = [row].into_iter().chain(later).filter(|row| row.some(Member::Result).is_some());
+    let are_ends = rows.all(|row| {
+        let [start, end] = [Member::Start, Member::Result].map(|member| row.get(member).and_then(Typed::of));
+        end.is_some_and(|end| start.map(Typed::rank) <= Some(end.rank()))
+    });
+    if are_ends { Some(field) } else { None }
 }
 
 /// The entry for a read that has both a value and a result, if the first is only its argument.

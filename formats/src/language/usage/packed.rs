@@ -62,6 +62,10 @@ impl Usage {
 }
 
 impl Packed {
+    pub(crate) fn first_line(&self) -> u64 {
+        self.heads.first().map_or(0, |head| head.line)
+    }
+
     /// The records on these lines.
     pub(crate) fn records(&self, lines: &impl RangeBounds<u64>) -> Usage {
         let mut usage = Usage::default();

@@ -18,6 +18,8 @@ pub(crate) struct Record {
     pub(super) weight: u64,
     /// Its function as it was recorded, if that was renamed.
     pub(super) called: Option<Datum>,
+    /// It is a response that names no function, and has got that of its invocation.
+    pub(super) inherits_function: bool,
     /// What a rule said that its result is.
     pub(super) meaning: Option<Meaning>,
     /// A rule has said that it failed, or may have.
@@ -84,6 +86,7 @@ impl Record {
             fields,
             weight: 1,
             called: None,
+            inherits_function: false,
             meaning: None,
             is_decided: false,
             had_result: false,
@@ -258,6 +261,12 @@ impl Record {
             self.called = self.get(Member::F).cloned();
         }
         self.set(Member::F, Datum::text(function));
+    }
+
+    /// Gives a response the function of its invocation.
+    pub(super) fn inherit(&mut self, function: &str) {
+        self.inherits_function |= self.get(Member::F).is_none();
+        self.rename(function);
     }
 
     /// What it says apart from its data, if it has only the plainest fields.

@@ -158,6 +158,9 @@ impl Interpretation {
         self.find_operations(source, header);
 
         let ops = pairs(&self.rows);
+        if self.meanings.mapping().zeros == Some(true) {
+            zeros::drop_from_responses(&mut self.rows, &ops);
+        }
         calls::share_functions(&mut self.rows, &ops);
         let writes_say_ok = self.meanings.mapping().zeros.is_none() && failures::writes_say_ok(&self.rows);
         for row in &mut self.rows {

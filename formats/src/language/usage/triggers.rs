@@ -25,6 +25,7 @@ pub(crate) fn could_tell_more(history: Result<&History, &ErrorKind>) -> bool {
                 || is_of_elements(history)
                 || returns_bits(history)
                 || reads_no_account(history)
+                || super::come_in_twos(history)
         }
     }
 }

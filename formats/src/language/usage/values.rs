@@ -13,10 +13,11 @@ use super::zeros::reads;
 use super::{Field, Record};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::risk::Risk;
-use crate::ledger::says_done;
+use crate::ledger::{is_blank_error, says_done};
 use crate::mapping::{Hint, Mapping, is_within};
 use crate::names::{self, Member};
 use crate::words::answers::{status, tells};
+use crate::words::fields::{Word, word};
 use crate::words::may_be_key;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
@@ -26,9 +27,8 @@ pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) {
     let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
     let are_whole = given.rules.iter().all(|rule| rule.then.event.is_none()) && are_stages(rows);
     let is_label = |row: &Record| {
-        row.field(Member::Type).is_none_or(|field| {
-            !field.is_placed && !is_type(&field.value) && (are_whole || row.get(Member::Start).is_some())
-        })
+        row.field(Member::Type)
+            .is_none_or(|field| !field.is_placed && !is_type(&field.value) && (are_whole || is_whole(row)))
     };
     let are_labels = rows.iter().all(is_label);
 
@@ -40,6 +40,12 @@ pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) {
             row.release(Member::Event);
         }
     }
+}
+
+/// Whether a record has a start or a duration, as no invocation does.
+fn is_whole(row: &Record) -> bool {
+    let mut durations = row.fields.iter().filter(|field| word(&field.name) == Some(Word::Lasts));
+    row.get(Member::Start).is_some() || durations.any(|field| !is_blank_error(&field.value))
 }
 
 /// Whether the field for types cannot tell invocations from responses: no client returns to an earlier value

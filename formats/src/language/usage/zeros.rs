@@ -63,6 +63,30 @@ fn are_structs(rows: &[Record], format: Format, initial: &[Datum]) -> bool {
         && operations().all(|row| matches!(row.get(Member::Ok), Some(Datum::Bool(_))))
 }
 
+/// Takes the zeros out of responses where they stand for an argument that is not repeated.
+pub(super) fn drop_from_responses(rows: &mut [Record], ops: &[Op]) {
+    for &Op { call, answer } in ops {
+        let Some(answer) = answer.filter(|&answer| answer != call) else { continue };
+        for member in [Member::F, Member::Key, Member::Lock] {
+            if rows[call].some(member).is_some() && rows[answer].get(member).is_some_and(is_zero) {
+                rows[answer].leave_out(member);
+            }
+        }
+    }
+
+    // A zero beside other values may be what a write has found.
+    let updates = ops.iter().filter(|op| rows[op.call].is_plain_update());
+    let updates =
+        updates.filter(|op| op.answer != Some(op.call) && rows[op.call].some(Member::Value).is_some());
+    let responses = Vec::from_iter(updates.filter_map(|op| op.answer));
+    if responses
+        .iter()
+        .all(|&at| rows[at].meaning.is_none() && rows[at].some(Member::Value).is_none_or(is_zero))
+    {
+        responses.into_iter().for_each(|at| rows[at].leave_out(Member::Value));
+    }
+}
+
 /// Takes the zeros out that mean nothing.
 pub(super) fn drop(rows: &mut [Record], ops: &[Op]) {
     let mut by_function: BTreeMap<String, Vec<Op>> = BTreeMap::new();

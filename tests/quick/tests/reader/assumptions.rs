@@ -114,7 +114,7 @@ fn a_spooled_pipe_reads_like_a_slice() {
 #[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn without_inference_only_the_defaults_of_the_format_are_assumed() {
     use AssumptionKind::{
-        AbsentResult, Error, Failure, Order, TimeUnit, Truncated, UnusedField, UnusedRefusal,
+        AbsentResult, Error, Failure, Order, TimeUnit, Truncated, TwoLines, UnusedField, UnusedRefusal,
     };
     let defaults = BTreeSet::from([
         AbsentResult,
@@ -123,6 +123,7 @@ fn without_inference_only_the_defaults_of_the_format_are_assumed() {
         Order,
         Truncated,
         TimeUnit,
+        TwoLines,
         UnusedField,
         UnusedRefusal,
     ]);

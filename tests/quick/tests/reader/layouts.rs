@@ -1,5 +1,6 @@
 //! Runs in random layouts with their plain mappings, against the native files of the same runs.
 
+mod offers;
 mod recorder;
 
 use crate::support::{folder, run_in};

@@ -11,6 +11,7 @@ mod guesses;
 mod hints;
 mod machines;
 mod nested;
+mod offers;
 mod patterns;
 mod properties;
 mod roles;
@@ -19,7 +20,7 @@ mod spellings;
 mod statements;
 mod strings;
 mod times;
-mod trials;
+pub(super) mod trials;
 mod verdicts;
 
 use crate::support::{Ran, folder, run_in, said};

@@ -1,17 +1,18 @@
 //! Reads the records of a history again, with more entries in the mapping.
 
 use super::Draft;
-use crate::assumption::{ALL_LINES, Assumptions, Replay};
-use crate::error::ReadError;
+use crate::assumption::{ALL_LINES, Assumption, AssumptionKind, Assumptions, Method, Replay};
+use crate::error::{ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::language::hints;
-use crate::mapping::Mapping;
+use crate::language::risk::Risk;
+use crate::mapping::{Hint, Mapping};
 use crate::recording::{Mode, Parsed, Source};
-use crate::usage::Packed;
+use crate::usage::{Packed, come_in_twos};
 use std::ops::RangeInclusive;
-use std::sync::Arc;
-use tribunal_history::history::{EventOrder, HistoryBuilder};
+use std::sync::{Arc, OnceLock};
+use tribunal_history::history::{EventOrder, History, HistoryBuilder};
 
 /// The hints of an error are tried on this many lines before and after it, if these have the same error.
 const AROUND: u64 = 1 << 12;
@@ -39,7 +40,44 @@ impl Original {
         })
     }
 
-    pub(super) fn try_hints(&self, error: &mut ReadError) {
+    /// Leaves in an error only the advice that fits the records, and adds that on their layout.
+    pub(super) fn advise(&self, error: &mut ReadError) {
+        if hints::is_overlap(error) {
+            let restarts = self.records.records(&ALL_LINES).restarts(&self.options.mapping);
+            hints::advise_to_split(error, &restarts, self.format);
+        }
+        self.try_hints(error);
+
+        if matches!(error.kind, ErrorKind::Content | ErrorKind::Call | ErrorKind::Unexplained)
+            && let Some(hint) = self.two_lines()
+        {
+            let after = self.read(&ALL_LINES, &hint.mapping);
+            hints::offer_two_lines(error, hint, &after);
+        }
+    }
+
+    /// Adds the doubt that each line is an operation, if two of them may be one.
+    pub(super) fn question_lines(&self, history: History) -> History {
+        let hint = if come_in_twos(&history) { self.two_lines() } else { None };
+        let Some(hint) = hint else { return history };
+        let Ok(events) = self.read(&ALL_LINES, &hint.mapping).history else { return history };
+
+        let taken = Hint::new("each line is a whole operation", Mapping::default());
+        let method = Method::Records(Arc::new(OnceLock::from(Some(events))));
+        let doubt = Assumption::about(AssumptionKind::TwoLines, "a line", 0, taken).by_default();
+        Assumptions::put_first(doubt.or_by(method, hint, Risk::Both), history)
+    }
+
+    fn two_lines(&self) -> Option<Hint> {
+        // Whoever writes a header knows the standard form.
+        if self.header.is_some() {
+            return None;
+        }
+        let first_lines = ..=self.records.first_line().saturating_add(AROUND);
+        self.records.records(&first_lines).two_lines(&self.options.mapping)
+    }
+
+    fn try_hints(&self, error: &mut ReadError) {
         if !error.has_hints() {
             return;
         }

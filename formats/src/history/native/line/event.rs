@@ -8,9 +8,10 @@ use super::super::row::{Field, Row};
 use super::time::typed;
 use super::{Draft, Scratch, Style, refused, spec};
 use crate::clock::{JEPSEN_NONE, Typed};
-use crate::error::ReadError;
+use crate::error::{Cause, ReadError};
 use crate::format::NilRead;
 use crate::json::Token;
+use crate::mapping::{Hint, Mapping};
 use crate::meaning::{Beside, record_drained};
 use crate::names::{self, Verb};
 use crate::{absent, ledger};
@@ -29,7 +30,7 @@ impl Draft<'_> {
             Token::Text("ok") => Some(Outcome::Ok),
             Token::Text("fail") => Some(Outcome::Fail),
             Token::Text("info") => Some(Outcome::Info),
-            other => called(other).ok_or_else(|| self.unknown_type(row))?,
+            other => called(other).ok_or_else(|| self.unknown_type(row, scratch))?,
         };
         self.style(row, Style::Events)?;
         let time = self.position;
@@ -82,11 +83,15 @@ impl Draft<'_> {
     }
 
     #[cold]
-    fn unknown_type(&mut self, row: &Row<'_>) -> ReadError {
+    fn unknown_type(&mut self, row: &Row<'_>, scratch: &Scratch) -> ReadError {
         let is_busy =
             process(row, &mut self.builder).is_ok_and(|process| self.builder.in_flight(process).is_some());
         let error = row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\"");
-        error.hints(ledger::event_rules(&row.datum(Field::Type), is_busy))
+        let label = Hint::ignore("each line is a whole operation", [row.name(Field::Type, &scratch.found)]);
+        error
+            .hints(ledger::event_rules(&row.datum(Field::Type), is_busy))
+            .hints([label])
+            .cause(Cause::UnknownType)
     }
 
     /// An event of a client that a scanner of Jepsen's formats has parsed. Returns its operation.
@@ -253,7 +258,9 @@ impl Draft<'_> {
             };
             if !is_same {
                 let expected = format!("the {} of its call", field.name());
-                return Err(row.wrong(field, expected).help("an answer repeats it, or leaves it out"));
+                let zeros = Mapping { zeros: Some(true), ..Mapping::default() };
+                let error = row.wrong(field, expected).help("an answer repeats it, or leaves it out");
+                return Err(error.hints([Hint::new("a zero or an empty string leaves it out", zeros)]));
             }
         }
         Ok(())

@@ -26,8 +26,9 @@ impl Draft<'_> {
 
         if let Err(error) = &mut recording.history {
             hints::offer_overlap(error, options);
-            original.iter().for_each(|original| original.try_hints(error));
+            original.iter().for_each(|original| original.advise(error));
         } else if let Some(original) = original {
+            recording.history = recording.history.map(|history| original.question_lines(history));
             original.attach(&recording);
         }
         recording

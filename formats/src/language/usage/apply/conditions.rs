@@ -184,6 +184,8 @@ fn passes(row: &Record, tested: Tested<'_>, copy: Option<&Original<'_>>, test: &
     let (recorded, current) = (copy.map(|copy| &copy.value), tested.value(row));
     let standard;
     let spellings = match tested {
+        // The absence of a function may be what makes a record a response.
+        Tested::Function if row.inherits_function && matches!(test, Test::Present(_)) => [None; 3],
         Tested::Function => {
             let verb = if row.called.is_none() { row.verb() } else { None };
             standard =

@@ -127,7 +127,7 @@ impl Interpretation {
             if let (Some(answer), Some(function)) = (answer, copies[call].function())
                 && self.rows[call].get(Member::F).or(copies[answer].get(Member::F)).is_none()
             {
-                self.rows[answer].rename(function);
+                self.rows[answer].inherit(function);
             }
         }
         Ok(ops)

@@ -20,8 +20,14 @@ const GROUPS: &[&[Disguise]] = &[
 ];
 
 pub(super) fn apply(mut run: Run, rng: &mut Rng) -> Run {
-    if rng.u8(..20) == 0 && run.bug != Some(Bug::WrongRefusal) {
+    // These go with no other.
+    let alone = rng.u8(..20);
+    if alone == 0 && run.bug != Some(Bug::WrongRefusal) {
         store_revisions(&mut run);
+        return run;
+    }
+    if alone == 1 {
+        two_lines(&mut run);
         return run;
     }
 
@@ -242,6 +248,14 @@ fn buffered_events(run: &mut Run, rng: &mut Rng) {
 
     let at = run.records.iter().position(|event| event.part == Part::LastWrite).unwrap();
     run.records[at..at + 4].rotate_left(2);
+}
+
+/// No standard field says which lines are invocations.
+fn two_lines(run: &mut Run) {
+    as_events(run, "time");
+    for event in &mut run.records {
+        event.fields["way"] = json!(if event.take("type").unwrap() == "ok" { "back" } else { "forth" });
+    }
 }
 
 fn as_events(run: &mut Run, time: &str) {

@@ -32,7 +32,7 @@ impl Checked {
     }
 }
 
-pub(super) fn entries_in(message: &str) -> Vec<&str> {
+pub(in crate::reader) fn entries_in(message: &str) -> Vec<&str> {
     let offered = message.split_once("--mapping FILE, ").map_or("", |(_, offered)| offered);
     offered.split("; if ").filter_map(|case| Some(case.split_once(": ")?.1)).collect()
 }
