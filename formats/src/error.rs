@@ -36,6 +36,8 @@ pub(crate) enum Cause {
     UnknownType,
     /// The records do not fit an entry of the mapping.
     Entry,
+    /// An operation has the id of an earlier one.
+    RepeatedId,
     /// The input is several runs, one after the other.
     SeveralRuns,
     /// The input ends inside a list or a record.

@@ -25,7 +25,7 @@ use super::operation::{Phase, outcome, parts};
 use super::row::{Field, Found, Row};
 use crate::absent::AbsentCount;
 use crate::clock::Unit;
-use crate::error::ReadError;
+use crate::error::{Cause, ReadError};
 use crate::event::Form;
 use crate::format::{Format, NilRead};
 use crate::header::Header;
@@ -371,7 +371,8 @@ impl<'s> Draft<'s> {
             return Err(row
                 .wrong(Field::Id, expected)
                 .help("an operation is recorded once, on one line")
-                .hints([retry]));
+                .hints([retry])
+                .cause(Cause::RepeatedId));
         }
         self.details(row, op, scratch)?;
         if row.is_json() {

@@ -138,6 +138,11 @@ fn several_runs_are_to_be_split_and_not_merged() {
     assert!(message.contains("again at line 7") && entries_in(&message).is_empty(), "{message}");
     assert_eq!(code(&format!("{{\"history\":\"a\"}}\n{first}{{\"history\":\"b\"}}\n{second}"), ""), 0);
 
+    // The ids start again too, which is an error of its own.
+    let mut numbered = [timed_run(100), timed_run(103)].concat();
+    numbered.iter_mut().enumerate().for_each(|(at, call)| call["id"] = json!(at % 6));
+    assert!(error(&lines(numbered), "").contains("again at line 7"));
+
     // One run whose clients do have several calls in flight, in the orders in which recorders list them.
     let mut calls = [timed_run(100), timed_run(103)].concat();
     for order in [&["start"][..], &["end"], &["client", "start"]] {
