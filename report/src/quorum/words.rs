@@ -78,14 +78,14 @@ fn proposal(outcome: &Outcome) -> Option<String> {
     Some(format!("to make it safe: r={r}, w={w}"))
 }
 
-/// What a check came to. Only a rule that holds is stated here, because it reads as a fact.
+/// The rule of a check, and what it came to. Only a rule that holds reads as a fact.
 pub(crate) fn rule(check: &Check, dash: &str) -> String {
     let rule = &check.rule;
     match (check.exact, proof(check)) {
         (_, Some(inequality)) => format!("{rule} ({})", numbers(inequality)),
         (Ok(true), None) => format!("{rule} {dash} holds"),
-        (Ok(false), None) => format!("broken, which allows {}", check.prevents),
-        (Err(stopped), None) => format!("undecided: {stopped}"),
+        (Ok(false), None) => format!("broken; it requires that {rule}"),
+        (Err(stopped), None) => format!("undecided ({stopped}); it requires that {rule}"),
     }
 }
 
@@ -95,12 +95,11 @@ pub(crate) fn remarks(outcome: &Outcome, check: &Check) -> Vec<String> {
         format!("{} {}", numbers(inequality), if inequality.holds { "holds" } else { "does not hold" })
     });
     let fix = (!check.fix.is_empty()).then(|| format!("fix: {}", check.fix.join(", or ")));
+    let trouble =
+        if check.exact == Ok(false) { Some(format!("this allows {}", check.prevents)) } else { None };
 
-    let mut remarks = Vec::new();
-    if check.exact != Ok(true) {
-        remarks.push(format!("the rule requires that {}", check.rule));
-    }
-    remarks.extend(inequality.into_iter().chain(fix).reduce(|a, b| format!("{a}; {b}")));
+    let parts = trouble.into_iter().chain(inequality).chain(fix);
+    let mut remarks = Vec::from_iter(parts.reduce(|a, b| format!("{a}; {b}")));
     if check.id == WRITE_WRITE && check.exact != Ok(true) && outcome.is_register() {
         remarks.push("needed where a write takes its lock or its version from its write quorum".to_owned());
     }
