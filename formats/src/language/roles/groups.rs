@@ -3,6 +3,7 @@
 use super::column::{Column, Context, time};
 use super::derived::{follows_from_value, travels_with_value};
 use super::reading::Reading;
+use crate::clock::is_never;
 use crate::language::risk::Risk;
 use crate::mapping::{DURATION, Mapping, TXN};
 use crate::names::Member;
@@ -324,6 +325,8 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
         vec![overlapping(beside(Member::Start, "it is the start", Member::End.name(), end), context)]
     } else if let Some(start) = others.iter().find(|start| are_close(start, column, history)) {
         vec![overlapping(beside(Member::End, "it is the end", Member::Start.name(), start), context)]
+    } else if are_invocations(context) {
+        Vec::new()
     } else {
         vec![Reading::of_field(
             column,
@@ -338,7 +341,9 @@ fn clock(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) ->
 /// Neither is then an instant, although the intervals of a client overlap.
 fn are_close(start: &Column, end: &Column, history: &History) -> bool {
     let succeeded = history.ops().filter(|&op| history.outcome(op) == Outcome::Ok);
-    let intervals = succeeded.map(|op| Some((time(start.get(op)?)?, time(end.get(op)?)?)));
+    // A retried request may have the end of an attempt that never returned.
+    let returned = succeeded.filter(|&op| !end.get(op).is_some_and(is_never));
+    let intervals = returned.map(|op| Some((time(start.get(op)?)?, time(end.get(op)?)?)));
     let Some(intervals) = intervals.collect::<Option<Vec<_>>>() else { return false };
 
     let starts = intervals.iter().map(|(start, _)| start.0);
@@ -346,6 +351,12 @@ fn are_close(start: &Column, end: &Column, history: &History) -> bool {
     let longest = first.abs_diff(last).div_ceil(2);
     intervals.iter().all(|(start, end)| start <= end && start.0.abs_diff(end.0) <= longest)
         && intervals.iter().any(|(start, end)| start < end)
+}
+
+/// Whether there are reads, and none has a result. The time of such a line is before its operation.
+fn are_invocations(context: &Context<'_>) -> bool {
+    let mut reads = context.history.ops().filter(|&op| context.is_ok(op) && context.is_read(op)).peekable();
+    reads.peek().is_some() && reads.all(|op| context.lacks_result(op))
 }
 
 /// The same reading, for clients with several calls in flight.
