@@ -14,6 +14,10 @@ const LAST_CHANGES: usize = 3;
 /// The rule, if it is about several changes. A single one is a stale read, for which there are better words.
 pub(crate) fn rule(history: &History, refutation: &Refutation) -> Option<Rule> {
     let Refutation::OneStep { kind: kind @ OneStep::UsedUp, read, with } = refutation else { return None };
+
+    // A user's type may be checked as a register, but its calls have no values to speak of.
+    history.effect(*read).found?;
+
     let rule = Rule { rule: kind.name().into(), operation: *read, with: with.clone() };
     if stores(history, &rule).is_empty() { None } else { Some(rule) }
 }

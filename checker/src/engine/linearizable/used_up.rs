@@ -49,6 +49,19 @@ struct Need {
     finder: Access,
 }
 
+impl Need {
+    /// A need that no store overlaps is a stale read. If it begins with a write, it needs nothing else.
+    fn core(self) -> Refutation {
+        Refutation::Core {
+            operations: sort::sorted([self.other.op, self.finder.op], |op| op),
+            pending: Vec::new(),
+            stuck: Some(self.finder.op),
+            longest: Vec::new(),
+            exhausted: false,
+        }
+    }
+}
+
 /// The refutation of one register, if any value is stored too rarely.
 pub(super) fn refute(part: &Part<'_>) -> Option<Refutation> {
     let Accesses { stores, mut shown, finders } = Accesses::of(part);
@@ -56,7 +69,10 @@ pub(super) fn refute(part: &Part<'_>) -> Option<Refutation> {
 
     // A counterexample must explain each of its reads, so it is much smaller if writes show the other values.
     shown.retain(|access| part.history.function(access.op) == Function::Write);
-    Some(first_shortage(needs(&shown, &finders), &stores).unwrap_or(shortage).refutation())
+    Some(match first_shortage(needs(&shown, &finders), &stores) {
+        Some(by_writes) if by_writes.stores.is_empty() => by_writes.needs[0].core(),
+        by_writes => by_writes.unwrap_or(shortage).refutation(),
+    })
 }
 
 fn first_shortage(mut needs: Vec<Need>, stores: &[Access]) -> Option<Shortage> {

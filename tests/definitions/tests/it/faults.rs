@@ -3,8 +3,11 @@
 use super::hard::{generated, history, holds};
 use serde_json::{Value, json};
 use tribunal::Model;
+use tribunal::checker::certificate::Certificate;
+use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal::checker::engine::{Options, check};
 use tribunal::checker::history::History;
+use tribunal::checker::limits::Procedures;
 use tribunal::checker::verdict::Verdict;
 
 /// A correct run, with some more operations spread over its second half. Each has a client of its own, and
@@ -60,7 +63,8 @@ fn a_timeout_takes_effect_once() {
 fn the_report_counts_the_changes_and_the_writes() {
     let lines: String = timeouts_and_reads(7, 8).iter().map(|line| format!("{line}\n")).collect();
     let mut report = Vec::new();
-    let code = tribunal::cli::run(["tribunal", "check", "-"], lines.as_bytes(), &mut report, &mut Vec::new());
+    let input = std::io::Cursor::new(lines);
+    let code = tribunal::cli::run(["tribunal", "check", "-"], input, &mut report, &mut Vec::new());
 
     let report = Vec::from_iter(std::str::from_utf8(&report).unwrap().split_whitespace()).join(" ");
     assert_eq!(code, 1, "{report}");
@@ -101,5 +105,33 @@ fn hard_keys_hide_no_violation_of_another() {
     for model in ["causal", "fifo"] {
         assert!(!holds("one key", &recorded, model, "easier-history"));
         assert_eq!(verdict(&recorded, model, 1), verdict(&recorded, model, 3), "{model}");
+    }
+}
+
+/// Other procedures turn the count into evidence of their own.
+#[test]
+#[ignore = "slow: checks hard histories"]
+fn the_count_of_a_window_or_of_transactions_is_not_refuted() {
+    let lines = timeouts_and_reads(2, 3);
+    let as_transaction = |line: &Value| {
+        let mut line = line.clone();
+        let step = json!([[if line["f"] == "read" { "r" } else { "w" }, "x", line["value"]]]);
+        line["f"] = "txn".into();
+        line["value"] = step;
+        line
+    };
+    let transactions =
+        Vec::from_iter(lines.iter().filter(|line| line.get("f").is_some()).map(as_transaction));
+
+    for (lines, without) in [(&lines, vec!["sweep".into()]), (&transactions, Vec::new())] {
+        let recorded = history(lines);
+        let model = Model::Linearizable;
+        let judgement =
+            Procedures::without(without).during(|| check(&recorded, model, &Options::default())).unwrap();
+        let Verdict::Violated(refutation) = judgement.verdict else { panic!("{:?}", judgement.verdict) };
+
+        let certificate = Certificate::Refutation(refutation);
+        let verified = verify(&recorded, model, judgement.spec, &certificate, &VerifyOptions::default());
+        assert!(matches!(verified, Ok(Verification::Verified | Verification::Unverified(_))), "{verified:?}");
     }
 }
