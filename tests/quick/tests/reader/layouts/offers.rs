@@ -2,11 +2,11 @@
 
 use super::recorder::{Entry, Recorder, toml};
 use crate::reader::mapping::trials::entries_in;
-use crate::support::objects;
+use crate::support::{objects, pipe_in};
 use fastrand::Rng;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::io::Cursor;
+use std::path::Path;
 use toml::Table;
 
 /// A user follows this many entries in a row.
@@ -49,14 +49,12 @@ fn make_correct(run: &mut [Value], rng: &mut Rng) {
 /// The exit code of a check, and its error.
 fn check(text: &str, mapping: &Table) -> (i32, String) {
     let mapping = String::from_iter(mapping.iter().map(|entry| written(entry) + "\n"));
-    let args = ["tribunal", "check", "--threads=1", "--format=jsonl", "--mapping-text", &mapping, "-"];
-    let mut out = Vec::new();
-    let mut err = Vec::new();
-    let code = tribunal::cli::run(args, Cursor::new(text.to_owned()), &mut out, &mut err);
+    let args = ["check", "--threads=1", "--format=jsonl", "--mapping-text", &mapping, "-"];
+    let ran = pipe_in(Path::new(env!("CARGO_MANIFEST_DIR")), &args, text);
 
-    let results = objects(&String::from_utf8(out).unwrap());
-    let result = results.first().unwrap_or_else(|| panic!("{mapping}{}", String::from_utf8_lossy(&err)));
-    (code, result["error"]["message"].as_str().unwrap_or_default().into())
+    let results = objects(&ran.out);
+    let result = results.first().unwrap_or_else(|| panic!("{mapping}{}", ran.err));
+    (ran.code, result["error"]["message"].as_str().unwrap_or_default().into())
 }
 
 fn written((name, value): (&String, &toml::Value)) -> String {
