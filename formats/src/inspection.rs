@@ -9,9 +9,8 @@ use crate::mapping::{Hint, Mapping, Questions, Test, inline_key, last_part, toml
 use crate::names::Member;
 use crate::recording::{Parsed, Recording};
 use crate::survey::{Found, ReadAs, Shape, Term};
-use crate::trial::hints_for_times;
 use crate::words::{is_no, says_done_by_name, says_found_by_name};
-use tribunal_history::history::{Datum, OpId, Outcome};
+use tribunal_history::history::{Datum, History, OpId, Outcome};
 
 /// A draft asks about at most this many functions, and as many fields.
 const ASKED: usize = 20;
@@ -40,8 +39,10 @@ pub struct Inspection {
     pub shapes: Vec<Shape>,
     missing: Vec<Member>,
     errors: Vec<(String, Test)>,
-    /// The entries that a check would offer for its fields and its lines.
+    /// The entries that its error offers.
     offers: Vec<Hint>,
+    /// What its records gave, even if `recording` has the error that no format fits them.
+    history: Option<History>,
     /// The reading that is drafted in its place: by the paths of its nested fields, or as no protocol.
     pub(crate) nested: Option<Box<Self>>,
 }
@@ -58,6 +59,7 @@ impl From<Recording> for Inspection {
             missing,
             errors: Vec::new(),
             offers: Vec::new(),
+            history: None,
             nested: None,
         }
     }
@@ -65,12 +67,10 @@ impl From<Recording> for Inspection {
 
 impl Inspection {
     pub(crate) fn new(parsed: Parsed, found: Option<Found>, given: &Mapping) -> Self {
-        let mut offers = match &parsed.history {
-            Ok(history) => hints_for_times(history),
-            Err(error) => error.advice.hints.clone(),
+        let (history, offers) = match &parsed.history {
+            Ok(history) => (Some(history.clone()), Vec::new()),
+            Err(error) => (None, error.advice.hints.clone()),
         };
-        // The draft has its own questions about single words.
-        offers.retain(|hint| !hint.mapping.fields.is_empty() || hint.mapping.makes_events());
 
         let recording = parsed.inspected();
         let Some(Found { mut mapping, fields, functions, shapes, missing, errors }) = found else {
@@ -90,20 +90,24 @@ impl Inspection {
         }
 
         let mapping = Some(mapping);
-        Self { recording, mapping, fields, functions, shapes, missing, errors, offers, nested: None }
+        Self { recording, mapping, fields, functions, shapes, missing, errors, offers, history, nested: None }
     }
 
-    /// The text of its mapping, with a comment for each open question.
-    #[doc(hidden)]
-    pub fn draft(&self) -> Option<String> {
+    /// The text of its mapping, with a comment for each open question. `for_times` finds the entries that
+    /// give a history times.
+    pub(crate) fn draft_with(&self, for_times: fn(&History) -> Vec<Hint>) -> Option<String> {
         if let Some(nested) = &self.nested {
             let preamble = if self.recording.format == Format::Protocol { OF_PROTOCOL } else { "" };
-            return Some(format!("{preamble}{}", nested.draft()?));
+            return Some(format!("{preamble}{}", nested.draft_with(for_times)?));
         }
 
+        // The draft has its own questions about single words.
+        let mut offers = self.history.as_ref().map_or_else(|| self.offers.clone(), for_times);
+        offers.retain(|hint| !hint.mapping.fields.is_empty() || hint.mapping.makes_events());
+
         let mut questions = Questions::default();
-        self.offers.iter().for_each(|hint| questions.offer(hint));
-        let offered = Vec::from_iter(self.offers.iter().map(|hint| &hint.mapping));
+        offers.iter().for_each(|hint| questions.offer(hint));
+        let offered = Vec::from_iter(offers.iter().map(|hint| &hint.mapping));
         let has_events = offered.iter().any(|entries| entries.makes_events());
 
         let unused = Vec::from_iter(self.fields.iter().filter(|field| field.is_unexplained()).take(ASKED));

@@ -6,6 +6,7 @@ mod violations;
 mod warnings;
 
 use crate::assumption::{ALL_LINES, Alternative, AssumptionKind, Assumptions, Method};
+use crate::inspection::Inspection;
 use crate::language::risk::Risk;
 use crate::mapping::Hint;
 use crate::{absent, numerals};
@@ -105,8 +106,16 @@ impl Alternative {
     }
 }
 
+impl Inspection {
+    /// The text of its mapping, with a comment for each open question. The entries for times are tried first.
+    #[doc(hidden)]
+    pub fn draft(&self) -> Option<String> {
+        self.draft_with(hints_for_times)
+    }
+}
+
 /// The readings that give a history without times some.
-pub(crate) fn hints_for_times(history: &History) -> Vec<Hint> {
+fn hints_for_times(history: &History) -> Vec<Hint> {
     let Some(assumptions) = Assumptions::of(history) else { return Vec::new() };
 
     // If an operation has two lines, the time of one line is not that of the operation.

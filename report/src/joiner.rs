@@ -1,7 +1,8 @@
 //! From outcomes to one output: each history is rendered on the thread that checked it, and the pieces are joined in
 //! their order.
 
-use super::abridged::Abridger;
+mod abridged;
+
 use super::case::Case;
 use super::github::Annotations;
 use super::headline::{Headline, JobFailure, add_answers, in_terminal, order};
@@ -16,8 +17,11 @@ use super::record::{Carried, Kind, Named, Record};
 use super::{Exit, Outcome, ReportFormat, Role, Tally, Totals, github, human, json, markdown, profile};
 #[cfg(feature = "verdict")]
 use super::{Look, junit};
+use abridged::Abridger;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
+
+pub use abridged::EXPLAINED;
 
 impl Renderer {
     /// The results of one history, one for each model, with their certificates as `certificates` says.
@@ -168,11 +172,7 @@ impl Renderer {
     }
 
     /// The places of the results that a terminal shows, with the one that decides the exit code first.
-    pub(crate) fn shown(
-        &self,
-        records: &[Record],
-        headlines: &[Headline],
-    ) -> impl Iterator<Item = usize> + use<> {
+    fn shown(&self, records: &[Record], headlines: &[Headline]) -> impl Iterator<Item = usize> + use<> {
         let mut places = order(records, headlines);
         places.retain(|&at| !self.quiet || needs_attention(&records[at]));
         places.into_iter()
@@ -192,7 +192,7 @@ fn needs_attention(record: &Record) -> bool {
 }
 
 /// The worst verdict of a history, with the history's name, if the verdict is serious.
-pub(crate) fn gravest(records: &[Record]) -> Option<(Kind, String)> {
+fn gravest(records: &[Record]) -> Option<(Kind, String)> {
     let news = records.iter().filter(|record| record.known.is_none());
     let worst = news.max_by_key(|record| record.verdict.gravity())?;
     if worst.verdict.gravity() <= Kind::Consistent.gravity() {

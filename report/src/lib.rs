@@ -15,7 +15,6 @@ pub use timeline::draw;
 pub use tribunal_explain::Explanation;
 use tribunal_explain::{self as explain, notation, text};
 
-mod abridged;
 mod case;
 mod exit;
 mod finding;
@@ -43,15 +42,15 @@ mod record;
 mod remedies;
 mod repeat;
 mod script;
+mod severity;
 mod warning;
 
 pub use {
-    abridged::{Abridgeable, EXPLAINED, Severity},
     exit::{Exit, INTERRUPTED, Tally},
     github::plain,
     headline::{add_answers, overruled},
     human::picture,
-    joiner::Joiner,
+    joiner::{EXPLAINED, Joiner},
     lattice::{Lines, draw as draw_lattice},
     look::{Color, color, colors_wanted},
     mark::CORE,
@@ -59,11 +58,12 @@ pub use {
     notation::{count, short, who},
     note::{Mistake, Note},
     outcome::{Answer, Machines, NOTHING, Outcome, Reads, ReportFormat, Size, Standing, Totals, VACUOUS},
-    piece::{Piece, Renderer},
+    piece::{Abridgeable, Piece, Renderer},
     problem::{Problem, ProblemKind},
     profile::ProfileView,
     record::{Carried, Kind, Record},
     remedies::with_remedies,
+    severity::Severity,
     tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},
     tribunal_history::remark::Remark,
     warning::{Warning, WarningKind},

@@ -1,12 +1,12 @@
 //! How results are written, and a rendered part of them.
 
-use super::abridged::Abridgeable;
 use super::case::Case;
 #[cfg(feature = "check")]
 use super::html::Section;
 use super::matrix::Row;
 use super::profile::ProfileView;
 use super::record::Kind;
+use super::severity::Severity;
 use super::{Look, ReportFormat};
 use serde::{Deserialize, Serialize};
 
@@ -54,4 +54,13 @@ pub enum Piece {
     /// For the page.
     #[cfg(feature = "check")]
     Section(Box<Section>),
+}
+
+/// The text on a violated history in both forms. Only the order of the whole job decides between them.
+#[derive(Serialize, Deserialize, Debug)]
+pub struct Abridgeable {
+    pub(crate) severity: Severity,
+    pub(crate) named: Vec<Piece>,
+    /// `None` if the history is known to come too late for that.
+    pub(crate) explained: Option<Vec<Piece>>,
 }

@@ -1,6 +1,7 @@
 //! Proposes claims about a violation. This may use the engine and any heuristic, because nothing here reaches a report unchecked.
 
 mod blame;
+mod count;
 mod counterexample;
 mod hints;
 mod legal;
@@ -17,11 +18,11 @@ pub(crate) mod row;
 mod split;
 pub(crate) mod transactions;
 mod transfers;
-pub(crate) mod used_up;
 
 use crate::minimise::Smallest;
 use crate::self_check::assert_not_refuted;
 use crate::subject::Subject;
+use crate::used_up;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_checker::engine::crashed;
@@ -123,7 +124,7 @@ pub(crate) fn violation(
     let is_counted = count.is_some();
     let wrong = match (refutation, count) {
         (Refutation::Transactions(refuted), _) => transactions::first(own, refuted, claims),
-        (_, Some(rule)) => used_up::add(own, rule, claims),
+        (_, Some(rule)) => count::add(own, rule, claims),
         _ => objects::find(own, refutation, smallest, claims),
     };
     if !is_counted && !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {

@@ -27,6 +27,7 @@ pub mod self_check;
 mod state;
 mod subject;
 pub mod text;
+mod used_up;
 mod wording;
 
 pub use calls::{Outline, OutlinedCall, call_text, saved_explanation};

@@ -1,7 +1,7 @@
 //! The step between the verdict and the report: finds the smallest part of a violated history, with bounded effort.
 
-use crate::find::used_up;
 use crate::subject::Subject;
+use crate::used_up;
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::engine::{Options, check_for, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};

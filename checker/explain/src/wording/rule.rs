@@ -1,10 +1,10 @@
 //! A rule that one operation breaks, in words.
 
 use super::Told;
-use crate::find::used_up;
 use crate::notation::{count, did, found, value, who, words};
 use crate::state::{Correction, State};
 use crate::subject::Subject;
+use crate::used_up;
 use tribunal_checker::certificate::OneStep;
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;

@@ -1,58 +1,21 @@
 //! A job with many violations: text for people explains the first few, and only names the others.
 
+use super::gravest;
 use crate::headline::Headline;
 use crate::human::opening::{Openings, name_violation};
 use crate::human::{self, paragraph};
-use crate::joiner::gravest;
 use crate::leading::LeadingModels;
 use crate::look::{Look, Role};
-use crate::mark::CORE;
 use crate::matrix::Row;
 use crate::notation::count;
-use crate::piece::{Piece, Renderer};
+use crate::piece::{Abridgeable, Piece, Renderer};
 use crate::record::{Kind, Record};
+use crate::severity::Severity;
 use crate::{Tally, profile};
-use serde::{Deserialize, Serialize};
 use tribunal_history::history::History;
 
 /// So many violated histories of each [`Severity`] are explained.
 pub const EXPLAINED: usize = 10;
-
-/// What the violations of a history mean for its job. The two are counted apart, so that harmless ones never
-/// take the place of a failure.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
-pub enum Severity {
-    Failing,
-    /// They are known, or a profile has found them in core models that nobody requires.
-    Tolerated,
-}
-
-impl Severity {
-    /// That of one history's results, if they have a violation that counts.
-    pub fn of(records: &[Record]) -> Option<Self> {
-        let mut violated = records.iter().filter(|record| record.verdict == Kind::Violated);
-        if violated.clone().any(|record| !record.is_optional && record.known.is_none()) {
-            Some(Self::Failing)
-        } else if violated.any(|record| !record.is_optional || is_core(record)) {
-            Some(Self::Tolerated)
-        } else {
-            None
-        }
-    }
-}
-
-fn is_core(record: &Record) -> bool {
-    CORE.iter().any(|core| core.name() == record.model)
-}
-
-/// The text on a violated history in both forms. Only the order of the whole job decides between them.
-#[derive(Serialize, Deserialize, Debug)]
-pub struct Abridgeable {
-    severity: Severity,
-    named: Vec<Piece>,
-    /// `None` if the history is known to come too late for that.
-    explained: Option<Vec<Piece>>,
-}
 
 impl Renderer {
     /// The piece for the results of a violated history, in the human format. `explained` is its usual text.
