@@ -43,7 +43,11 @@ pub(super) fn timeouts_and_reads(timeouts: usize, reads: usize) -> Vec<Value> {
 fn verdict(history: &History, model: &str, threads: usize) -> Verdict {
     let mut options = Options::default();
     options.limits.threads = Some(threads);
-    check(history, Model::from_name(model).unwrap(), &options).unwrap().verdict
+    let model = Model::from_name(model).unwrap();
+
+    // It finds only orders, and takes most of the time.
+    let procedures = Procedures::without(vec!["local-search".into()]);
+    procedures.during(|| check(history, model, &options)).unwrap().verdict
 }
 
 #[test]
