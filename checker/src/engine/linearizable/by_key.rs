@@ -6,7 +6,7 @@
 use super::refutation::refute;
 use super::table::{self, Question};
 use crate::engine::judgement::CheckError;
-use crate::engine::total_order::answer::{Answer, Clue};
+use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::engine::work::{self, HEURISTIC_STEP};
 use crate::limits::Stop;
@@ -46,7 +46,7 @@ pub(super) fn decide(asked: &mut Question<'_, '_>, steps: u64) -> Result<Option<
         }
         Err((key, found)) => Ok(Some(match found? {
             Answer::Conflict(clue) if ask.wants_evidence() => {
-                Answer::Conflict(Clue::Shown(refute(&alone(key), budgets, asked.decoder, clue)?))
+                Answer::shown(refute(&alone(key), budgets, asked.decoder, clue)?)
             }
             // Only a view is wanted, and one of all keys would be even harder to find.
             _ => Answer::Open(Stop::Budget, String::new()),

@@ -34,7 +34,7 @@ type Passes = Result<Option<Answer>, CheckError>;
 
 pub(super) fn thin_air(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let Part { history, kind, ops, .. } = *asked.part;
-    Ok(total_order::thin_air::find(history, kind, ops).map(|shown| Answer::Conflict(Clue::Shown(shown))))
+    Ok(total_order::thin_air::find(history, kind, ops).map(Answer::shown))
 }
 
 pub(super) fn ties(asked: &mut Question<'_, '_>, _: u64) -> Passes {
@@ -122,7 +122,7 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     let sweep = Sweep { history, model, ops, problem, refutes, widest, stretches: budgets.stretches, meter };
     Ok(sweep.run().and_then(|found| match found {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
-        Err(refutation) => Some(Answer::Conflict(Clue::Shown(refutation))),
+        Err(refutation) => Some(Answer::shown(refutation)),
     }))
 }
 
@@ -285,7 +285,7 @@ pub(super) fn factored(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
                 longest: Vec::new(),
                 exhausted: true,
             };
-            Some(Answer::Conflict(Clue::Shown(with_longest(core, longest))))
+            Some(Answer::shown(with_longest(core, longest)))
         }
         Ok(Some(Searched::Stuck { op, event, longest, .. })) => Some(Answer::Conflict(Clue::Stuck {
             op: Some(op),

@@ -6,7 +6,7 @@ use super::table::{Passes, Question, Share};
 use crate::engine::easier::{self, Reduction};
 use crate::engine::heuristic::Operations;
 use crate::engine::linearizable;
-use crate::engine::total_order::answer::{Answer, Clue, of_search};
+use crate::engine::total_order::answer::{Answer, of_search};
 use crate::engine::total_order::part::{Ask, Part, Subject};
 use crate::engine::total_order::{chain_search, known_reads_from, plain_search, thin_air};
 use crate::engine::work::{self, HEURISTIC_STEP, STEP};
@@ -76,7 +76,7 @@ pub(super) fn linearization_in_turns(asked: &mut Question<'_>, steps: u64) -> Pa
 
 pub(super) fn thin_air(asked: &mut Question<'_>, _: u64) -> Passes {
     let Part { history, kind, ops, .. } = asked.part;
-    Ok(thin_air::find(history, kind, ops).map(|shown| Answer::Conflict(Clue::Shown(shown))))
+    Ok(thin_air::find(history, kind, ops).map(Answer::shown))
 }
 
 pub(super) fn reads_from(asked: &mut Question<'_>, steps: u64) -> Passes {
@@ -158,5 +158,5 @@ pub(super) fn forced(asked: &mut Question<'_>, steps: u64) -> Passes {
         let (is_refuted, work) = Operations { history, kind, ops: &ops, meter }.is_refuted(derives, patience);
         (is_refuted.then_some(true), work / (4 * HEURISTIC_STEP))
     };
-    Ok(Some(Answer::Conflict(Clue::Shown(refute(part.subject().violation(part.ops, oracle))))))
+    Ok(Some(Answer::shown(refute(part.subject().violation(part.ops, oracle)))))
 }
