@@ -1,7 +1,6 @@
 //! Sets of small numbers, one bit for each number. `bitvec` provides the operations on them. This is the only module that works
-//! on whole words. It is for sets that are queried, joined and compared at every step of a search. With `bitvec`, a search of
-//! registers takes 1.4 times as long, and a search of who took what from a queue takes twice as long (docs/performance.md names
-//! the machine for these figures).
+//! on whole words. It is for sets that are queried, joined and compared at every step of a search. With `bitvec`, the searches
+//! of registers and of queues are much slower.
 
 use bitvec::prelude::{BitSlice, Lsb0};
 use bitvec::view::BitView;
