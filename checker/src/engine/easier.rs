@@ -20,6 +20,7 @@ use crate::history::{History, KeyId, OpId, Value};
 use crate::limits::Meter;
 use crate::sort;
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::cell::LazyCell;
 use tribunal_base::csr::Csr;
 use tribunal_base::sort::Sort;
 use tribunal_base::threads::race;
@@ -66,13 +67,23 @@ pub(crate) fn refute<Proof: Send>(
 
 /// The closed parts, each ascending. None is empty or the whole, and none is the same as the one before it.
 pub(crate) fn parts(history: &History, ops: &[OpId], reductions: &[Reduction]) -> Vec<Vec<OpId>> {
-    let accesses = Accesses::new(history, ops);
+    let accesses: Vec<OpId> = ops.iter().copied().filter(|&op| is_access(history, op)).collect();
+    let syncs: Vec<OpId> = ops.iter().copied().filter(|&op| history.function(op).is_sync()).collect();
+    let index = LazyCell::new(|| Accesses::new(history, &accesses, syncs.len()));
     let mut parts = Vec::new();
 
     for &reduction in reductions {
-        for places in accesses.parts(reduction) {
-            let mut part: Vec<OpId> = places.iter().map(|&place| accesses.ops[place as usize]).collect();
-            part.extend(&accesses.syncs);
+        let selections = match reduction {
+            Reduction::Refusals => vec![(0..accesses.len() as u32).collect()],
+            Reduction::Repeats => vec![index.without_repeats()],
+            Reduction::Keys => index.groups(|op| history.micro(op).key().map_or(0, |key| key.0)),
+            Reduction::Clients => index.groups(|op| history.process(op).0),
+            Reduction::Stretches(length) => index.stretches(length),
+        };
+
+        for places in selections {
+            let mut part: Vec<OpId> = places.iter().map(|&place| accesses[place as usize]).collect();
+            part.extend(&syncs);
             part.sort_by_rank();
 
             if !places.is_empty() && part.len() < ops.len() && parts.last() != Some(&part) {
@@ -83,35 +94,38 @@ pub(crate) fn parts(history: &History, ops: &[OpId], reductions: &[Reduction]) -
     parts
 }
 
+/// Whether an operation finds or stores a value. A refused cas does neither.
+fn is_access(history: &History, op: OpId) -> bool {
+    let effect = history.effect(op);
+    effect.found.is_some() || effect.left.is_some()
+}
+
 /// No *cell*, which is the number of a key together with a value.
 const NO_CELL: u32 = u32::MAX;
 
 /// The operations that find or store a value. They are named by their places in `ops`.
 struct Accesses<'a> {
     history: &'a History,
-    ops: Vec<OpId>,
+    ops: &'a [OpId],
     /// The cell that each one finds, and the one that it stores.
     finds: Vec<u32>,
     leaves: Vec<u32>,
     /// The operations that store each cell, and whether it is the initial value of its key.
     stores: Csr,
     is_initial: Vec<bool>,
-    syncs: Vec<OpId>,
+    /// The number of synchronisation operations beside them.
+    syncs: usize,
 }
 
 impl<'a> Accesses<'a> {
-    fn new(history: &'a History, all: &[OpId]) -> Self {
+    fn new(history: &'a History, ops: &'a [OpId], syncs: usize) -> Self {
         let mut cells: FxHashMap<(KeyId, Value), u32> = FxHashMap::default();
         let mut is_initial = Vec::new();
-        let mut ops = Vec::new();
         let mut finds = Vec::new();
         let mut leaves = Vec::new();
 
-        for &op in all {
+        for &op in ops {
             let effect = history.effect(op);
-            if effect.found.or(effect.left).is_none() {
-                continue;
-            }
             let key = history.micro(op).key().expect("an operation on a register has a key");
 
             let [found, left] = [effect.found, effect.left].map(|value| {
@@ -121,25 +135,12 @@ impl<'a> Accesses<'a> {
                     is_initial.len() as u32 - 1
                 })
             });
-            ops.push(op);
             finds.push(found);
             leaves.push(left);
         }
 
         let stores = by_cell(&leaves, is_initial.len());
-        let syncs = all.iter().copied().filter(|&op| history.function(op).is_sync()).collect();
         Self { history, ops, finds, leaves, stores, is_initial, syncs }
-    }
-
-    fn parts(&self, reduction: Reduction) -> Vec<Vec<u32>> {
-        let history = self.history;
-        match reduction {
-            Reduction::Refusals => vec![self.places().collect()],
-            Reduction::Repeats => vec![self.without_repeats()],
-            Reduction::Keys => self.groups(|op| history.micro(op).key().map_or(0, |key| key.0)),
-            Reduction::Clients => self.groups(|op| history.process(op).0),
-            Reduction::Stretches(length) => self.stretches(length),
-        }
     }
 
     fn places(&self) -> std::ops::Range<u32> {
@@ -184,7 +185,7 @@ impl<'a> Accesses<'a> {
     /// The seeds with all that they may have read from, if that is much less than the whole.
     fn closed(&self, seeds: &[u32]) -> Option<Vec<u32>> {
         // Every part gets all synchronisation operations, so they count for each.
-        let most = (GROWTH * seeds.len()).min(self.ops.len() / 2).checked_sub(self.syncs.len())?;
+        let most = (GROWTH * seeds.len()).min(self.ops.len() / 2).checked_sub(self.syncs)?;
         let mut part = seeds.to_vec();
         let mut members: FxHashSet<u32> = seeds.iter().copied().collect();
         let mut cells = FxHashSet::default();
