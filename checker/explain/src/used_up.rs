@@ -1,12 +1,15 @@
 //! The parts of a count that refutes a register.
 
-use tribunal_checker::certificate::{OneStep, Refutation};
+use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::{History, OpId};
 use tribunal_claims::Rule;
 
 /// The rule, if it is about several changes. A single one is a stale read, for which there are better words.
 pub(crate) fn rule(history: &History, refutation: &Refutation) -> Option<Rule> {
-    let Refutation::OneStep { kind: kind @ OneStep::UsedUp, read, with } = refutation else { return None };
+    let Refutation::OneStep { kind, read, with } = refutation else { return None };
+    if !kind.is_count() {
+        return None;
+    }
 
     // A user's type may be checked as a register, but its calls have no values to speak of.
     history.effect(*read).found?;

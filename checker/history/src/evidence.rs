@@ -363,6 +363,14 @@ impl OneStep {
     pub fn is_timeless(self) -> bool {
         matches!(self, Self::ThinAir | Self::Torn | Self::Impossible)
     }
+
+    /// Whether it counts operations throughout a history. The count is then the whole proof: the operations
+    /// that it names lack the writes of the other values that they saw, so they are no counterexample.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_count(self) -> bool {
+        self == Self::UsedUp
+    }
 }
 
 /// A forced order between two operations.

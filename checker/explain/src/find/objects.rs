@@ -12,7 +12,7 @@ use crate::minimise::{LONG, Smallest, part_of_steps, postponed_steps};
 use crate::missed;
 use crate::subject::{SHOWN, Subject};
 use tribunal_base::sort::Sort;
-use tribunal_checker::certificate::{Branch, Edge, OneStep, Refutation, Why};
+use tribunal_checker::certificate::{Branch, Edge, Refutation, Why};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::model::clocks::HappenedBefore;
@@ -312,7 +312,7 @@ impl Search<'_, '_> {
 
         if let Refutation::OneStep { kind, read, with } = self.refutation
             && is_proof
-            && *kind != OneStep::UsedUp
+            && !kind.is_count()
             && self.claims.attempt(Claim::Rule(Rule {
                 rule: kind.name().into(),
                 operation: *read,

@@ -7,7 +7,7 @@ use crate::engine::total_order::answer::Clue;
 use crate::engine::total_order::interval_search::portfolio::{NO_EARLY_REFUTATION, Searched};
 use crate::engine::total_order::part::Part;
 use crate::engine::work;
-use crate::evidence::{ENUMERABLE, OneStep, Refutation};
+use crate::evidence::{ENUMERABLE, Refutation};
 use crate::history::{Function, History, OpId, Outcome, Value};
 use crate::minimise::total_order::{self, Violation, with_all_sources};
 use crate::problem::interval;
@@ -141,7 +141,7 @@ fn of_whole(
             (pending, stuck, longest, !exhausted)
         }
         // The stores of other windows overlap none of the changes that it counts.
-        count @ Refutation::OneStep { kind: OneStep::UsedUp, .. } => return count,
+        Refutation::OneStep { kind: rule, .. } if rule.is_count() => return refutation,
         Refutation::OneStep { read, .. } => (Vec::new(), Some(read), Vec::new(), true),
         // Levels of transactions are not checked with views.
         _ => (Vec::new(), None, Vec::new(), true),

@@ -24,7 +24,7 @@ use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Part, Subject};
 use crate::engine::total_order::{DIRECT, SEARCH, plain_search, thin_air};
 use crate::engine::work;
-use crate::evidence::{OneStep, Refutation};
+use crate::evidence::Refutation;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome};
 use crate::limits::{Meter, Stop};
 use crate::minimise::total_order::with_all_sources;
@@ -214,8 +214,7 @@ fn of_transactions(refutation: Refutation, register: &History, transactions: &[O
     let named = refutation.named();
     let core = match refutation {
         core @ Refutation::Core { .. } => core,
-        // A count does not name the writes of the other values that it has seen.
-        Refutation::OneStep { kind: OneStep::UsedUp, .. } => Refutation::core(named, true),
+        Refutation::OneStep { kind, .. } if kind.is_count() => Refutation::core(named, true),
         // A cycle may use a cas only as a write. A core also needs the write that it read.
         _ if named.iter().any(|&op| register.function(op) == Function::Cas) => {
             match with_all_sources(register, SpecKind::Register, &Vec::from_iter(register.ops()), &named) {
