@@ -17,11 +17,11 @@ use tribunal_report::{Answer, Kind, Machines, Note, Outcome, Size};
 impl Pipeline {
     /// The engine's verdict as a result. It is neither qualified nor explained.
     pub fn decide(&self, case: Case<'_>, model: Model) -> Outcome {
-        self.decide_or(case, model, inapplicable)
+        self.decide_or(case, model, &|error| inapplicable(error, case.history))
     }
 
     /// Like `decide`, with the caller's answer for a model that does not apply.
-    pub fn decide_or(&self, case: Case<'_>, model: Model, unfit: fn(&CheckError) -> Answer) -> Outcome {
+    pub fn decide_or(&self, case: Case<'_>, model: Model, unfit: &dyn Fn(&CheckError) -> Answer) -> Outcome {
         if let Some((_, refusal)) = refusal(case.history, model) {
             return Outcome { answer: error(refusal), ..self.outcome(case, model) };
         }
@@ -160,9 +160,9 @@ pub fn unreadable(error: &tribunal_formats::FormatError) -> Answer {
     Answer::Error { message: error.message(), line: error.line, column: error.column }
 }
 
-pub(crate) fn inapplicable(error: &CheckError) -> Answer {
+pub(crate) fn inapplicable(error: &CheckError, history: &History) -> Answer {
     match error {
         CheckError::Spec(error) => Answer::Error { message: error.message(), line: error.line(), column: 0 },
-        _ => self::error(error.to_string()),
+        _ => self::error(error.message(history)),
     }
 }

@@ -57,7 +57,7 @@ impl Pipeline {
                     Err(question) => question,
                 }
             }
-            Ok(Err(error)) => inapplicable(&error),
+            Ok(Err(error)) => inapplicable(&error, case.history),
             Err(fault) => error(fault),
         };
         let outcome = |model| Outcome { answer: failed.clone(), ..self.outcome(case, model) };
@@ -173,7 +173,8 @@ impl Pipeline {
         let source = entry.because.and_then(|because| profile.entry(because)).unwrap_or(entry);
         match (&source.judgement, &entry.answer) {
             (_, ProfileAnswer::Inapplicable(error)) => {
-                outcome.answer = Answer::Inapplicable { reason: error.reason(), message: error.to_string() };
+                outcome.answer =
+                    Answer::Inapplicable { reason: error.reason(), message: error.message(history) };
             }
             (Some(judgement), _) if entry.because.is_none() => {
                 fill(

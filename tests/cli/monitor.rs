@@ -57,7 +57,7 @@ fn what_is_added_to_a_counter_is_an_amount() {
 fn a_violation_is_told_by_the_line_that_proves_it() {
     let (code, result) = result(&[], STALE);
     assert_eq!((code, result["verdict"].as_str()), (1, Some("violated")), "{result}");
-    assert_eq!(result["notes"][0], "line 8, the answer to operation 3, proves it");
+    assert_eq!(result["notes"][0], "line 8 proves it");
     assert_eq!(result["certificate"]["kind"].as_str().map(str::is_empty), Some(false), "{result}");
     let (code, out, _) = monitor(&[], STALE);
     assert_eq!(code, 1);
@@ -403,6 +403,6 @@ fn streams_come_in_the_encodings_of_files() {
     for bytes in [marked, utf16(STALE)] {
         let output = tribunal(&["monitor"]).write_stdin(bytes).output().expect("the program runs");
         assert_eq!(output.status.code(), Some(1));
-        assert!(String::from_utf8_lossy(&output.stdout).contains("line 8, "));
+        assert!(String::from_utf8_lossy(&output.stdout).contains("line 8 proves it"));
     }
 }

@@ -27,6 +27,8 @@ mod impossible;
 mod lanes;
 mod lines;
 mod machines;
+#[doc(hidden)]
+pub mod mention;
 mod names;
 mod operation;
 #[doc(hidden)]

@@ -49,7 +49,7 @@ pub(super) fn judge(
     meter: &Meter,
 ) -> Result<Judgement, CheckError> {
     let wants_witness = meter.purpose().wants_witness;
-    let events = &Events::of(history, spec).map_err(|unfit| CheckError::of_events(model, unfit))?;
+    let events = &Events::of(history, spec).map_err(|unfit| CheckError::of_events(history, model, unfit))?;
     let question = Question { history, events, model, wants_witness, limits: &options.limits, meter };
 
     let (verdict, method) = match question.decide() {

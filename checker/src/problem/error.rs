@@ -1,6 +1,6 @@
 //! Why a history and a model do not make a problem.
 
-use crate::history::OpId;
+use crate::history::{History, OpId};
 use crate::isolation::NotTransactions;
 use crate::model::{Model, unfit};
 use crate::spec::replicated::Unfit;
@@ -78,7 +78,7 @@ pub enum CheckError {
         model: Model,
     },
     /// A read of a history with replica logs does not say where it ran.
-    #[error("{}", unfit::no_replica(.op))]
+    #[error("{}", unfit::no_replica(None, *.op))]
     NoReplica {
         /// The read.
         op: OpId,
@@ -119,10 +119,21 @@ pub enum CheckError {
 }
 
 impl CheckError {
-    pub(crate) fn of_events(model: Model, unfit: Unfit) -> Self {
+    pub(crate) fn of_events(history: &History, model: Model, unfit: Unfit) -> Self {
         match unfit {
             Unfit::Spec(error) => error.into(),
-            other => Self::NotAppended { model, cause: other.to_string() },
+            other => Self::NotAppended { model, cause: other.message(Some(history)) },
+        }
+    }
+
+    /// What it says about this history, whose operations it names by their lines.
+    #[doc(hidden)]
+    pub fn message(&self, history: &History) -> String {
+        match self {
+            Self::Transactions(error) => error.message(Some(history)),
+            Self::NotOneWriter(error) => error.message(Some(history)),
+            Self::NoReplica { op } => unfit::no_replica(Some(history), *op),
+            _ => self.to_string(),
         }
     }
 

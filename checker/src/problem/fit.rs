@@ -92,7 +92,8 @@ fn has_elements(history: &History, model: Model, spec: SpecKind) -> Result<(), C
         function => function == Function::Put,
     };
     if spec == SpecKind::AppendList && history.ops().any(is_doubtful) {
-        replicated::Events::of(history, spec).map_err(|unfit| CheckError::of_events(model, unfit))?;
+        replicated::Events::of(history, spec)
+            .map_err(|unfit| CheckError::of_events(history, model, unfit))?;
     }
     Ok(())
 }

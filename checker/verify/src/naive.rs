@@ -127,7 +127,7 @@ pub enum NaiveError {
     #[error("a crash has no time")]
     CrashWithoutTime,
     /// A read of a history with replica logs does not say where it ran.
-    #[error("{}", unfit::no_replica(.op))]
+    #[error("{}", unfit::no_replica(None, *.op))]
     NoReplica {
         /// The read.
         op: OpId,

@@ -3,7 +3,7 @@
 //! Their operations are [calls](Function::Call) with any name, arguments and result. A [`CustomType`] defines what these mean. It
 //! is attached to the history, and to every part of it.
 
-use super::{Datum, Function, History, KeyId, Micro, NEVER, OpId, Outcome, Value};
+use super::{Datum, Function, History, KeyId, Micro, NEVER, OpId, Outcome, Value, mention};
 use rustc_hash::FxHashMap;
 use std::fmt::Debug;
 use std::sync::{Arc, OnceLock};
@@ -266,10 +266,7 @@ impl History {
             })
         });
         Some(match met {
-            Some(op) if self.line(op) > 0 => {
-                format!("{text} (met by operation {op}, on line {})", self.line(op))
-            }
-            Some(op) => format!("{text} (met by operation {op})"),
+            Some(op) => format!("{text} (met by {})", mention::operation(Some(self), op)),
             None => text.clone(),
         })
     }

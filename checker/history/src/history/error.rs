@@ -1,6 +1,7 @@
 //! Why a recording is not a valid history: what is wrong, where, and how to repair it.
 
 use super::ids::OpId;
+use super::mention::{after_line, on_line};
 use std::fmt;
 
 /// A malformed recording. Lines are 1-based input lines; 0 where the history was built by a program.
@@ -152,20 +153,28 @@ impl HistoryError {
     #[doc(hidden)]
     pub fn problem(&self) -> String {
         match self {
-            Self::Overlap { process, first, first_line, second, second_line, start, end } => format!(
-                "operations {first} (line {first_line}) and {second} (line {second_line}) of process {process} overlap: the \
-                 later starts at {start}, before the earlier has ended at {end}"
-            ),
-            Self::EndBeforeStart { op, start, end, .. } => {
-                format!("operation {op} ends at {end}, before its start at {start}")
-            }
-            Self::MixedTimes { op, other, other_line, found, contrary, .. } => {
+            Self::Overlap { process, first, first_line, second, second_line, start, end } => {
+                let both = match (first_line, second_line) {
+                    (0, _) | (_, 0) => format!("operations {first} and {second}"),
+                    _ if first_line == second_line => format!("two operations (line {first_line})"),
+                    _ => format!("two operations (line {first_line} and line {second_line})"),
+                };
                 format!(
-                    "operation {op} has {found} times but operation {other} (line {other_line}) {contrary}"
+                    "{both} of process {process} overlap: the later starts at {start}, before the \
+                     earlier has ended at {end}"
                 )
             }
-            Self::NoEnd { op, .. } => format!("operation {op} is ok but has no \"end\""),
-            Self::NoStart { op, .. } => format!("operation {op} has an \"end\" but no \"start\""),
+            Self::EndBeforeStart { op, line, start, end } => {
+                format!("{} ends at {end}, before its start at {start}", after_line(*op, *line))
+            }
+            Self::MixedTimes { op, line, other, other_line, found, contrary } => {
+                let other = on_line(*other, *other_line);
+                format!("{} has {found} times but {other} {contrary}", after_line(*op, *line))
+            }
+            Self::NoEnd { op, line } => format!("{} is ok but has no \"end\"", after_line(*op, *line)),
+            Self::NoStart { op, line } => {
+                format!("{} has an \"end\" but no \"start\"", after_line(*op, *line))
+            }
             Self::NoCall { process, .. } => {
                 format!("process {process} got a response but has no call in flight")
             }
@@ -183,8 +192,9 @@ impl HistoryError {
             Self::BadVersions { key, op, why } => {
                 format!("the order of versions of {key} names operation {op}, {why}")
             }
-            Self::NoClock { op, .. } => {
-                format!("operation {op} says until when it lasts, but the events have no \"time\"")
+            Self::NoClock { op, line } => {
+                let operation = after_line(*op, *line);
+                format!("{operation} says until when it lasts, but the events have no \"time\"")
             }
             Self::TooLong { .. } => "a history holds at most 4,294,967,294 operations".into(),
         }

@@ -23,7 +23,7 @@ pub use rows::{Choice, Rows, bits};
 #[doc(hidden)]
 pub use unchanged::declaring;
 
-use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
+use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value, mention};
 use crate::remark::Remark;
 use keys::{Keys, State};
 use kinds::Kind;
@@ -41,12 +41,10 @@ const STEPS: [Function; 9] = {
 
 /// Why a history of transactions cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[error("{}", self.message(None))]
 #[non_exhaustive]
 pub enum NotTransactions {
     /// A key is a list here and a register there.
-    #[error(
-        "operation {op} uses {key} in another way than others do; a key is a register, a list or a counter"
-    )]
     Mixed {
         /// The key's name.
         key: String,
@@ -54,9 +52,6 @@ pub enum NotTransactions {
         op: OpId,
     },
     /// An element was appended twice.
-    #[error(
-        "operations {first} and {second} both append {element} to {key}; the elements of a list must differ, or nobody can tell which one was read"
-    )]
     Repeated {
         /// The list's name.
         key: String,
@@ -68,7 +63,6 @@ pub enum NotTransactions {
         second: OpId,
     },
     /// A value that is not an integer was added to a counter, or read from it.
-    #[error("operation {op} has {value} for the counter {key}; counters hold integers")]
     NoNumber {
         /// The counter's name.
         key: String,
@@ -78,8 +72,31 @@ pub enum NotTransactions {
         op: OpId,
     },
     /// Too long, or times that contradict each other.
-    #[error("{0}")]
     Other(String),
+}
+
+impl NotTransactions {
+    /// What it says. With its history, it names operations by their lines.
+    #[doc(hidden)]
+    pub fn message(&self, history: Option<&History>) -> String {
+        match self {
+            Self::Mixed { key, op } => format!(
+                "{} uses {key} in another way than others do; a key is a register, a list or a counter",
+                mention::operation(history, *op)
+            ),
+            Self::Repeated { key, element, first, second } => format!(
+                "{} and {} both append {element} to {key}; the elements of a list must differ, or nobody \
+                 can tell which one was read",
+                mention::operation(history, *first),
+                mention::operation(history, *second)
+            ),
+            Self::NoNumber { key, value, op } => format!(
+                "{} has {value} for the counter {key}; counters hold integers",
+                mention::operation(history, *op)
+            ),
+            Self::Other(message) => message.clone(),
+        }
+    }
 }
 
 /// A history as the levels see it, and which operation each transaction is.
@@ -177,12 +194,14 @@ impl Bridge {
             if history.function(op) == Function::Keys {
                 let what =
                     "lists keys, which no isolation level checks: leave it out, or ask for linearizable";
-                return Err(NotTransactions::Other(format!("operation {op} {what}")));
+                let operation = mention::operation(Some(history), op);
+                return Err(NotTransactions::Other(format!("{operation} {what}")));
             }
             if !STEPS.contains(&history.function(op)) {
                 let function = history.function(op);
                 return Err(NotTransactions::Other(format!(
-                    "operation {op} is a {function}, which is no step of a transaction"
+                    "{} is a {function}, which is no step of a transaction",
+                    mention::operation(Some(history), op)
                 )));
             }
             let outcome = match history.outcome(op) {

@@ -1,7 +1,7 @@
 //! For a store that reports timestamps: which transactions count, and the position of each.
 
 use super::bridge::{Look, counted, has_cursors, looked_at};
-use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Timestamp, Value};
+use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome, Timestamp, Value, mention};
 use rustc_hash::FxHashMap;
 use tribunal_protocols::{Promise, Promises, Topic};
 
@@ -57,7 +57,7 @@ impl<'a> Stamped<'a> {
         let mut all = Self { history, committed: Vec::new(), unknown: Vec::new(), kinds, looks };
         for op in history.ops().filter(|&op| history.outcome(op) != Outcome::Fail) {
             let added = all.add(op, promises.contains(Promise::TimestampSnapshot));
-            added.map_err(|why| format!("operation {op}, on line {}, {why}", history.line(op)))?;
+            added.map_err(|why| format!("{} {why}", mention::operation(Some(history), op)))?;
         }
         let is_table = |(key, micro): (KeyId, MicroOp)| {
             all.kinds[key.index()] == Function::Read

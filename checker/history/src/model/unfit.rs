@@ -1,7 +1,7 @@
 //! Messages about why a model does not apply to a history. The engine, the enumerator and the verifier share them.
 
 use super::Model;
-use crate::history::OpId;
+use crate::history::{History, OpId, mention};
 
 /// The model needs times, and the history has none.
 #[doc(hidden)]
@@ -13,8 +13,7 @@ pub fn no_times(model: &Model) -> String {
 
 /// A read of a history with replica logs does not say where it ran.
 #[doc(hidden)]
-pub fn no_replica(op: &OpId) -> String {
-    format!(
-        "operation {op} names no replica, but the history records the logs of replicas; name one for every read"
-    )
+pub fn no_replica(history: Option<&History>, op: OpId) -> String {
+    let read = mention::operation(history, op);
+    format!("{read} names no replica, but the history records the logs of replicas; name one for every read")
 }

@@ -1,6 +1,7 @@
 //! Reading a data type's operations out of a history.
 
 use super::SpecKind;
+use crate::history::mention::after_line;
 use crate::history::{Datum, Function, History, KeyId, LockId, OpId, Outcome, Value};
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -144,15 +145,17 @@ impl SpecError {
     pub fn message(&self) -> String {
         match self {
             Self::UnknownFunction { op, function, spec, known, .. } => format!(
-                "operation {op} is `{function}`, which {} does not have (it has {known}); name another type with --spec",
+                "{} is `{function}`, which {} does not have (it has {known}); name another type with --spec",
+                after_line(*op, self.line()),
                 spec.with_article()
             ),
             Self::BadValue { op, function, found, expected, .. } => {
-                format!("operation {op} (`{function}`): found {found}, expected {expected}")
+                format!("{} (`{function}`): found {found}, expected {expected}", after_line(*op, self.line()))
             }
             Self::Unwritten { op, .. } => format!(
-                "operation {op} reads a map, but nothing in the history writes: of what data type is it? Name it with --spec; or \
-                 record what changes it (balances that are read together are a txn: [[\"r\",ACCOUNT,BALANCE],…])"
+                "{} reads a map, but nothing in the history writes: of what data type is it? Name it with --spec; or \
+                 record what changes it (balances that are read together are a txn: [[\"r\",ACCOUNT,BALANCE],…])",
+                after_line(*op, self.line())
             ),
             _ => self.to_string(),
         }

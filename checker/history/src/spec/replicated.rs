@@ -7,7 +7,7 @@ mod decode;
 mod strings;
 
 use super::{SpecError, SpecKind};
-use crate::history::{Function, History, OpId};
+use crate::history::{Function, History, OpId, mention};
 use crate::model::{Guarantees, Model};
 use rustc_hash::FxHashMap;
 use std::ops::Range;
@@ -128,10 +128,27 @@ impl Event {
 pub enum Unfit {
     #[error(transparent)]
     Spec(#[from] SpecError),
-    #[error("operation {0} replaces the whole list; ask for linearizable or sequential")]
+    #[error("{}", self.message(None))]
     Replaced(OpId),
-    #[error("the string that operation {0} read splits into appended strings in several ways; record a list")]
+    #[error("{}", self.message(None))]
     Ambiguous(OpId),
+}
+
+impl Unfit {
+    /// What it says. With its history, it names operations by their lines.
+    pub fn message(&self, history: Option<&History>) -> String {
+        match self {
+            Self::Spec(error) => error.to_string(),
+            Self::Replaced(op) => format!(
+                "{} replaces the whole list; ask for linearizable or sequential",
+                mention::operation(history, *op)
+            ),
+            Self::Ambiguous(op) => format!(
+                "the string that {} read splits into appended strings in several ways; record a list",
+                mention::operation(history, *op)
+            ),
+        }
+    }
 }
 
 /// The events of a history, numbered in the order in which they probably happened. That order contains program order.

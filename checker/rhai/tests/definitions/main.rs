@@ -127,7 +127,7 @@ fn faults_name_the_place_and_the_call() {
     };
     let text = fault("fn initial() { 0 }\nfn step(state, f) {\n    state.fly()\n}");
     assert!(text.starts_with("my.rhai:3:11: ") && text.contains("fly"), "{text}");
-    assert!(text.ends_with("(met by operation 0, on line 1)"), "{text}");
+    assert!(text.ends_with("(met by the operation on line 1)"), "{text}");
     let endless = fault("fn initial() { 0 }\nfn step() { loop { } }");
     assert!(endless.starts_with("my.rhai:2: `step` does not come to an end"), "{endless}");
     let grows = fault("fn initial() { 0 }\nfn step() { let text = \"ab\"; loop { text += text; } }");

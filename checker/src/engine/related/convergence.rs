@@ -78,8 +78,8 @@ pub(crate) fn judge(
         SpecKind::Counter => counter::judge(history, settle, meter, &mut found),
         SpecKind::Set => set::judge(history, settle, meter, &mut found),
         SpecKind::AppendList => {
-            let events =
-                Events::of(history, spec).map_err(|unfit| CheckError::of_events(Model::Eventual, unfit))?;
+            let events = Events::of(history, spec)
+                .map_err(|unfit| CheckError::of_events(history, Model::Eventual, unfit))?;
             list::judge(history, &events, settle, meter, &mut found)
         }
         _ => written::judge(history, spec, settle, meter, &mut found),

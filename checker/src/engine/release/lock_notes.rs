@@ -4,6 +4,7 @@ use crate::history::{Function, History, KeyId, LockId, MicroOp, OpId, Outcome, P
 use crate::model::Model;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
+use tribunal_history::history::mention;
 
 /// The maximum number of notes of one kind.
 const MOST: usize = 4;
@@ -29,8 +30,8 @@ pub(crate) fn notes(history: &History, model: Model) -> Vec<String> {
     }
     let mut notes = Vec::new();
     tell(history, &mut notes, without, "releases", "without holding it");
-    tell(history, &mut notes, again, "acquires", "while its process holds it already");
-    tell(history, &mut notes, kept, "acquires", "and it is never released");
+    tell(history, &mut notes, again, "acquires", "while holding it already");
+    tell(history, &mut notes, kept, "acquires", "without ever releasing it");
     if model == Model::Entry {
         notes.extend(unguarded(history));
     }
@@ -41,7 +42,9 @@ fn tell(history: &History, notes: &mut Vec<String>, mut odd: Vec<(OpId, LockId)>
     odd.sort_by_rank();
     for &(op, lock) in odd.iter().take(MOST) {
         let lock = history.values().plain(history.lock_name(lock));
-        notes.push(format!("operation {op} {does} {lock} {how}"));
+        let process = mention::process(history, op);
+        let place = mention::place(Some(history), op);
+        notes.push(format!("{process} {does} {lock} ({place}) {how}"));
     }
     match odd.len().saturating_sub(MOST) {
         0 => {}
@@ -81,9 +84,9 @@ mod tests {
         assert_eq!(
             notes(&odd, Model::Release),
             [
-                "operation 0 releases L without holding it",
-                "operation 2 acquires L while its process holds it already",
-                "operation 4 acquires M and it is never released"
+                "P releases L (operation 0) without holding it",
+                "P acquires L (operation 2) while holding it already",
+                "Q acquires M (operation 4) without ever releasing it"
             ]
         );
         let entry = notes(&odd, Model::Entry);

@@ -195,11 +195,7 @@ impl Trial {
             exhausted: true,
         });
         let mut outcome = Outcome { answer: none, ..self.outcome(stream) };
-        outcome.notes.push(Note::Info(format!(
-            "line {}, the answer to operation {}, proves it",
-            self.line_of(violation.event),
-            violation.operation
-        )));
+        outcome.notes.push(Note::Info(format!("line {} proves it", self.line_of(violation.event))));
         outcome
     }
 

@@ -283,13 +283,16 @@ fn errors_say_where_and_what() {
         ),
         (
             "{\"process\":9,\"f\":\"read\",\"start\":5,\"end\":4}",
-            "2: operation 1 ends at 4, before its start at 5",
+            "2: this operation ends at 4, before its start at 5",
         ),
-        ("{\"process\":9,\"f\":\"read\",\"start\":5}", "2: operation 1 is ok but has no \"end\""),
-        ("{\"process\":9,\"f\":\"read\"}", "2: operation 1 has no times but operation 0 (line 1) has some"),
+        ("{\"process\":9,\"f\":\"read\",\"start\":5}", "2: this operation is ok but has no \"end\""),
+        (
+            "{\"process\":9,\"f\":\"read\"}",
+            "2: this operation has no times but the operation on line 1 has some",
+        ),
         (
             "{\"process\":0,\"f\":\"read\",\"start\":1,\"end\":9}",
-            "2: operations 0 (line 1) and 1 (line 2) of process 0 overlap",
+            "2: two operations (line 1 and line 2) of process 0 overlap",
         ),
         ("{\"type\":\"invoke\",\"process\":0,\"f\":\"read\"}", "2:9: found `\"invoke\",\"process\":0,"),
         ("{\"tribunal\":1}", "2:13: found `1}`, expected the header once, before the operations"),

@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{
-    Datum, Event, EventKind, Function, History, LogLine, MicroOp, NEVER, OpId, OperationLevel, Outcome, Value,
+    Datum, Event, EventKind, Function, History, LogLine, MicroOp, NEVER, OpId, OperationLevel, Outcome,
+    Value, mention,
 };
 use tribunal_history::spec::SpecKind;
 
@@ -245,7 +246,8 @@ fn rest(history: &History, op: OpId, text: &mut String) -> Result<(), WriteError
     if history.is_timed() {
         let (start, end) = (history.start(op), history.end(op));
         if start < 0 {
-            let why = format!("operation {op} starts at {start}, before time 0");
+            let operation = mention::operation(Some(history), op);
+            let why = format!("{operation} starts at {start}, before time 0");
             return Err(WriteError::Inexpressible { format: "jsonl", why });
         }
         _ = write!(text, ",\"start\":{start}");

@@ -228,14 +228,14 @@ fn errors_say_where_and_what() {
             "1:14: found `99999999999999999999]`, expected a time of at most",
         ),
         ("P1: W(x)a@[3,]", "1:5: found `W(x)a@[3,]`, expected an end of the interval"),
-        ("P1: W(x)a@[3,2]", "1: operation 0 ends at 2, before its start at 3"),
+        ("P1: W(x)a@[3,2]", "1: this operation ends at 2, before its start at 3"),
         ("P1: W(x)\"a", "1:11: found the end of the line, expected a closing `\"`"),
         ("untimed\nP1: W(x)a@[3,4]", "2:5: found `W(x)a@[3,4]`, expected no interval in an untimed history"),
         (
             "P1: W(x)a\nP2: W(x)a\nP1: W(x)b",
             "3:1: found `P1: W(x)b`, expected one line for each process (line 1",
         ),
-        ("P1: W(x)a@[1,5] W(x)b@[2,6]", "1: operations 0 (line 1) and 1 (line 1) of process \"P1\" overlap"),
+        ("P1: W(x)a@[1,5] W(x)b@[2,6]", "1: two operations (line 1) of process \"P1\" overlap"),
         ("expect: causal maybe", "1:9: found `causal maybe`, expected a model and its verdict"),
         ("guards: x", "1:9: found `x`, expected a key and its lock"),
         ("initial: x=", "1:10: found `x=`, expected an initial value"),
@@ -249,7 +249,10 @@ fn errors_say_where_and_what() {
 #[test]
 fn what_notation_cannot_say() {
     for (native, why) in [
-        ("{\"process\":0,\"f\":\"write\",\"value\":1,\"outcome\":\"fail\"}", "operation 0 failed"),
+        (
+            "{\"process\":0,\"f\":\"write\",\"value\":1,\"outcome\":\"fail\"}",
+            "the operation on line 1 failed",
+        ),
         ("{\"process\":0,\"f\":\"read\",\"value\":[1]}", "[1] is a list"),
         ("{\"event\":\"crash\"}", "a crash without a time"),
     ] {

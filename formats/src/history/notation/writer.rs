@@ -13,7 +13,7 @@ use std::fmt::Write as _;
 use std::io::Write;
 use tribunal_history::history::{
     Datum, Event, EventKind, Function, History, KeyId, MicroOp, NEVER, OpId, OperationLevel, Outcome,
-    ProcessId, Value,
+    ProcessId, Value, mention,
 };
 
 /// Instants after this column are written as intervals, because longer lines are unreadable.
@@ -173,7 +173,7 @@ fn intervals(history: &History, processes: &[ProcessId], text: &mut String) -> R
             _ = write!(text, " {}", operation(history, op)?);
             let (start, end) = (history.start(op), history.end(op));
             if start < 0 {
-                return Err(inexpressible(format!("operation {op} starts at {start}, before time 0")));
+                return Err(refusal(history, op, &format!("starts at {start}, before time 0")));
             }
             match end {
                 _ if !history.is_timed() => {}
@@ -243,16 +243,21 @@ fn header_name(history: &History, of: Value) -> Result<String, WriteError> {
     Ok(name)
 }
 
+/// The error for an operation that this notation cannot express.
+fn refusal(history: &History, op: OpId, why: &str) -> WriteError {
+    inexpressible(format!("{} {why}", mention::operation(Some(history), op)))
+}
+
 fn operation(history: &History, op: OpId) -> Result<String, WriteError> {
     let (function, shared) = (history.function(op), history.shared(op));
     if function == Function::Txn {
         return transaction(history, op);
     }
     if history.outcome(op) == Outcome::Fail {
-        return Err(inexpressible(format!("operation {op} failed")));
+        return Err(refusal(history, op, "failed"));
     }
     let Some((_, name, _)) = NAMES.iter().find(|row| row.0 == function && row.2 == shared) else {
-        return Err(inexpressible(format!("operation {op} is a {function}")));
+        return Err(refusal(history, op, &format!("is a {function}")));
     };
     let micro = history.micro(op);
     let key = micro.key().map(|key| history.key_name(key));
@@ -265,13 +270,13 @@ fn operation(history: &History, op: OpId) -> Result<String, WriteError> {
         }
         [one] if one.is_known() => text.push_str(&value(history, one)?),
         [_] => {}
-        _ => return Err(inexpressible(format!("operation {op} is a {function} without its values"))),
+        _ => return Err(refusal(history, op, &format!("is a {function} without its values"))),
     }
     if history.level(op) != OperationLevel::Linearizable {
-        return Err(inexpressible(format!("operation {op} has a level")));
+        return Err(refusal(history, op, "has a level"));
     }
     if history.until(op).is_some() || function.is_sync() && micro.value.is_known() {
-        return Err(inexpressible(format!("operation {op} has a lease")));
+        return Err(refusal(history, op, "has a lease"));
     }
     if history.returned(op).is_known() {
         let separator = if function.is_sync() { "" } else { ">" };

@@ -1,19 +1,19 @@
 //! A clash of versions in words, for certificates and reports alike.
 
 use super::Clash;
-use crate::history::{History, MicroOp, OpId, Value};
+use crate::history::{History, MicroOp, OpId, Value, mention};
 
 /// Describes an operation for a message.
 #[doc(hidden)]
 #[must_use]
 pub fn name(history: &History, op: OpId) -> String {
-    let process = history.values().plain(history.process_name(history.process(op)));
-    let letter = if process.starts_with(|first: char| first.is_ascii_digit()) { "P" } else { "" };
+    let process = mention::process(history, op);
+    let place = mention::place(Some(history), op);
     let object = history.micros(op).next().and_then(MicroOp::key);
     // The only object of a history may have no name.
     let object = object.map(|key| history.key_name(key)).filter(|&name| name != Value::NULL);
     let object = object.map(|name| format!(" of {}", history.values().plain(name)));
-    format!("{letter}{process}'s {}{} (operation {op})", history.function(op), object.unwrap_or_default())
+    format!("{process}'s {}{} ({place})", history.function(op), object.unwrap_or_default())
 }
 
 impl Clash {

@@ -3,7 +3,7 @@
 use super::keys::Keys;
 use super::kinds::Kind;
 use super::{NotTransactions, name_of};
-use crate::history::{Function, History, KeyId, OpId, Outcome};
+use crate::history::{Function, History, KeyId, OpId, Outcome, mention};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 use tribunal_transactions::history::Builder;
@@ -49,7 +49,9 @@ pub(super) fn orders(
         {
             let (first, second) = (ops[first as usize], ops[second as usize]);
             return Err(NotTransactions::Other(format!(
-                "operations {first} and {second} both made version {version} of {}; each write of a key makes one",
+                "{} and {} both made version {version} of {}; each write of a key makes one",
+                mention::operation(Some(history), first),
+                mention::operation(Some(history), second),
                 name_of(history, key.0)
             )));
         }

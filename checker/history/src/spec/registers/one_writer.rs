@@ -1,18 +1,15 @@
 //! Registers that one process alone writes.
 
-use crate::history::{Function, History, KeyId, OpId, Outcome};
+use crate::history::{Function, History, KeyId, OpId, Outcome, mention};
 use rustc_hash::FxHashMap;
 use thiserror::Error;
 
 /// Why a history is not one of registers with one writer each.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[error("{}", self.message(None))]
 #[non_exhaustive]
 pub enum NotOneWriter {
     /// Two processes write a key.
-    #[error(
-        "regular and safe are about registers that one process writes, but both {first} (operation {first_op}) and {second} \
-         (operation {second_op}) write {key}; ask for linearizable, k-atomic or delta-atomic"
-    )]
     SeveralWriters {
         /// The key's name, as JSON.
         key: String,
@@ -26,10 +23,6 @@ pub enum NotOneWriter {
         second_op: OpId,
     },
     /// A read and a write in one step.
-    #[error(
-        "regular and safe are about registers that are read and written, but operation {op} is a cas; ask for linearizable, \
-         k-atomic or delta-atomic"
-    )]
     Cas {
         /// The cas.
         op: OpId,
@@ -44,6 +37,25 @@ impl NotOneWriter {
             Self::SeveralWriters { .. } => "several writers",
             Self::Cas { .. } => "cas",
         }
+    }
+
+    /// What it says. With its history, it names operations by their lines.
+    #[doc(hidden)]
+    pub fn message(&self, history: Option<&History>) -> String {
+        let registers = match self {
+            Self::SeveralWriters { key, first, first_op, second, second_op } => format!(
+                "one process writes, but both {first} ({}) and {second} ({}) write {key}",
+                mention::place(history, *first_op),
+                mention::place(history, *second_op)
+            ),
+            Self::Cas { op } => {
+                format!("are read and written, but {} is a cas", mention::operation(history, *op))
+            }
+        };
+        format!(
+            "regular and safe are about registers that {registers}; ask for linearizable, k-atomic or \
+             delta-atomic"
+        )
     }
 }
 

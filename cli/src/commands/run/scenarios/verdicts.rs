@@ -126,7 +126,7 @@ impl Verdicts {
 
     /// The bare answer for one history. We wrote it, so it has no other reading, and only all together must prove something.
     pub(super) fn answer(&self, history: &History, model: Model) -> Answer {
-        let outcome = self.pipeline.decide_or(self.case(history), level(history, model), |error| {
+        let outcome = self.pipeline.decide_or(self.case(history), level(history, model), &|error| {
             Answer::Inapplicable { reason: error.reason(), message: error.to_string() }
         });
         outcome.answer

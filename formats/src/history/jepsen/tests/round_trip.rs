@@ -85,7 +85,7 @@ fn operations_at_one_instant_are_refused_where_their_order_matters() {
         ("\"f\":\"read\",\"key\":\"x\",\"value\":1", "\"f\":\"write\",\"key\":\"y\",\"value\":1");
     let write_x = "\"f\":\"write\",\"key\":\"x\",\"value\":1";
     let error = tied(read, write_x).unwrap_err().to_string();
-    assert!(error.contains("operations 0 and 1 start at the same instant"), "{error}");
+    assert!(error.contains("on line 1 and the operation on line 2 start at the same instant"), "{error}");
     assert!(tied(read, read).is_ok() && tied(read, other).is_ok());
 }
 

@@ -6,7 +6,7 @@
 //! at one instant, no order exists: each one's new operation would have to be called before the other's old one returned.
 
 use tribunal_base::sort::Sort;
-use tribunal_history::history::{Function, History, OpId, Outcome, ProcessId};
+use tribunal_history::history::{Function, History, OpId, Outcome, ProcessId, mention};
 
 /// One line of the list, other than an annotation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -53,7 +53,9 @@ pub(super) fn marks(history: &History) -> Result<Vec<(i64, Mark)>, String> {
     keys.sort_unstable();
     if let Some((a, b)) = tie(history, &keys) {
         return Err(format!(
-            "operations {a} and {b} start at the same instant, and a list would say which came first"
+            "{} and {} start at the same instant, and a list would say which came first",
+            mention::operation(Some(history), a),
+            mention::operation(Some(history), b)
         ));
     }
     let mark = |key: &Key| if key.is_response { Mark::Response(key.op) } else { Mark::Call(key.op) };
@@ -96,7 +98,8 @@ fn one_process(history: &History, process: ProcessId, keys: &mut Vec<Key>) -> Re
             // This response only says that the process continues, so it can come right after the call.
             (Outcome::Info, Some(_)) => (start, Phase::Call),
             (_, Some(next)) if end > next => {
-                return Err(format!("operation {op} overlaps the next one of its process"));
+                let operation = mention::operation(Some(history), op);
+                return Err(format!("{operation} overlaps the next one of its process"));
             }
             _ => (end, Phase::Response),
         };
