@@ -43,6 +43,7 @@ mod report;
 pub mod split;
 mod stages;
 mod supervisor;
+mod times;
 
 pub use at_most::Bound;
 pub use bounds::settle_ticks;

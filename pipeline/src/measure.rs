@@ -3,7 +3,7 @@
 mod safeguards;
 
 use crate::pipeline::{Case, Detail, Pipeline, Question};
-use crate::{caught, clock_error};
+use crate::{caught, clock_error, times};
 use tribunal_checker::anomalies::{self, Request};
 use tribunal_checker::engine::{COLUMNS, Options};
 use tribunal_checker::history::{Function, History, OpId};
@@ -149,12 +149,26 @@ impl Pipeline {
             Err(fault) => (Anomalies::default(), Some(fault)),
         };
 
+        if !times::are_measured(case.history) {
+            mark_as_made_up(&mut anomalies);
+        }
+
         // Real time orders the writes for every kind.
         if let Some(reason) = failure.or_else(|| clock_error::refusal(case.history, Model::Linearizable)) {
             anomalies = only(anomalies, &[]);
             anomalies.unmeasured.extend(request.kinds.iter().map(|&kind| (kind, reason.clone())));
         }
         Some(anomalies)
+    }
+}
+
+/// Keeps the lengths of time from people. Programs still get the staleness.
+fn mark_as_made_up(anomalies: &mut Anomalies) {
+    if let Some(staleness) = &mut anomalies.staleness {
+        staleness.made_up = true;
+    }
+    if anomalies.breakdown.is_timed {
+        anomalies.breakdown = Default::default();
     }
 }
 

@@ -9,7 +9,7 @@ pub(crate) use row::Row;
 use crate::look::{Look, Role};
 use crate::mark::{CORE, Mark};
 use crate::notation::{count, grouped};
-use crate::rates::{Percentile, percent};
+use crate::rates::{FEWEST_STALE, Percentile, measured_staleness, percent};
 use std::collections::BTreeSet;
 use tribunal_history::anomalies::{Anomalies, AnomalyKind};
 use tribunal_history::history::units;
@@ -126,24 +126,25 @@ impl Matrix {
         std::iter::once(reads).chain(kinds).collect()
     }
 
-    /// The percentiles of staleness, unless no read is stale.
+    /// The percentiles of staleness that some history has.
     pub(crate) fn staleness(&self) -> Vec<Column> {
-        if self.measured().all(|anomalies| anomalies.staleness.is_none()) {
-            return Vec::new();
-        }
+        let shown = Percentile::ALL.into_iter().filter(|&percentile| self.has(percentile));
+        shown.map(|of| self.measurements(of.name(), |anomalies| staleness(anomalies, of))).collect()
+    }
 
-        let cell = |anomalies: &Anomalies, percentile: Percentile| match &anomalies.staleness {
-            Some(staleness) => Some((duration(percentile.of(staleness), unit(anomalies)), Role::Plain)),
-            None => anomalies.count(AnomalyKind::Stale).map(|_| ("-".into(), Role::Faint)),
-        };
-        Percentile::ALL.map(|of| self.measurements(of.name(), |anomalies| cell(anomalies, of))).into()
+    fn has(&self, percentile: Percentile) -> bool {
+        self.measured().any(|anomalies| percentile.for_people(anomalies).is_some())
     }
 
     /// What the columns of rates and of staleness mean.
     pub(crate) fn caption(&self) -> String {
         let is_measured = self.measured().next().is_some();
-        let units = self.measured().filter(|anomalies| anomalies.staleness.is_some()).map(unit);
-        let units = Vec::from_iter(units);
+        let stale =
+            Vec::from_iter(self.measured().filter(|anomalies| measured_staleness(anomalies).is_some()));
+        let units = Vec::from_iter(stale.iter().copied().map(unit));
+        let has_percentiles = self.has(Percentile::P50);
+        let has_few = stale.iter().any(|anomalies| Percentile::P50.for_people(anomalies).is_none());
+        let few = format!("Percentiles need {FEWEST_STALE} stale reads.");
         let has_gaps = self.rates().iter().flat_map(|column| &column.cells).any(|cell| cell.0 == UNMEASURED);
         let names = ABBREVIATIONS.map(|(kind, short)| format!("{short}: {kind}")).join(", ") + ".";
 
@@ -153,7 +154,9 @@ impl Matrix {
                 "A rate is the fraction of the counted reads that missed a newer write, which a model may allow.",
             ),
             (is_measured && self.compares(), &names),
-            (!units.is_empty(), "p50, p99 and max are the staleness of the stale reads."),
+            (has_percentiles, "p50, p99 and max are the staleness of the stale reads."),
+            (has_percentiles && has_few, &few),
+            (!has_percentiles && has_few, "max is the greatest staleness of a read."),
             (units.contains(&None), "A bare number is in the unit of that history's times."),
             (has_gaps, "n/a: not measured."),
         ];
@@ -177,6 +180,14 @@ impl Matrix {
 /// The number of reads, unless the count was cut short before it had found them.
 fn reads(anomalies: &Anomalies) -> Option<usize> {
     (anomalies.reads > 0).then_some(anomalies.reads)
+}
+
+/// The cell of a percentile, unless the stale reads were not counted.
+fn staleness(anomalies: &Anomalies, percentile: Percentile) -> Option<Cell> {
+    match percentile.for_people(anomalies) {
+        Some(length) => Some((duration(length, unit(anomalies)), Role::Plain)),
+        None => anomalies.count(AnomalyKind::Stale).map(|_| ("-".into(), Role::Faint)),
+    }
 }
 
 /// `9.4 %`, or `107 (9.4 %)` with the count.

@@ -6,6 +6,9 @@ use tribunal_base::limits::Stop;
 use tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted};
 use tribunal_history::history::{Function, History};
 
+/// With fewer stale reads, a percentile is just one of them, and people get only the greatest staleness.
+pub(crate) const FEWEST_STALE: usize = 10;
+
 /// A percentile of staleness that reports show, and that `--at-most` can bound.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Percentile {
@@ -32,6 +35,20 @@ impl Percentile {
             Self::Max => staleness.max,
         }
     }
+
+    /// Its value, if that tells people anything.
+    pub(crate) fn for_people(self, anomalies: &Anomalies) -> Option<f64> {
+        let staleness = measured_staleness(anomalies)?;
+        if self != Self::Max && anomalies.count(AnomalyKind::Stale)? < FEWEST_STALE {
+            return None;
+        }
+        Some(self.of(staleness))
+    }
+}
+
+/// The staleness, unless the times are made up.
+pub(crate) fn measured_staleness(anomalies: &Anomalies) -> Option<&StalenessDistribution> {
+    anomalies.staleness.as_ref().filter(|staleness| !staleness.made_up)
 }
 
 /// A fraction as `9.4 %`. Only none is `0 %`, and only all is `100 %`.

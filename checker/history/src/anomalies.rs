@@ -139,6 +139,10 @@ pub struct StalenessDistribution {
     /// that staleness. Many reads are thinned out to a few hundred points, which include the first and the last.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cdf: Vec<(f64, usize)>,
+    /// The times are no measurements, as in a textbook figure. Reports for people leave such a staleness out.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub made_up: bool,
 }
 
 /// When and where the anomalies of a history occurred. Its size is bounded.

@@ -14,6 +14,7 @@ mod timing;
 pub(crate) mod unmatched;
 mod values;
 
+use crate::times;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
@@ -35,6 +36,16 @@ struct Sign {
     sentence: String,
 }
 
+impl Sign {
+    /// Its note, unless it blames the clocks of a history that had none.
+    fn note(self, history: &History) -> Option<Note> {
+        if self.mistake == Mistake::Clocks && !times::are_measured(history) {
+            return None;
+        }
+        Some(Note::Mistake(self.mistake, self.sentence))
+    }
+}
+
 /// The first sign of each mistake.
 #[derive(Default, Debug)]
 struct Signs(Vec<Sign>);
@@ -47,7 +58,9 @@ impl Signs {
         if !history.is_picture() {
             values::find(history, spec, operations, &mut signs);
             counters::find(history, operations, &mut signs);
-            timing::find(history, spec, operations, &mut signs);
+            if times::are_measured(history) {
+                timing::find(history, spec, operations, &mut signs);
+            }
         }
 
         signs.0.sort_by_key(|sign| sign.mistake);
@@ -64,10 +77,7 @@ impl Signs {
 /// One note for each mistake that a history shows signs of.
 pub fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<Note> {
     let operations: Vec<OpId> = history.ops().collect();
-    let signs = Signs::of(history, spec, &operations)
-        .0
-        .into_iter()
-        .map(|sign| Note::Mistake(sign.mistake, sign.sentence));
+    let signs = Signs::of(history, spec, &operations).0.into_iter().filter_map(|sign| sign.note(history));
 
     let order =
         order::against_times(history, &operations).map(|sentence| Note::Mistake(Mistake::Order, sentence));
@@ -110,7 +120,7 @@ pub(crate) fn of_violation(
         return Some(Note::Mistake(Mistake::InitialValues, advice));
     }
     let sign = sign.or_else(|| model.needs_times().then(|| clocks_differ(history))?)?;
-    Some(Note::Mistake(sign.mistake, sign.sentence))
+    sign.note(history)
 }
 
 fn clocks_differ(history: &History) -> Option<Sign> {

@@ -3,13 +3,13 @@
 use super::FEWEST;
 use super::lost_order::LostOrder;
 use super::written_values::WrittenValues;
-use crate::{Concurrency, clock_error, overlap};
+use crate::{Concurrency, clock_error, overlap, times};
 use serde::{Deserialize, Serialize};
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome, ProcessId};
 use tribunal_checker::isolation::Strength;
 use tribunal_checker::model::Model;
-use tribunal_report::Note;
+use tribunal_report::{Note, WarningKind};
 
 /// Any run ends with a few writes. They matter if they are one operation in this many, or this many at all.
 const UNREAD_ONE_IN: usize = 20;
@@ -45,7 +45,16 @@ pub fn warnings(history: &History, needs_times: bool) -> Vec<Note> {
 
 /// The warning about a clock that has lost all order, or much of it.
 pub(crate) fn coarse_clock(history: &History) -> Option<Note> {
-    if clock_stands_still(history) { Some(Note::CoarseClock) } else { LostOrder::warning_for(history) }
+    if !clock_stands_still(history) {
+        return LostOrder::warning_for(history);
+    }
+    if times::are_measured(history) {
+        return Some(Note::CoarseClock);
+    }
+
+    // The doubt is the same, but there is no clock to replace.
+    let doubt = "no operation ends before another begins, so real time was not tested";
+    Some(Note::Warning(WarningKind::CoarseClock, doubt.into()))
 }
 
 /// The warnings about orders that a clock error, or calls in flight, have kept a model from testing.

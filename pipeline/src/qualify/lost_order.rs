@@ -7,6 +7,7 @@
 //! Linear if few reads are tied. Otherwise one sort of the updates, and a binary search for each read.
 
 use super::FEWEST;
+use crate::times;
 use serde::{Deserialize, Serialize};
 use std::ops::AddAssign;
 use tribunal_base::csr::Csr;
@@ -68,22 +69,28 @@ impl LostOrder {
         let has_bound = may_have_ties(history) && history.widened_by().is_none();
         match has_bound.then(|| history.tied_reads()).flatten() {
             Some((tied, reads)) if tied < FEWEST || tied * UNORDERED_ONE_IN < reads => None,
-            _ => Self::of(history).warning(),
+            _ if times::are_measured(history) => Self::of(history).warning(),
+            _ => Some(Note::Warning(WarningKind::CoarseClock, Self::of(history).doubt()?)),
         }
     }
 
     /// The warning for a pass of a model that needs times.
     pub(crate) fn warning(self) -> Option<Note> {
+        let message = format!("{}; record the times with a finer clock", self.doubt()?);
+        Some(Note::Warning(WarningKind::CoarseClock, message))
+    }
+
+    /// What such a pass may hide.
+    fn doubt(self) -> Option<String> {
         // The author of a small example sees which calls touch, but not which were widened.
         let is_hidden = self.unordered >= FEWEST || self.widened > 0;
         (is_hidden && self.unordered * UNORDERED_ONE_IN >= self.reads).then(|| {
-            let message = format!(
+            format!(
                 "the clock cannot tell whether {} of {} began after the last update, so a stale result would \
-                 pass there; record the times with a finer clock",
+                 pass there",
                 self.unordered,
                 count(self.reads, "read")
-            );
-            Note::Warning(WarningKind::CoarseClock, message)
+            )
         })
     }
 }

@@ -3,6 +3,7 @@
 use super::chart::{Axis, Chart, STYLES, Series};
 use crate::matrix::{Matrix, duration, rate, unit};
 use crate::notation::{clip, count, grouped, process};
+use crate::rates::measured_staleness;
 use maud::{Markup, html};
 use tribunal_history::anomalies::{Anomalies, AnomalyKind, ReadCounts, StalenessDistribution};
 use tribunal_history::history::{History, units};
@@ -26,13 +27,14 @@ pub(super) fn staleness(matrix: &Matrix) -> Markup {
     let prefix = matrix.common_prefix().len();
     let curves = matrix.rows.iter().filter_map(|row| {
         let anomalies = row.anomalies.as_ref()?;
-        let staleness = anomalies.staleness.as_ref()?;
+        let staleness = measured_staleness(anomalies)?;
         let name = row.history[prefix..].trim_end_matches(".jsonl");
         let label = format!("{} (n = {})", clip(name, 48), grouped(staleness.cdf.last()?.1));
         Some(Curve { label, staleness, unit: unit(anomalies) })
     });
     let (stated, unstated): (Vec<_>, Vec<_>) = curves.partition(|curve| curve.unit.is_some());
-    let without = matrix.rows.len() - stated.len() - unstated.len();
+    let counts = matrix.rows.iter().filter_map(|row| row.anomalies.as_ref()?.count(AnomalyKind::Stale));
+    let without = matrix.rows.len() - counts.filter(|&stale| stale > 0).count();
 
     html! {
         @for curves in [stated, unstated] {

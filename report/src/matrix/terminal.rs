@@ -36,7 +36,8 @@ pub(crate) fn comparison(matrix: &Matrix, title: &str, look: &Look) -> String {
     text += &legend(matrix.marks(), look);
 
     if !rates.is_empty() {
-        if measures_width <= room(&names, look) {
+        // A single column makes no table of its own.
+        if measures_width <= room(&names, look) || staleness.len() == 1 {
             text += &tables(&names, &Vec::from_iter(rates.into_iter().chain(staleness)), Align::Right, look);
         } else {
             text += &tables(&names, &rates, Align::Right, look);
