@@ -142,18 +142,21 @@ fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
     told.iter().map(shown).collect()
 }
 
-/// Whether it is properly labelled, if that was asked. Without any synchronisation, there are no labels to speak of.
+/// Whether it has a data race, if that was asked. Without synchronisation, or without guards for entry, that
+/// goes without saying.
 fn labels(outcome: &Outcome, history: &History) -> Option<String> {
     let (model, labelling) = (outcome.model, outcome.labelling?);
-    if !has_locks(history) {
+    if !has_locks(history) || outcome.vacuous {
         return None;
     }
 
     Some(match labelling {
-        Labelling::Proper => format!("properly labelled: {model} orders all conflicting operations"),
+        Labelling::Proper => {
+            format!("no data race: under {model}, synchronisation orders all conflicting operations")
+        }
         Labelling::Race(a, b) => {
             let (a, b) = (words(history, a), words(history, b));
-            format!("not properly labelled: {model} does not order {a} and {b}")
+            format!("data race: under {model}, no synchronisation orders {a} and {b}")
         }
     })
 }
