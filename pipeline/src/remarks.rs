@@ -36,6 +36,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
 
     warn_of_few_values(outcomes, history, required);
     mark_untested(outcomes, history, required);
+    point_to_logs(outcomes, history);
 
     let has_failed =
         |outcome: &Outcome| matches!(outcome.answer, Answer::Unknown { .. }) && !outcome.is_left_open;
@@ -129,6 +130,27 @@ fn mark_untested(outcomes: &mut [Outcome], history: &History, required: &[Model]
     let is_time_untested = strongest.model.needs_times();
     for outcome in outcomes.iter_mut().filter(holds) {
         outcome.hardly_tested |= is_time_untested || !outcome.model.needs_times();
+    }
+}
+
+/// Says why a profile has a session guarantee violated, and a model that implies it but for the logs.
+fn point_to_logs(outcomes: &mut [Outcome], history: &History) {
+    if history.logs().is_empty() {
+        return;
+    }
+
+    let stronger = [Model::Linearizable, Model::Sequential].into_iter().find(|&model| {
+        outcomes.iter().any(|outcome| outcome.model == model && outcome.answer.kind() == Kind::Consistent)
+    });
+    let Some(stronger) = stronger else { return };
+
+    for outcome in outcomes {
+        if matches!(outcome.model, Model::Session(_)) && outcome.answer.kind() == Kind::Violated {
+            outcome.notes.push(Note::Info(format!(
+                "client-centric and its guarantees are checked against the logs of the replicas; \
+                 {stronger} holds because it looks only at what clients wrote and read"
+            )));
+        }
     }
 }
 
