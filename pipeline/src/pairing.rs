@@ -80,7 +80,10 @@ impl Pipeline {
         if has_logs || self.asks_for(case.name, pair) {
             return;
         }
-        outcome.notes.push(Note::Info(unpaired.advice()));
+
+        // For a vacuous result, the advice is the remedy, which belongs right below the reason.
+        let at = if outcome.vacuous { 0 } else { outcome.notes.len() };
+        outcome.notes.insert(at, Note::Info(unpaired.advice()));
 
         let (mut limits, _guard) = case.supervisor.begin();
         limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));

@@ -6,6 +6,7 @@
 use crate::{Exit, Kind, NOTHING, Outcome, ProblemKind, Record, Tally};
 use serde::{Deserialize, Serialize};
 use tribunal_base::limits::Stop;
+use tribunal_history::model::{Guarantees, Model};
 
 /// What a result means for the exit code.
 #[derive(Clone, Serialize, Deserialize, Debug)]
@@ -16,7 +17,7 @@ pub(crate) struct Headline {
     pub(crate) overrules: bool,
     /// What counts against it beside its verdict, with the gravest first. If it overrules, there is one.
     pub(crate) reasons: Vec<String>,
-    /// What to do, unless the reason says that itself.
+    /// What to do, unless the reason or a note says that.
     pub(crate) remedy: Option<String>,
 }
 
@@ -43,10 +44,10 @@ impl Headline {
         let overrules = exit != exit_of_verdict;
         let remedy = match problems.first() {
             _ if !overrules => remedy_of_limit(record).filter(|_| exit == Exit::Unknown),
-            Some(problem) => remedy_of_problem(problem.kind),
+            Some(problem) => remedy_of_problem(problem.kind, record),
             None => {
                 reasons.push(why_nothing_was_tested(record));
-                remedy_of_problem(ProblemKind::Vacuous)
+                remedy_of_problem(ProblemKind::Vacuous, record)
             }
         };
         Self { exit, overrules, reasons, remedy: remedy.map(str::to_owned) }
@@ -160,8 +161,9 @@ fn why_nothing_was_tested(record: &Record) -> String {
 }
 
 // The library shows these too, so they name no option of the program.
-fn remedy_of_problem(kind: ProblemKind) -> Option<&'static str> {
+fn remedy_of_problem(kind: ProblemKind, record: &Record) -> Option<&'static str> {
     match kind {
+        ProblemKind::Vacuous if is_vacuous_by_model(record) => None,
         ProblemKind::Vacuous => Some("record updates, and reads that the model obliges to see them"),
         ProblemKind::TooFewOperations => Some("record a longer run"),
         ProblemKind::Inapplicable => Some("record what the model needs, or require another model"),
@@ -176,6 +178,15 @@ fn remedy_of_problem(kind: ProblemKind) -> Option<&'static str> {
         | ProblemKind::Unmeasured
         | ProblemKind::DeniedWarning => None,
     }
+}
+
+/// Whether a vacuous result has reads, but its model cannot object to any: monotonic-writes without its pair,
+/// or entry without guards. Recording more would not help, and the first note of the result says what does.
+fn is_vacuous_by_model(record: &Record) -> bool {
+    let has_reads = record.reads.is_some_and(|reads| reads.checked > 0);
+    let needs_more =
+        matches!(record.model.parse(), Ok(Model::Entry | Model::Session(Guarantees::MONOTONIC_WRITES)));
+    record.vacuous && has_reads && needs_more
 }
 
 fn remedy_of_limit(record: &Record) -> Option<&'static str> {

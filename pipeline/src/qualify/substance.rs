@@ -109,7 +109,7 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
         outcome.notes.push(reason);
     } else if outcome.model == Model::Entry && guards::are_missing(history) {
         outcome.vacuous = true;
-        outcome.notes.push(Note::Unguarded(guards::suggest(history)));
+        outcome.notes.insert(0, Note::Unguarded(guards::suggest(history)));
     }
     if let Some(standing) = &mut outcome.standing {
         standing.strongest &= !outcome.vacuous && !history.is_empty();
