@@ -26,8 +26,15 @@ pub(crate) fn forum() -> tempfile::TempDir {
 }
 
 #[test]
-fn the_first_command_prints_no_warning() {
-    let ran = run_in(Path::new(env!("CARGO_MANIFEST_DIR")), &["check", "examples/histories"]);
+fn the_first_command_opens_with_its_violation_and_prints_no_warning() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let readme = std::fs::read_to_string(root.join("README.md")).unwrap();
+    let command = readme.lines().find(|line| line.starts_with("$ ")).unwrap();
+    let arguments = command.strip_prefix("$ cargo verdict ").unwrap().split('#').next().unwrap();
+
+    let ran = run_in(root, &Vec::from_iter(["check"].into_iter().chain(arguments.split_whitespace())));
+
+    assert!(ran.out.lines().next().unwrap().contains(": VIOLATED"), "{}", ran.out);
     assert!(ran.code == 1 && !said(&ran).contains("warning"), "{}", said(&ran));
 }
 
