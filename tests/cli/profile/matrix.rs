@@ -102,6 +102,19 @@ fn what_is_missing_or_in_other_units_is_said() {
 }
 
 #[test]
+fn a_page_shows_no_lengths_of_time_for_a_figure() {
+    let figure = "P1: W(x)1 W(x)2\nP2:             R(x)1\n";
+    let folder = folder(&[("figure.hist", figure), ("run.jsonl", VIOLATED)]);
+
+    for (name, is_measured) in [("figure.hist", false), ("run.jsonl", true)] {
+        let page = run_in(folder.path(), &["profile", "--format", "html", name]).out;
+        for label in [">Staleness (", ">max<", ">Time since the first operation"] {
+            assert_eq!(page.contains(label), is_measured, "{name}: {label}");
+        }
+    }
+}
+
+#[test]
 fn an_unknown_verdict_fails_unless_it_may_pass() {
     let folder = folder(&[("a", &slow()), ("b", &slow())]);
     let failing = "UNKNOWN (profiles of 2 histories, 2 of which did not pass)\n";

@@ -2,6 +2,7 @@
 //!
 //! A test that needs a real process, `--memory`, a snapshot or a spec in Rhai belongs in `tests/cli`.
 
+mod first_reports;
 mod fixtures;
 mod litmus;
 mod long_streams;
