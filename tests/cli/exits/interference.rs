@@ -101,7 +101,6 @@ fn the_table_has_every_command() {
 }
 
 #[test]
-#[ignore = "slow: runs each command into a closed pipe"]
 fn a_closed_pipe_improves_no_exit_code() {
     let folder = inputs();
     RUNS.par_iter().for_each(|&(words, code)| {

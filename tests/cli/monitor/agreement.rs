@@ -64,7 +64,6 @@ pub(super) fn agreed(args: &[&str], text: &str) -> i32 {
 }
 
 #[test]
-#[ignore = "slow: follows many lines"]
 fn short_histories_end_as_in_check() {
     let mut all = String::new();
     let cases = [
