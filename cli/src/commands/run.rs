@@ -135,7 +135,7 @@ fn conclude(
     console.tell(&format!(
         "history: {}; to check it again: {}\n",
         path.display(),
-        check_command(&args, path)
+        check_command(&args, path, true)
     ));
     let is_seen = args.results.is_printed() && console.stdout.is_terminal();
     let exit = check(args, path, duration, problems.clone(), console)?;
@@ -167,14 +167,15 @@ fn check(
     try_all(&[history.into()], question, trial, console)
 }
 
-fn check_command(args: &RunArgs, history: &Path) -> String {
+/// The command that checks a history again. If that is a profile, it `draws` a violation on request.
+fn check_command(args: &RunArgs, history: &Path, draws: bool) -> String {
     let path = history.to_string_lossy();
     let path = if path.starts_with('-') { format!("./{path}") } else { path.into_owned() };
     let path = tribunal_explain::text::shell_word(&path);
 
     let models: Vec<String> = args.models.iter().map(ToString::to_string).collect();
     if models.is_empty() {
-        format!("tribunal profile --explain {path}")
+        format!("tribunal profile {}{path}", if draws { "--explain " } else { "" })
     } else {
         format!("tribunal check -m {} {path}", models.join(","))
     }

@@ -275,11 +275,9 @@ fn conclude(
         if verdicts.flush().is_ok() {
             conclusion::record(&problems, path, console);
         }
-        let (command, path) = (super::check_command(&args, path), shell_word(&path.to_string_lossy()));
-        console.tell(&format!(
-            "histories: {path}; to check them again: {}\n",
-            command.replacen("--explain ", "", 1) + " -q"
-        ));
+        let command = super::check_command(&args, path, false);
+        let path = path.to_string_lossy();
+        console.tell(&format!("histories: {}; to check them again: {command} -q\n", shell_word(&path)));
     }
 
     let beside = path.parent().filter(|_| path.is_file()).unwrap_or(Path::new(""));
