@@ -87,6 +87,9 @@ pub(crate) struct Closing {
     /// The models and bounds of the run. Earlier releases do not store them.
     #[serde(default)]
     pub(crate) asked: Option<BTreeSet<String>>,
+    /// The options that a report repeats in its command. Earlier releases do not store them.
+    #[serde(default)]
+    pub(crate) options: Option<Vec<String>>,
     /// Whether the following warnings fail the run. Each result has its own problems.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) deny_warnings: bool,

@@ -10,9 +10,7 @@ use crate::report::HistoryReport;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_explain::notation::grouped;
-use tribunal_report::{
-    Answer, Kind, NOTHING, Note, Outcome, Problem, ProblemKind, Record, Tally, WarningKind, count,
-};
+use tribunal_report::{Answer, Kind, Note, Outcome, Problem, ProblemKind, Record, Tally, WarningKind, count};
 
 /// A pass warns unless one in this many operations succeeded.
 const SUCCESS_ONE_IN: usize = 10;
@@ -142,7 +140,7 @@ impl Requirements {
         records.iter_mut().for_each(|record| record.is_optional = !self.requires(record));
 
         for record in records.iter_mut().filter(|record| self.models.is_some() && self.requires(record)) {
-            if record.verdict == Kind::Inapplicable && record.reason.as_deref() != Some(NOTHING) {
+            if record.verdict == Kind::Inapplicable && !record.has_nothing_to_check() {
                 let reason = record.reason.as_deref().unwrap_or_default();
                 let message = format!("{} is required, but does not apply: {reason}", record.model);
                 add(record, &[Problem::new(ProblemKind::Inapplicable, message)]);

@@ -117,11 +117,12 @@ pub fn fill(outcome: &mut Outcome, judgement: Judgement) {
     outcome.vacuous = judgement.vacuous;
     outcome.labelling = judgement.labelling;
     outcome.staleness = judgement.staleness;
+    outcome.least_bound = judgement.least_bound;
     outcome.missing = judgement.missing;
 
     // The released list of notes has each remark as text.
-    for text in judgement.notes {
-        let remark = judgement.remarks.iter().find(|remark| remark.to_string() == text);
+    for (place, text) in judgement.notes.into_iter().enumerate() {
+        let remark = judgement.remarks.get(&place);
         outcome.notes.push(remark.cloned().map_or(Note::Info(text), Note::Observed));
     }
 

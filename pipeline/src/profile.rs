@@ -9,11 +9,12 @@ use crate::remarks;
 use crate::supervisor::allowance_for;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer, ProfileBudget};
+use tribunal_checker::history::History;
 use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, CORE, Kind, Note, Outcome, Record, Severity, Standing};
+use tribunal_report::{Answer, CORE, Kind, Note, Outcome, ProfileFeatures, Severity, Standing, has_locks};
 
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
@@ -53,7 +54,10 @@ impl Pipeline {
                 }
                 let required = Vec::from_iter(required.iter().map(|model| model.on(case.history)));
                 match self.qualify_profile(&mut outcomes, case, &profile, &required) {
-                    Ok(()) => return self.explained(outcomes, case, &required),
+                    Ok(()) => {
+                        mark_relevance(&mut outcomes, case.history);
+                        return self.explained(outcomes, case, &required);
+                    }
                     Err(question) => question,
                 }
             }
@@ -193,7 +197,7 @@ impl Pipeline {
                 let spec = if own { judgement.spec } else { SpecKind::Register };
                 outcome.spec = Some(spec);
                 outcome.method = Some("lattice");
-                outcome.notes.extend(judgement.remarks.iter().cloned().map(Note::Observed));
+                outcome.notes.extend(judgement.remarks.values().cloned().map(Note::Observed));
                 // Only linearizable implies that no read is stale.
                 outcome.staleness = match (model, &judgement.verdict) {
                     (Model::KAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Versions(1)),
@@ -221,12 +225,19 @@ impl Pipeline {
 /// What the violations of a profile will mean for its job, if none of them is known.
 fn severity(outcomes: &[Outcome], required: &[Model]) -> Option<Severity> {
     let violated = outcomes.iter().filter(|outcome| outcome.answer.kind() == Kind::Violated);
-    let records = violated.map(|outcome| {
-        let mut record = Record::of(outcome);
-        record.is_optional = !required.contains(&outcome.model);
-        record
-    });
-    Severity::of(&Vec::from_iter(records))
+    violated
+        .filter_map(|outcome| Severity::if_unexpected(required.contains(&outcome.model), outcome.relevance?))
+        .min()
+}
+
+/// Decides how much each model matters, for all reports.
+fn mark_relevance(outcomes: &mut [Outcome], history: &History) {
+    let applicable = outcomes.iter().filter(|outcome| outcome.answer.kind() != Kind::Inapplicable);
+    let applicable = Vec::from_iter(applicable.map(|outcome| outcome.model));
+    let features = ProfileFeatures::of(&applicable, has_locks(history));
+    for outcome in outcomes {
+        outcome.relevance = Some(features.relevance(outcome.model));
+    }
 }
 
 /// Marks the results that only ran out of their budget.

@@ -1,31 +1,26 @@
 //! A result as a test case for CI systems.
 
-use super::finding::Finding;
+use super::finding::{Finding, cycle_text};
 use super::headline::{Headline, lead};
 use super::human;
 use super::leading::{LeadingModels, is_counted};
 use super::look::Look;
 use super::mark::{INCIDENTAL, Mark, OpenModel};
 use super::record::{Kind, Record, Shown};
-use super::{Exit, NOTHING, Note, Outcome, Problem, ReportFormat, Tally, VACUOUS, Warning, WarningKind};
+use super::upshot::{CaseFact, CaseNote, Stake, Upshot};
+use super::{Exit, Outcome, Problem, ReportFormat, Tally, VACUOUS, Warning, WarningKind};
+use crate::text::clean_lines;
 use serde::{Deserialize, Serialize};
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use tribunal_history::history::History;
+use tribunal_history::spec::SpecKind;
 
 /// How text in files looks: no terminal, no colours.
 pub(crate) const LOOK: Look = Look { color: false, unicode: true, width: 100 };
 
-/// The verdict of a case that has a [`Problem`].
-pub(crate) const NO_PASS: &str = "no pass";
-
-/// The verdict of a violation that the user expects.
-pub(crate) const KNOWN: &str = "known violation";
-
 /// How a test case ended.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub(crate) enum Status {
-    #[default]
     Passed,
     /// A violation, a refuted certificate.
     Failed,
@@ -38,22 +33,21 @@ pub(crate) enum Status {
 }
 
 /// A history and a model, as a test case.
-#[derive(Clone, Default, Serialize, Deserialize, Debug)]
+#[derive(Clone, Serialize, Deserialize, Debug)]
 pub struct Case {
     /// `PATH` or `PATH#NAME`.
     pub(crate) history: String,
     /// The model; empty where a certificate does not say it.
     pub(crate) model: String,
     pub(crate) status: Status,
-    /// The verdict in a word.
-    pub(crate) verdict: Cow<'static, str>,
+    pub(crate) verdict: Upshot,
     /// One line: what is wrong. Empty if it passed.
     pub(crate) message: String,
     /// For a consistent k-atomic or delta-atomic: how stale reads are.
     pub(crate) bound: Option<String>,
     /// More lines, such as a picture; may be empty.
     pub(crate) details: String,
-    pub(crate) notes: Vec<String>,
+    pub(crate) notes: Vec<CaseNote>,
     /// The warnings that the user has not accepted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) warnings: Vec<Warning>,
@@ -66,14 +60,12 @@ pub struct Case {
     pub(crate) line: Option<u64>,
     pub(crate) column: Option<u64>,
     pub(crate) seconds: f64,
-    /// Facts about the history by name.
-    pub(crate) facts: Vec<(Cow<'static, str>, String)>,
+    pub(crate) facts: Vec<CaseFact>,
     /// In a profile: it is among the weakest models that are violated, or the strongest that hold.
     #[serde(default)]
     pub(crate) is_frontier: bool,
-    /// In a profile: nothing is required of it.
-    #[serde(default)]
-    pub(crate) is_optional: bool,
+    #[serde(flatten)]
+    pub(crate) stake: Stake,
     /// In a profile: it ran out of its budget. Such a result is never stored.
     #[serde(skip)]
     pub(crate) open: Option<OpenModel>,
@@ -82,12 +74,9 @@ pub struct Case {
     /// How the history was recorded, by label.
     #[serde(default)]
     pub(crate) provenance: BTreeMap<String, String>,
-    /// The options of the command line that the verdict depends on, unless another run found it.
+    /// The options of the command line that the verdict depends on, if they are known.
     #[serde(default)]
     pub(crate) options: Option<Vec<String>>,
-    /// Its model is asked for, even if it is part of a profile.
-    #[serde(default)]
-    pub(crate) is_required: bool,
     /// In Markdown and HTML, for the result that decides the exit code of its history.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) lead: Option<Box<Lead>>,
@@ -117,79 +106,49 @@ impl Lead {
 impl Case {
     /// The case of a record. An unknown verdict is an error, unless `unknown_passes`.
     pub(crate) fn of(record: &Record, unknown_passes: bool) -> Self {
-        let nothing = record.reason.as_deref() == Some(NOTHING);
         let mark = Mark::of(record);
         let is_aside = matches!(mark, Mark::Measured | Mark::Incidental);
-        let is_explained = record.known.is_none() && !is_aside;
+        let (status, verdict) = ending(record, unknown_passes);
 
-        let alone = || Tally::of(std::slice::from_ref(record), None);
-        let status = match record.verdict {
-            Kind::Consistent if record.vacuous => Status::Skipped,
-            Kind::Consistent => Status::Passed,
-            Kind::Violated if record.known.is_some() => Status::Skipped,
-            Kind::Violated if is_aside => Status::Aside,
-            Kind::Violated => Status::Failed,
-            Kind::Unknown if alone().exit_of_verdicts(unknown_passes) == Exit::Good => Status::Skipped,
-            Kind::Inapplicable if nothing => Status::Skipped,
-            Kind::Inapplicable => Status::Aside,
-            Kind::Unknown | Kind::Error => Status::Errored,
-        };
-        let mut facts = vec![
-            ("operations".into(), record.operations.to_string()),
-            ("processes".into(), record.processes.to_string()),
-            ("keys".into(), record.keys.to_string()),
-        ];
-        if record.spec.as_deref() == Some("protocol") {
-            facts.truncate(2);
+        let mut details = String::new();
+        let mut finding = Finding { anomaly: record.anomaly().map(Into::into), ..Finding::default() };
+        if let Some(shown) = &record.explanation
+            && record.known.is_none()
+            && !is_aside
+        {
+            details = record.picture().unwrap_or_default();
+            finding.evidence = clean_lines(&shown.cycle_text).into_owned();
         }
-        facts.extend(
-            record
-                .reads
-                .map(|reads| ("reads checked".into(), format!("{} of {}", reads.checked, reads.total))),
-        );
-        facts.extend(record.spec.clone().map(|spec| ("spec".into(), spec)));
+
         Self {
             history: record.history.clone(),
             model: record.model.clone(),
             status,
-            verdict: match record.verdict {
-                Kind::Inapplicable if nothing => human::told(NOTHING),
-                Kind::Consistent if record.vacuous => "vacuous",
-                Kind::Violated if record.known.is_some() => KNOWN,
-                _ if is_aside => mark.meaning(),
-                verdict => verdict.word(),
-            }
-            .into(),
+            verdict,
             message: if mark == Mark::Incidental { INCIDENTAL.into() } else { message(record) },
             bound: record.bound(),
             joined: record.machines.joined.clone(),
             file: record.explanation.as_ref().and_then(|shown| shown.file.clone()),
-            details: record.picture().filter(|_| is_explained).unwrap_or_default(),
-            notes: record.notes.iter().map(Note::labelled).collect(),
+            details,
+            notes: record.notes.iter().map(CaseNote::of).collect(),
             warnings: record.open_warnings().cloned().collect(),
             line: record.error.as_ref().map_or_else(|| record.explanation.as_ref()?.line, |error| error.line),
             column: record.error.as_ref().and_then(|error| error.column),
             seconds: record.elapsed_ms.max(0.0) / 1e3,
-            facts,
+            facts: facts(record),
             is_frontier: (record.weakest || record.strongest) && !is_aside,
-            is_optional: record.is_optional && record.problems.is_empty(),
+            stake: stake(record),
             open: OpenModel::of(record),
-            finding: Finding { anomaly: record.anomaly(), ..Finding::default() },
+            finding,
             provenance: record.explanation.iter().flat_map(|shown| shown.provenance.clone()).collect(),
-            options: None,
-            is_required: !record.is_optional,
+            options: record.options.clone(),
             lead: None,
         }
         .with_problems(&record.problems)
     }
 
     /// Makes the cases of one history say what their headlines say. Programs get the verdicts instead.
-    pub(crate) fn for_people(
-        mut cases: Vec<Self>,
-        records: &[Record],
-        headlines: &[Headline],
-        history: Option<&History>,
-    ) -> Vec<Self> {
+    pub(crate) fn for_people(mut cases: Vec<Self>, records: &[Record], headlines: &[Headline]) -> Vec<Self> {
         if cases.is_empty() {
             return cases;
         }
@@ -203,66 +162,102 @@ impl Case {
                 !(record.strongest && record.model.parse().is_ok_and(|model| is_counted(model, counts)));
 
             // Only the lead speaks for a profile in which nothing was tested.
-            if at == first || !record.is_optional || !record.problems.is_empty() {
+            if at == first || case.stake != Stake::Optional {
                 case.follow(&headlines[at], record);
             }
         }
 
         let is_profile = records.iter().any(|record| record.is_optional);
         let headline = headlines[first].clone();
-        let gist =
-            (is_profile && headline.exit == Exit::Good).then(|| LeadingModels::of(records, history).gist());
+        let gist = (is_profile && headline.exit == Exit::Good).then(|| LeadingModels::of(records).gist());
         cases[first].lead = Some(Box::new(Lead { headline, gist }));
         cases
     }
 
     fn follow(&mut self, headline: &Headline, record: &Record) {
-        self.notes = human::open_notes(&record.notes, &record.problems).map(Note::labelled).collect();
+        self.notes = human::open_notes(&record.notes, &record.problems).map(CaseNote::of).collect();
         self.warnings.retain(|warning| {
-            warning.name == WarningKind::Vacuous || self.notes.contains(&format!("warning: {warning}"))
+            warning.name == WarningKind::Vacuous || self.notes.contains(&CaseNote::Warning(warning.clone()))
         });
 
         let others = headline.reasons.iter().skip(usize::from(headline.overrules));
-        self.notes.extend(others.map(|reason| format!("also: {reason}")));
-        let Some((word, reason)) = headline.word().zip(headline.reason()) else { return };
+        self.notes.extend(others.map(|reason| CaseNote::Other(format!("also: {reason}"))));
+        let Some((answer, reason)) = headline.answer().zip(headline.reason()) else { return };
 
         // A verdict that is no pass itself has a message, which must not be lost.
         if matches!(record.verdict, Kind::Violated | Kind::Unknown | Kind::Error) && !record.is_optional {
-            self.notes.push(format!("{}: {}", record.model, message(record)));
+            self.notes.push(CaseNote::Other(format!("{}: {}", record.model, message(record))));
         }
         self.warnings.retain(|warning| warning.name != WarningKind::Vacuous);
-        self.verdict = word.into();
+        self.verdict = answer;
         reason.clone_into(&mut self.message);
         self.line = None;
         self.column = None;
     }
 
+    /// A case that is no result of a check.
+    #[cfg(feature = "verdict")]
+    pub(crate) fn new(history: &str, model: &str, status: Status, verdict: Upshot, message: &str) -> Self {
+        Self {
+            history: history.into(),
+            model: model.into(),
+            status,
+            verdict,
+            message: message.into(),
+            bound: None,
+            details: String::new(),
+            notes: Vec::new(),
+            warnings: Vec::new(),
+            joined: Vec::new(),
+            file: None,
+            line: None,
+            column: None,
+            seconds: 0.0,
+            facts: Vec::new(),
+            is_frontier: false,
+            stake: Stake::Required,
+            open: None,
+            finding: Finding::default(),
+            provenance: BTreeMap::new(),
+            options: None,
+            lead: None,
+        }
+    }
+
     /// The case that stands for a whole run, whose exit code no other case explains.
     #[cfg(feature = "verdict")]
     pub(crate) fn of_run(reason: &str) -> Self {
-        Self {
-            model: "all histories".into(),
-            history: "tribunal".into(),
-            status: Status::Errored,
-            verdict: NO_PASS.into(),
-            message: reason.into(),
-            ..Self::default()
-        }
+        Self::new("tribunal", "all histories", Status::Errored, Upshot::NoPass, reason)
     }
 
     /// Its verdict in a headline, which must not suggest a failure where there is none.
     pub(crate) fn answer(&self) -> &str {
-        let is_tolerated = self.status == Status::Skipped && self.verdict == Kind::Unknown.word();
-        if is_tolerated { "unknown (tolerated)" } else { &self.verdict }
+        let is_tolerated = self.status == Status::Skipped && self.verdict == Upshot::Unknown;
+        if is_tolerated { "unknown (tolerated)" } else { self.verdict.word() }
     }
 
-    fn fails(&self) -> bool {
+    pub(crate) fn operations(&self) -> Option<usize> {
+        self.facts.iter().find_map(|fact| match fact {
+            CaseFact::Operations(number) => Some(*number),
+            _ => None,
+        })
+    }
+
+    /// The name of its data type.
+    pub(crate) fn spec(&self) -> Option<&str> {
+        self.facts.iter().find_map(|fact| match fact {
+            CaseFact::Spec(name) => Some(name.as_str()),
+            _ => None,
+        })
+    }
+
+    pub(crate) fn fails(&self) -> bool {
         matches!(self.status, Status::Failed | Status::Errored)
     }
 
     /// Whether it makes the exit code other than 0.
     pub(crate) fn fails_run(&self) -> bool {
-        self.status == Status::Errored || self.status == Status::Failed && !self.is_optional
+        self.status == Status::Errored || self.status == Status::Failed && self.stake != Stake::Optional
     }
 
     fn with_problems(mut self, problems: &[Problem]) -> Self {
@@ -270,11 +265,11 @@ impl Case {
         let message = Vec::from_iter(problems.iter().map(|problem| &*problem.message)).join("; ");
 
         if self.fails() {
-            self.notes.push(format!("{NO_PASS}: {message}"));
+            self.notes.push(CaseNote::NoPass(message));
             return self;
         }
         let status = if exit == Exit::Violated { Status::Failed } else { Status::Errored };
-        Self { status, verdict: NO_PASS.into(), message, ..self }
+        Self { status, verdict: Upshot::NoPass, message, ..self }
     }
 
     /// The case of an outcome of this run: with the picture, and the line to look at.
@@ -292,10 +287,50 @@ impl Case {
         Self {
             finding: finding.unwrap_or_default(),
             provenance: history.map(provenance).unwrap_or_default(),
-            options: Some(outcome.options.clone()),
             ..Self::of(&record, unknown_passes)
         }
     }
+}
+
+/// How a result ends as a test, if it has no problem.
+fn ending(record: &Record, unknown_passes: bool) -> (Status, Upshot) {
+    match Mark::of(record) {
+        Mark::Holds | Mark::HardlyTested => (Status::Passed, Upshot::Consistent),
+        Mark::Measured => (Status::Passed, Upshot::Measured),
+        Mark::Vacuous => (Status::Skipped, Upshot::Vacuous),
+        Mark::Violated if record.known.is_some() => (Status::Skipped, Upshot::Known),
+        Mark::Violated => (Status::Failed, Upshot::Violated),
+        Mark::Incidental => (Status::Aside, Upshot::Incidental),
+        Mark::Unknown => {
+            let exit = Tally::of(std::slice::from_ref(record), None).exit_of_verdicts(unknown_passes);
+            (if exit == Exit::Good { Status::Skipped } else { Status::Errored }, Upshot::Unknown)
+        }
+        Mark::Inapplicable if record.has_nothing_to_check() => (Status::Skipped, Upshot::Empty),
+        Mark::Inapplicable => (Status::Aside, Upshot::Inapplicable),
+        Mark::Error => (Status::Errored, Upshot::Error),
+    }
+}
+
+fn stake(record: &Record) -> Stake {
+    if !record.is_optional {
+        Stake::Required
+    } else if record.problems.is_empty() {
+        Stake::Optional
+    } else {
+        Stake::Representative
+    }
+}
+
+fn facts(record: &Record) -> Vec<CaseFact> {
+    let mut facts = vec![CaseFact::Operations(record.operations), CaseFact::Processes(record.processes)];
+    if record.spec.as_deref() != Some(SpecKind::Protocol.name()) {
+        facts.push(CaseFact::Keys(record.keys));
+    }
+    if let Some(reads) = record.reads {
+        facts.push(CaseFact::Other("reads checked".into(), format!("{} of {}", reads.checked, reads.total)));
+    }
+    facts.extend(record.spec.clone().map(CaseFact::Spec));
+    facts
 }
 
 /// The picture of a violation, and the line to look at.
@@ -305,7 +340,8 @@ pub(crate) fn shown(outcome: &Outcome, history: Option<&History>) -> Option<Show
     let (file, line) = place.map_or((None, 0), |&op| history.origin(op));
     let (file, line) = (file.map(Into::into), Some(line).filter(|&line| line > 0));
     let picture = human::violation(outcome, history, &LOOK);
-    Some(Shown { line, file, picture, provenance: provenance(history), text: String::new() })
+    let cycle_text = cycle_text(history, explanation, &LOOK).unwrap_or_default();
+    Some(Shown { line, file, picture, cycle_text, provenance: provenance(history), ..Shown::of(explanation) })
 }
 
 fn provenance(history: &History) -> BTreeMap<String, String> {
@@ -330,5 +366,43 @@ fn message(record: &Record) -> String {
         }
         _ if summary.is_empty() => format!("the history is not {}", record.model),
         _ => summary.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn stored_case(verdict: &str, is_optional: bool, is_required: bool) -> Value {
+        json!({
+            "history": "a", "model": "causal", "status": "Failed", "verdict": verdict, "message": "",
+            "details": "", "seconds": 0.5, "is_optional": is_optional, "is_required": is_required,
+            "notes": ["warning: [untested] a [b] c", "no pass: d", "warning: [novel] e", "warning: f"],
+            "facts": [["operations", "3"], ["reads checked", "1 of 2"], ["spec", "queue"]],
+        })
+    }
+
+    #[test]
+    fn the_words_of_a_checkpoint_become_values() {
+        let case: Case = serde_json::from_value(stored_case("known violation", true, false)).unwrap();
+        let warning = Warning::new(WarningKind::Untested, "a [b] c");
+
+        assert_eq!((&case.verdict, case.stake), (&Upshot::Known, Stake::Optional));
+        assert_eq!(case.notes[..2], [CaseNote::Warning(warning), CaseNote::NoPass("d".into())]);
+        assert_eq!((case.operations(), case.spec()), (Some(3), Some("queue")));
+    }
+
+    #[test]
+    fn a_case_is_stored_as_other_releases_read_it() {
+        let forms = [("violated", false, true), ("no pass", false, false), ("a later word", true, false)];
+        for (verdict, is_optional, is_required) in forms {
+            let stored = stored_case(verdict, is_optional, is_required);
+            let again = json!(serde_json::from_value::<Case>(stored.clone()).unwrap());
+
+            for (name, value) in stored.as_object().unwrap() {
+                assert_eq!(&again[name], value, "{name}");
+            }
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! What a bug report shows of a violation, beside its sentence.
 
-use super::human::{operations, paragraph, picture};
+use super::human::{evidence, operations, paragraph};
 use super::look::{Look, Role};
 use super::{Explanation, draw_proof};
 use serde::{Deserialize, Serialize};
@@ -19,19 +19,19 @@ pub(crate) struct Finding {
 
 impl Finding {
     pub(crate) fn of(history: &History, explanation: &Explanation, examples: &[String], look: &Look) -> Self {
-        let proof = draw_proof(explanation, look);
-        let evidence = if proof.is_empty() {
-            below_headline(&picture(history, explanation, look)).to_owned()
-        } else {
-            // The edges say all that matters about the order, so the diagram is left out.
-            let more = paragraph(&super::nemesis::more(history, explanation), "  ", look, Role::Plain);
-            format!("{}\n\n{}\n{more}", proof.join("\n"), operations(history, explanation, look))
-        };
+        let evidence =
+            cycle_text(history, explanation, look).unwrap_or_else(|| evidence(history, explanation, look));
         Self { anomaly: explanation.anomaly.clone(), evidence, examples: examples.concat() }
     }
 }
 
-/// The text of a violation for terminals, without its first paragraph.
-pub(crate) fn below_headline(picture: &str) -> &str {
-    picture.trim_start().split_once("\n\n").map_or("", |(_, rest)| rest)
+/// The cycle of a violation, if it has one. Its edges say all that matters about the order, so the diagram is
+/// left out.
+pub(crate) fn cycle_text(history: &History, explanation: &Explanation, look: &Look) -> Option<String> {
+    let proof = draw_proof(explanation, look);
+    if proof.is_empty() {
+        return None;
+    }
+    let more = paragraph(&super::nemesis::more(history, explanation), "  ", look, Role::Plain);
+    Some(format!("{}\n\n{}\n{more}", proof.join("\n"), operations(history, explanation, look)))
 }

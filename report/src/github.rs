@@ -6,9 +6,10 @@
 //! that only the log would show. Text is escaped for GitHub (`%`, line ends; `:` and `,` in properties), so
 //! no text in a history can begin a command.
 
-use super::case::{Case, NO_PASS, Status};
+use super::case::{Case, Status};
 use super::notation::count;
 use crate::text::{clean, clean_lines};
+use crate::upshot::{CaseNote, Upshot};
 use crate::warning::{Warning, WarningKind};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -55,15 +56,15 @@ impl Annotations {
         self.passed += usize::from(matches!(case.status, Status::Passed | Status::Aside));
 
         let has_new_warning = self.record_warnings(case);
-        let (kind, gravity) = match (case.status, &*case.verdict) {
-            (Status::Passed | Status::Aside, _) if has_new_warning => ("warning", 1),
-            (Status::Passed | Status::Aside, _) => return String::new(),
-            (Status::Failed, _) => ("error", 0),
-            (Status::Errored, "unknown") => ("error", 2),
-            (Status::Errored, _) => ("error", 1),
-            (Status::Skipped, _) => ("warning", 0),
+        let gravity = match case.status {
+            Status::Passed | Status::Aside if has_new_warning => 1,
+            Status::Passed | Status::Aside => return String::new(),
+            Status::Failed | Status::Skipped => 0,
+            Status::Errored if case.verdict == Upshot::Unknown => 2,
+            Status::Errored => 1,
         };
-        let kept = if kind == "error" { &mut self.errors } else { &mut self.warnings };
+        let (kind, kept) =
+            if case.fails() { ("error", &mut self.errors) } else { ("warning", &mut self.warnings) };
         let line = format!("{kind}: {}: {}\n", title(case), message(case));
         kept.push(Annotation {
             rank: (gravity, self.seen),
@@ -173,7 +174,7 @@ fn warnings(case: &Case) -> Vec<String> {
 fn message(case: &Case) -> String {
     let mut parts = warnings(case);
     if !case.message.is_empty() {
-        let is_good = case.status == Status::Passed || case.verdict == NO_PASS;
+        let is_good = case.status == Status::Passed || case.verdict == Upshot::NoPass;
         parts.insert(if is_good { parts.len() } else { 0 }, case.message.clone());
     }
     parts.join("; ")
@@ -191,13 +192,12 @@ fn annotation(case: &Case, kind: &str) -> String {
         }
     }
     let body = if case.details.is_empty() { message(case) } else { case.details.trim_matches('\n').into() };
-    let problems = case.notes.iter().filter(|note| note.starts_with(NO_PASS));
+    let problems = case.notes.iter().filter(|note| matches!(note, CaseNote::NoPass(_)));
     let mut ending = String::from_iter(problems.map(|problem| format!("\n  {problem}")));
     if !case.details.is_empty() {
         ending.extend(warnings(case).iter().map(|warning| format!("\n  warning: {warning}")));
     }
-    let spec = case.facts.iter().find(|(name, _)| *name == "spec");
-    ending.extend(spec.map(|(_, spec)| format!("\n  checked as a {spec}")));
+    ending.extend(case.spec().map(|spec| format!("\n  checked as a {spec}")));
     let message = fitted(&clean_lines(&body), &clean_lines(&ending));
     let _ = writeln!(text, "title={}::{}", property(&title(case)), data(&message));
     text

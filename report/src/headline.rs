@@ -3,7 +3,8 @@
 //! A headline takes its exit code from the [`Tally`] that also ends the program, so the two cannot disagree.
 //! The terminal, Markdown and HTML all open with the [`lead`] of a history, and say no more of its reason.
 
-use crate::{Exit, Kind, NOTHING, Outcome, ProblemKind, Record, Tally};
+use crate::upshot::Upshot;
+use crate::{Exit, Outcome, ProblemKind, Record, Tally};
 use serde::{Deserialize, Serialize};
 use tribunal_base::limits::Stop;
 use tribunal_history::model::{Guarantees, Model};
@@ -13,7 +14,7 @@ use tribunal_history::model::{Guarantees, Model};
 pub(crate) struct Headline {
     /// The exit code, if its history had no other result that fails.
     pub(crate) exit: Exit,
-    /// The verdict alone would give another exit code, so the [`word`](Self::word) takes its place.
+    /// The verdict alone would give another exit code, so the [`answer`](Self::answer) takes its place.
     pub(crate) overrules: bool,
     /// What counts against it beside its verdict, with the gravest first. If it overrules, there is one.
     pub(crate) reasons: Vec<String>,
@@ -59,7 +60,7 @@ impl Headline {
     }
 
     /// The answer, where it overrules the verdict.
-    pub(crate) fn word(&self) -> Option<&'static str> {
+    pub(crate) fn answer(&self) -> Option<Upshot> {
         self.overrules.then(|| failure(self.exit, false))
     }
 
@@ -75,9 +76,9 @@ pub fn add_answers(records: &mut [Record], tally: &Tally, unknown_passes: bool) 
     for (record, headline) in records.iter_mut().zip(headlines) {
         record.exit_code = Some(headline.exit as u8);
         record.answer = Some(match headline.exit {
-            Exit::Good if record.open_warnings().next().is_some() => "warning",
-            Exit::Good => "pass",
-            exit => failure(exit, headline.is_violation()),
+            Exit::Good if record.open_warnings().next().is_some() => "warning".into(),
+            Exit::Good => "pass".into(),
+            exit => failure(exit, headline.is_violation()).to_string(),
         });
     }
 }
@@ -86,14 +87,15 @@ pub fn add_answers(records: &mut [Record], tally: &Tally, unknown_passes: bool) 
 pub fn overruled(outcome: &Outcome) -> Option<String> {
     let headline = Headline::all(&[Record::of(outcome)], &Tally::default(), false).pop()?;
     let reasons = headline.reasons.iter().filter_map(|reason| reason.lines().next());
-    Some(format!("{}: {}", in_terminal(headline.word()?), Vec::from_iter(reasons).join("; ")))
+    Some(format!("{}: {}", headline.answer()?.in_terminal(), Vec::from_iter(reasons).join("; ")))
 }
 
 /// The answer of a whole job that does not pass.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct JobFailure {
     pub(crate) exit: Exit,
-    pub(crate) word: &'static str,
+    /// A model that must hold is violated.
+    is_violated: bool,
     /// Unless the verdicts give it.
     pub(crate) reason: Option<&'static str>,
 }
@@ -101,8 +103,15 @@ pub(crate) struct JobFailure {
 impl JobFailure {
     pub(crate) fn of(tally: &Tally, unknown_passes: bool) -> Option<Self> {
         let exit = tally.exit(unknown_passes);
-        let word = failure(exit, tally.fails);
-        (exit != Exit::Good).then(|| Self { exit, word, reason: tally.reason(unknown_passes) })
+        (exit != Exit::Good).then(|| Self {
+            exit,
+            is_violated: tally.fails,
+            reason: tally.reason(unknown_passes),
+        })
+    }
+
+    pub(crate) fn answer(self) -> Upshot {
+        failure(self.exit, self.is_violated)
     }
 
     /// `Exit code 4: the run tested too little`.
@@ -112,24 +121,19 @@ impl JobFailure {
 
     /// The title of a report on several histories, which opens with the answer.
     pub(crate) fn title(failure: Option<Self>, title: &str) -> String {
-        failure.map_or_else(|| title.to_owned(), |failure| format!("{} ({title})", failure.word))
+        failure.map_or_else(|| title.to_owned(), |failure| format!("{} ({title})", failure.answer()))
     }
 }
 
-/// The word for an exit code other than 0.
-fn failure(exit: Exit, is_violated: bool) -> &'static str {
+/// The answer for an exit code other than 0.
+pub(crate) fn failure(exit: Exit, is_violated: bool) -> Upshot {
     match exit {
-        Exit::Violated if is_violated => Kind::Violated.word(),
-        Exit::Violated => "failed",
-        Exit::BadInput => Kind::Error.word(),
-        Exit::Unknown => Kind::Unknown.word(),
-        Exit::Empty | Exit::Good => "inconclusive",
+        Exit::Violated if is_violated => Upshot::Violated,
+        Exit::Violated => Upshot::Failed,
+        Exit::BadInput => Upshot::Error,
+        Exit::Unknown => Upshot::Unknown,
+        Exit::Empty | Exit::Good => Upshot::Inconclusive,
     }
-}
-
-/// A word of a failure in a terminal, where scripts search for capitals.
-pub(crate) fn in_terminal(word: &str) -> String {
-    if ["violated", "failed", "unknown"].contains(&word) { word.to_uppercase() } else { word.to_owned() }
 }
 
 /// The places of a history's results, with the one that decides the exit code first.
@@ -153,11 +157,10 @@ pub(crate) fn lead(records: &[Record], headlines: &[Headline]) -> usize {
 }
 
 fn why_nothing_was_tested(record: &Record) -> String {
-    match (record.reason.as_deref(), &record.summary) {
-        (Some(NOTHING), Some(summary)) => format!("nothing to check: {summary}"),
-        (Some(NOTHING), None) => "nothing to check: no result was recorded".into(),
-        _ => "no result could have been wrong".into(),
+    if !record.has_nothing_to_check() {
+        return "no result could have been wrong".into();
     }
+    format!("{}: {}", Upshot::Empty, record.summary.as_deref().unwrap_or("no result was recorded"))
 }
 
 // The library shows these too, so they name no option of the program.
@@ -190,10 +193,9 @@ fn is_vacuous_by_model(record: &Record) -> bool {
 }
 
 fn remedy_of_limit(record: &Record) -> Option<&'static str> {
-    let remedies = [
-        (Stop::Timeout, "raise the time limit, or check a shorter history"),
-        (Stop::Memory, "raise the memory limit, or check a shorter history"),
-    ];
-    let reason = record.reason.as_deref()?;
-    remedies.into_iter().find(|(stop, _)| stop.reason() == reason).map(|(_, remedy)| remedy)
+    match record.limit()? {
+        Stop::Timeout => Some("raise the time limit, or check a shorter history"),
+        Stop::Memory => Some("raise the memory limit, or check a shorter history"),
+        _ => None,
+    }
 }

@@ -37,11 +37,11 @@ pub use svg::svg;
 use super::case::{Case, Status};
 use super::headline::JobFailure;
 use super::human;
-use super::mark::MEASURED;
 use super::markdown::fitting;
 use super::matrix::{Matrix, Row};
 use super::notation::{count, grouped};
-use super::{Outcome, Totals};
+use super::upshot::{CaseFact, CaseNote, Stake, Upshot};
+use super::{Outcome, Totals, Warning};
 use crate::text::clean_lines;
 use headline::{all_verdicts, colour, gist, gravest, reason};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
@@ -124,7 +124,7 @@ impl Section {
     /// The worst first.
     fn rank(&self) -> u8 {
         let rank = |case: &Case| match case.status {
-            _ if case.is_optional && !case.fails_run() => 3,
+            _ if case.stake == Stake::Optional && !case.fails_run() => 3,
             Status::Failed => 0,
             Status::Errored => 1,
             Status::Skipped => 2,
@@ -133,10 +133,27 @@ impl Section {
         self.cases.iter().map(rank).min().unwrap_or(3)
     }
 
-    /// The warnings about its results, each once. A violation needs none.
+    /// The warnings about its results. A violation needs none.
+    fn doubts(&self) -> impl Iterator<Item = &Warning> {
+        let cases = self.cases.iter();
+        let doubted = cases.filter(|case| self.profile.is_some() || case.verdict != Upshot::Violated);
+        doubted.flat_map(|case| &case.warnings)
+    }
+
+    /// Their sentences, each once.
     fn warnings(&self) -> BTreeSet<String> {
-        let doubted = self.cases.iter().filter(|case| self.profile.is_some() || case.verdict != "violated");
-        doubted.flat_map(|case| &case.warnings).map(ToString::to_string).collect()
+        self.doubts().map(ToString::to_string).collect()
+    }
+
+    /// The notes of its results, without the warnings that stand above them.
+    fn notes(&self) -> Vec<&CaseNote> {
+        let mut notes = Vec::from_iter(self.cases.iter().flat_map(|case| &case.notes));
+        notes.retain(|note| match note {
+            CaseNote::Warning(warning) => !self.doubts().any(|doubt| doubt == warning),
+            CaseNote::NoPass(_) | CaseNote::Other(_) => true,
+        });
+        notes.dedup();
+        notes
     }
 }
 
@@ -369,7 +386,9 @@ fn article(section: &Section, several: bool) -> Markup {
             header .history {
                 @if several { h2 { (name) " " (verdict) } } @else { h1 { (name) " " (verdict) } }
                 @if let Some(case) = section.cases.iter().max_by_key(|case| case.facts.len()) {
-                    p .facts { @for (what, value) in &case.facts { " " span { b { (value.parse().map_or_else(|_| value.clone(), rows::grouped)) } " " (unit(what, value)) } } }
+                    p .facts {
+                        @for fact in &case.facts { " " span { b { (value(fact)) } " " (unit(fact)) } }
+                    }
                 }
             }
             (reason(section))
@@ -396,13 +415,6 @@ fn article(section: &Section, several: bool) -> Markup {
 
 /// A row for each model.
 fn verdicts(section: &Section) -> Markup {
-    let warnings = section.warnings();
-    let is_above =
-        |note: &str| note.strip_prefix("warning: ").is_some_and(|warning| warnings.contains(warning));
-    let mut notes: Vec<&String> = section.cases.iter().flat_map(|case| &case.notes).collect();
-    notes.retain(|note| !is_above(note));
-    notes.dedup();
-
     // The reason for the headline stands right below it.
     let said = section.failure().map(|(case, _)| &case.message).filter(|_| section.is_reason_shown());
     html! {
@@ -421,18 +433,29 @@ fn verdicts(section: &Section) -> Markup {
                 }
             }
         }
-        @for note in notes.iter().take(20) { p .note { "Note: " (shortened(note, 600)) } }
+        @for note in section.notes().iter().take(20) {
+            p .note { "Note: " (shortened(&note.to_string(), 600)) }
+        }
+    }
+}
+
+fn value(fact: &CaseFact) -> String {
+    match *fact {
+        CaseFact::Operations(number) | CaseFact::Processes(number) | CaseFact::Keys(number) => {
+            rows::grouped(number as i128)
+        }
+        CaseFact::Spec(_) | CaseFact::Other(..) => fact.value(),
     }
 }
 
 /// `keys`, or `key` if there is one.
-fn unit<'a>(what: &'a str, value: &str) -> &'a str {
-    match (what, value) {
-        ("operations", "1") => "operation",
-        ("processes", "1") => "process",
-        ("keys", "1") => "key",
-        ("spec", _) => "",
-        _ => what,
+fn unit(fact: &CaseFact) -> &str {
+    match fact {
+        CaseFact::Operations(1) => "operation",
+        CaseFact::Processes(1) => "process",
+        CaseFact::Keys(1) => "key",
+        CaseFact::Spec(_) => "",
+        _ => fact.name(),
     }
 }
 
@@ -446,7 +469,7 @@ fn place(case: &Case) -> String {
 
 /// The class of a status, for its colour.
 fn class(case: Option<&Case>) -> &'static str {
-    match case.filter(|case| case.verdict != MEASURED).map(|case| case.status) {
+    match case.filter(|case| case.verdict != Upshot::Measured).map(|case| case.status) {
         Some(Status::Passed) => "good",
         Some(Status::Failed) => "bad",
         Some(Status::Errored) => "doubt",
@@ -457,7 +480,7 @@ fn class(case: Option<&Case>) -> &'static str {
 /// A status also has a sign, for readers who cannot see its colour.
 fn sign(case: &Case) -> &'static str {
     match case.status {
-        Status::Passed if case.verdict == MEASURED => "=",
+        Status::Passed if case.verdict == Upshot::Measured => "=",
         Status::Passed => "✓",
         Status::Failed => "✗",
         Status::Errored => "?",

@@ -8,15 +8,17 @@ use super::leading::has_locks;
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, count, grouped, words};
 use super::record::Named;
-use super::record::{Kind, Record};
+use super::record::{Fault, Kind, Record};
 use super::timeline::{draw, figure};
 use super::{Answer, Exit, Explanation, NOTHING, Note, Outcome, Problem, ProblemKind, Totals, WarningKind};
 use crate::note::limit_in_words;
+use crate::stored::{width_of_drawings, without_drawings};
 use crate::text::{clean, clean_lines};
 use opening::Openings;
 use tribunal_explain::Labelling;
 use tribunal_explain::State;
 use tribunal_history::history::{History, OpId};
+use tribunal_history::spec::SpecKind;
 use tribunal_protocols::diagram::Diagram;
 
 /// The results of one history in the order in which they are shown, each with its record and its headline.
@@ -31,12 +33,8 @@ pub(crate) fn outcomes(
     let mut text = String::new();
 
     for &(outcome, record, headline) in results {
-        // If a history cannot be read, or fits no data type, the error is the same for every model. Report it once.
-        if let Answer::Error { message, .. } = &outcome.answer {
-            if errors.contains(&message) {
-                continue;
-            }
-            errors.push(message);
+        if repeats_error(record, &mut errors) {
+            continue;
         }
         text.push_str(&openings.of_result(record, headline));
         text.push_str(&why_it_passes(record, headline, look));
@@ -48,15 +46,22 @@ pub(crate) fn outcomes(
         text.push_str(&openings.rest(headline));
     }
 
-    let outcomes = results.iter().map(|result| result.0);
-    let is_drawn = outcomes
-        .clone()
-        .filter_map(|outcome| outcome.explanation.as_ref()?.figure.as_ref())
+    let is_drawn = results
+        .iter()
+        .filter_map(|(outcome, ..)| outcome.explanation.as_ref()?.figure.as_ref())
         .any(|drawn| drawn.left_out == 0);
     if let Some(log) = history.and_then(History::protocol).filter(|_| walks && !is_drawn) {
         text.push_str(&format!("\n{}\n", figure::draw(&Diagram::of(log, &[]), look)));
     }
-    text + &notes(outcomes, history, look)
+    text + &notes(results.iter().map(|result| result.1), look)
+}
+
+/// If a history cannot be read, or fits no data type, all models have the same error. It is reported once.
+fn repeats_error<'a>(record: &'a Record, reported: &mut Vec<&'a Fault>) -> bool {
+    let Some(error) = &record.error else { return false };
+    let is_repeated = reported.iter().any(|earlier| earlier.message == error.message);
+    reported.push(error);
+    is_repeated
 }
 
 /// The justification of a result, if it has one and passes.
@@ -72,8 +77,12 @@ fn is_step_by_step(explanation: &Explanation) -> bool {
 
 /// The results of one history, from the results of another run.
 pub(crate) fn records(results: &[(&Record, &Headline)], openings: &mut Openings<'_>, look: &Look) -> String {
+    let mut errors = Vec::new();
     let mut text = String::new();
     for &(record, headline) in results {
+        if repeats_error(record, &mut errors) {
+            continue;
+        }
         text.push_str(&openings.of_result(record, headline));
         text.push_str(&why_it_passes(record, headline, look));
         if let Some(picture) = record.picture() {
@@ -84,32 +93,24 @@ pub(crate) fn records(results: &[(&Record, &Headline)], openings: &mut Openings<
         }
         text.push_str(&openings.rest(headline));
     }
-    let notes = results.iter().flat_map(|(record, _)| open_notes(&record.notes, &record.problems));
-    text + &told_once(notes.cloned(), look)
+    text + &notes(results.iter().map(|result| result.0), look)
 }
 
 /// A picture that another run drew. Its drawing is left out if it is too wide for this terminal.
 fn stored(picture: &str, look: &Look) -> String {
-    let is_drawing = |part: &&str| part.starts_with("    ");
-    let drawing = picture.split("\n\n").filter(is_drawing).flat_map(str::lines);
-    let widest = drawing.map(plain_width).max().unwrap_or(0);
+    let widest = width_of_drawings(picture);
     if widest <= look.width {
         // One sign for one, so that the columns stay.
         return look.spell(&picture.replace('→', look.pick("→", ">")).replace('…', look.pick("…", "~")));
     }
-    let words: Vec<&str> = picture.split("\n\n").filter(|part| !is_drawing(part)).collect();
-    look.spell(&words.join("\n\n"))
+    look.spell(&without_drawings(picture))
         + &paragraph(&format!("the picture needs {widest} columns"), "  ", look, Role::Faint)
 }
 
 /// Further notes for the reader, each only once.
-pub(crate) fn notes<'a>(
-    outcomes: impl Iterator<Item = &'a Outcome> + Clone,
-    history: Option<&History>,
-    look: &Look,
-) -> String {
-    let labels = outcomes.clone().filter_map(|outcome| labels(outcome, history?));
-    let notes = outcomes.flat_map(|outcome| open_notes(&outcome.notes, &outcome.problems)).cloned();
+pub(crate) fn notes<'a>(records: impl Iterator<Item = &'a Record> + Clone, look: &Look) -> String {
+    let labels = records.clone().filter_map(|record| record.labelling_text.clone());
+    let notes = records.flat_map(|record| open_notes(&record.notes, &record.problems)).cloned();
     told_once(labels.map(Note::Info).chain(notes), look)
 }
 
@@ -144,7 +145,7 @@ fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
 
 /// Whether it has a data race, if that was asked. Without synchronisation, or without guards for entry, that
 /// goes without saying.
-fn labels(outcome: &Outcome, history: &History) -> Option<String> {
+pub(crate) fn labels(outcome: &Outcome, history: &History) -> Option<String> {
     let (model, labelling) = (outcome.model, outcome.labelling?);
     if !has_locks(history) || outcome.vacuous {
         return None;
@@ -199,22 +200,27 @@ pub(crate) fn told(reason: &str) -> &str {
     if reason == NOTHING { "nothing to check" } else { limit_in_words(reason) }
 }
 
-pub(crate) fn facts(record: &Record) -> String {
+/// The size of a result's history: `register, 7 operations, 3 processes, 1 key`.
+fn size(record: &Record) -> String {
+    if record.spec.as_deref() == Some(SpecKind::Protocol.name()) {
+        return count(record.operations, "event");
+    }
     let spec =
         record.type_name.or(record.spec.as_deref()).map_or_else(String::new, |spec| format!("{spec}, "));
-    if record.spec.as_deref() == Some("protocol") {
-        return format!("({}; {})", count(record.operations, "event"), time(record.elapsed_ms));
-    }
     // A history of locks has no keys.
     let keys = if record.keys > 0 { format!(", {}", count(record.keys, "key")) } else { String::new() };
-    let (operations, processes) = (count(record.operations, "operation"), count(record.processes, "process"));
-    let mut facts = format!("({spec}{operations}, {processes}{keys}; ");
-    if let Some(reads) = record.reads.filter(|reads| reads.total > 0) {
-        facts += &format!("{} of {} checked; ", grouped(reads.checked), count(reads.total, "read"));
+    format!("{spec}{}, {}{keys}", count(record.operations, "operation"), count(record.processes, "process"))
+}
+
+/// What its check did: `3 of 3 reads checked; 0.4 ms`.
+fn effort(record: &Record) -> String {
+    let time = time(record.elapsed_ms);
+    match record.reads {
+        Some(reads) if reads.total > 0 => {
+            format!("{} of {} checked; {time}", grouped(reads.checked), count(reads.total, "read"))
+        }
+        _ => time,
     }
-    facts.push_str(&time(record.elapsed_ms));
-    facts.push(')');
-    facts
 }
 
 /// A time in milliseconds, for people.
@@ -262,13 +268,17 @@ pub(crate) fn violation(outcome: &Outcome, history: &History, look: &Look) -> St
 
 /// An explanation for people: a sentence, a picture, where to look, and further sentences.
 pub fn picture(history: &History, explanation: &Explanation, look: &Look) -> String {
-    let mut text = String::from("\n");
-    let (headline, more) = (explanation.headline(), &super::nemesis::more(history, explanation));
+    let headline = paragraph(&format!("{}.", explanation.headline()), "  ", look, Role::Plain);
+    format!("\n{headline}\n{}", evidence(history, explanation, look))
+}
+
+/// What stands below the sentence of a [`picture`].
+pub(crate) fn evidence(history: &History, explanation: &Explanation, look: &Look) -> String {
+    let mut text = String::new();
+    let more = &super::nemesis::more(history, explanation);
     let more = if more.is_empty() { String::new() } else { paragraph(more, "  ", look, Role::Plain) + "\n" };
-    text.push_str(&paragraph(&format!("{headline}."), "  ", look, Role::Plain));
-    text.push('\n');
     if let Some(events) = &figure::diagram(history.protocol(), explanation) {
-        return text + &figure::draw(events, look) + "\n" + &more;
+        return figure::draw(events, look) + "\n" + &more;
     }
     if explanation.cycles().next().is_some() {
         text.push_str(&(crate::draw_proof(explanation, look).join("\n") + "\n\n"));

@@ -5,18 +5,17 @@ mod abridged;
 
 use super::case::Case;
 use super::github::Annotations;
-use super::headline::{Headline, JobFailure, add_answers, in_terminal, order};
+use super::headline::{Headline, JobFailure, add_answers, order};
 #[cfg(feature = "check")]
 use super::html::{Page, Section};
 use super::human::opening::Openings;
-use super::leading::LeadingModels;
 use super::matrix::{Matrix, Row, csv, terminal};
 use super::piece::{Piece, Renderer};
-use super::profile::{ProfileStyle, ProfileView};
+use super::profile::{AtHand, ProfileStyle, ProfileView};
 use super::record::{Carried, Kind, Named, Record};
 use super::{Exit, Outcome, ReportFormat, Role, Tally, Totals, github, human, json, markdown, profile};
 #[cfg(feature = "verdict")]
-use super::{Look, junit};
+use super::{Look, Upshot, junit};
 use abridged::Abridger;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
@@ -42,41 +41,23 @@ impl Renderer {
         let has_row = self.has_row(outcomes.iter().any(|outcome| outcome.is_optional));
 
         let needs_records = has_row || self.format.is_for_people();
-        let records = if needs_records { outcomes.iter().map(Record::of).collect() } else { Vec::new() };
+        let records = if needs_records { Record::all(outcomes, history) } else { Vec::new() };
         let headlines = Headline::all(&records, tally, self.unknown_passes);
-        let row = has_row.then(|| Row::of(&records, history, self.unknown_passes));
+        let row = has_row.then(|| Row::of(&records, self.unknown_passes));
         let case = |outcome: &Outcome| Case::of_outcome(outcome, history, self.format, self.unknown_passes);
 
         let pieces = match self.format {
             ReportFormat::Csv => Vec::new(),
-            ReportFormat::Human => match history {
-                Some(history) if outcomes.iter().any(|outcome| outcome.standing.is_some()) => {
-                    let Self { look, quiet, walks, profiles: view, .. } = *self;
-                    let style = ProfileStyle { look: &look, view, quiet, walks };
-                    vec![Piece::Text(profile::human(
-                        outcomes,
-                        &records,
-                        &headlines,
-                        row.as_ref(),
-                        history,
-                        style,
-                    ))]
-                }
-                _ if profile::is_stopped(&records) => {
-                    let text = profile::stopped(outcomes, &records, &headlines, &self.look);
-                    vec![Piece::Told(text, gravest(&records))]
-                }
-                _ => {
+            ReportFormat::Human => {
+                let at_hand = history.map(|history| AtHand { outcomes, history });
+                vec![self.profile(&records, &headlines, row.as_ref(), at_hand).unwrap_or_else(|| {
                     let shown = self.shown(&records, &headlines);
                     let told = Vec::from_iter(shown.map(|at| (&outcomes[at], &records[at], &headlines[at])));
-                    vec![Piece::Told(
-                        human::outcomes(&told, history, &self.look, self.walks),
-                        gravest(&records),
-                    )]
-                }
-            },
+                    Piece::Told(human::outcomes(&told, history, &self.look, self.walks), gravest(&records))
+                })]
+            }
             ReportFormat::Json | ReportFormat::Jsonl => {
-                let results = self.answered(outcomes, tally).into_iter().zip(outcomes);
+                let results = self.answered(outcomes, history, tally).into_iter().zip(outcomes);
                 let objects =
                     results.map(|(record, outcome)| json::object(record, outcome, history, certificates));
                 objects.map(Piece::Text).collect()
@@ -85,8 +66,7 @@ impl Renderer {
                 outcomes.iter().map(case).map(Box::new).map(Piece::Case).collect()
             }
             ReportFormat::Markdown => {
-                let cases =
-                    Case::for_people(outcomes.iter().map(case).collect(), &records, &headlines, history);
+                let cases = Case::for_people(outcomes.iter().map(case).collect(), &records, &headlines);
                 cases.into_iter().map(Box::new).map(Piece::Case).collect()
             }
             #[cfg(not(feature = "verdict"))]
@@ -102,17 +82,13 @@ impl Renderer {
                         _ => String::new(),
                     },
                 );
-                let records = self.answered(outcomes, tally);
+                let records = self.answered(outcomes, history, tally);
                 vec![Piece::Text(json::whole::line(told.collect(), records, outcomes, history, certificates))]
             }
             #[cfg(feature = "check")]
             ReportFormat::Html => {
-                let case = |(record, outcome): (&Record, &Outcome)| Case {
-                    options: Some(outcome.options.clone()),
-                    ..Case::of(record, self.unknown_passes)
-                };
-                let cases = records.iter().zip(outcomes).map(case).collect();
-                let cases = Case::for_people(cases, &records, &headlines, history);
+                let cases = records.iter().map(|record| Case::of(record, self.unknown_passes)).collect();
+                let cases = Case::for_people(cases, &records, &headlines);
                 vec![Piece::Section(Box::new(Section::of(cases, outcomes, history, overview)))]
             }
         };
@@ -126,25 +102,21 @@ impl Renderer {
         let records = Vec::from_iter(results.iter().filter(|_| !is_json).map(|(record, _)| record.clone()));
         let headlines = Headline::all(&records, &Tally::default(), self.unknown_passes);
         let is_profile = records.iter().any(|record| record.is_optional);
-        let row = self.has_row(is_profile).then(|| Row::of(&records, None, self.unknown_passes));
+        let row = self.has_row(is_profile).then(|| Row::of(&records, self.unknown_passes));
 
         let cases = || Vec::from_iter(records.iter().map(|record| Case::of(record, self.unknown_passes)));
-        let cases_for_people = || Case::for_people(cases(), &records, &headlines, None);
+        let cases_for_people = || Case::for_people(cases(), &records, &headlines);
         let pieces = |cases: Vec<Case>| cases.into_iter().map(Box::new).map(Piece::Case).collect();
 
         let pieces = match self.format {
             ReportFormat::Csv => Vec::new(),
             ReportFormat::Human => {
-                let mut openings = Openings::new(&self.look);
-                let mut text = String::new();
-                if is_profile {
-                    let leading = LeadingModels::of(&records, None);
-                    text = profile::opening(&records, &headlines, &leading, &mut openings, &self.look);
-                }
-
-                let told = self.shown(&records, &headlines).map(|at| (&records[at], &headlines[at]));
-                text += &human::records(&Vec::from_iter(told), &mut openings, &self.look);
-                vec![Piece::Told(text, gravest(&records))]
+                vec![self.profile(&records, &headlines, row.as_ref(), None).unwrap_or_else(|| {
+                    let told = self.shown(&records, &headlines).map(|at| (&records[at], &headlines[at]));
+                    let mut openings = Openings::new(&self.look);
+                    let text = human::records(&Vec::from_iter(told), &mut openings, &self.look);
+                    Piece::Told(text, gravest(&records))
+                })]
             }
             ReportFormat::Json | ReportFormat::Jsonl | ReportFormat::Whole => {
                 results.iter().map(|(_, json)| Piece::Text(json.clone())).collect()
@@ -157,9 +129,29 @@ impl Renderer {
         row.map(Box::new).map(Piece::Row).into_iter().chain(pieces).collect()
     }
 
+    /// The text of a profile for a terminal. `None` for other results, and for a profile that has an error in
+    /// place of its verdicts.
+    fn profile(
+        &self,
+        records: &[Record],
+        headlines: &[Headline],
+        row: Option<&Row>,
+        at_hand: Option<AtHand<'_>>,
+    ) -> Option<Piece> {
+        let Self { look, quiet, walks, profiles: view, .. } = *self;
+        if records.iter().any(|record| record.relevance.is_some()) {
+            let style = ProfileStyle { look: &look, view, quiet, walks };
+            Some(Piece::Text(profile::human(records, headlines, row, at_hand, style)))
+        } else if profile::is_stopped(records) {
+            Some(Piece::Told(profile::stopped(records, headlines, &look), gravest(records)))
+        } else {
+            None
+        }
+    }
+
     /// The results of one history, each with what it means for the job.
-    fn answered(&self, outcomes: &[Outcome], tally: &Tally) -> Vec<Record> {
-        let mut records = Vec::from_iter(outcomes.iter().map(Record::of));
+    fn answered(&self, outcomes: &[Outcome], history: Option<&History>, tally: &Tally) -> Vec<Record> {
+        let mut records = Record::all(outcomes, history);
         add_answers(&mut records, tally, self.unknown_passes);
         records
     }
@@ -181,6 +173,17 @@ impl Renderer {
     /// A result as a JSON object, whatever the format: the content of a certificate's file.
     pub fn object(outcome: &Outcome, history: Option<&History>) -> String {
         json::object(Record::of(outcome), outcome, history, Carried::All)
+    }
+}
+
+impl Record {
+    /// The results of one history, with the words that a report could not find without it.
+    pub fn all(outcomes: &[Outcome], history: Option<&History>) -> Vec<Self> {
+        let records = outcomes.iter().map(|outcome| Self {
+            labelling_text: history.and_then(|history| human::labels(outcome, history)),
+            ..Self::of(outcome)
+        });
+        records.collect()
     }
 }
 
@@ -306,11 +309,11 @@ impl Joiner {
 
         // Results are printed as they come, so the answer of a whole job can only follow them.
         let is_all_vacuous = tally.totals.histories != 1 && !tally.any_operation;
-        if let Some(JobFailure { exit: Exit::Empty, word, reason: Some(reason) }) = failure
+        if let Some(job @ JobFailure { exit: Exit::Empty, reason: Some(reason), .. }) = failure
             && self.renderer.format == ReportFormat::Human
             && (tally.has_job_problem || is_all_vacuous && !self.matrix.compares())
         {
-            text += &format!("{}: {reason}\n", self.renderer.look.paint(Role::Doubt, word));
+            text += &format!("{}: {reason}\n", self.renderer.look.paint(Role::Doubt, job.answer().word()));
         }
         text
     }
@@ -329,7 +332,7 @@ impl Joiner {
             ReportFormat::Junit => unreachable!("only the program asks for this format"),
             #[cfg(feature = "verdict")]
             ReportFormat::Junit => {
-                let is_explained = self.cases.iter().any(|case| case.verdict == super::case::NO_PASS);
+                let is_explained = self.cases.iter().any(|case| case.verdict == Upshot::NoPass);
                 self.cases.extend(conclusion.filter(|_| !is_explained).map(Case::of_run));
                 junit::document(&self.cases)
             }
@@ -355,7 +358,7 @@ impl Joiner {
 
         if self.matrix.compares() {
             let title = self.matrix.title();
-            let answer = failure.map(|failure| format!("{} ({title})", in_terminal(failure.word)));
+            let answer = failure.map(|failure| format!("{} ({title})", failure.answer().in_terminal()));
             let matrix = github::plain(&terminal::comparison(&self.matrix, &answer.unwrap_or(title), &look));
             return if quiet { matrix } else { format!("{matrix}\n{held}") };
         }

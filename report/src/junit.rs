@@ -39,9 +39,9 @@ fn suite(out: &mut Out, cases: &[Case]) -> io::Result<()> {
     suite.with_attributes(borrowed(&sums(cases))).write_inner_content(|out| {
         if !facts.is_empty() {
             out.create_element("properties").write_inner_content(|out| {
-                facts.iter().try_for_each(|(name, value)| {
-                    let fact = out.create_element("property").with_attribute(("name", &**name));
-                    fact.with_attribute(("value", clean(value))).write_empty().map(drop)
+                facts.iter().try_for_each(|fact| {
+                    let property = out.create_element("property").with_attribute(("name", fact.name()));
+                    property.with_attribute(("value", clean(&fact.value()))).write_empty().map(drop)
                 })
             })?;
         }
@@ -66,16 +66,17 @@ fn test_case(out: &mut Out, case: &Case) -> io::Result<()> {
     test.write_inner_content(|out| {
         if let Some(how) = ended {
             let end = out.create_element(how).with_attribute(("message", clean(&case.message)));
-            if how == "skipped" {
+            if matches!(case.status, Status::Skipped | Status::Aside) {
                 end.write_empty()?;
             } else {
                 let text = if case.details.is_empty() { place(case) } else { case.details.clone() };
-                let end = end.with_attribute(("type", &*case.verdict));
+                let end = end.with_attribute(("type", case.verdict.word()));
                 end.write_text_content(BytesText::new(&clean_lines(&text)))?;
             }
         }
         if !case.notes.is_empty() {
-            let notes = clean_lines(&case.notes.join("\n")).into_owned();
+            let notes = Vec::from_iter(case.notes.iter().map(ToString::to_string)).join("\n");
+            let notes = clean_lines(&notes);
             out.create_element("system-out").write_text_content(BytesText::new(&notes))?;
         }
         Ok(())

@@ -1,9 +1,10 @@
 //! The models that a profile leads with, and the sentence that says which of them hold.
 
 use crate::Anomalies;
-use crate::mark::{CORE, Mark, is_leading};
+use crate::mark::Mark;
 use crate::notation::count;
-use crate::record::Record;
+use crate::record::{Kind, Record};
+use crate::relevance::{CORE, Relevance};
 use tribunal_history::history::History;
 use tribunal_history::model::{Model, implied};
 
@@ -14,21 +15,8 @@ const NAMED: usize = 3;
 pub(crate) struct LeadingModels(Vec<(Model, Mark)>);
 
 impl LeadingModels {
-    /// Without the `history`, nothing tells whether the models of locks are of interest.
-    pub(crate) fn of(records: &[Record], history: Option<&History>) -> Self {
-        let entry = |record: &Record| Some((record.model.parse::<Model>().ok()?, Mark::of(record)));
-        let is_level = |(model, mark)| matches!(model, Model::Isolation(_)) && mark != Mark::Inapplicable;
-        let has_levels = records.iter().filter_map(entry).any(is_level);
-        let has_locks = history.is_none_or(has_locks);
-
-        // For transactions, the core models that apply are levels under other names.
-        let is_of_interest =
-            |model: Model| !(has_levels && CORE.contains(&model)) && (has_locks || !model.is_synchronised());
-        let is_wanted = |record: &&Record| {
-            is_leading(record) && (!record.is_optional || record.model.parse().is_ok_and(is_of_interest))
-        };
-
-        let leading = Vec::from_iter(records.iter().filter(is_wanted).filter_map(entry));
+    pub(crate) fn of(records: &[Record]) -> Self {
+        let leading = Vec::from_iter(records.iter().filter(|record| is_leading(record)).filter_map(entry));
         if !leading.is_empty() {
             return Self(leading);
         }
@@ -75,12 +63,21 @@ impl LeadingModels {
         }
     }
 
-    fn marked(&self, marks: &[Mark]) -> Vec<Model> {
+    pub(crate) fn marked(&self, marks: &[Mark]) -> Vec<Model> {
         self.0.iter().filter(|entry| marks.contains(&entry.1)).map(|entry| entry.0).collect()
     }
 }
 
-pub(crate) fn has_locks(history: &History) -> bool {
+fn entry(record: &Record) -> Option<(Model, Mark)> {
+    Some((record.model.parse().ok()?, Mark::of(record)))
+}
+
+/// Whether headlines and tables show a result: it is required, or its model is a main one and applies.
+pub(crate) fn is_leading(record: &Record) -> bool {
+    !record.is_optional || record.relevance() == Relevance::Main && record.verdict != Kind::Inapplicable
+}
+
+pub fn has_locks(history: &History) -> bool {
     history.ops().any(|op| history.function(op).is_sync())
 }
 

@@ -39,10 +39,13 @@ mod problem;
 mod profile;
 pub mod rates;
 mod record;
+mod relevance;
 mod remedies;
 mod repeat;
 mod script;
 mod severity;
+mod stored;
+mod upshot;
 mod warning;
 
 pub use {
@@ -52,8 +55,8 @@ pub use {
     human::picture,
     joiner::{EXPLAINED, Joiner},
     lattice::{Lines, draw as draw_lattice},
+    leading::has_locks,
     look::{Color, color, colors_wanted},
-    mark::CORE,
     markdown::within_summary,
     notation::{count, short, who},
     note::{Mistake, Note},
@@ -62,10 +65,13 @@ pub use {
     problem::{Problem, ProblemKind},
     profile::ProfileView,
     record::{Carried, Kind, Record},
+    relevance::{CORE, ProfileFeatures, Relevance},
     remedies::with_remedies,
     severity::Severity,
+    stored::is_warning_of,
     tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},
     tribunal_history::remark::Remark,
+    upshot::Upshot,
     warning::{Warning, WarningKind},
 };
 

@@ -3,63 +3,34 @@
 use crate::look::{Look, Role};
 use crate::outcome::{Kind, Outcome};
 use crate::record::Record;
+use crate::relevance::CORE;
 use serde::{Deserialize, Serialize};
-use tribunal_history::model::{Guarantees, Model};
-
-/// The default model and the classic models of replicated data.
-pub const CORE: [Model; 7] = [
-    Model::Linearizable,
-    Model::Sequential,
-    Model::Causal,
-    Model::Fifo,
-    Model::Release,
-    Model::Entry,
-    Model::Session(Guarantees::ALL),
-];
-
-/// For transactions, these stand beside the core models.
-const LEVELS: [&str; 5] =
-    ["strict-serializable", "serializable", "snapshot-isolation", "read-committed", "read-uncommitted"];
-
-/// Whether the tables for people show a result: it is required, or its model is a main one and applies.
-pub(crate) fn is_leading(record: &Record) -> bool {
-    let is_main = CORE.iter().any(|core| core.name() == record.model)
-        || LEVELS.contains(&&*record.model)
-        || record.spec.as_deref() == Some("protocol");
-    !record.is_optional || is_main && Mark::of(record) != Mark::Inapplicable
-}
-
-/// The verdict of a case that is [`Mark::Measured`].
-pub(crate) const MEASURED: &str = "measured";
+use tribunal_history::model::Model;
+use tribunal_history::verdict::LeastBound;
 
 /// What a report says in place of the explanation of an [`Mark::Incidental`] violation.
 pub(crate) const INCIDENTAL: &str =
     "strict does not hold, as in any store whose operations take time; --require strict shows why";
 
-/// These say nothing.
-const TRIVIAL_BOUNDS: [&str; 2] = ["the least k is at least 1", "the least delta is at least 0"];
-
 /// A model of a profile that ran out of its budget.
-#[derive(Clone, Debug)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct OpenModel {
-    name: String,
-    /// What is known of its least bound.
-    bounds: Option<String>,
+    model: Model,
+    least_bound: Option<LeastBound>,
 }
 
 impl OpenModel {
     pub(crate) fn of(record: &Record) -> Option<Self> {
-        // The rest of the progress is about the search.
-        let first_part = record.summary.as_deref().and_then(|progress| progress.split(": ").next());
-        let bounds =
-            first_part.filter(|part| part.starts_with("the least ") && !TRIVIAL_BOUNDS.contains(part));
-        record.is_left_open.then(|| Self { name: record.model.clone(), bounds: bounds.map(str::to_owned) })
+        if !record.is_left_open {
+            return None;
+        }
+        Some(Self { model: record.model.parse().ok()?, least_bound: record.least_bound })
     }
 
-    fn with_bounds(&self) -> String {
-        match &self.bounds {
-            Some(bounds) => format!("{} ({bounds})", self.name),
-            None => self.name.clone(),
+    fn with_bounds(self) -> String {
+        match self.least_bound {
+            Some(bounds) if !bounds.is_trivial() => format!("{} ({bounds})", self.model),
+            _ => self.model.to_string(),
         }
     }
 }
@@ -67,10 +38,10 @@ impl OpenModel {
 /// Names the open models of a profile with what is known of them, and says how to search on.
 pub(crate) fn left_open(models: impl Iterator<Item = OpenModel>) -> Option<String> {
     let mut open = Vec::from_iter(models);
-    open.sort_by_key(|model| !CORE.iter().any(|core| core.name() == model.name));
+    open.sort_by_key(|open| !CORE.contains(&open.model));
 
-    let names = Vec::from_iter(open.iter().map(OpenModel::with_bounds)).join(", ");
-    let first = &open.first()?.name;
+    let names = Vec::from_iter(open.iter().map(|open| open.with_bounds())).join(", ");
+    let first = open.first()?.model;
     Some(format!("open after a short search: {names}; to search on, add --require {first} or --timeout 1m"))
 }
 
@@ -158,7 +129,7 @@ impl Mark {
             Self::Vacuous => "vacuous",
             Self::Violated => "violated",
             Self::Unknown => "unknown",
-            Self::Measured => MEASURED,
+            Self::Measured => "measured",
             Self::Incidental => "not expected to hold",
             Self::Inapplicable => "does not apply",
             Self::Error => "error",

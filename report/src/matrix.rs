@@ -7,9 +7,10 @@ pub(crate) mod terminal;
 pub(crate) use row::Row;
 
 use crate::look::{Look, Role};
-use crate::mark::{CORE, Mark};
+use crate::mark::Mark;
 use crate::notation::{count, grouped};
 use crate::rates::{FEWEST_STALE, Percentile, measured_staleness, percent};
+use crate::relevance::CORE;
 use std::collections::BTreeSet;
 use tribunal_history::anomalies::{Anomalies, AnomalyKind};
 use tribunal_history::history::units;
@@ -85,9 +86,8 @@ impl Matrix {
         models
     }
 
-    /// Stored results do not tell whether there were locks, and `merge` must give the same table of several.
     fn leading_models(&self) -> Vec<&str> {
-        self.models(|verdict| verdict.leads && (self.compares() || !verdict.is_idle))
+        self.models(|verdict| verdict.leads)
     }
 
     /// A column of marks for each leading model.

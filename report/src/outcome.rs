@@ -1,6 +1,6 @@
 //! The result of one check as reports see it, and the totals of a run.
 
-use crate::{Explanation, Note, Problem, WarningKind};
+use crate::{Explanation, Note, Problem, Relevance, WarningKind};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tribunal_explain::{Justification, Labelling, Missing};
@@ -9,6 +9,7 @@ use tribunal_history::evidence::{Refutation, Staleness, Witness};
 use tribunal_history::history::{Clock, History};
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
+use tribunal_history::verdict::LeastBound;
 
 /// The result for one history and one model.
 #[derive(Clone, Debug)]
@@ -56,12 +57,16 @@ pub struct Outcome {
     pub labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound.
     pub staleness: Option<Staleness>,
+    /// k-atomic, delta-atomic: what is known of that bound, if the verdict is unknown.
+    pub least_bound: Option<LeastBound>,
     /// eventual, for sets: the elements that were missing for a while, or until the end.
     pub missing: Vec<Missing>,
     /// eventual: the settle time, in the history's clock.
     pub settle: i64,
     /// In a profile: the position of this model among the others.
     pub standing: Option<Standing>,
+    /// In a profile: how much this model matters.
+    pub relevance: Option<Relevance>,
     /// It is part of a profile that does not require its model, so a violation fails nothing.
     pub is_optional: bool,
     /// How the times of the history were written.
@@ -130,9 +135,11 @@ impl Outcome {
             is_left_open: false,
             labelling: None,
             staleness: None,
+            least_bound: None,
             missing: Vec::new(),
             settle: 0,
             standing: None,
+            relevance: None,
             is_optional: false,
             clock: Clock::Integers,
             ticks_per_second: None,

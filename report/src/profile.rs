@@ -2,9 +2,9 @@
 
 mod brief;
 
-use super::headline::{Headline, in_terminal, lead};
+use super::headline::{Headline, failure, lead};
 use super::human::opening::{Openings, known, line, role, why};
-use super::human::{notes, paragraph, told};
+use super::human::{notes, paragraph, picture, told};
 use super::lattice::{Lines, draw};
 use super::leading::{LeadingModels, is_counted};
 use super::levels::draw_levels;
@@ -42,19 +42,37 @@ pub(crate) struct ProfileStyle<'a> {
 /// What ends a brief report on profiles.
 pub(crate) const HINT: &str = "--all shows every model, and --explain draws a violation";
 
-/// The profile of one history, with a record and a headline for each of its outcomes.
+/// What a fresh profile has beside its records. Only the lattice and the diagrams need it.
+#[derive(Clone, Copy)]
+pub(crate) struct AtHand<'a> {
+    /// One for each record.
+    pub(crate) outcomes: &'a [Outcome],
+    pub(crate) history: &'a History,
+}
+
+impl AtHand<'_> {
+    /// Why the model at this place is violated, with a diagram.
+    fn drawn(self, at: usize, look: &Look) -> String {
+        let outcome = &self.outcomes[at];
+        let Some(explanation) = &outcome.explanation else { return String::new() };
+        let why = paragraph(&format!("why not {}:", outcome.model), "  ", look, Role::Plain);
+        why + &picture(self.history, explanation, look)
+    }
+}
+
+/// The profile of one history, with a headline for each of its records.
 ///
 /// `row` is its row, if the caller has built that.
 pub(crate) fn human(
-    outcomes: &[Outcome],
     records: &[Record],
     headlines: &[Headline],
     row: Option<&Row>,
-    history: &History,
+    at_hand: Option<AtHand<'_>>,
     ProfileStyle { look, view, quiet, walks }: ProfileStyle<'_>,
 ) -> String {
-    let shows_all = view == ProfileView::All;
-    let leading = LeadingModels::of(records, Some(history));
+    let shows_all = view == ProfileView::All && at_hand.is_some();
+    let drawing = if walks { at_hand } else { None };
+    let leading = LeadingModels::of(records);
     let mut openings = Openings::new(look);
     let mut text = opening(records, headlines, &leading, &mut openings, look) + "\n";
 
@@ -62,27 +80,28 @@ pub(crate) fn human(
     let first = lead(records, headlines);
     let is_violated = headlines[first].is_violation();
     if is_violated && !shows_all {
-        text += &brief::explanation(&outcomes[first], history, walks, look);
+        text += &explanation(records, first, drawing, look);
         text = text.trim_end().to_owned() + "\n\n";
     }
 
     let has_lattice = shows_all && !quiet;
     text += &brief::verdicts(&leading, !has_lattice, look);
-    let row = row.cloned().unwrap_or_else(|| Row::of(records, Some(history), false));
+    let row = row.cloned().unwrap_or_else(|| Row::of(records, false));
     text += &terminal::counts(&Matrix { rows: vec![row] }, look);
 
-    if shows_all {
+    if shows_all && let Some(AtHand { outcomes, history }) = at_hand {
         text = text.trim_end().to_owned() + "\n\n";
         text.extend(has_lattice.then(|| lattice(outcomes, history, look)));
-        text += &summary(outcomes, history, look);
-        let weakest = frontier(outcomes, Mark::Violated).find(|outcome| outcome.explanation.is_some());
-        let drawn = weakest.filter(|_| walks);
-        text.extend(drawn.map(|outcome| brief::explanation(outcome, history, true, look)));
+        text += &summary(outcomes, records, look);
+        if walks && let Some(at) = first_explained(outcomes) {
+            text += &explanation(records, at, drawing, look);
+        }
     } else {
-        text += &brief::remarks(outcomes, &leading, look);
-        let weakest = brief::weakest_violation(outcomes, &leading).filter(|_| !is_violated);
-        text.extend(weakest.map(|outcome| brief::explanation(outcome, history, walks, look)));
-        text += &brief_notes(outcomes, &leading, history, look);
+        text += &brief::remarks(records, &leading, look);
+        if !is_violated && let Some(at) = brief::weakest_violation(records, &leading) {
+            text += &explanation(records, at, drawing, look);
+        }
+        text += &brief::notes(records, &leading, look);
     }
 
     text.extend(records.iter().map(|record| known(record, look)));
@@ -90,6 +109,17 @@ pub(crate) fn human(
     let others = headlines.iter().zip(records).filter(|(_, record)| !record.problems.is_empty());
     text.extend(failing.chain(others.map(|other| other.0)).map(|headline| openings.rest(headline)));
     text.trim_end().to_owned() + "\n\n"
+}
+
+/// Why the model at this place is violated: in a sentence, or with a diagram if there is a `drawing`.
+fn explanation(records: &[Record], at: usize, drawing: Option<AtHand<'_>>, look: &Look) -> String {
+    drawing.map_or_else(|| brief::explanation(&records[at], look), |at_hand| at_hand.drawn(at, look))
+}
+
+/// The place of the first weakest violation that has an explanation.
+fn first_explained(outcomes: &[Outcome]) -> Option<usize> {
+    let weakest = frontier(outcomes, Mark::Violated).find(|outcome| outcome.explanation.is_some())?;
+    outcomes.iter().position(|outcome| outcome.model == weakest.model)
 }
 
 /// `a.jsonl: profile: fifo holds; causal does not`. If the profile fails, it says that instead, and why.
@@ -110,18 +140,20 @@ pub(crate) fn opening(
         true => "profile".to_owned(),
         false => format!("profile: {}", record.model),
     };
-    let answer = |word: &str| line(&whole, &subject, (&in_terminal(word), role(headline.exit)), "", look);
-
-    match (headline.word(), headline.exit) {
-        (Some(word), _) => answer(word) + &openings.reason(record, headline),
-        (None, Exit::Good) => line(&whole, &subject, (&leading.gist(), Role::Plain), "", look),
-        (None, Exit::Violated) => answer(record.verdict.word()),
-        (None, _) => {
-            let reason = record.error_with_line().unwrap_or_else(|| why(record));
-            let reason = paragraph(&reason, "  ", look, Role::Plain);
-            answer(record.verdict.word()) + &reason + &openings.rest(headline)
-        }
+    if headline.exit == Exit::Good {
+        return line(&whole, &subject, (&leading.gist(), Role::Plain), "", look);
     }
+
+    let word = failure(headline.exit, headline.is_violation()).in_terminal();
+    let answer = line(&whole, &subject, (&word, role(headline.exit)), "", look);
+    if headline.overrules {
+        return answer + &openings.reason(record, headline);
+    }
+    if headline.is_violation() {
+        return answer;
+    }
+    let reason = record.error_with_line().unwrap_or_else(|| why(record));
+    answer + &paragraph(&reason, "  ", look, Role::Plain) + &openings.rest(headline)
 }
 
 /// Whether a limit has ended a profile before any verdict, so that all its results say the same.
@@ -131,31 +163,14 @@ pub(crate) fn is_stopped(records: &[Record]) -> bool {
 }
 
 /// The report of such a profile.
-pub(crate) fn stopped(
-    outcomes: &[Outcome],
-    records: &[Record],
-    headlines: &[Headline],
-    look: &Look,
-) -> String {
+pub(crate) fn stopped(records: &[Record], headlines: &[Headline], look: &Look) -> String {
     let mut openings = Openings::new(look);
     let first = lead(records, headlines);
     let whole = Record { model: "profile".into(), ..records[first].clone() };
 
     let mut text = openings.of_result(&whole, &headlines[first]);
     text.extend(headlines.iter().map(|headline| openings.rest(headline)));
-    text + &notes(outcomes.iter(), None, look)
-}
-
-/// The notes, without those of the models of locks where the history has none.
-fn brief_notes(outcomes: &[Outcome], leading: &LeadingModels, history: &History, look: &Look) -> String {
-    // Such a model may carry the only warning about all passes, or the one that is denied.
-    let needs_warnings =
-        !leading.strongest().is_empty() || outcomes.iter().any(|one| !one.problems.is_empty());
-    let matters = |outcome: &&Outcome| {
-        let is_idle = outcome.model.is_synchronised() && !leading.contains(outcome.model);
-        !is_idle || needs_warnings && outcome.notes.iter().any(crate::Note::is_warning)
-    };
-    notes(outcomes.iter().filter(matters), Some(history), look)
+    text + &notes(records.iter(), look)
 }
 
 /// Every model with its mark, and the legend.
@@ -238,19 +253,19 @@ fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
 /// A sentence about a profile, with its depth and what it is.
 pub(crate) type Remark = (usize, Role, String);
 
-fn summary(outcomes: &[Outcome], history: &History, look: &Look) -> String {
+fn summary(outcomes: &[Outcome], records: &[Record], look: &Look) -> String {
     let mut text: String = remarks(outcomes)
         .iter()
         .map(|(depth, role, remark)| paragraph(remark, &"  ".repeat(1 + depth), look, *role))
         .collect();
-    text.push_str(&notes(outcomes.iter(), Some(history), look));
+    text.push_str(&notes(records.iter(), look));
     text.push('\n');
     text
 }
 
 /// The remark on those of the results that ran out of their budget.
-fn open_models<'a>(outcomes: impl Iterator<Item = &'a Outcome>) -> Option<String> {
-    let open = outcomes.filter(|outcome| outcome.is_left_open).map(Record::of);
+fn open_models(outcomes: &[Outcome]) -> Option<String> {
+    let open = outcomes.iter().filter(|outcome| outcome.is_left_open).map(Record::of);
     left_open(open.filter_map(|record| OpenModel::of(&record)))
 }
 
@@ -334,7 +349,7 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     if !bounds.is_empty() {
         say(format!("least bounds of k-atomic and delta-atomic: {}", bounds.join(", ")), 0, Role::Plain);
     }
-    if let Some(remark) = open_models(outcomes.iter()) {
+    if let Some(remark) = open_models(outcomes) {
         say(remark, 0, Role::Doubt);
     }
     for outcome in outcomes.iter().filter(|outcome| !outcome.is_left_open) {

@@ -3,14 +3,17 @@
 
 pub use super::outcome::Kind;
 use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, Reads, VACUOUS, Warning, WarningKind};
+use crate::relevance::{ProfileFeatures, Relevance};
+use crate::stored;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal_base::limits::Stop;
-use tribunal_explain::{Justification, Labelling, Missing};
+use tribunal_explain::{Explanation, Justification, Labelling, Missing};
 use tribunal_history::anomalies::Anomalies;
 use tribunal_history::evidence::Staleness;
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
+use tribunal_history::verdict::LeastBound;
 
 /// The fields of a result object, in the order in which they are written. The certificate comes after them.
 #[derive(Clone, PartialEq, Serialize, Deserialize, Debug)]
@@ -27,7 +30,7 @@ pub struct Record {
     /// What it means for the job: see [`add_answers`](crate::add_answers). That follows from the options of
     /// the job, so it is never read back.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
-    pub(crate) answer: Option<&'static str>,
+    pub(crate) answer: Option<String>,
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
     pub(crate) exit_code: Option<u8>,
     pub operations: usize,
@@ -60,6 +63,9 @@ pub struct Record {
     /// In a profile: it breaks, and no model that it implies does.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) weakest: bool,
+    /// In a profile, unless an error or a limit came before its verdicts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub relevance: Option<Relevance>,
     /// See [`Outcome::is_optional`]. It follows from the options of a run, and is not stored.
     #[serde(skip)]
     pub is_optional: bool,
@@ -99,6 +105,9 @@ pub struct Record {
     /// Two operations that conflict and are not ordered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) race: Option<[u32; 2]>,
+    /// These two as a sentence, if the history has locks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) labelling_text: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "crate::note::stored")]
     pub notes: Vec<Note>,
     /// The notes that are warnings, with their names. A vacuous result that is required counts as one.
@@ -116,12 +125,18 @@ pub struct Record {
     /// Only reports for people have such a result, so it is never stored.
     #[serde(skip)]
     pub(crate) is_left_open: bool,
+    /// See [`Outcome::least_bound`]. Programs have it in the summary.
+    #[serde(skip)]
+    pub(crate) least_bound: Option<LeastBound>,
+    /// See [`Outcome::options`]. Only a shard stores them, once for all its results.
+    #[serde(skip)]
+    pub options: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
     /// Why it passes, if that was asked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) justification: Option<Justification>,
-    /// Only in a result that was read.
+    /// The JSON object gets it from the outcome, with much else.
     #[serde(default, skip_serializing)]
     pub(crate) explanation: Option<Shown>,
 }
@@ -138,12 +153,29 @@ pub(crate) struct Shown {
     /// The explanation as a terminal shows it.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub(crate) picture: String,
+    /// For a cycle: what a bug report shows in place of the picture.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(crate) cycle_text: String,
     /// How the history was recorded, if it says so.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) provenance: BTreeMap<String, String>,
     /// Only in a result that was read: all sentences, the first of which has the name of the anomaly.
     #[serde(default, skip_serializing)]
     pub(crate) text: String,
+    /// Only in a fresh result: that name.
+    #[serde(skip)]
+    pub(crate) anomaly: Option<String>,
+    /// The operations of the counterexample.
+    #[serde(default, skip_serializing)]
+    pub(crate) operations: Vec<u32>,
+}
+
+impl Shown {
+    /// The part that needs no history.
+    pub(crate) fn of(explanation: &Explanation) -> Self {
+        let operations = explanation.operations.iter().map(|op| op.0).collect();
+        Self { anomaly: explanation.anomaly.clone(), operations, ..Self::default() }
+    }
 }
 
 /// This many missing elements are listed one by one.
@@ -212,7 +244,7 @@ impl Record {
     pub fn list_warnings(&mut self, allowed: &[WarningKind]) {
         self.warnings = self.notes.iter().filter_map(Note::warning).collect();
 
-        let is_vacuous = self.vacuous || self.reason.as_deref() == Some(NOTHING);
+        let is_vacuous = self.vacuous || self.has_nothing_to_check();
         let is_listed = self.warnings.iter().any(|warning| warning.name == WarningKind::Vacuous);
         if is_vacuous && !self.is_optional && !is_listed {
             self.warnings
@@ -235,10 +267,44 @@ impl Record {
         Some(crate::text::clean_lines(&shown.picture).into_owned())
     }
 
-    /// The name of the anomaly of a result that was read.
-    pub(crate) fn anomaly(&self) -> Option<String> {
+    /// The name of its anomaly.
+    pub(crate) fn anomaly(&self) -> Option<&str> {
         let (shown, summary) = self.explanation.as_ref().zip(self.summary.as_ref())?;
-        shown.text.split_once(&format!(": {summary}")).map(|(name, _)| name.to_owned())
+        shown.anomaly.as_deref().or_else(|| stored::anomaly(&shown.text, summary))
+    }
+
+    /// How much its model matters, if nobody requires it.
+    pub(crate) fn relevance(&self) -> Relevance {
+        self.relevance.unwrap_or_else(|| self.relevance_with(ProfileFeatures::default()))
+    }
+
+    fn relevance_with(&self, features: ProfileFeatures) -> Relevance {
+        self.model.parse().map_or(Relevance::Minor, |model| features.relevance(model))
+    }
+
+    /// Completes a profile of an earlier release. It does not tell whether its history has locks, so it may.
+    pub fn assume_relevance(profile: &mut [Self]) {
+        let is_checked = profile.iter().any(|record| record.method.is_some());
+        if !is_checked || profile.iter().any(|record| record.relevance.is_some()) {
+            return;
+        }
+
+        let applicable = profile.iter().filter(|record| record.verdict != Kind::Inapplicable);
+        let applicable = Vec::from_iter(applicable.filter_map(|record| record.model.parse().ok()));
+        let features = ProfileFeatures::of(&applicable, true);
+        for record in profile {
+            record.relevance = Some(record.relevance_with(features));
+        }
+    }
+
+    /// Whether the history has no operations.
+    pub fn has_nothing_to_check(&self) -> bool {
+        self.reason.as_deref() == Some(NOTHING)
+    }
+
+    /// The limit that has left it without a verdict.
+    pub(crate) fn limit(&self) -> Option<Stop> {
+        stored::limit(self.reason.as_deref()?)
     }
 
     /// The verdict, and whether it is vacuous.
@@ -253,7 +319,7 @@ impl Record {
 
     /// Whether a signal, or the caller of the library, has left it without a verdict.
     pub fn is_interrupted(&self) -> bool {
-        self.verdict == Kind::Unknown && self.reason.as_deref() == Some(Stop::Interrupted.reason())
+        self.verdict == Kind::Unknown && self.limit() == Some(Stop::Interrupted)
     }
 
     /// What an outcome says.
@@ -296,6 +362,7 @@ impl Record {
             because: standing.because.map(|model| model.to_string()),
             strongest: standing.strongest,
             weakest: standing.weakest,
+            relevance: outcome.relevance,
             is_optional: outcome.is_optional,
             settle: Some(outcome.settle).filter(|&settle| settle != 0 && outcome.model == Model::Eventual),
             bound: outcome.bound,
@@ -327,15 +394,18 @@ impl Record {
                 Some(Labelling::Race(a, b)) => Some([a.0, b.0]),
                 _ => None,
             },
+            labelling_text: None,
             notes: outcome.notes.clone(),
             warnings: Vec::new(),
             problems: outcome.problems.clone(),
             known: outcome.known.clone(),
             tolerated: outcome.tolerated,
             is_left_open: outcome.is_left_open,
+            least_bound: outcome.least_bound,
+            options: Some(outcome.options.clone()),
             justification: outcome.justification.clone(),
             error,
-            explanation: None,
+            explanation: outcome.explanation.as_ref().map(Shown::of),
         }
         .without_pretence();
 

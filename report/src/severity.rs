@@ -1,32 +1,36 @@
 //! Whether the violations of a history fail its job.
 
-use crate::mark::CORE;
 use crate::record::{Kind, Record};
+use crate::relevance::Relevance;
 use serde::{Deserialize, Serialize};
 
-/// What the violations of a history mean for its job. The two are counted apart, so that harmless ones never
-/// take the place of a failure.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
+/// What the violations of a history mean for its job, with the graver first. The two are counted apart, so
+/// that harmless ones never take the place of a failure.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Debug)]
 pub enum Severity {
     Failing,
-    /// They are known, or a profile has found them in core models that nobody requires.
+    /// They are known, or a profile has found them in main models that nobody requires.
     Tolerated,
 }
 
 impl Severity {
     /// That of one history's results, if they have a violation that counts.
     pub fn of(records: &[Record]) -> Option<Self> {
-        let mut violated = records.iter().filter(|record| record.verdict == Kind::Violated);
-        if violated.clone().any(|record| !record.is_optional && record.known.is_none()) {
-            Some(Self::Failing)
-        } else if violated.any(|record| !record.is_optional || is_core(record)) {
-            Some(Self::Tolerated)
-        } else {
-            None
+        let violated = records.iter().filter(|record| record.verdict == Kind::Violated);
+        violated.filter_map(Self::of_violation).min()
+    }
+
+    fn of_violation(record: &Record) -> Option<Self> {
+        let severity = Self::if_unexpected(!record.is_optional, record.relevance())?;
+        Some(if record.known.is_some() { Self::Tolerated } else { severity })
+    }
+
+    /// That of a violation which the user does not expect, if it counts.
+    pub fn if_unexpected(is_required: bool, relevance: Relevance) -> Option<Self> {
+        match relevance {
+            _ if is_required => Some(Self::Failing),
+            Relevance::Main => Some(Self::Tolerated),
+            Relevance::Minor => None,
         }
     }
-}
-
-fn is_core(record: &Record) -> bool {
-    CORE.iter().any(|core| core.name() == record.model)
 }

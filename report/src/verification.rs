@@ -2,13 +2,12 @@
 
 use super::ReportFormat;
 use super::case::{Case, Status};
-use super::finding::Finding;
 use super::html::Section;
 use super::look::{Look, Role};
 use super::piece::{Piece, Renderer};
+use super::upshot::Upshot;
 use crate::text::clean;
 use serde::Serialize;
-use std::collections::BTreeMap;
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
 
@@ -80,36 +79,13 @@ impl Verification {
     /// The case of a certificate.
     fn case(&self) -> Case {
         let (status, verdict) = match self.worth {
-            Worth::Verified => (Status::Passed, "verified"),
-            Worth::Refuted => (Status::Failed, "refuted"),
-            Worth::Unverified => (Status::Errored, "unverified"),
-            Worth::Error => (Status::Errored, "error"),
+            Worth::Verified => (Status::Passed, Upshot::Other("verified".into())),
+            Worth::Refuted => (Status::Failed, Upshot::Other("refuted".into())),
+            Worth::Unverified => (Status::Errored, Upshot::Other("unverified".into())),
+            Worth::Error => (Status::Errored, Upshot::Error),
         };
-        Case {
-            open: None,
-            warnings: Vec::new(),
-            history: self.history.clone(),
-            model: self.model.map_or_else(String::new, |model| model.to_string()),
-            status,
-            verdict: verdict.into(),
-            message: self.reason.clone().unwrap_or_default(),
-            bound: None,
-            details: String::new(),
-            notes: Vec::new(),
-            joined: Vec::new(),
-            file: None,
-            line: None,
-            column: None,
-            seconds: 0.0,
-            facts: Vec::new(),
-            is_frontier: false,
-            is_optional: false,
-            finding: Finding::default(),
-            provenance: BTreeMap::new(),
-            options: None,
-            is_required: true,
-            lead: None,
-        }
+        let model = self.model.map_or_else(String::new, |model| model.to_string());
+        Case::new(&self.history, &model, status, verdict, self.reason.as_deref().unwrap_or_default())
     }
 
     fn human(&self, look: &Look) -> String {

@@ -6,7 +6,8 @@ use crate::history::OpId;
 use crate::limits::Limits;
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::{LeastBound, Verdict};
+use std::collections::BTreeMap;
 use tribunal_history::remark::Remark;
 
 pub use crate::problem::error::CheckError;
@@ -40,13 +41,16 @@ pub struct Judgement {
     pub labelling: Option<Labelling>,
     /// k-atomic, delta-atomic: the least bound that the history keeps, if it is consistent.
     pub staleness: Option<Staleness>,
+    /// k-atomic, delta-atomic: what is known of that bound, if the verdict is unknown.
+    #[doc(hidden)]
+    pub least_bound: Option<LeastBound>,
     /// eventual, for sets: elements that were added but missing. Lost ones come first, then those that were missing longest.
     pub missing: Vec<Missing>,
     /// Further notes for the reader of the report: operations set aside, odd lock use.
     pub notes: Vec<String>,
-    /// Those of the notes that callers act on, as data.
+    /// Those of the notes that callers act on, as data, by their places.
     #[doc(hidden)]
-    pub remarks: Vec<Remark>,
+    pub remarks: BTreeMap<usize, Remark>,
     /// The order of typed calls came from no search, and the step of their spec has accepted it part by part.
     pub(super) is_replayed: bool,
 }
@@ -86,8 +90,9 @@ impl Judgement {
     /// Adds remarks, each with its note.
     pub(super) fn with_remarks(mut self, remarks: impl IntoIterator<Item = Remark>) -> Self {
         for remark in remarks {
+            let place = self.notes.len();
             self.notes.push(remark.to_string());
-            self.remarks.push(remark);
+            self.remarks.insert(place, remark);
         }
         self
     }
@@ -103,9 +108,10 @@ impl Judgement {
             vacuous: false,
             labelling: None,
             staleness: None,
+            least_bound: None,
             missing: Vec::new(),
             notes: Vec::new(),
-            remarks: Vec::new(),
+            remarks: BTreeMap::new(),
         }
     }
 }

@@ -366,6 +366,7 @@ pub(super) fn try_all(
         require_ops: args.require_ops,
         required,
         asked: Some(shard::asked(&judge.pipeline)),
+        options: Some(judge.pipeline.typed_options.clone()),
         deny_warnings: judge.pipeline.warnings.denies,
         warnings: Vec::new(),
         tribunal: 1,

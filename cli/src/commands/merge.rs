@@ -135,7 +135,7 @@ fn render(results: &[(Record, String)], renderer: &Renderer) -> Vec<Piece> {
     let records = Vec::from_iter(results.iter().map(|(record, _)| record.clone()));
     match Severity::of(&records) {
         Some(severity) => {
-            vec![renderer.abridgeable(severity, records, None, &Tally::default(), Some(pieces))]
+            vec![renderer.abridgeable(severity, records, &Tally::default(), Some(pieces))]
         }
         None => pieces,
     }
@@ -162,6 +162,13 @@ fn conclude(
     unknown_passes: bool,
 ) -> Tally {
     let mut records = Vec::from_iter(results.iter().map(|(record, _)| record.clone()));
+    if requirements.models.is_some() {
+        Record::assume_relevance(&mut records);
+    } else {
+        // Only a shard says that its run was a profile. Otherwise each result counts as that of a check.
+        records.iter_mut().for_each(|record| record.relevance = None);
+    }
+
     for record in &mut records {
         record.problems.retain(|problem| problem.kind != ProblemKind::DeniedWarning);
 

@@ -12,7 +12,7 @@ use tribunal_checker::history::{Datum, History, KeyId, LockId, Outcome, ProcessI
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_formats::columns::outline::{Inferences, digest};
-use tribunal_report::{Kind, Note, Record};
+use tribunal_report::{Kind, Record, is_warning_of};
 
 /// The result of a part, and what it rests on.
 #[derive(Serialize, Deserialize, Debug)]
@@ -54,8 +54,8 @@ impl PartFacts {
         let by_values = passed.filter(|history| AmbiguousReads::matter(history, model));
         let ambiguous_reads = by_values.map(AmbiguousReads::of).unwrap_or_default();
         // The sums decide whether the whole history has this warning, which shares its name with another.
-        if let Some(counted) = values.warning().as_ref().and_then(Note::warning) {
-            record.warnings.retain(|warning| warning.message != counted.message);
+        if let Some(counted) = values.warning() {
+            record.warnings.retain(|warning| !is_warning_of(warning, &counted));
         }
         Self { record, obstacle, clock, inferred: applied, has_doubts, lost_order, values, ambiguous_reads }
     }

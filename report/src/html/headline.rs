@@ -5,6 +5,7 @@ use crate::Exit;
 use crate::case::{Case, Lead, Status};
 use crate::headline::Headline;
 use crate::repeat::RepeatCommand;
+use crate::upshot::{Stake, Upshot};
 use maud::{Markup, html};
 
 impl Section {
@@ -16,13 +17,13 @@ impl Section {
     /// Whether the article opens with the message of its failure. A diagram has the sentence of a violation.
     pub(super) fn is_reason_shown(&self) -> bool {
         let is_drawn = self.profile.is_none() && !self.details.is_empty();
-        self.failure().is_some_and(|(case, _)| case.verdict != "violated" || !is_drawn)
+        self.failure().is_some_and(|(case, _)| case.verdict != Upshot::Violated || !is_drawn)
     }
 
     /// The command that gives this section again.
     pub(super) fn command(&self) -> Option<RepeatCommand> {
         Lead::among(&self.cases)?;
-        match self.cases.iter().all(|case| case.is_required) {
+        match self.cases.iter().all(|case| case.stake == Stake::Required) {
             true => RepeatCommand::check(&Vec::from_iter(&self.cases)),
             false => RepeatCommand::profile(&self.cases),
         }
@@ -43,10 +44,11 @@ pub(super) fn reason(section: &Section) -> Markup {
 
 /// The class of a history's badge. A profile that fails nothing is neither good nor bad.
 pub(super) fn colour(section: &Section) -> &'static str {
+    let has_gist = Lead::among(&section.cases).is_some_and(|(_, lead)| lead.gist.is_some());
     match section.failure() {
         Some((_, headline)) if headline.exit == Exit::Violated => "bad",
         Some(_) => "doubt",
-        None if section.profile.is_some() => "none",
+        None if has_gist || section.profile.is_some() => "none",
         None => class(gravest(section)),
     }
 }
@@ -71,8 +73,9 @@ pub(super) fn gist(section: &Section) -> String {
     }
     let Some(first) = gravest(section) else { return String::new() };
 
-    let is_of_profile =
-        Lead::among(&section.cases).is_some() && !first.is_required && first.verdict != "unknown";
+    let is_of_profile = Lead::among(&section.cases).is_some()
+        && first.stake != Stake::Required
+        && first.verdict != Upshot::Unknown;
     if is_of_profile || first.model.is_empty() {
         return first.verdict.to_string();
     }
@@ -82,7 +85,7 @@ pub(super) fn gist(section: &Section) -> String {
 /// The gist, and after it the other verdicts of a check.
 pub(super) fn all_verdicts(section: &Section) -> String {
     let mut parts = vec![gist(section)];
-    if section.cases.iter().all(|case| case.is_required && !case.model.is_empty()) {
+    if section.cases.iter().all(|case| case.stake == Stake::Required && !case.model.is_empty()) {
         for part in section.cases.iter().map(|case| with_its_models(section, case)) {
             if !parts.contains(&part) {
                 parts.push(part);
@@ -94,7 +97,9 @@ pub(super) fn all_verdicts(section: &Section) -> String {
 
 /// The verdict of a case, and the models that have it.
 fn with_its_models(section: &Section, case: &Case) -> String {
-    let is_alike = |other: &&Case| other.verdict == case.verdict && other.is_required == case.is_required;
+    let is_required = case.stake == Stake::Required;
+    let is_alike =
+        |other: &&Case| other.verdict == case.verdict && (other.stake == Stake::Required) == is_required;
     let models = Vec::from_iter(section.cases.iter().filter(is_alike).map(|case| &*case.model));
 
     let more = if models.len() > 4 { format!(" and {} more", models.len() - 4) } else { String::new() };

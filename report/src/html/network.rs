@@ -4,11 +4,9 @@ use super::{Page, Section, figure, section};
 use crate::case::{Case, Status};
 use crate::matrix::Matrix;
 use crate::notation::{clip, count};
-use crate::record::Record;
-use crate::{Answer, Outcome, Totals};
+use crate::{Totals, Upshot};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use tribunal_history::model::Model;
 use tribunal_protocols::figure::{Figure, Mark};
 
 /// The plot of latencies, and the margin for its left axis.
@@ -47,8 +45,7 @@ pub struct Test {
 #[derive(Debug)]
 pub struct Finding {
     pub name: &'static str,
-    /// The verdict in a word.
-    pub verdict: &'static str,
+    pub verdict: Upshot,
     /// `None` if it is neither a pass nor a failure.
     pub passes: Option<bool>,
     /// One sentence; further lines are shown as they stand.
@@ -89,24 +86,13 @@ pub fn page(checked: Option<Section>, test: &Test) -> String {
 }
 
 fn case(finding: &Finding, history: &str) -> Case {
-    let none = Outcome::new(
-        history,
-        Model::Linearizable,
-        None,
-        Answer::Unknown { reason: "", progress: String::new() },
-    );
-    Case {
-        model: finding.name.into(),
-        status: match finding.passes {
-            Some(true) => Status::Passed,
-            Some(false) => Status::Failed,
-            None => Status::Errored,
-        },
-        verdict: finding.verdict.into(),
-        message: finding.text.lines().next().unwrap_or_default().into(),
-        facts: Vec::new(),
-        ..Case::of(&Record::of(&none), false)
-    }
+    let status = match finding.passes {
+        Some(true) => Status::Passed,
+        Some(false) => Status::Failed,
+        None => Status::Errored,
+    };
+    let sentence = finding.text.lines().next().unwrap_or_default();
+    Case::new(history, finding.name, status, finding.verdict.clone(), sentence)
 }
 
 fn details(test: &Test) -> Markup {

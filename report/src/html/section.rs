@@ -4,11 +4,11 @@ use super::cause::{Cause, cause};
 use super::{anomalies, cycle, figure, lattice, levels, matrix, overview, timeline};
 use crate::explain::{Explanation, Justification, Listing, correction, label, said};
 use crate::leading::LeadingModels;
-use crate::mark::{CORE, Mark};
+use crate::mark::Mark;
 use crate::matrix::{Matrix, Row};
 use crate::notation::count;
 use crate::notation::{clip, who};
-use crate::{Outcome, profile};
+use crate::{CORE, Outcome, profile};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
@@ -68,14 +68,14 @@ pub(super) fn details(
 /// What opens a profile: the core models, the anomalies, and the findings in words.
 fn summary(outcomes: &[Outcome], history: &History) -> Markup {
     let records = Vec::from_iter(outcomes.iter().map(crate::Record::of));
-    let own = Matrix { rows: vec![Row::of(&records, Some(history), false)] };
+    let own = Matrix { rows: vec![Row::of(&records, false)] };
     let counts = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
     // The warnings stand below the headline.
     let notes = outcomes.iter().flat_map(|outcome| &outcome.notes).filter(|note| !note.is_warning());
     let notes = BTreeSet::from_iter(notes.map(crate::Note::labelled));
 
     html! {
-        (matrix::summary(&own, &LeadingModels::of(&records, Some(history))))
+        (matrix::summary(&own, &LeadingModels::of(&records)))
         @if let Some(counts) = counts { (anomalies::of_history(counts, &own, history)) }
         ul .remarks {
             @for (depth, _, remark) in profile::remarks(outcomes) { li .inner[depth > 0] { (clip(&remark, 600)) } }

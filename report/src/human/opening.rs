@@ -1,11 +1,11 @@
 //! How a result opens in a terminal: its headline with the size of the history, one reason, and what to do.
 
-use super::{facts, paragraph, time, told};
-use crate::headline::{Headline, in_terminal};
+use super::{effort, paragraph, size, time, told};
+use crate::headline::Headline;
 use crate::look::{Look, Role, plain_width};
 use crate::record::{Kind, Record};
 use crate::text::{clean, clean_lines};
-use crate::{Exit, NOTHING, Note, VACUOUS};
+use crate::{Exit, Note, Upshot, VACUOUS};
 use std::collections::BTreeSet;
 
 /// The openings of one history's results. It remembers what they have said, so that none says it again.
@@ -22,9 +22,9 @@ impl<'a> Openings<'a> {
     /// `a.jsonl: linearizable: consistent (7 operations, 3 processes, 1 key; 0.4 ms)`, and what is overruled.
     pub(crate) fn of_result(&mut self, record: &Record, headline: &Headline) -> String {
         let look = self.look;
-        let Some(word) = headline.word() else { return verdict(record, headline, look) };
+        let Some(answer) = headline.answer() else { return verdict(record, headline, look) };
 
-        let opening = line(record, &record.model, (&in_terminal(word), role(headline.exit)), "", look);
+        let opening = line(record, &record.model, (&answer.in_terminal(), role(headline.exit)), "", look);
         opening + &self.reason(record, headline) + &about_violation(record, look)
     }
 
@@ -113,9 +113,9 @@ fn verdict(record: &Record, headline: &Headline, look: &Look) -> String {
             let tolerated = if headline.exit == Exit::Good { " (tolerated)" } else { "" };
             opening("UNKNOWN", Role::Doubt, &format!(": {}{tolerated}", why(record)))
         }
-        Kind::Inapplicable if record.reason.as_deref() == Some(NOTHING) => {
+        Kind::Inapplicable if record.has_nothing_to_check() => {
             let why = record.summary.as_deref().unwrap_or("no result was recorded");
-            opening(told(NOTHING), Role::Doubt, &format!(": {why}"))
+            opening(Upshot::Empty.word(), Role::Doubt, &format!(": {why}"))
         }
         Kind::Inapplicable => format!("{}: {}: does not apply: {}\n", name(), record.model, why(record)),
         Kind::Error => {
@@ -143,7 +143,9 @@ pub(crate) fn line(
     let name = look.paint(Role::Name, &clean(&record.history));
     let head = format!("{name}: {subject}: {}{rest}", look.paint(role, word));
 
-    let facts = facts(record);
+    let size = size(record);
+    let effort = effort(record);
+    let facts = format!("({size}; {effort})");
     // Room for any usual time, so that lines break alike in each run.
     let taken = time(record.elapsed_ms).len();
     let wide = plain_width(&facts) + "10.0 ms".len().saturating_sub(taken);
@@ -153,10 +155,10 @@ pub(crate) fn line(
     }
 
     let lines = |text: &str| paragraph(text, "  ", look, Role::Faint);
-    match (!fits("  ")).then(|| facts.split_once("; ")).flatten() {
-        Some((size, others)) => format!("{head}\n{}{}", lines(&format!("{size};")), lines(others)),
-        None => format!("{head}\n{}", lines(&facts)),
+    if fits("  ") {
+        return format!("{head}\n{}", lines(&facts));
     }
+    format!("{head}\n{}{}", lines(&format!("({size};")), lines(&format!("{effort})")))
 }
 
 /// `a.jsonl: causal: VIOLATED`, with the names of its warnings in place of all that explains it.

@@ -12,7 +12,6 @@ use crate::piece::{Abridgeable, Piece, Renderer};
 use crate::record::{Kind, Record};
 use crate::severity::Severity;
 use crate::{Tally, profile};
-use tribunal_history::history::History;
 
 /// So many violated histories of each [`Severity`] are explained.
 pub const EXPLAINED: usize = 10;
@@ -23,7 +22,6 @@ impl Renderer {
         &self,
         severity: Severity,
         mut records: Vec<Record>,
-        history: Option<&History>,
         tally: &Tally,
         explained: Option<Vec<Piece>>,
     ) -> Piece {
@@ -34,7 +32,7 @@ impl Renderer {
 
         let headlines = Headline::all(&records, tally, self.unknown_passes);
         let named = if records.iter().any(|record| record.is_optional) {
-            self.name_profile(&records, &headlines, history)
+            self.name_profile(&records, &headlines)
         } else {
             vec![self.name_violations(&records, &headlines)]
         };
@@ -42,14 +40,9 @@ impl Renderer {
     }
 
     /// The matrix has its verdicts, counts and warnings.
-    fn name_profile(
-        &self,
-        records: &[Record],
-        headlines: &[Headline],
-        history: Option<&History>,
-    ) -> Vec<Piece> {
-        let row = Row::of(records, history, self.unknown_passes);
-        let leading = LeadingModels::of(records, history);
+    fn name_profile(&self, records: &[Record], headlines: &[Headline]) -> Vec<Piece> {
+        let row = Row::of(records, self.unknown_passes);
+        let leading = LeadingModels::of(records);
         let text = profile::opening(records, headlines, &leading, &mut Openings::new(&self.look), &self.look);
         vec![Piece::Row(Box::new(row)), Piece::Text(text)]
     }

@@ -2,16 +2,19 @@
 //! check it again.
 
 use super::code::{block, folded, span, spans};
-use crate::case::{Case, KNOWN, Lead, Status};
-use crate::finding::{Finding, below_headline};
+use crate::case::{Case, Lead, Status};
+use crate::finding::Finding;
 use crate::headline::JobFailure;
-use crate::mark::{MEASURED, left_open, precedence};
+use crate::mark::{left_open, precedence};
 use crate::notation::count;
 use crate::repeat::RepeatCommand;
+use crate::stored::below_headline;
+use crate::upshot::{CaseNote, Stake, Upshot};
 use crate::warning::Warning;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use tribunal_history::model::{Condition, Model, implied};
+use tribunal_history::spec::SpecKind;
 
 /// The [`urgency`] of a pass. A result that says nothing ranks behind it.
 const PASS: u8 = 4;
@@ -21,8 +24,8 @@ pub(super) fn urgency(case: &Case) -> u8 {
     match case.status {
         Status::Failed => 0,
         Status::Errored => 1,
-        Status::Skipped if case.verdict == "unknown" => 2,
-        Status::Skipped if case.verdict == KNOWN => 3,
+        Status::Skipped if case.verdict == Upshot::Unknown => 2,
+        Status::Skipped if case.verdict == Upshot::Known => 3,
         Status::Passed => PASS,
         Status::Skipped => 5,
         Status::Aside => 6,
@@ -63,7 +66,7 @@ impl Results<'_> {
 
     /// Whether the title is the sentence of the first violation, which the report then need not repeat.
     fn opens_with_violation(&self) -> bool {
-        self.gist().is_none() && self.worst().verdict == "violated"
+        self.gist().is_none() && self.worst().verdict == Upshot::Violated
     }
 
     /// The title, and below it the reason and the remedy.
@@ -88,8 +91,8 @@ impl Results<'_> {
         parts
     }
 
-    fn with_verdict(&self, verdict: &str) -> Vec<&Case> {
-        let mut cases: Vec<&Case> = self.0.iter().filter(|case| case.verdict == verdict).collect();
+    fn with_verdict(&self, verdict: &Upshot) -> Vec<&Case> {
+        let mut cases: Vec<&Case> = self.0.iter().filter(|case| case.verdict == *verdict).collect();
         // In a profile the other verdicts follow from these.
         if cases.iter().any(|case| case.is_frontier) {
             cases.retain(|case| case.is_frontier);
@@ -98,7 +101,7 @@ impl Results<'_> {
     }
 
     /// The models with a verdict. Of a profile, only the weakest that are violated or the strongest that hold.
-    pub(super) fn models(&self, verdict: &str) -> String {
+    pub(super) fn models(&self, verdict: &Upshot) -> String {
         let cases = self.with_verdict(verdict);
         if cases.len() == self.0.len() && cases.len() >= Model::NAMED.len() {
             return "all".into();
@@ -137,9 +140,10 @@ impl Results<'_> {
             let model = Model::from_name(&case.model);
             model.map_or_else(Vec::new, |model| implied(model, |condition| condition == Condition::Always))
         };
-        let mut violated: Vec<&Case> = self.0.iter().filter(|case| case.verdict == "violated").collect();
+        let mut violated: Vec<&Case> =
+            self.0.iter().filter(|case| case.verdict == Upshot::Violated).collect();
         violated.sort_by_cached_key(|case| {
-            let unasked = Model::from_name(&case.model).filter(|_| case.is_optional);
+            let unasked = Model::from_name(&case.model).filter(|_| case.stake == Stake::Optional);
             (unasked.map(|model| precedence(model, case.is_frontier)), !case.is_frontier, below(case).len())
         });
 
@@ -163,16 +167,15 @@ impl Results<'_> {
         let recorded = self.0.iter().find(|case| !case.provenance.is_empty());
         let mut text = recorded.map_or_else(String::new, |case| origin(&case.provenance));
 
-        let fact = |name: &str| self.worst().facts.iter().find(|fact| fact.0 == name).map(|fact| &*fact.1);
-        let unit = if fact("spec") == Some("protocol") { "event" } else { "operation" };
-        let size = fact("operations").and_then(|number| number.parse().ok()).filter(|&size| size > 0);
+        let unit = if self.worst().spec() == Some(SpecKind::Protocol.name()) { "event" } else { "operation" };
+        let size = self.worst().operations().filter(|&size| size > 0);
         let size = size.map_or_else(String::new, |size| format!(", {}", count(size, unit)));
         let _ = writeln!(text, "- History: {}{size}", span(&self.worst().history));
 
         let mut cases: Vec<&Case> = self.0.iter().filter(|case| case.status != Status::Aside).collect();
         cases.sort_by_key(|case| urgency(case));
         let mut listed = Vec::new();
-        for verdict in cases.iter().map(|case| &*case.verdict) {
+        for verdict in cases.iter().map(|case| &case.verdict) {
             let models = if listed.contains(&verdict) { String::new() } else { self.models(verdict) };
             listed.push(verdict);
             if !models.is_empty() {
@@ -182,14 +185,15 @@ impl Results<'_> {
         text
     }
 
-    fn label(&self, verdict: &str) -> String {
-        let is_profile = self.0.iter().any(|case| case.is_frontier && case.verdict == verdict);
+    fn label(&self, verdict: &Upshot) -> String {
+        let is_profile = self.0.iter().any(|case| case.is_frontier && case.verdict == *verdict);
         match verdict {
-            "violated" if is_profile => "Weakest models that are violated".into(),
-            "consistent" if is_profile => "Strongest models that hold".into(),
-            "consistent" => "Holds".into(),
+            Upshot::Violated if is_profile => "Weakest models that are violated".into(),
+            Upshot::Consistent if is_profile => "Strongest models that hold".into(),
+            Upshot::Consistent => "Holds".into(),
             _ => {
-                verdict.chars().take(1).flat_map(char::to_uppercase).chain(verdict.chars().skip(1)).collect()
+                let letters = verdict.word().chars();
+                letters.clone().take(1).flat_map(char::to_uppercase).chain(letters.skip(1)).collect()
             }
         }
     }
@@ -198,21 +202,22 @@ impl Results<'_> {
     fn remarks(&self, anomalies: &[&Case]) -> Option<String> {
         let least = urgency(self.worst()).max(PASS);
         let is_profile = self.0.iter().any(|case| case.is_frontier);
-        let mut remarks = Vec::from_iter(left_open(self.0.iter().filter_map(|case| case.open.clone())));
+        let mut remarks = Vec::from_iter(left_open(self.0.iter().filter_map(|case| case.open)));
 
         let failing = Lead::failure(self.0);
         let said = failing.and_then(|(case, _)| reason(case));
 
         // The notes of a violation count its anomalies, so those of a stronger model would contradict them.
-        let is_shown =
-            |case: &Case| case.verdict != "violated" || anomalies.iter().any(|one| one.model == case.model);
+        let is_shown = |case: &Case| {
+            case.verdict != Upshot::Violated || anomalies.iter().any(|one| one.model == case.model)
+        };
         for case in self.0.iter().filter(|case| urgency(case) <= least && is_shown(case)) {
             let reason = reason(case).filter(|reason| Some(reason) != said.as_ref());
-            let has_bound = case.verdict == MEASURED || case.is_frontier == is_profile;
+            let has_bound = case.verdict == Upshot::Measured || case.is_frontier == is_profile;
             let bound = case.bound.as_ref().filter(|_| case.status == Status::Passed && has_bound);
             let bound = bound.map(|bound| format!("{}: {bound}", case.model));
 
-            for remark in reason.into_iter().chain(bound).chain(case.notes.iter().cloned()) {
+            for remark in reason.into_iter().chain(bound).chain(case.notes.iter().map(CaseNote::to_string)) {
                 if !remarks.contains(&remark) {
                     remarks.push(remark);
                 }
@@ -230,7 +235,7 @@ impl Results<'_> {
 /// Why a result has no verdict, or why its verdict is no pass.
 fn reason(case: &Case) -> Option<String> {
     let place = case.line.map_or_else(String::new, |line| format!("line {line}: "));
-    let has_reason = case.verdict != "violated" && case.open.is_none() && !case.message.is_empty();
+    let has_reason = case.verdict != Upshot::Violated && case.open.is_none() && !case.message.is_empty();
     has_reason.then(|| format!("{place}{}", case.message))
 }
 
@@ -273,7 +278,7 @@ fn origin(provenance: &BTreeMap<String, String>) -> String {
 /// The cycle or the diagram with the operations, and further examples.
 fn evidence(case: &Case) -> impl Iterator<Item = String> {
     let Finding { evidence, examples, .. } = &case.finding;
-    // The results of another run have only the text for terminals.
+    // Unless they have a cycle, the results of another run have only the text for terminals.
     let evidence = if evidence.is_empty() { below_headline(&case.details) } else { evidence };
 
     let evidence = (!evidence.trim().is_empty()).then(|| block("text", evidence));

@@ -1,15 +1,16 @@
 //! What the matrix keeps of one history.
 
 use crate::case::{Case, Status};
-use crate::leading::LeadingModels;
+use crate::human::told;
+use crate::leading::is_leading;
 use crate::look::Role;
-use crate::mark::{Mark, is_leading, left_open};
+use crate::mark::{Mark, left_open};
 use crate::note::Note;
 use crate::rates::{lower_bounds, uncounted};
 use crate::record::{Kind, Record};
+use crate::upshot::Upshot;
 use serde::{Deserialize, Serialize};
 use tribunal_history::anomalies::{Anomalies, Breakdown};
-use tribunal_history::history::History;
 
 /// The verdicts and the counts of one history.
 #[derive(Clone, Serialize, Deserialize, Debug)]
@@ -31,36 +32,35 @@ pub(super) struct Verdict {
     pub(super) mark: Mark,
     /// Its model gets a column in the tables for people.
     pub(super) leads: bool,
-    /// A report on its history alone leaves it out, such as a model of locks where there are none.
-    #[serde(default)]
-    pub(super) is_idle: bool,
 }
 
 impl Row {
     /// The row for the results of one history. There is at least one.
-    pub(crate) fn of(records: &[Record], history: Option<&History>, unknown_passes: bool) -> Self {
+    pub(crate) fn of(records: &[Record], unknown_passes: bool) -> Self {
         let is_read = |record: &&Record| {
             record.operations > 0 || !matches!(record.verdict, Kind::Error | Kind::Unknown)
         };
         let anomalies = anomalies(records);
-        let leading = LeadingModels::of(records, history);
-
         let cases = Vec::from_iter(records.iter().map(|record| Case::of(record, unknown_passes)));
-        let failures = cases.iter().filter(|case| case.fails_run()).map(failure);
+
+        // Each problem gets a line of its own, so a case that fails only by problems needs none.
+        let failing = cases.iter().zip(records).filter(|(case, _)| case.fails_run());
+        let failures = failing.filter(|(case, _)| case.verdict != Upshot::NoPass).map(failure);
         let problems = records.iter().flat_map(|record| &record.problems).map(|one| one.message.clone());
 
         // Nearly every profile has some vacuous verdict.
         let is_telling = records.iter().any(Record::is_telling);
-        let excused = cases.iter().filter(|case| case.status == Status::Skipped && case.open.is_none());
-        let excused = excused.filter(|case| case.verdict != "vacuous" || !is_telling);
-        let open = left_open(cases.iter().filter_map(|case| case.open.clone()));
+        let skipped = cases.iter().zip(records).filter(|(case, _)| case.status == Status::Skipped);
+        let excused = skipped.filter(|(case, _)| case.open.is_none());
+        let excused = excused.filter(|(case, _)| case.verdict != Upshot::Vacuous || !is_telling);
+        let open = left_open(cases.iter().filter_map(|case| case.open));
         let notes = records.iter().flat_map(|record| &record.notes).filter(|note| note.is_warning());
         let warnings = excused.map(failure).chain(open).chain(notes.map(Note::labelled));
 
         Self {
             history: records[0].history.clone(),
             operations: records.iter().find(is_read).map(|record| record.operations),
-            verdicts: records.iter().map(|record| Verdict::of(record, &leading)).collect(),
+            verdicts: records.iter().map(Verdict::of).collect(),
             problems: distinct(failures.chain(problems)),
             warnings: distinct(anomalies.iter().flat_map(gaps).chain(warnings)),
             anomalies,
@@ -90,13 +90,8 @@ impl Row {
 }
 
 impl Verdict {
-    fn of(record: &Record, leading: &LeadingModels) -> Self {
-        Self {
-            model: record.model.clone(),
-            mark: Mark::of(record),
-            leads: is_leading(record),
-            is_idle: record.model.parse().is_ok_and(|model| !leading.contains(model)),
-        }
+    fn of(record: &Record) -> Self {
+        Self { model: record.model.clone(), mark: Mark::of(record), leads: is_leading(record) }
     }
 }
 
@@ -129,11 +124,11 @@ fn gaps(anomalies: &Anomalies) -> Vec<String> {
 }
 
 /// One line for a case. Models that lack a verdict for the same reason get the same line.
-fn failure(case: &Case) -> String {
-    match (&*case.verdict, case.line) {
-        ("violated", _) => format!("{} is violated: {}", case.model, case.message),
-        ("unknown", _) => format!("unknown: {}", case.message.split(';').next().unwrap_or_default()),
-        ("error", Some(line)) => format!("line {line}: {}", case.message),
+fn failure((case, record): (&Case, &Record)) -> String {
+    match (&case.verdict, &record.reason, case.line) {
+        (Upshot::Violated, ..) => format!("{} is violated: {}", case.model, case.message),
+        (Upshot::Unknown, Some(reason), _) => format!("unknown: {}", told(reason)),
+        (Upshot::Error, _, Some(line)) => format!("line {line}: {}", case.message),
         _ => case.message.clone(),
     }
 }
@@ -141,8 +136,7 @@ fn failure(case: &Case) -> String {
 fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
     let mut kept: Vec<String> = Vec::new();
     for text in texts {
-        // The message of a case may list several problems.
-        if !kept.iter().any(|earlier| earlier.contains(&text)) {
+        if !kept.contains(&text) {
             kept.push(text);
         }
     }

@@ -1,14 +1,15 @@
 //! The default view of a profile in a terminal: its leading models, its anomalies, and one explanation.
+//!
+//! It needs only records, so `merge` shows the same.
 
-use super::{counts, frontier, open_models};
-use crate::human::{paragraph, picture, told};
+use crate::Note;
+use crate::human::{self, paragraph, told};
 use crate::leading::{LeadingModels, is_counted};
 use crate::look::{Look, Role};
-use crate::mark::Mark;
+use crate::mark::{Mark, OpenModel, left_open};
 use crate::matrix::terminal::{flow, legend};
-use crate::{Answer, Outcome};
+use crate::record::{Kind, Record};
 use std::collections::BTreeSet;
-use tribunal_history::history::History;
 use tribunal_history::model::Model;
 
 /// A mark for each leading model. With `explains_marks`, a legend of those that are not plain.
@@ -25,8 +26,7 @@ pub(super) fn verdicts(leading: &LeadingModels, explains_marks: bool, look: &Loo
 }
 
 /// What the marks leave open or unsaid.
-pub(super) fn remarks(outcomes: &[Outcome], leading: &LeadingModels, look: &Look) -> String {
-    let shown = || outcomes.iter().filter(|outcome| leading.contains(outcome.model));
+pub(super) fn remarks(records: &[Record], leading: &LeadingModels, look: &Look) -> String {
     let mut remarks = Vec::new();
 
     // There are many levels between the leading ones.
@@ -35,55 +35,78 @@ pub(super) fn remarks(outcomes: &[Outcome], leading: &LeadingModels, look: &Look
         ("weakest that are violated", Mark::Violated, leading.weakest()),
     ];
     for (label, mark, named) in levels {
-        let frontier = Vec::from_iter(frontier_levels(outcomes, mark).map(|outcome| outcome.model));
+        let frontier = Vec::from_iter(frontier_levels(records, mark).into_iter().map(|(_, level)| level));
         if frontier.iter().any(|level| !named.contains(level)) {
             remarks.push((format!("{label}: {}", list(&frontier)), Role::Plain));
         }
     }
 
-    let holding = shown().filter(|outcome| [Mark::Holds, Mark::HardlyTested].contains(&outcome.mark()));
-    let lenient = holding.map(|outcome| outcome.model).filter(|&model| is_counted(model, counts(outcomes)));
-    let lenient = Vec::from_iter(lenient);
+    let counts = records.iter().filter_map(|record| record.anomalies.as_deref());
+    let mut lenient = leading.marked(&[Mark::Holds, Mark::HardlyTested]);
+    lenient.retain(|&model| is_counted(model, counts.clone()));
     if !lenient.is_empty() {
         let remark = format!("these reads are allowed by {}, which may ignore real time", list(&lenient));
         remarks.push((remark, Role::Plain));
     }
 
-    remarks.extend(open_models(shown()).map(|open| (open, Role::Doubt)));
+    let shown =
+        records.iter().filter(|record| record.model.parse().is_ok_and(|model| leading.contains(model)));
+    remarks.extend(left_open(shown.clone().filter_map(OpenModel::of)).map(|open| (open, Role::Doubt)));
 
-    let limits = shown().filter(|outcome| !outcome.is_left_open).filter_map(|outcome| match outcome.answer {
-        Answer::Unknown { reason, .. } => Some(reason),
-        _ => None,
-    });
-    remarks
-        .extend(BTreeSet::from_iter(limits).iter().map(|limit| (format!("?: {}", told(limit)), Role::Doubt)));
+    let stopped = shown.filter(|record| record.verdict == Kind::Unknown && !record.is_left_open);
+    for limit in BTreeSet::from_iter(stopped.filter_map(|record| record.reason.as_deref())) {
+        remarks.push((format!("?: {}", told(limit)), Role::Doubt));
+    }
 
     remarks.iter().map(|(remark, role)| paragraph(remark, "  ", look, *role)).collect()
 }
 
-/// The violation that says most: that of a weakest leading model, with the fewest operations.
-pub(super) fn weakest_violation<'a>(outcomes: &'a [Outcome], leading: &LeadingModels) -> Option<&'a Outcome> {
+/// The place of the violation that says most: that of a weakest leading model, with the fewest operations.
+pub(super) fn weakest_violation(records: &[Record], leading: &LeadingModels) -> Option<usize> {
     let weakest = leading.weakest();
-    let shown = outcomes.iter().filter(|outcome| weakest.contains(&outcome.model));
-    let candidates = frontier_levels(outcomes, Mark::Violated).chain(shown);
+    let mut candidates = frontier_levels(records, Mark::Violated);
+    candidates.extend(models(records).filter(|(_, model)| weakest.contains(model)));
 
-    let size = |outcome: &&Outcome| outcome.explanation.as_ref().map(|told| told.operations.len());
-    candidates.filter(|outcome| outcome.explanation.is_some()).min_by_key(size)
+    let explained =
+        candidates.into_iter().filter_map(|(at, _)| Some((at, records[at].explanation.as_ref()?)));
+    explained.min_by_key(|(_, shown)| shown.operations.len()).map(|(at, _)| at)
 }
 
-/// Why a model is violated, in a sentence, and with its diagram if it `walks`.
-pub(super) fn explanation(outcome: &Outcome, history: &History, walks: bool, look: &Look) -> String {
-    let Some(explanation) = &outcome.explanation else { return String::new() };
-    let why = format!("why not {}:", outcome.model);
-
-    if walks {
-        return paragraph(&why, "  ", look, Role::Plain) + &picture(history, explanation, look);
-    }
-    paragraph(&format!("{why} {}.", explanation.headline()), "  ", look, Role::Plain)
+/// Why a model is violated, in a sentence.
+pub(super) fn explanation(record: &Record, look: &Look) -> String {
+    let (Some(_), Some(summary)) = (&record.explanation, &record.summary) else { return String::new() };
+    let anomaly = record.anomaly().map(|name| format!("{name}: ")).unwrap_or_default();
+    paragraph(&format!("why not {}: {anomaly}{summary}.", record.model), "  ", look, Role::Plain)
 }
 
-fn frontier_levels(outcomes: &[Outcome], mark: Mark) -> impl Iterator<Item = &Outcome> {
-    frontier(outcomes, mark).filter(|outcome| matches!(outcome.model, Model::Isolation(_)))
+/// The notes, without those of the models of locks where the history has none.
+pub(super) fn notes(records: &[Record], leading: &LeadingModels, look: &Look) -> String {
+    // Such a model may carry the only warning about all passes, or the one that is denied.
+    let needs_warnings =
+        !leading.strongest().is_empty() || records.iter().any(|record| !record.problems.is_empty());
+
+    let shown = records.iter().filter(|record| {
+        let model = record.model.parse::<Model>();
+        let is_idle = model.is_ok_and(|model| model.is_synchronised() && !leading.contains(model));
+        !is_idle || needs_warnings && record.notes.iter().any(Note::is_warning)
+    });
+    human::notes(shown, look)
+}
+
+/// The strongest levels that hold, or the weakest that are violated, with their places. Required ones come
+/// first.
+fn frontier_levels(records: &[Record], mark: Mark) -> Vec<(usize, Model)> {
+    let mut levels =
+        Vec::from_iter(models(records).filter(|(_, model)| matches!(model, Model::Isolation(_))));
+    levels
+        .retain(|&(at, _)| Mark::of(&records[at]) == mark && (records[at].strongest || records[at].weakest));
+    levels.sort_by_key(|&(at, _)| records[at].is_optional);
+    levels
+}
+
+/// The place and the model of each record.
+fn models(records: &[Record]) -> impl Iterator<Item = (usize, Model)> {
+    records.iter().enumerate().filter_map(|(at, record)| Some((at, record.model.parse().ok()?)))
 }
 
 fn list(models: &[Model]) -> String {

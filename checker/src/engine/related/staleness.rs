@@ -22,7 +22,7 @@ use crate::history::{History, OpId};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{LeastBound, Unknown, Verdict};
 
 pub(crate) use one_writer::decide as decide_one_writer;
 
@@ -30,7 +30,19 @@ pub(crate) use one_writer::decide as decide_one_writer;
 type Found = Result<(Witness, Staleness), Refutation>;
 
 /// The limit that was reached, and what is known of the least bound.
-type Stopped = (Stop, String);
+struct Stopped {
+    unknown: Unknown,
+    least_bound: Option<LeastBound>,
+}
+
+impl Stopped {
+    /// `search` says how far the last search came, and may be empty.
+    fn knowing(least_bound: LeastBound, reason: Stop, search: &str) -> Self {
+        let progress =
+            if search.is_empty() { least_bound.to_string() } else { format!("{least_bound}: {search}") };
+        Self { unknown: Unknown { reason, progress }, least_bound: Some(least_bound) }
+    }
+}
 
 /// A question: a history of registers, what it may cost, and whether the evidence matters.
 #[derive(Clone, Copy)]
@@ -62,12 +74,12 @@ pub(crate) fn judge(
     fits(history)?;
     let question = Question { history, meter, limits: &options.limits, evidence: true };
     let (found, method) = answer(question, model);
-    let (verdict, staleness) = match found {
-        Ok(Ok((witness, least))) => (Verdict::Consistent(witness), Some(least)),
-        Ok(Err(refutation)) => (Verdict::Violated(refutation), None),
-        Err((reason, progress)) => (Verdict::Unknown(Unknown { reason, progress }), None),
+    let (verdict, staleness, least_bound) = match found {
+        Ok(Ok((witness, least))) => (Verdict::Consistent(witness), Some(least), None),
+        Ok(Err(refutation)) => (Verdict::Violated(refutation), None, None),
+        Err(Stopped { unknown, least_bound }) => (Verdict::Unknown(unknown), None, least_bound),
     };
-    Ok(Judgement { staleness, ..Judgement::new(model, spec, verdict, method) })
+    Ok(Judgement { staleness, least_bound, ..Judgement::new(model, spec, verdict, method) })
 }
 
 /// Whether a history violates k-atomic or delta-atomic; `None` if a limit was reached, or the history does not fit.

@@ -101,7 +101,7 @@ impl Judge {
     }
 
     fn render_abridged(&self, report: &HistoryReport, renderer: &Renderer, position: Position) -> Vec<Piece> {
-        let records = Vec::from_iter(report.outcomes.iter().map(Record::of));
+        let records = Record::all(&report.outcomes, report.history.as_ref());
         let Some(severity) = Severity::of(&records) else { return report.render(renderer, Carried::None) };
 
         let explained = if self.only_names(severity, position) {
@@ -109,8 +109,7 @@ impl Judge {
         } else {
             Some(report.render(renderer, Carried::None))
         };
-        let piece =
-            renderer.abridgeable(severity, records, report.history.as_ref(), &report.tally, explained);
+        let piece = renderer.abridgeable(severity, records, &report.tally, explained);
         if let Some(quota) = &self.quota {
             quota.add(severity, position);
         }

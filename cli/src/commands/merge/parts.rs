@@ -69,6 +69,9 @@ impl Part {
             if probe.shard.is_some() {
                 let closing: Closing = serde_json::from_str(json).map_err(|error| wrong(&error))?;
                 let shard = closing.shard.parse().map_err(|error: String| wrong(&error))?;
+                for (record, _) in &mut part.results {
+                    record.options.clone_from(&closing.options);
+                }
                 part.closing = Some((shard, closing));
                 parts.push(std::mem::replace(&mut part, new()));
             } else {

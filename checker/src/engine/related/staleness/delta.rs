@@ -39,7 +39,7 @@ use crate::problem::parts::split;
 use crate::sort;
 use crate::spec::SpecKind;
 use crate::sync;
-use crate::verdict::Verdict;
+use crate::verdict::{LeastBound, Verdict};
 
 /// Checks delta-atomic; `None` = any Δ is allowed.
 pub(super) fn judge(question: Question<'_>, bound: Option<u64>) -> (Result<Found, Stopped>, &'static str) {
@@ -72,10 +72,8 @@ fn whole(question: Question<'_>, bound: Option<u64>, easy: u64, hard: &[&[OpId]]
         match least::between(least, most, &mut |delta| holds(asked, delta)) {
             Ok(Some(found)) => least = found,
             Ok(None) => return at(question, bound.unwrap_or_else(|| spread(question.history))),
-            Err((stop, (low, high))) => {
-                let most =
-                    high.map_or_else(String::new, |high| format!(", and {high} is enough for one part"));
-                return Err((stop, format!("the least delta is at least {low}{most}")));
+            Err((stop, (at_least, enough_for_part))) => {
+                return Err(Stopped::knowing(LeastBound::Time { at_least, enough_for_part }, stop, ""));
             }
         }
     }
@@ -118,7 +116,7 @@ fn at(question: Question<'_>, delta: u64) -> Result<Found, Stopped> {
         Verdict::Consistent(Witness::Views(views)) => Ok(Ok((Witness::Stale { views, bound }, bound))),
         Verdict::Consistent(other) => unreachable!("no view: {other:?}"),
         Verdict::Violated(refutation) => Ok(Err(refutation)),
-        Verdict::Unknown(unknown) => Err((unknown.reason, unknown.progress)),
+        Verdict::Unknown(unknown) => Err(Stopped { unknown, least_bound: None }),
     }
 }
 

@@ -28,6 +28,7 @@ use crate::limits::Stop;
 use crate::model::Model;
 use crate::problem::parts::{Parts, split};
 use crate::sync;
+use crate::verdict::LeastBound;
 use std::num::NonZeroU32;
 
 /// What is known of a part.
@@ -135,14 +136,9 @@ fn settle(
     least: u32,
 ) -> Result<Result<(Vec<OpId>, u32), Refutation>, Stopped> {
     let Question { history, meter, evidence, .. } = question;
-    let stopped = |(stop, progress): (Stop, String), k: u32, most: u32, some: bool| {
-        let most = if some { format!(" and at most {most}") } else { String::new() };
-        let progress = if progress.is_empty() { progress } else { format!(": {progress}") };
-        (stop, format!("the least k is at least {k}{most}{progress}"))
-    };
     if part.doubtful {
         let any = window::decide(history, parts, part.ops, None, evidence, meter);
-        if let Err(refutation) = any.map_err(|why| stopped(why, least, 0, false))? {
+        if let Err(refutation) = any.map_err(|why| stopped(why, least, None))? {
             return Ok(Err(refutation));
         }
     }
@@ -151,7 +147,7 @@ fn settle(
         && let Some(zones) = Zones::of(history, parts, part.ops)
     {
         let found = by_positions(question, &zones, part, least);
-        k = found.map_err(|(stop, k, most)| stopped((stop, String::new()), k, most, true))?;
+        k = found.map_err(|(stop, k, most)| stopped((stop, String::new()), k, Some(most)))?;
         // Only the search finds the operations that refute a bound.
         k = bound.map_or(k, |bound| k.min(bound.get()));
         if k < part.most && !evidence {
@@ -166,12 +162,18 @@ fn settle(
         }
         let last = bound.is_some_and(|bound| bound.get() <= k);
         let found = window::decide(history, parts, part.ops, Some(k), evidence && last, meter);
-        match found.map_err(|why| stopped(why, k, part.most, part.view.is_some()))? {
+        let most = part.view.as_ref().map(|_| part.most);
+        match found.map_err(|why| stopped(why, k, most))? {
             Ok(view) => return Ok(Ok((view, k))),
             Err(refutation) if last => return Ok(Err(refutation)),
             Err(_) => k += 1,
         }
     }
+}
+
+/// A search has reached a limit, while k was known to lie in this range.
+fn stopped((stop, search): (Stop, String), at_least: u32, at_most: Option<u32>) -> Stopped {
+    Stopped::knowing(LeastBound::Versions { at_least, at_most }, stop, &search)
 }
 
 /// Finds the least k of a part with known clusters that is at least `lowest`, and gives the part its view.

@@ -4,7 +4,7 @@ use super::text;
 use super::verdict::{Verdict, standing_word};
 use crate::console::file;
 use crate::report::network::{self, Finding, Message};
-use crate::report::{Joiner, Look, Piece, ReportFormat, Totals};
+use crate::report::{Joiner, Look, Piece, ReportFormat, Totals, Upshot};
 use serde_json::{Map, Value, json};
 use std::io;
 use tribunal_maelstrom::{Call, Ending, Entry, Focus, QUANTILES, Standing, around};
@@ -68,19 +68,22 @@ fn page(verdict: &Verdict<'_>) -> io::Result<network::Test> {
 
     let broken = summary.error.iter().map(|text| Finding {
         name: "nodes",
-        verdict: "error",
+        verdict: Upshot::Error,
         passes: None,
         text: text.clone(),
     });
     let required = requirements.iter().map(|requirement| Finding {
         name: requirement.name,
-        verdict: standing_word(requirement.standing),
+        verdict: match requirement.standing {
+            Standing::Unknown => Upshot::Unknown,
+            standing => Upshot::Other(standing_word(standing).into()),
+        },
         passes: (requirement.standing != Standing::Unknown).then_some(requirement.standing == Standing::Met),
         text: requirement.text.clone(),
     });
     let interrupted = summary.was_interrupted.then(|| Finding {
         name: "test",
-        verdict: "unknown",
+        verdict: Upshot::Unknown,
         passes: None,
         text: "it was interrupted".into(),
     });
