@@ -7,3 +7,4 @@ mod histories;
 mod known;
 mod options;
 mod recorders;
+mod shards;
