@@ -1,6 +1,5 @@
 //! What a [`Check`](crate::Check) returns.
 
-pub(crate) mod advice;
 mod result;
 
 pub use result::{Explanation, ModelResult, Verdict};
@@ -10,11 +9,12 @@ pub use tribunal_report::{
 };
 
 use crate::announce::warn;
+use crate::checker::advice::Audience;
 use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::fmt;
 use tribunal_pipeline::{HistoryReport, carried_by_default};
-use tribunal_report::{Joiner, Look, ProfileView, Record, Renderer, ReportFormat, Tally, Warning};
+use tribunal_report::{Carried, Joiner, Look, ProfileView, Record, Renderer, ReportFormat, Tally};
 
 /// The results of a [`Check`](crate::Check).
 ///
@@ -24,6 +24,8 @@ use tribunal_report::{Joiner, Look, ProfileView, Record, Renderer, ReportFormat,
 #[must_use = "a report may be a failure: look at `exit_code`, or call `assert_ok`"]
 pub struct Report {
     histories: Vec<HistoryReport>,
+    /// The notes of each result, as the released variants.
+    notes: Vec<Vec<Note>>,
     tally: Tally,
     /// Violations are shown step by step.
     walks: bool,
@@ -33,14 +35,19 @@ impl Report {
     pub(crate) fn new(histories: Vec<HistoryReport>, walks: bool) -> Self {
         let mut tally = Tally::default();
         histories.iter().for_each(|history| tally.add(&history.tally));
-        Self { histories, tally, walks }
+
+        let outcomes = histories.iter().flat_map(|history| &history.outcomes);
+        let notes = outcomes.map(|outcome| outcome.notes.iter().map(Note::released).cloned().collect());
+        Self { notes: notes.collect(), histories, tally, walks }
     }
 
     /// One result for each history and model, in the order of the input.
     pub fn results(&self) -> impl Iterator<Item = ModelResult<'_>> {
-        self.histories.iter().flat_map(|report| {
-            report.outcomes.iter().map(|outcome| ModelResult { outcome, history: report.history.as_ref() })
-        })
+        let outcomes = self
+            .histories
+            .iter()
+            .flat_map(|report| report.outcomes.iter().map(|outcome| (outcome, report.history.as_ref())));
+        outcomes.zip(&self.notes).map(|((outcome, history), notes)| ModelResult { outcome, history, notes })
     }
 
     /// For a [profile](crate::Check::profile): the name of each history whose reads were counted, with how many are stale or go
@@ -74,12 +81,10 @@ impl Report {
     pub fn assert_ok(&self) {
         assert!(self.exit_code() == 0, "{self}");
 
-        for ModelResult { outcome, history } in self.results() {
-            let mut record = Record::of(outcome);
-            record.list_warnings(&outcome.allowed);
-
+        for ModelResult { outcome, .. } in self.results() {
+            let record = Record::of(&outcome.addressed_to(Audience::Library));
             for warning in record.warnings.iter().filter(|warning| !warning.allowed) {
-                warn(&Warning::new(warning.name, advice::message(&warning.message, history)));
+                warn(warning);
             }
         }
     }
@@ -96,7 +101,7 @@ impl Report {
         let mut joiner = Joiner::new(renderer);
 
         let pieces = self.histories.iter().flat_map(|report| match format {
-            ReportFormat::Human => advice::pieces(report, &renderer),
+            ReportFormat::Human => report.addressed_to(Audience::Library).render(&renderer, Carried::Small),
             _ => report.render(&renderer, carried_by_default(report.operations())),
         });
         let text: String = pieces.map(|piece| joiner.piece(piece)).collect();

@@ -47,6 +47,8 @@ use tribunal_history::evidence;
 
 #[doc(inline)]
 pub use tribunal_base::limits;
+#[doc(hidden)]
+pub use tribunal_history::advice;
 #[doc(inline)]
 pub use tribunal_history::released::*;
 #[cfg(any(test, feature = "testing"))]

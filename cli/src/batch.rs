@@ -27,9 +27,11 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
+use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Stop, watched};
-use tribunal_formats::{FormatError, ReadOptions, Recording};
+use tribunal_formats::ReadOptions;
+use tribunal_formats::readouts::{ReadError, Readout};
 
 /// Reading waits while the histories being checked have more operations than this.
 const OPERATIONS: usize = 8 << 20;
@@ -63,7 +65,7 @@ pub(crate) struct ReadHistory {
     /// `PATH` or `PATH#NAME`.
     pub(crate) name: String,
     /// The history and the notes of its reader.
-    pub(crate) content: Result<(History, Vec<String>), Fault>,
+    pub(crate) content: Result<(History, Vec<Notice>), Fault>,
     /// The file that it stands in, if that can be read again.
     pub(crate) file: Option<PathBuf>,
     /// The state that its checker shares with other threads.
@@ -82,12 +84,12 @@ impl Position {
 
 impl ReadHistory {
     /// An entry that has no position yet.
-    fn new(name: String, content: Result<(History, Vec<String>), Fault>, file: Option<PathBuf>) -> Self {
+    fn new(name: String, content: Result<(History, Vec<Notice>), Fault>, file: Option<PathBuf>) -> Self {
         Self { name, content, file, desk: Arc::default(), position: Position::LAST }
     }
 
     /// An entry for a history that should be there but is missing.
-    fn without(error: FormatError) -> Self {
+    fn without(error: ReadError) -> Self {
         Self::new(error.file.to_string(), Err(Fault::Error(error)), None)
     }
 
@@ -102,7 +104,7 @@ impl ReadHistory {
 #[derive(Debug)]
 pub(crate) enum Fault {
     /// It cannot be read.
-    Error(FormatError),
+    Error(ReadError),
     /// Reading it panicked.
     Panic(String),
     /// Reading was ended.
@@ -318,13 +320,13 @@ fn read(
     sink: &mut dyn FnMut(ReadHistory) -> ControlFlow<()>,
 ) -> ControlFlow<()> {
     let mut deliver = |history| timer.deliver(|| sink(history)).unwrap_or(ControlFlow::Break(()));
-    let fault = |error: FormatError| timer.stopped().map_or(Fault::Error(error), Fault::Stopped);
+    let fault = |error: ReadError| timer.stopped().map_or(Fault::Error(error), Fault::Stopped);
     if let (Err(_), Some(stop)) = (timer.go_on(), timer.stopped()) {
         return deliver(ReadHistory::unread(input, Fault::Stopped(stop)));
     }
 
     let mut flow = ControlFlow::Continue(());
-    let mut pass_on = |Recording { name, history, notes, .. }: Recording| {
+    let mut pass_on = |Readout { name, history, notes, .. }: Readout| {
         meter.history_found();
         let content = history.map(|history| (history, notes)).map_err(fault);
         flow = deliver(ReadHistory::new(name, content, input.file()));

@@ -23,6 +23,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use tribunal_checker::advice::Message;
 
 /// The streams of a run.
 pub(crate) struct Console<'a> {
@@ -67,7 +68,7 @@ impl<'a> Console<'a> {
 
     /// The input `-`, likewise.
     pub(crate) fn take_input(&mut self) -> Stdin {
-        let histories = self.host.as_mut().map(|host| std::mem::take(&mut host.histories));
+        let histories = self.host.as_mut().map(Host::take_histories);
         let lines = self.host.as_ref().map(|host| Arc::clone(&host.lines)).unwrap_or_default();
         Stdin {
             histories: histories.unwrap_or_default(),
@@ -138,7 +139,7 @@ impl<'a> Console<'a> {
     }
 
     /// Prints an error and returns its exit code.
-    pub(crate) fn complain(&mut self, message: &str) -> Exit {
+    pub(crate) fn complain(&mut self, message: impl Into<Message>) -> Exit {
         self.stderr.error(message);
         Exit::BadInput
     }

@@ -2,10 +2,10 @@
 
 use super::progress::Meter;
 use std::io::Read;
-use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
-use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, read_stream};
+use tribunal_formats::readouts::{self, ReadError, Readout, ReadoutSink};
+use tribunal_formats::{Lines, ReadOptions, Recording};
 
 /// The data that a host provides when it embeds this program.
 ///
@@ -15,6 +15,9 @@ use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, read_stream};
 pub struct Host {
     /// Histories in the host's memory. They are the input `-`. If there are none, `-` is standard input.
     pub histories: Vec<Recording>,
+    /// Further histories, whose remedies are values.
+    #[doc(hidden)]
+    pub readouts: Vec<Readout>,
     /// Stops the work when it is set. Verdicts that are not decided by then are unknown, because of the interruption.
     pub interrupt: Arc<AtomicBool>,
     /// The text that `histories` were read from, for the ids in reports.
@@ -29,11 +32,16 @@ impl Host {
     pub fn new(histories: Vec<Recording>) -> Self {
         Self { histories, ..Self::default() }
     }
+
+    /// Takes all its histories out.
+    pub(crate) fn take_histories(&mut self) -> Vec<Readout> {
+        self.histories.drain(..).map(Readout::from).chain(self.readouts.drain(..)).collect()
+    }
 }
 
 /// The input `-`: the histories that a host provides, or else the bytes of standard input.
 pub(crate) struct Stdin {
-    pub(crate) histories: Vec<Recording>,
+    pub(crate) histories: Vec<Readout>,
     pub(crate) bytes: Box<dyn Read + Send>,
     /// Keeps the bytes for reports.
     pub(crate) lines: Arc<Lines>,
@@ -57,15 +65,15 @@ impl Stdin {
     /// Hands on all histories; `through` is what the bytes pass through.
     ///
     /// # Errors
-    /// As [`read_stream`].
+    /// If the bytes cannot be read, or no format fits them.
     pub(crate) fn read<R: Read>(
         self,
         through: impl FnOnce(Box<dyn Read + Send>) -> R,
         options: &ReadOptions,
-        sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-    ) -> Result<(), FormatError> {
+        sink: ReadoutSink<'_>,
+    ) -> Result<(), ReadError> {
         if self.histories.is_empty() {
-            return read_stream(through(Box::new(self)), "-", options, sink);
+            return readouts::of_stream(through(Box::new(self)), "-", options, sink);
         }
         // The sink already knows if the caller wants no more.
         _ = self.histories.into_iter().try_for_each(sink);

@@ -165,7 +165,7 @@ fn conclude(result: Result<Exit, Failure>, console: &mut Console<'_>) -> i32 {
             Exit::Unknown
         }
         Ok(exit) => exit,
-        Err(Failure::Io(error)) => console.complain(&error.to_string()),
+        Err(Failure::Io(error)) => console.complain(error.to_string()),
         Err(Failure::Usage(message)) => console.complain(&message),
     };
     exit as i32

@@ -6,7 +6,7 @@
 use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
-use crate::recording::{Recording, Sink, Source};
+use crate::recording::{Readout, Recording, Sink, Source};
 use std::fmt::Display;
 use std::io::{self, Read};
 use std::sync::OnceLock;
@@ -14,11 +14,26 @@ use std::sync::OnceLock;
 /// Reads the history in such a file. The arguments are its bytes, its name, its format and the options.
 pub type Reader = fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError>;
 
-static READER: OnceLock<Reader> = OnceLock::new();
+type Installed =
+    dyn Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Readout, FormatError> + Send + Sync;
+
+static READER: OnceLock<Box<Installed>> = OnceLock::new();
 
 /// Installs a reader for this program. Only the first call has an effect.
 pub fn install(reader: Reader) {
-    _ = READER.set(reader);
+    install_for_readouts(
+        move |input, name, format, options| Ok(reader(input, name, format, options)?.into()),
+    );
+}
+
+/// The same for a reader that keeps its remedies as values.
+pub fn install_for_readouts(
+    reader: impl Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Readout, FormatError>
+    + Send
+    + Sync
+    + 'static,
+) {
+    _ = READER.set(Box::new(reader));
 }
 
 /// The error of a reader whose library cannot read a file.

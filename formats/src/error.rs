@@ -1,27 +1,29 @@
-//! An error while it is inside the reader. Its cause and its hints are values, for which the released [`FormatError`] has no place.
+//! An error whose cause and remedies are values, for which the released [`FormatError`] has no place.
 
 pub(crate) use crate::format_error::{ErrorKind, FormatError, WriteError, found, shorten};
 
 use crate::mapping::Hint;
-use std::io;
+use std::{fmt, io};
+use tribunal_history::advice::{Audience, Message, Phrase, Remedy, say};
 use tribunal_history::history::HistoryError;
 
-/// Its other fields and its constructors are those of a [`FormatError`].
+/// Input that could not be read. Its public fields and its constructors are those of a [`FormatError`].
+#[doc(hidden)]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct ReadError {
-    pub(crate) file: Box<str>,
-    pub(crate) line: u64,
-    pub(crate) column: u64,
-    pub(crate) found: String,
-    pub(crate) expected: String,
-    pub(crate) kind: ErrorKind,
+pub struct ReadError {
+    pub file: Box<str>,
+    pub line: u64,
+    pub column: u64,
+    pub found: String,
+    pub expected: Phrase,
+    pub kind: ErrorKind,
     pub(crate) advice: Box<Advice>,
 }
 
 /// What may mend an error.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub(crate) struct Advice {
-    pub(crate) text: String,
+    pub(crate) remedies: Vec<Remedy>,
     pub(crate) hints: Vec<Hint>,
     pub(crate) cause: Option<Cause>,
 }
@@ -45,8 +47,16 @@ pub(crate) enum Cause {
 }
 
 impl ReadError {
-    pub(crate) fn new(file: &str, line: u64, column: u64, found: &str, expected: impl Into<String>) -> Self {
-        FormatError::new(file, line, column, found, expected).into()
+    pub fn new(file: &str, line: u64, column: u64, found: &str, expected: impl Into<Phrase>) -> Self {
+        Self {
+            file: file.into(),
+            line,
+            column,
+            found: shorten(found),
+            expected: expected.into(),
+            kind: ErrorKind::Syntax,
+            advice: Box::default(),
+        }
     }
 
     pub(crate) fn history(file: &str, line: u64, error: HistoryError) -> Self {
@@ -55,17 +65,61 @@ impl ReadError {
         if lacks_end { error.cause(Cause::Lacks("end")) } else { error }
     }
 
-    pub(crate) fn io(file: &str, line: u64, error: &io::Error) -> Self {
+    pub fn io(file: &str, line: u64, error: &io::Error) -> Self {
         FormatError::io(file, line, error).into()
     }
 
-    pub(crate) fn kind(self, kind: ErrorKind) -> Self {
+    #[must_use]
+    pub fn kind(self, kind: ErrorKind) -> Self {
         Self { kind, ..self }
     }
 
-    pub(crate) fn help(mut self, help: impl Into<String>) -> Self {
-        self.advice.text = help.into();
+    /// Replaces its remedies by this one.
+    pub(crate) fn help(self, action: impl Into<Phrase>) -> Self {
+        self.remedied([Remedy::new(action)])
+    }
+
+    /// Adds a remedy that replaces the earlier ones.
+    pub(crate) fn or(mut self, action: impl Into<Phrase>) -> Self {
+        self.advice.remedies.push(Remedy::or(action));
         self
+    }
+
+    /// Replaces its remedies.
+    #[must_use]
+    pub fn remedied(mut self, remedies: impl IntoIterator<Item = Remedy>) -> Self {
+        self.advice.remedies = Vec::from_iter(remedies);
+        self
+    }
+
+    /// What it says after its position.
+    pub fn message(&self) -> Message {
+        let problem = match &self.kind {
+            ErrorKind::History(error) if error.line() == self.line => error.message(),
+            ErrorKind::History(error) => error.placed_message(),
+            ErrorKind::Io(_) => Message::new(&self.found),
+            _ => Message::new(say(format!("found {}, expected ", self.found)) + self.expected.clone()),
+        };
+        problem.with(self.remedies())
+    }
+
+    /// The same after its position.
+    pub fn placed_message(&self) -> Message {
+        let place = match (self.line, self.column) {
+            (0, _) => String::new(),
+            (line, 0) => format!(":{line}"),
+            (line, column) => format!(":{line}:{column}"),
+        };
+        self.message().after(format!("{}{place}: ", self.file))
+    }
+
+    /// Its advice, and then the entries that it offers.
+    pub fn remedies(&self) -> Vec<Remedy> {
+        Hint::offer(&self.advice.remedies, &self.advice.hints)
+    }
+
+    pub(crate) fn without_advice(self) -> Self {
+        Self { advice: Box::default(), ..self }
     }
 
     pub(crate) fn hints(mut self, hints: impl IntoIterator<Item = Hint>) -> Self {
@@ -97,16 +151,39 @@ impl ReadError {
     }
 }
 
+impl fmt::Display for ReadError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.placed_message())
+    }
+}
+
+impl FormatError {
+    /// What it says after its position.
+    #[doc(hidden)]
+    pub fn message(&self) -> String {
+        ReadError::from(self.clone()).message().to_string()
+    }
+}
+
+impl fmt::Display for FormatError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        ReadError::from(self.clone()).fmt(f)
+    }
+}
+
 impl From<FormatError> for ReadError {
     fn from(FormatError { file, line, column, found, expected, help, kind }: FormatError) -> Self {
-        let advice = Box::new(Advice { text: help.unwrap_or_default(), ..Advice::default() });
-        Self { file, line, column, found, expected, kind, advice }
+        let error = Self { file, line, column, found, expected: say(expected), kind, advice: Box::default() };
+        error.remedied(help.map(Remedy::new))
     }
 }
 
 impl From<ReadError> for FormatError {
-    fn from(ReadError { file, line, column, found, expected, kind, advice }: ReadError) -> Self {
-        let help = Some(Hint::offer(&advice.text, &advice.hints)).filter(|help| !help.is_empty());
-        Self { file, line, column, found, expected, help, kind }
+    fn from(error: ReadError) -> Self {
+        let help = Remedy::inline(&error.remedies(), Audience::Program);
+        let help = if help.is_empty() { None } else { Some(help) };
+
+        let ReadError { file, line, column, found, expected, kind, .. } = error;
+        Self { file, line, column, found, expected: expected.to_string(), help, kind }
     }
 }

@@ -10,6 +10,7 @@ use crate::scan::{Node, Tape};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
 use std::ops::Range;
+use tribunal_history::advice::Phrase;
 use tribunal_history::history::Datum;
 
 pub(crate) use crate::names::Member as Name;
@@ -226,7 +227,7 @@ impl<'a> Event<'a> {
 
     /// An error at a byte of the form.
     #[cold]
-    pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<String>) -> ReadError {
+    pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<Phrase>) -> ReadError {
         let before = &self.bytes[..at];
         let (line, column) = match memchr::memrchr(b'\n', before) {
             Some(last) => {

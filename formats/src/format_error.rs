@@ -1,7 +1,6 @@
 //! What went wrong, and where. Every read error names the file, line and column, what was found, what was expected, and how to
 //! fix it.
 
-use std::fmt;
 use std::io;
 use thiserror::Error;
 use tribunal_history::history::HistoryError;
@@ -75,21 +74,6 @@ impl FormatError {
         self
     }
 
-    /// What it says after its position.
-    #[doc(hidden)]
-    pub fn message(&self) -> String {
-        let message = match &self.kind {
-            ErrorKind::History(error) if error.line() == self.line => error.message(),
-            ErrorKind::History(error) => error.to_string(),
-            ErrorKind::Io(_) => self.found.clone(),
-            _ => format!("found {}, expected {}", self.found, self.expected),
-        };
-        match &self.help {
-            Some(help) => format!("{message}; {help}"),
-            None => message,
-        }
-    }
-
     /// An error from the history builder. `line` is the line of the operation.
     #[must_use]
     pub fn history(file: &str, line: u64, error: HistoryError) -> Self {
@@ -110,19 +94,6 @@ impl FormatError {
         let kind = ErrorKind::Io(error.kind());
         let found = one_line(&error.to_string(), usize::MAX);
         Self { found, ..Self::new(file, line, 0, "", "readable bytes").kind(kind) }
-    }
-}
-
-impl fmt::Display for FormatError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.file)?;
-        if self.line > 0 {
-            write!(f, ":{}", self.line)?;
-            if self.column > 0 {
-                write!(f, ":{}", self.column)?;
-            }
-        }
-        write!(f, ": {}", self.message())
     }
 }
 

@@ -7,6 +7,7 @@ use crate::format::Format;
 use crate::ledger::says_done;
 use crate::mapping::{Hint, Mapping, Questions, Test, inline_key, last_part, toml_test, toml_value};
 use crate::names::Member;
+use crate::recording::Readout;
 use crate::recording::{Parsed, Recording};
 use crate::survey::{Found, ReadAs, Shape, Term};
 use crate::words::{is_no, says_done_by_name, says_found_by_name};
@@ -28,6 +29,9 @@ const OF_PROTOCOL: &str = "# It is read as the log of a protocol. If its records
 pub struct Inspection {
     /// The history, or its error, as any other reading gives it.
     pub recording: Recording,
+    /// The same with its remedies as values.
+    #[doc(hidden)]
+    pub readout: Readout,
     /// The mapping that was given, with all that was inferred. `None` if the format has no named fields.
     pub mapping: Option<Mapping>,
     /// The fields of its records.
@@ -49,9 +53,18 @@ pub struct Inspection {
 
 impl From<Recording> for Inspection {
     fn from(recording: Recording) -> Self {
+        Self::without_records(recording.into())
+    }
+}
+
+impl Inspection {
+    /// The inspection of a history whose format has no records.
+    #[doc(hidden)]
+    pub fn without_records(readout: Readout) -> Self {
         let (fields, functions, shapes, missing) = Default::default();
         Self {
-            recording,
+            recording: readout.clone().into(),
+            readout,
             mapping: None,
             fields,
             functions,
@@ -63,22 +76,27 @@ impl From<Recording> for Inspection {
             nested: None,
         }
     }
-}
 
-impl Inspection {
+    /// Replaces its history and its notes.
+    #[doc(hidden)]
+    pub fn set_readout(&mut self, readout: Readout) {
+        self.recording = readout.clone().into();
+        self.readout = readout;
+    }
+
     pub(crate) fn new(parsed: Parsed, found: Option<Found>, given: &Mapping) -> Self {
         let (history, offers) = match &parsed.history {
             Ok(history) => (Some(history.clone()), Vec::new()),
             Err(error) => (None, error.advice.hints.clone()),
         };
 
-        let recording = parsed.inspected();
+        let readout = parsed.inspected();
         let Some(Found { mut mapping, fields, functions, shapes, missing, errors }) = found else {
-            return recording.into();
+            return Self::without_records(readout);
         };
 
         // Results were inferred from records that were only half understood. Inference gets another try with the user's answers.
-        if recording.history.is_err() {
+        if readout.history.is_err() {
             mapping.rules.clone_from(&given.rules);
             mapping.is_complete = given.is_complete;
 
@@ -90,7 +108,8 @@ impl Inspection {
         }
 
         let mapping = Some(mapping);
-        Self { recording, mapping, fields, functions, shapes, missing, errors, offers, history, nested: None }
+        let bare = Self::without_records(readout);
+        Self { mapping, fields, functions, shapes, missing, errors, offers, history, ..bare }
     }
 
     /// The text of its mapping, with a comment for each open question. `for_times` finds the entries that

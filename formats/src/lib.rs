@@ -37,6 +37,7 @@ mod language;
 mod lines;
 mod mapping;
 mod names;
+mod notes;
 #[cfg(feature = "quorum")]
 pub mod quorum_config;
 mod read;
@@ -78,7 +79,7 @@ pub use names::returns_value;
 #[doc(hidden)]
 pub use native::{Followed, Follower, Transcript, columns, native_order};
 #[doc(hidden)]
-pub use read::{Join, Reread, inspect_unknown, is_report, read_counted, read_slice};
+pub use read::{Join, Reread, inspect_unknown, is_report, read_counted, readouts};
 pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
 pub use recording::Recording;
 pub use survey::Term;

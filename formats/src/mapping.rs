@@ -10,7 +10,7 @@ mod print;
 mod skeleton;
 mod units;
 
-pub(crate) use hint::{Hint, SEE_INSPECT, Warning};
+pub(crate) use hint::{Hint, Warning, see_inspect};
 pub(crate) use pattern::Pattern;
 pub(crate) use print::{Questions, inline_key, test as toml_test, value as toml_value};
 pub(crate) use skeleton::Fit;

@@ -15,6 +15,7 @@ use rustc_hash::FxHashMap;
 use std::sync::LazyLock;
 use strsim::levenshtein;
 use tribunal_base::sort::Sort;
+use tribunal_history::advice::{Remedy, Setting, say};
 use tribunal_history::history::{Datum, Function, OperationLevel, Outcome};
 use tribunal_history::spec::SpecKind;
 
@@ -329,7 +330,7 @@ pub(crate) fn event_type(name: &str) -> Option<Option<Outcome>> {
 /// For an unknown function name: what was expected, and how to fix it. It suggests the nearest names, and the data types that
 /// have them.
 #[cold]
-pub(crate) fn unknown_function(name: &str) -> (String, String) {
+pub(crate) fn unknown_function(name: &str) -> (String, Vec<Remedy>) {
     let expected = "a function such as read or write".to_owned();
     let wanted = plain(name);
     let near = |function: &&Function| {
@@ -351,14 +352,17 @@ pub(crate) fn unknown_function(name: &str) -> (String, String) {
     };
     let named: Vec<_> = SpecKind::NAMED.iter().filter(has_it).map(|kind| kind.name()).collect();
     let help = match &nearest[..] {
-        _ if !named.is_empty() => format!(
-            "name a data type that has it with --spec: {}; or define one: `tribunal specs --for HISTORY > my-type.rhai`",
-            named.join(", ")
-        ),
-        [] => "define it with `tribunal specs --for HISTORY`, or add its standard name to `functions` in a mapping".into(),
+        _ if !named.is_empty() => vec![
+            Remedy::new(say("name a data type that has it with ") + Setting::SPEC + ": " + named.join(", ")),
+            Remedy::or(say("define one: ") + Setting::SPEC_DRAFT),
+        ],
+        [] => vec![
+            Remedy::new(say("define it with ") + Setting::SPEC_DRAFT),
+            Remedy::or("add its standard name to `functions` in a mapping"),
+        ],
         near => {
             let near = near.iter().map(|&&function| format!("`{function}` ({})", types(function)));
-            format!("the nearest is {}", near.collect::<Vec<_>>().join(", or "))
+            vec![Remedy::new(format!("the nearest is {}", near.collect::<Vec<_>>().join(", or ")))]
         }
     };
     (expected, help)

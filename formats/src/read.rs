@@ -5,6 +5,7 @@ mod inspect;
 mod join;
 mod mapped;
 mod parts;
+pub mod readouts;
 mod reread;
 mod title;
 
@@ -15,7 +16,7 @@ pub use reread::Reread;
 use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
-use crate::input::{self, Input, is_gap};
+use crate::input::{Input, is_gap};
 use crate::language::hints;
 use crate::recording::{Mode, OrderNeeds, Parsed, Recording, Sink, Source};
 use crate::research::{chronos, polylin, violin};
@@ -52,19 +53,7 @@ pub fn read_path(
     options: &ReadOptions,
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
-    let noted: Sink<'_> = &mut |recording| sink(mapped::noted(recording, options).into());
-    if etcd_report::is_report(path) {
-        return Ok(etcd_report::read_folder(path, noted)?);
-    }
-    if sheet::is_cobra_folder(path) {
-        return Ok(sheet::read_cobra_folder(path, options, noted)?);
-    }
-    if let hosts @ [_, ..] = &protocol::govector_files(path)[..] {
-        return Ok(protocol::read_govector(path, hosts, options, noted)?);
-    }
-    let name = path.to_string_lossy();
-    let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
-    read_file(&file, &name, options, &|| Ok(()), sink)
+    Ok(readouts::of_path(path, options, &mut |readout| sink(readout.into()))?)
 }
 
 /// As [`read_stream`], for a file at its current position. Several threads read parts of it at once, if its format allows that.
@@ -110,11 +99,7 @@ pub fn read_counted(
     count: &(dyn Fn(usize) + Sync),
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
-    let go_on = &input::Counted(&go_on, count);
-    if !Input::is_regular(file, go_on) {
-        return read_stream(input::sequential(file, go_on), name, options, sink);
-    }
-    Ok(read_all(&|| Input::of_file(file, name, go_on), name, options, &mut |parsed| sink(parsed.into()))?)
+    Ok(readouts::of_file(file, name, options, go_on, count, &mut |readout| sink(readout.into()))?)
 }
 
 /// Reads all histories of a stream, which needs no buffer of its own. `name` appears in recordings and errors, and its extension
@@ -128,25 +113,7 @@ pub fn read_stream(
     options: &ReadOptions,
     sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
 ) -> Result<(), FormatError> {
-    let spool = input::Spool::new(reader, options.spool_threshold);
-    let open = || Input::new(spool.open().map_err(|error| ReadError::io(name, 0, &error))?, name);
-    Ok(read_all(&open, name, options, &mut |parsed| sink(parsed.into()))?)
-}
-
-/// As [`read_file`], for bytes in memory.
-///
-/// # Errors
-/// As [`read_path`].
-pub fn read_slice(
-    bytes: &[u8],
-    name: &str,
-    options: &ReadOptions,
-    go_on: &dyn Fn() -> io::Result<()>,
-    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-) -> Result<(), FormatError> {
-    Ok(read_all(&|| Input::new(join::Watched(bytes, go_on), name), name, options, &mut |parsed| {
-        sink(parsed.into())
-    })?)
+    Ok(readouts::of_stream(reader, name, options, &mut |readout| sink(readout.into()))?)
 }
 
 /// Reads an input of any kind. Each line is taken by itself, up to the first history whose records must be interpreted together.
@@ -319,7 +286,7 @@ fn with_tried_hints(mut error: ReadError, bytes: &[u8], options: &ReadOptions) -
 /// # Errors
 /// As [`read_path`].
 pub fn read_bytes(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Recording>, FormatError> {
-    Ok(read_behind(0, bytes, name, options)?.into_iter().map(Into::into).collect())
+    Ok(readouts::of_bytes(bytes, name, options)?.into_iter().map(Into::into).collect())
 }
 
 /// As [`read_bytes`], for the part of an input that follows this many `lines`.

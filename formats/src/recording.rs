@@ -3,8 +3,10 @@
 use crate::error::{Cause, ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::mapping::Warning;
+use crate::notes::Notes;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
+use tribunal_history::advice::{Message, Notice};
 use tribunal_history::history::{History, HistoryBuilder};
 use tribunal_history::spec::named::{split_waits, unchecked};
 
@@ -21,13 +23,37 @@ pub struct Recording {
     pub notes: Vec<String>,
 }
 
-/// A [`Recording`] while it is inside the reader, where its error and its warnings are values.
+/// A [`Recording`] whose error and notes are values.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct Readout {
+    pub name: String,
+    pub format: Format,
+    pub history: Result<History, ReadError>,
+    pub notes: Vec<Notice>,
+}
+
+impl From<Readout> for Recording {
+    fn from(Readout { name, format, history, notes }: Readout) -> Self {
+        let notes = notes.iter().map(ToString::to_string).collect();
+        Self { name, format, history: history.map_err(Into::into), notes }
+    }
+}
+
+impl From<Recording> for Readout {
+    fn from(Recording { name, format, history, notes }: Recording) -> Self {
+        let notes = notes.into_iter().map(Notice::Text).collect();
+        Self { name, format, history: history.map_err(Into::into), notes }
+    }
+}
+
+/// A [`Readout`] while it is inside the reader, where the hints of its warnings have not been tried.
 #[derive(Clone, Debug)]
 pub(crate) struct Parsed {
     pub(crate) name: String,
     pub(crate) format: Format,
     pub(crate) history: Result<History, ReadError>,
-    pub(crate) notes: Vec<String>,
+    pub(crate) notes: Notes,
     pub(crate) warnings: Vec<Warning>,
     pub(crate) needs: Option<OrderNeeds>,
 }
@@ -41,18 +67,18 @@ pub(crate) enum OrderNeeds {
     Times,
 }
 
-impl From<Recording> for Parsed {
-    fn from(Recording { name, format, history, notes }: Recording) -> Self {
-        Self { notes, ..Self::new(name, format, history.map_err(Into::into)) }
+impl From<Readout> for Parsed {
+    fn from(Readout { name, format, history, notes }: Readout) -> Self {
+        Self { notes: Notes(notes), ..Self::new(name, format, history) }
     }
 }
 
 impl Parsed {
     pub(crate) fn new(name: String, format: Format, history: Result<History, ReadError>) -> Self {
-        Self { name, format, history, notes: Vec::new(), warnings: Vec::new(), needs: None }
+        Self { name, format, history, notes: Notes::default(), warnings: Vec::new(), needs: None }
     }
 
-    pub(crate) fn warn(&mut self, text: String) {
+    pub(crate) fn warn(&mut self, text: impl Into<Message>) {
         self.warnings.push(Warning::new(text));
     }
 
@@ -110,7 +136,7 @@ impl Parsed {
         // Only the reading of the whole history has tried its hints.
         if let (Err(first), Err(error)) = (&mut by_line.history, self.history) {
             first.advice.hints.clear();
-            let has_advice = error.has_hints() || !error.advice.text.is_empty();
+            let has_advice = error.has_hints() || !error.advice.remedies.is_empty();
             if first.line == error.line && first.expected == error.expected && has_advice {
                 first.advice = error.advice;
             }

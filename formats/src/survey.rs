@@ -1,6 +1,6 @@
 //! Where a reading leaves what it has found out about fields and functions, for [`inspect`](crate::inspect).
 
-use crate::error::{Cause, ErrorKind, FormatError, ReadError};
+use crate::error::{Cause, ErrorKind, ReadError};
 use crate::json::Token;
 use crate::mapping::{Mapping, Test};
 use crate::names::Member;
@@ -109,11 +109,11 @@ impl From<ReadError> for ReadAs {
             ErrorKind::History(_) if error.is(Cause::Lacks(Member::End.name())) => {
                 "expected an end, or the outcome info".into()
             }
-            ErrorKind::History(error) => error.problem(),
+            ErrorKind::History(error) => error.problem().to_string(),
             ErrorKind::Content if error.is(Cause::Lacks(Member::F.name())) => "expected a function".into(),
             ErrorKind::Content => format!("expected {}", error.expected),
             ErrorKind::Unexplained => error.found,
-            _ => FormatError { help: None, ..error.into() }.message(),
+            _ => error.without_advice().message().to_string(),
         })
     }
 }

@@ -11,6 +11,7 @@ use crate::language::risk::Risk;
 use crate::mapping::Hint;
 use crate::{absent, numerals};
 use rustc_hash::FxHashSet;
+use tribunal_history::advice::Remedy;
 use tribunal_history::history::{Function, History, OpId, Value};
 use tribunal_history::spec::SpecKind;
 
@@ -101,8 +102,8 @@ impl Alternative {
     }
 
     /// For a history without times: the entries for the unused fields that may be its times.
-    pub fn entries_for_times(history: &History) -> Option<String> {
-        Some(Hint::offer("", &hints_for_times(history))).filter(|entries| !entries.is_empty())
+    pub fn entries_for_times(history: &History) -> Vec<Remedy> {
+        Hint::offer(&[], &hints_for_times(history))
     }
 }
 

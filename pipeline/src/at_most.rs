@@ -3,6 +3,7 @@
 use crate::lengths::length;
 use std::fmt;
 use std::str::FromStr;
+use tribunal_checker::advice::{Message, Phrase, Setting};
 use tribunal_checker::history::History;
 use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_report::rates::Percentile;
@@ -55,7 +56,7 @@ impl FromStr for Bound {
 
 impl fmt::Display for Bound {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "--at-most {}", self.as_written())
+        Phrase::from(self.setting()).fmt(f)
     }
 }
 
@@ -75,6 +76,11 @@ impl Bound {
     /// `KIND=BOUND`.
     pub fn as_written(&self) -> String {
         format!("{}={}", self.name, self.amount)
+    }
+
+    /// The option that sets it.
+    pub(crate) fn setting(&self) -> Setting {
+        Setting::at_most(&self.as_written())
     }
 
     /// Whether one of some bounds is about the same measurement.
@@ -118,8 +124,10 @@ impl Bound {
         };
 
         Some(match excess {
-            Ok(found) => Problem::new(ProblemKind::AboveBound, format!("{self} is exceeded: {}", found?)),
-            Err(why) => Problem::new(ProblemKind::Unmeasured, format!("{self} cannot be measured: {why}")),
+            Ok(found) => Problem::new(ProblemKind::AboveBound, self.setting() + " is exceeded: " + found?),
+            Err(why) => {
+                Problem::new(ProblemKind::Unmeasured, why.after(self.setting() + " cannot be measured: "))
+            }
         })
     }
 
@@ -127,9 +135,9 @@ impl Bound {
     ///
     /// # Errors
     /// Why that is not known.
-    fn excess(&self, anomalies: &Anomalies, history: &History) -> Result<Option<String>, String> {
+    fn excess(&self, anomalies: &Anomalies, history: &History) -> Result<Option<String>, Message> {
         let kind = self.kind();
-        let why = || anomalies.unmeasured.get(&kind).cloned().unwrap_or_default();
+        let why = || anomalies.why_unmeasured(kind).unwrap_or_default();
         let count = anomalies.count(kind).ok_or_else(why)?;
 
         // Each read that was not counted may be an anomaly, of any staleness.
@@ -154,7 +162,7 @@ impl Bound {
         };
 
         match rates::uncounted(anomalies) {
-            Some(why) if may_exceed && excess.is_none() => Err(why),
+            Some(why) if may_exceed && excess.is_none() => Err(why.into()),
             _ => Ok(excess),
         }
     }

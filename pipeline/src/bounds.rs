@@ -2,6 +2,7 @@
 
 use crate::pipeline::Pipeline;
 use std::time::Duration;
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_checker::history::{Clock, History};
 use tribunal_checker::model::Model;
@@ -41,9 +42,11 @@ impl Pipeline {
             (Some(delta), Model::DeltaAtomic(ticks)) => {
                 outcome.bound = ticks.filter(|_| asked != outcome.model);
                 outcome.model = asked;
-                ("the bound", delta)
+                (say("the bound"), delta)
             }
-            (_, Model::Eventual | Model::Protocol(_)) => ("--settle", settle_time(self.settle, history)),
+            (_, Model::Eventual | Model::Protocol(_)) => {
+                (Setting::SETTLE.into(), settle_time(self.settle, history))
+            }
             _ => return,
         };
         if !outcome.is_telling() && !outcome.vacuous {
@@ -52,10 +55,10 @@ impl Pipeline {
 
         if length.stays_ticks(history) {
             let taken = Clock::Dates.duration_at(history.likely_ticks_per_second(), length.ticks(history));
-            let message = format!(
-                "{option} was taken as {taken}, because in the recorded unit it is longer than the recording; \
-                 write it with its unit, as in 5s"
+            let cause = format!(
+                " was taken as {taken}, because in the recorded unit it is longer than the recording"
             );
+            let message = Message::new(option + cause).help("write it with its unit, as in 5s");
 
             // Nobody means less than a microsecond, so such a bound convicts no run.
             let microsecond = history.likely_ticks_per_second().unwrap_or(SECOND) / 1_000_000;
@@ -63,7 +66,7 @@ impl Pipeline {
                 (outcome.staleness, outcome.explanation) = (None, None);
                 outcome.answer = crate::error(message);
             } else {
-                outcome.notes.push(Note::Info(message));
+                outcome.notes.push(Note::info(message));
             }
         } else if length.assumes_unit(history) {
             let is_unlikely =

@@ -1,6 +1,7 @@
 //! Clocks that differ: where a stated error applies, and how large an error would excuse a violation.
 
 use crate::clocked::{clocked, uses_times};
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_checker::history::{History, NEVER};
@@ -32,9 +33,9 @@ pub(crate) fn apply(error: Length, history: History) -> History {
 }
 
 /// Why a model cannot take the clock error of a history.
-pub(crate) fn refusal(history: &History, model: Model) -> Option<String> {
+pub(crate) fn refusal(history: &History, model: Model) -> Option<Message> {
     let why = (history.clock_error() > 0).then(|| obstacle(history, model))??;
-    Some(format!("--clock-error does not apply to {why}"))
+    Some(Message::new(Setting::CLOCK_ERROR + " does not apply to " + why))
 }
 
 fn obstacle(history: &History, model: Model) -> Option<&'static str> {
@@ -63,7 +64,7 @@ pub(crate) fn span(history: &History) -> i64 {
 }
 
 /// For a violation in a joined history: a sentence with the least clock error under which its counterexample is consistent.
-pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<String> {
+pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<Message> {
     let (model, explanation) = (outcome.model, outcome.explanation.as_ref()?);
     if history.files().is_none()
         || !history.is_timed()
@@ -101,7 +102,6 @@ pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<String> {
     }
 
     let amount = history.duration(enough).replace(' ', "");
-    Some(format!(
-        "clocks that differ by {amount} would excuse this counterexample; if they can, use --clock-error {amount}"
-    ))
+    let excuse = Message::new(format!("clocks that differ by {amount} would excuse this counterexample"));
+    Some(excuse.help(say("if they can, use ") + Setting::CLOCK_ERROR.with_length(&amount, enough)))
 }

@@ -7,6 +7,7 @@ pub mod conclusion;
 
 use crate::pipeline::{Pipeline, Question, WarningPolicy};
 use crate::report::HistoryReport;
+use tribunal_checker::advice::{Message, Phrase, Setting, say};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_explain::notation::grouped;
@@ -173,27 +174,28 @@ impl Requirements {
 
         (checked.operations < self.operations).then(|| {
             let found = count(checked.operations, "operation");
-            let message = format!("the history has {found}, and --require-ops asks for {}", self.operations);
+            let message = say(format!("the history has {found}")) + self.minimum();
             Problem::new(ProblemKind::TooFewOperations, message)
         })
+    }
+
+    fn minimum(&self) -> Phrase {
+        say(", and ") + Setting::REQUIRE_OPS + format!(" asks for {}", self.operations)
     }
 
     fn warn_of_few_successes(&self, record: &mut Record) {
         let Some(succeeded) = record.succeeded.filter(|_| !record.vacuous) else { return };
         let minimum = if succeeded.saturating_mul(SUCCESS_ONE_IN) < record.operations {
-            String::new()
+            Phrase::default()
         } else if succeeded < self.operations && self.operations <= record.operations {
-            format!(", and --require-ops asks for {}", self.operations)
+            self.minimum()
         } else {
             return;
         };
 
-        let message = format!(
-            "only {} of {} succeeded{minimum}",
-            grouped(succeeded),
-            count(record.operations, "operation")
-        );
-        let warning = Note::Warning(WarningKind::FewSuccesses, message);
+        let few =
+            format!("only {} of {} succeeded", grouped(succeeded), count(record.operations, "operation"));
+        let warning = Note::warn(WarningKind::FewSuccesses, Message::new(say(few) + minimum));
         record.hardly_tested = true;
         if (record.strongest || !record.is_optional) && !record.notes.contains(&warning) {
             record.notes.push(warning);
@@ -226,7 +228,7 @@ impl Requirements {
 
     fn vacuous(&self, records: &[Record]) -> Option<Problem> {
         let tally = self.is_strict.then(|| Tally::of(records, self.models.as_deref()))?;
-        let message = "--strict refuses a history in which no result could have been wrong";
+        let message = Setting::STRICT + " refuses a history in which no result could have been wrong";
         (!tally.any_operation && tally.totals.errors == 0)
             .then(|| Problem::new(ProblemKind::Vacuous, message))
     }

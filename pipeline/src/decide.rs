@@ -6,6 +6,7 @@ use crate::recorder_facts::RecorderFacts;
 use crate::supervisor::Task;
 use crate::{caught, clock_error, overlap};
 use std::time::Instant;
+use tribunal_checker::advice::Message;
 use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Purpose, Stop};
@@ -60,7 +61,7 @@ impl Pipeline {
     pub(crate) fn outcome(&self, case: Case<'_>, model: Model) -> Outcome {
         let answer = Answer::Unknown { reason: Stop::Interrupted.reason(), progress: String::new() };
         let mut notes = RecorderFacts::of(case.history).warnings();
-        notes.extend(case.notes.iter().map(|note| Note::of_text(note)));
+        notes.extend(case.notes.iter().map(Note::from));
         Outcome {
             size: Size::of(case.history),
             machines: Machines::of(case.history),
@@ -81,17 +82,18 @@ impl Pipeline {
 }
 
 /// The feature of a recording that a model cannot take, and the sentence that says so.
-pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, String)> {
+pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, Message)> {
     if history.lacks_clients() && needs_clients(history, model) {
-        let message = format!(
-            "{model} needs the client of each operation, but this history has none; \
-             ask for linearizable, or find that field with `tribunal inspect` and add fields = {{ process = \"NAME\" }} to a mapping"
-        );
+        let message =
+            Message::new(format!("{model} needs the client of each operation, but this history has none"))
+                .help("ask for linearizable")
+                .or("find that field with `tribunal inspect` and add fields = { process = \"NAME\" } to a \
+                     mapping");
         return Some(("no clients", message));
     }
 
     let of_clocks = clock_error::refusal(history, model).map(|why| ("clock error", why));
-    of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?)))
+    of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?.into())))
 }
 
 /// Whether a model asks more of the operations of one client than their times do.
@@ -122,8 +124,11 @@ pub fn fill(outcome: &mut Outcome, judgement: Judgement) {
 
     // The released list of notes has each remark as text.
     for (place, text) in judgement.notes.into_iter().enumerate() {
-        let remark = judgement.remarks.get(&place);
-        outcome.notes.push(remark.cloned().map_or(Note::Info(text), Note::Observed));
+        outcome.notes.push(match (judgement.remarks.get(&place), judgement.advice.get(&place)) {
+            (Some(remark), _) => Note::Observed(remark.clone()),
+            (_, Some(message)) => Note::info(message.clone()),
+            _ => Note::Info(text),
+        });
     }
 
     outcome.answer = match judgement.verdict {
@@ -141,8 +146,8 @@ pub fn unfinished(stop: Stop) -> Answer {
 }
 
 /// An error that concerns the whole history.
-pub fn error(message: String) -> Answer {
-    Answer::Error { message, line: 0, column: 0 }
+pub fn error(message: impl Into<Message>) -> Answer {
+    Answer::Error { message: message.into(), line: 0, column: 0 }
 }
 
 /// The replacement for a result that could not be reported.
@@ -157,7 +162,7 @@ pub fn unreported(outcome: &Outcome, fault: &str) -> Outcome {
 
 /// The answer for an input that cannot be parsed. Its message lacks the place, which has fields of its own.
 #[cfg(feature = "formats")]
-pub fn unreadable(error: &tribunal_formats::FormatError) -> Answer {
+pub fn unreadable(error: &tribunal_formats::readouts::ReadError) -> Answer {
     Answer::Error { message: error.message(), line: error.line, column: error.column }
 }
 

@@ -4,6 +4,7 @@ mod safeguards;
 
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::{caught, clock_error, times};
+use tribunal_checker::advice::{Message, Remedy, Setting, say};
 use tribunal_checker::anomalies::{self, Request};
 use tribunal_checker::engine::{COLUMNS, Options};
 use tribunal_checker::history::{Function, History, OpId};
@@ -65,7 +66,7 @@ impl Pipeline {
                         let others =
                             Vec::from_iter(AnomalyKind::ALL.into_iter().filter(|&kind| kind != bound.kind()));
                         **anomalies = only(std::mem::take(anomalies), &others);
-                        anomalies.unmeasured.insert(bound.kind(), question.clone());
+                        anomalies.leave_unmeasured(bound.kind(), question);
                     }
                     (_, None) => {}
                 }
@@ -154,9 +155,11 @@ impl Pipeline {
         }
 
         // Real time orders the writes for every kind.
-        if let Some(reason) = failure.or_else(|| clock_error::refusal(case.history, Model::Linearizable)) {
+        if let Some(reason) =
+            failure.map(Message::new).or_else(|| clock_error::refusal(case.history, Model::Linearizable))
+        {
             anomalies = only(anomalies, &[]);
-            anomalies.unmeasured.extend(request.kinds.iter().map(|&kind| (kind, reason.clone())));
+            request.kinds.iter().for_each(|&kind| anomalies.leave_unmeasured(kind, &reason));
         }
         Some(anomalies)
     }
@@ -195,16 +198,16 @@ fn warning(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> O
     let first = firsts.min_by_key(|&op| (history.start(op), op))?;
     let place = history.place(first).unwrap_or_else(|| format!("operation {first}"));
 
-    Some(Note::AllowedAnomalies(format!(
-        "{}; the model allows that, but --at-most can forbid it; the first is {} ({place}){}",
-        rates::sentence(anomalies, kinds, history)?,
-        words(history, first),
-        set_up_advice(anomalies, kinds, history).unwrap_or_default()
-    )))
+    let cause = say(rates::sentence(anomalies, kinds, history)?)
+        + "; the model allows that, but "
+        + Setting::AT_MOST
+        + format!(" can forbid it; the first is {} ({place})", words(history, first));
+    let message = Message::new(cause).with(set_up_advice(anomalies, kinds, history));
+    Some(Note::advised(Note::AllowedAnomalies, message))
 }
 
 /// After its own write, a client may read another one's, but not the initial value. Many tests write that.
-fn set_up_advice(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> Option<String> {
+fn set_up_advice(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> Option<Remedy> {
     let kind = AnomalyKind::ReadYourWrites;
     let read = OpId(*anomalies.first.get(&kind).filter(|_| kinds.contains(&kind))?);
     let seen = history.micros(read).next()?;
@@ -214,9 +217,9 @@ fn set_up_advice(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History
     let earliest = writes.min_by_key(|&op| (history.start(op), op))?;
     (written(earliest)?.value == seen.value).then(|| {
         let writer = who(history, earliest);
-        format!(
-            "; if {writer} only set the store up, leave its writes out and give their value with --initial"
-        )
+        let action =
+            format!("if {writer} only set the store up, leave its writes out and give their value with ");
+        Remedy::new(say(action) + Setting::INITIAL)
     })
 }
 

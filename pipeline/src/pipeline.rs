@@ -9,6 +9,7 @@ use crate::read::Reader;
 use crate::supervisor::Supervisor;
 use std::fmt;
 use std::sync::Arc;
+use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
@@ -183,6 +184,6 @@ pub struct Case<'a> {
     /// It has been [adapted](Reader::adapt).
     pub history: &'a History,
     /// The notes of its parser.
-    pub notes: &'a [String],
+    pub notes: &'a [Notice],
     pub supervisor: &'a dyn Supervisor,
 }

@@ -107,7 +107,7 @@ impl Pipeline {
                         Answer::Inapplicable { reason: "unclear reading", message: message.clone() };
                     outcome.standing = Some(Standing::default());
                     outcome.staleness = None;
-                    outcome.notes = vec![Note::Unused(message.clone())];
+                    outcome.notes = vec![Note::advised(Note::Unused, message.clone())];
                 }
                 for outcome in outcomes.iter_mut().filter(|outcome| outcome.is_telling()) {
                     *outcome = self.decide(case, outcome.model);
@@ -178,7 +178,7 @@ impl Pipeline {
         match (&source.judgement, &entry.answer) {
             (_, ProfileAnswer::Inapplicable(error)) => {
                 outcome.answer =
-                    Answer::Inapplicable { reason: error.reason(), message: error.message(history) };
+                    Answer::Inapplicable { reason: error.reason(), message: error.message(history).into() };
             }
             (Some(judgement), _) if entry.because.is_none() => {
                 fill(

@@ -13,7 +13,9 @@ pub(crate) mod tested;
 pub(crate) mod written_values;
 
 use crate::pipeline::{Case, Pipeline};
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
 use tribunal_report::{Answer, Note, Outcome, Remark};
 
 /// A history with fewer operations is an example, whose author sees what it tests.
@@ -22,7 +24,7 @@ pub(crate) const FEWEST: usize = 6;
 /// The error that replaces a verdict.
 #[derive(Debug)]
 struct Question {
-    message: String,
+    message: Message,
     line: u64,
 }
 
@@ -67,9 +69,11 @@ fn overdraft(outcome: &Outcome) -> Option<Question> {
         _ => None,
     })?;
 
-    let message = format!(
-        "the verdict depends on the data type: balances below zero were read ({balances}); if the bank forbids \
-         that, use --spec bank with its balances in --initial; if it allows that, -m strict-serializable"
-    );
+    let as_bank = Setting::spec(SpecKind::Bank) + " with its balances in " + Setting::INITIAL;
+    let as_transactions = Setting::model(Model::STRICT_SERIALIZABLE);
+    let cause = format!("the verdict depends on the data type: balances below zero were read ({balances})");
+    let message = Message::new(cause)
+        .help(say("if the bank forbids that, use ") + as_bank)
+        .help(say("if it allows that, ") + as_transactions);
     Some(Question { message, line: 0 })
 }

@@ -61,10 +61,11 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
             };
             settling
                 .or_else(|| unsupported::note(history, outcome.model, spec, &explanation.operations))
-                .map(Note::Info)
+                .map(Note::info)
                 .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
         });
-        if !matches!(sign, Ok(Some(Note::Mistake(Mistake::InitialValues, _)))) {
+        let sign = sign.ok().flatten();
+        if !matches!(sign.as_ref().map(Note::released), Some(Note::Mistake(Mistake::InitialValues, _))) {
             let unmatched = caught(|| signs::unmatched::advice(history, spec)).ok().flatten();
             outcome.notes.extend(unmatched.map(Note::Info));
         }
@@ -73,8 +74,8 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
 
         // The size of the error says more than the sign of one.
         let is_needed = |sign: &Note| excuse.is_none() || !matches!(sign, Note::Mistake(Mistake::Clocks, _));
-        outcome.notes.extend(sign.ok().flatten().filter(is_needed));
-        outcome.notes.extend(excuse.map(Note::Info));
+        outcome.notes.extend(sign.filter(is_needed));
+        outcome.notes.extend(excuse.map(Note::info));
     }
 }
 
@@ -113,7 +114,7 @@ fn mark_untested(outcomes: &mut [Outcome], history: &History, required: &[Model]
         };
 
         outcome.hardly_tested = true;
-        let warning = tested::warning(&outcome.model, &link);
+        let warning = tested::warning(outcome.model.to_string(), &link);
         if outcome.standing.is_none() || required.contains(&outcome.model) {
             outcome.notes.push(warning.clone());
             has_warned = true;

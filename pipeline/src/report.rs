@@ -1,5 +1,6 @@
 //! What the pipeline returns. The exit code and every format are functions of it.
 
+use tribunal_checker::advice::Audience;
 use tribunal_checker::history::History;
 use tribunal_explain::Overview;
 use tribunal_explain::make::{Findings, overview};
@@ -27,6 +28,13 @@ pub struct HistoryReport {
 impl HistoryReport {
     pub fn operations(&self) -> usize {
         self.history.as_ref().map_or(0, History::len)
+    }
+
+    /// The same with its messages in the terms of this audience.
+    #[must_use]
+    pub fn addressed_to(&self, audience: Audience) -> Self {
+        let outcomes = self.outcomes.iter().map(|outcome| outcome.addressed_to(audience)).collect();
+        Self { history: self.history.clone(), outcomes, tally: self.tally }
     }
 
     /// The results in one format, for its [`Joiner`](tribunal_report::Joiner).

@@ -15,7 +15,7 @@ use tribunal_checker::history::Files;
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::as_registers;
-use tribunal_report::{Answer, Kind, Note, Outcome, Severity};
+use tribunal_report::{Answer, Kind, Outcome, Severity};
 
 impl Pipeline {
     /// The results of a history, one for each model. [`conclude`](Self::conclude) makes its report of them.
@@ -92,13 +92,9 @@ impl Pipeline {
 fn name_files(outcome: &mut Outcome, files: &Files) {
     if let Answer::Error { message, line, .. } = &mut outcome.answer {
         let place = files.locate(std::mem::take(line)).map(|(file, line)| format!("{file}:{line}: "));
-        *message = place.unwrap_or_default() + &files.relocate(message);
+        *message = message.clone().in_files(files).after(place.unwrap_or_default());
     }
     for note in &mut outcome.notes {
-        if let Note::Unused(text) | Note::Info(text) | Note::AbsentResults(text) | Note::Warning(_, text) =
-            note
-        {
-            *text = files.relocate(text);
-        }
+        *note = note.in_files(files);
     }
 }

@@ -125,7 +125,8 @@ fn hosted<'py>(
 ) -> PyResult<Output<'py>> {
     files::install();
     let interrupt = Arc::new(AtomicBool::new(false));
-    let mut host = Host::new(histories.map_or_else(Vec::new, |histories| histories.get().take()));
+    let mut host = Host::default();
+    host.readouts = histories.map_or_else(Vec::new, |histories| histories.get().take());
     host.interrupt = Arc::clone(&interrupt);
     host.lines = histories.map(|histories| Arc::clone(&histories.get().lines)).unwrap_or_default();
     let line = Arc::<Mutex<String>>::default();

@@ -165,3 +165,20 @@ def test_a_consistent_history_has_nothing_to_shrink():
         assert tribunal.shrink(of_run(STALE, problem)).operations
     with pytest.raises(tribunal.HistoryError):
         tribunal.shrink(tribunal.History())
+
+
+def test_advice_names_keywords_that_work():
+    history = [{"process": 0, "f": "read", "key": "x", "value": 7, "start": 1, "end": 2}]
+    result = tribunal.check(history)
+    assert "`initial=7` makes the history right" in " ".join(result.text.split())
+    assert "--initial '7'" in " ".join(result.to_dict()["notes"])
+    assert tribunal.check(history, initial=7).verdict == "consistent"
+
+
+def test_an_error_names_keywords():
+    history = [{"process": 0, "f": "read", "value": None, "rack": 1, "start": 1, "end": 2}]
+    with pytest.raises(tribunal.HistoryError) as raised:
+        tribunal.check(history, strict=True)
+    assert "(`strict`)" in raised.value.message
+    assert "the file or the dict of `mapping`" in raised.value.message
+    assert "--" not in raised.value.message

@@ -5,7 +5,7 @@ use super::headline::{Headline, lead};
 use super::human;
 use super::leading::{LeadingModels, is_counted};
 use super::look::Look;
-use super::mark::{INCIDENTAL, Mark, OpenModel};
+use super::mark::{Mark, OpenModel, incidental};
 use super::record::{Kind, Record, Shown};
 use super::upshot::{CaseFact, CaseNote, Stake, Upshot};
 use super::{Exit, Outcome, Problem, ReportFormat, Tally, VACUOUS, Warning, WarningKind};
@@ -125,7 +125,7 @@ impl Case {
             model: record.model.clone(),
             status,
             verdict,
-            message: if mark == Mark::Incidental { INCIDENTAL.into() } else { message(record) },
+            message: if mark == Mark::Incidental { incidental().to_string() } else { message(record) },
             bound: record.bound(),
             joined: record.machines.joined.clone(),
             file: record.explanation.as_ref().and_then(|shown| shown.file.clone()),
@@ -358,7 +358,7 @@ fn message(record: &Record) -> String {
     match (record.verdict, &record.error) {
         (Kind::Consistent, _) if record.vacuous => VACUOUS.to_owned(),
         (Kind::Consistent, _) => String::new(),
-        (_, Some(error)) => error.message.clone(),
+        (_, Some(error)) => error.message.to_string(),
         (Kind::Inapplicable, _) if !summary.is_empty() => summary.to_owned(),
         (Kind::Unknown | Kind::Inapplicable, _) => {
             let reason = human::told(record.reason.as_deref().unwrap_or("no reason was given"));

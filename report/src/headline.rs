@@ -103,11 +103,10 @@ pub(crate) struct JobFailure {
 impl JobFailure {
     pub(crate) fn of(tally: &Tally, unknown_passes: bool) -> Option<Self> {
         let exit = tally.exit(unknown_passes);
-        (exit != Exit::Good).then(|| Self {
-            exit,
-            is_violated: tally.fails,
-            reason: tally.reason(unknown_passes),
-        })
+        if exit == Exit::Good {
+            return None;
+        }
+        Some(Self { exit, is_violated: tally.fails, reason: tally.reason(unknown_passes) })
     }
 
     pub(crate) fn answer(self) -> Upshot {

@@ -1,5 +1,6 @@
 //! Results for people: a verdict line; for a violation one sentence and a picture.
 
+pub(crate) mod help;
 pub(crate) mod opening;
 
 use super::explain::{Justification, Listing, Walk, correction};
@@ -11,9 +12,10 @@ use super::record::Named;
 use super::record::{Fault, Kind, Record};
 use super::timeline::{draw, figure};
 use super::{Answer, Exit, Explanation, NOTHING, Note, Outcome, Problem, ProblemKind, Totals, WarningKind};
-use crate::note::limit_in_words;
+use crate::note::{WARNING, limit_in_words};
 use crate::stored::{width_of_drawings, without_drawings};
 use crate::text::{clean, clean_lines};
+use help::note_lines;
 use opening::Openings;
 use tribunal_explain::Labelling;
 use tribunal_explain::State;
@@ -132,15 +134,18 @@ fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
     let mut told: Vec<Note> = Vec::new();
     for note in notes {
         // A guess stands right below its verdict.
-        if !told.contains(&note) && !matches!(note, Note::GuessedType(_)) {
+        if !told.contains(&note) && !matches!(note.released(), Note::GuessedType(_)) {
             told.push(note);
         }
     }
-    let shown = |note: &Note| match note.is_warning() {
-        true => paragraph(&clean(&note.labelled()), "  ", look, Role::Doubt),
-        false => paragraph(&clean(&format!("note: {note}")), "  ", look, Role::Faint),
-    };
-    told.iter().map(shown).collect()
+    told.iter().map(|note| told_note(note, look)).collect()
+}
+
+fn told_note(note: &Note, look: &Look) -> String {
+    match note.warning_kind() {
+        Some(kind) => note_lines(&format!("{WARNING}[{kind}] "), &note.message(), look, Role::Doubt),
+        None => note_lines("note: ", &note.message(), look, Role::Faint),
+    }
 }
 
 /// Whether it has a data race, if that was asked. Without synchronisation, or without guards for entry, that

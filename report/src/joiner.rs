@@ -76,7 +76,10 @@ impl Renderer {
                 // The program that shows the text can display all characters, whatever the locale of this process.
                 let look = Look { color: false, unicode: true, ..self.look };
                 let people = Self { format: ReportFormat::Human, look, ..*self };
-                let told = people.render(outcomes, history, tally, overview, certificates).into_iter().map(
+                let of_python = Vec::from_iter(
+                    outcomes.iter().map(|one| one.addressed_to(tribunal_history::advice::Audience::Python)),
+                );
+                let told = people.render(&of_python, history, tally, overview, certificates).into_iter().map(
                     |piece| match piece {
                         Piece::Text(text) | Piece::Told(text, _) => text,
                         _ => String::new(),

@@ -40,7 +40,6 @@ mod profile;
 pub mod rates;
 mod record;
 mod relevance;
-mod remedies;
 mod repeat;
 mod script;
 mod severity;
@@ -52,7 +51,7 @@ pub use {
     exit::{Exit, INTERRUPTED, Tally},
     github::plain,
     headline::{add_answers, overruled},
-    human::picture,
+    human::{help::error_lines, picture},
     joiner::{EXPLAINED, Joiner},
     lattice::{Lines, draw as draw_lattice},
     leading::has_locks,
@@ -66,7 +65,6 @@ pub use {
     profile::ProfileView,
     record::{Carried, Kind, Record},
     relevance::{CORE, ProfileFeatures, Relevance},
-    remedies::with_remedies,
     severity::Severity,
     stored::is_warning_of,
     tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},

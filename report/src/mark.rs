@@ -5,12 +5,15 @@ use crate::outcome::{Kind, Outcome};
 use crate::record::Record;
 use crate::relevance::CORE;
 use serde::{Deserialize, Serialize};
+use tribunal_history::advice::{Phrase, Setting, say};
 use tribunal_history::model::Model;
 use tribunal_history::verdict::LeastBound;
 
 /// What a report says in place of the explanation of an [`Mark::Incidental`] violation.
-pub(crate) const INCIDENTAL: &str =
-    "strict does not hold, as in any store whose operations take time; --require strict shows why";
+pub(crate) fn incidental() -> Phrase {
+    let remark = say("strict does not hold, as in any store whose operations take time; ");
+    remark + Setting::require("strict") + " shows why"
+}
 
 /// A model of a profile that ran out of its budget.
 #[derive(Clone, Copy, Debug)]

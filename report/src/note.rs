@@ -1,16 +1,17 @@
 //! What a result says beside its verdict.
 
 use crate::notation::count;
-use crate::text::shell_word;
 use crate::warning::{Warning, WarningKind};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Serialize, Serializer};
 use std::fmt;
 use tribunal_base::limits::Stop;
+use tribunal_history::advice::{Audience, Message, Setting, say};
+use tribunal_history::history::Files;
 use tribunal_history::remark::Remark;
 
 /// The marks by which stored results, and the notes of a recording, say how a note is shown.
-const WARNING: &str = "warning: ";
-const GUESSED: &str = "the data type was guessed to be ";
+pub(crate) const WARNING: &str = "warning: ";
+pub(crate) const GUESSED: &str = "the data type was guessed to be ";
 
 /// What a result says beside its verdict. It displays and serialises as a sentence, whose wording may change.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -76,9 +77,75 @@ pub enum Note {
     AllowedAnomalies(String),
     /// Any other warning, with its sentence.
     Warning(WarningKind, String),
+    /// Another variant, with its remedies as values. The library hands out only that variant.
+    #[doc(hidden)]
+    Advised(Box<AdvisedNote>),
+}
+
+/// A note beside the message that its text was made from.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AdvisedNote {
+    released: Note,
+    message: Message,
 }
 
 impl Note {
+    /// The note of this variant that says the message.
+    #[doc(hidden)]
+    pub fn advised(variant: impl FnOnce(String) -> Self, message: Message) -> Self {
+        let released = variant(message.to_string());
+        if message.is_plain() {
+            return released;
+        }
+
+        let message = if let Self::GuessedType(_) = released { message.after(GUESSED) } else { message };
+        released.saying(message)
+    }
+
+    #[doc(hidden)]
+    pub fn info(message: Message) -> Self {
+        Self::advised(Self::Info, message)
+    }
+
+    #[doc(hidden)]
+    pub fn warn(kind: WarningKind, message: Message) -> Self {
+        Self::advised(|text| Self::Warning(kind, text), message)
+    }
+
+    /// The same note with this whole sentence.
+    pub(crate) fn saying(&self, message: Message) -> Self {
+        Self::Advised(Box::new(AdvisedNote { released: self.released().clone(), message }))
+    }
+
+    /// The variant that says what it is about.
+    #[doc(hidden)]
+    pub fn released(&self) -> &Self {
+        if let Self::Advised(advised) = self { &advised.released } else { self }
+    }
+
+    /// The same in the terms of this audience.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn addressed_to(&self, audience: Audience) -> Self {
+        let message = self.message();
+        if message.is_plain() { self.clone() } else { self.saying(message.addressed_to(audience)) }
+    }
+
+    /// The same with each line of a joined history named by its file and its line there.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_files(&self, files: &Files) -> Self {
+        let Self::Advised(advised) = self else { return self.clone() };
+        let message = advised.message.clone().in_files(files);
+        match advised.released {
+            Self::Unused(_) => Self::advised(Self::Unused, message),
+            Self::Info(_) => Self::info(message),
+            Self::AbsentResults(_) => Self::advised(Self::AbsentResults, message),
+            Self::Warning(kind, _) => Self::warn(kind, message),
+            _ => self.clone(),
+        }
+    }
+
     /// Whether it is a reason to trust the verdict less.
     #[must_use]
     pub fn is_warning(&self) -> bool {
@@ -89,6 +156,7 @@ impl Note {
     #[must_use]
     pub fn warning_kind(&self) -> Option<WarningKind> {
         Some(match self {
+            Self::Advised(advised) => return advised.released.warning_kind(),
             Self::Warning(kind, _) => *kind,
             Self::Unused(_) => WarningKind::UnusedInput,
             Self::Excused(_) => WarningKind::Excerpt,
@@ -118,23 +186,13 @@ impl Note {
 
     #[doc(hidden)]
     pub fn warning(&self) -> Option<Warning> {
-        Some(Warning::new(self.warning_kind()?, self.to_string().split_off(WARNING.len())))
+        Some(Warning::new(self.warning_kind()?, self.message().to_string()))
     }
 
     /// The sentence as reports show it. That of a warning begins with its name.
     #[doc(hidden)]
     pub fn labelled(&self) -> String {
         self.warning().map_or_else(|| self.to_string(), |warning| format!("{WARNING}{warning}"))
-    }
-
-    /// A note from a released form that has only text. It displays as that text.
-    #[doc(hidden)]
-    pub fn of_text(text: &str) -> Self {
-        match (text.strip_prefix(WARNING), text.strip_prefix(GUESSED)) {
-            (Some(warning), _) => Self::Unused(warning.into()),
-            (_, Some(guess)) => Self::GuessedType(guess.into()),
-            _ => Self::Info(text.into()),
-        }
     }
 
     /// Says that the explanation of a violation has reached a limit.
@@ -162,13 +220,12 @@ pub(crate) fn limit_in_words(reason: &str) -> &str {
     }
 }
 
-impl fmt::Display for Note {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.is_warning() {
-            f.write_str(WARNING)?;
-        }
-
+impl Note {
+    /// Its sentence, without the mark of a warning.
+    #[doc(hidden)]
+    pub fn message(&self) -> Message {
         match self {
+            Self::Advised(advised) => advised.message.clone(),
             Self::Unused(text)
             | Self::AbsentResults(text)
             | Self::Mistake(_, text)
@@ -178,77 +235,75 @@ impl fmt::Display for Note {
             | Self::Info(text)
             | Self::Anomalies(text)
             | Self::AllowedAnomalies(text)
-            | Self::Extent { text, more: None, .. } => f.write_str(text),
+            | Self::Extent { text, more: None, .. } => Message::new(text),
             Self::Extent { text, more: Some(more), .. } => {
-                write!(f, "{text}; {more} shows an example of each")
+                Message::new(text).help(Setting::of_program(more) + " shows an example of each")
             }
-            Self::Observed(remark) => remark.fmt(f),
-            Self::GuessedType(text) => write!(f, "{GUESSED}{text}"),
-            Self::Excused(results) => write!(
-                f,
+            Self::Observed(remark) => Message::new(remark.to_string()),
+            Self::GuessedType(text) => Message::new(format!("{GUESSED}{text}")),
+            Self::Excused(results) => Message::new(format!(
                 "the excerpt leaves {} unchecked, or the part with values that no operation here wrote",
                 count(*results, "result")
-            ),
-            Self::CoarseClock => f.write_str(
-                "no operation ends before another begins, so real time was not tested; record the times \
-                 with a finer clock",
-            ),
-            Self::NoOrder => {
-                f.write_str("each process has one operation, and no times order them, so no order was tested")
+            )),
+            Self::CoarseClock => {
+                Message::new("no operation ends before another begins, so real time was not tested")
+                    .help("record the times with a finer clock")
             }
-            Self::SplitClients(splits) => write!(
-                f,
-                "{} may have split a client into two processes, so its order was not tested there; if \
-                 clients go on after a timeout, record each under one name, as `session` does",
-                count(*splits, "timeout")
+            Self::NoOrder => Message::new(
+                "each process has one operation, and no times order them, so no order was tested",
             ),
+            Self::SplitClients(splits) => Message::new(format!(
+                "{} may have split a client into two processes, so its order was not tested there",
+                count(*splits, "timeout")
+            ))
+            .help("if clients go on after a timeout, record each under one name, as `session` does"),
             Self::NoUpdates => {
-                f.write_str("the excerpt has no update, so its reads may have returned anything")
+                Message::new("the excerpt has no update, so its reads may have returned anything")
             }
             Self::LongClockError => {
-                f.write_str("the clock error is longer than the recording, so real time was not tested")
+                Message::new("the clock error is longer than the recording, so real time was not tested")
             }
-            Self::AssumedTimeUnit => f.write_str(
-                "the times have no unit, so one was assumed to convert a duration; `tribunal inspect` shows \
-                 which, and `units` in a mapping sets it",
-            ),
-            Self::ClockErrorWithinProcess => f.write_str(
+            Self::AssumedTimeUnit => {
+                Message::new("the times have no unit, so one was assumed to convert a duration")
+                    .help("`tribunal inspect` shows which, and `units` in a mapping sets it")
+            }
+            Self::ClockErrorWithinProcess => Message::new(
                 "only time orders reads here, so the clock error was also allowed within each process",
             ),
-            Self::Lanes => f.write_str(
+            Self::Lanes => Message::new(
                 "a client with several calls in flight counts as several processes here, so its order was \
                  tested only in part",
             ),
-            Self::NoOverlap => f.write_str("no two operations overlap, so concurrency was not tested"),
-            Self::UnreadWrites(writes) => write!(
-                f,
-                "nothing was read after the last {}, so losing {} would not show; end the run with a read \
-                 of everything",
+            Self::NoOverlap => Message::new("no two operations overlap, so concurrency was not tested"),
+            Self::UnreadWrites(writes) => Message::new(format!(
+                "nothing was read after the last {}, so losing {} would not show",
                 count(*writes, "write"),
                 if *writes == 1 { "it" } else { "them" }
-            ),
-            Self::MissingResults(operations) => write!(
-                f,
+            ))
+            .help("end the run with a read of everything"),
+            Self::MissingResults(operations) => Message::new(format!(
                 "{} gave no result to check: a result belongs in \"value\", and in an excerpt its write \
                  must be there too",
                 count(*operations, "operation")
-            ),
-            Self::Unguarded(held) if held.is_empty() => {
-                f.write_str("no lock guards a key; name the guards with --guards KEY=LOCK")
+            )),
+            Self::Unguarded(held) if held.is_empty() => Message::new("no lock guards a key")
+                .help(say("name the guards with ") + Setting::GUARDS.with_placeholder("KEY=LOCK")),
+            Self::Unguarded(held) => Message::new("no lock guards a key")
+                .help(say("judging by the locks that were held, try ") + Setting::guards(held)),
+            Self::OnlyInitialBalances => {
+                Message::new("the only read defines the balances, so no total could be wrong")
+                    .help(say("give them with ") + Setting::INITIAL + ", or read again")
             }
-            Self::Unguarded(held) => {
-                let guards: Vec<String> = held.iter().map(|(key, lock)| format!("{key}={lock}")).collect();
-                write!(
-                    f,
-                    "no lock guards a key; judging by the locks that were held, try --guards {}",
-                    shell_word(&guards.join(","))
-                )
-            }
-            Self::OnlyInitialBalances => f.write_str(
-                "the only read defines the balances, so no total could be wrong; give them with --initial, \
-                 or read again",
-            ),
         }
+    }
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_warning() {
+            f.write_str(WARNING)?;
+        }
+        f.write_str(&self.message())
     }
 }
 
@@ -256,11 +311,6 @@ impl Serialize for Note {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }
-}
-
-/// Reads the notes of a stored result.
-pub(crate) fn stored<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Note>, D::Error> {
-    Ok(Vec::<String>::deserialize(deserializer)?.iter().map(|text| Note::of_text(text)).collect())
 }
 
 /// A mistake in recording. Of two that fit, the earlier one says more.

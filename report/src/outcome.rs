@@ -4,6 +4,7 @@ use crate::{Explanation, Note, Problem, Relevance, WarningKind};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use tribunal_explain::{Justification, Labelling, Missing};
+use tribunal_history::advice::{Audience, Message};
 use tribunal_history::anomalies::Anomalies;
 use tribunal_history::evidence::{Refutation, Staleness, Witness};
 use tribunal_history::history::{Clock, History};
@@ -80,9 +81,25 @@ pub struct Outcome {
     pub lines: Option<std::sync::Arc<tribunal_formats::Lines>>,
     /// The options of the command line that the verdict depends on.
     pub options: Vec<String>,
+    /// Whose terms its messages are in.
+    pub audience: Audience,
 }
 
 impl Outcome {
+    /// The same result with its messages in the terms of this audience.
+    #[must_use]
+    pub fn addressed_to(&self, audience: Audience) -> Self {
+        let mut outcome = self.clone();
+        outcome.audience = audience;
+        outcome.notes = self.notes.iter().map(|note| note.addressed_to(audience)).collect();
+        outcome.problems = self.problems.iter().map(|problem| problem.addressed_to(audience)).collect();
+
+        if let Answer::Error { message, .. } | Answer::Inapplicable { message, .. } = &mut outcome.answer {
+            *message = message.addressed_to(audience);
+        }
+        outcome
+    }
+
     /// The model as the engine has checked it.
     pub fn checked_model(&self) -> Model {
         self.bound.map_or(self.model, |ticks| Model::DeltaAtomic(Some(ticks)))
@@ -147,6 +164,7 @@ impl Outcome {
             #[cfg(feature = "verdict")]
             lines: None,
             options: Vec::new(),
+            audience: Audience::Program,
         }
     }
 }
@@ -219,10 +237,10 @@ pub enum Answer {
     Inapplicable {
         /// What is missing, in a word or two.
         reason: &'static str,
-        message: String,
+        message: Message,
     },
     Error {
-        message: String,
+        message: Message,
         /// 1-based; 0 where it concerns the whole input.
         line: u64,
         /// 1-based; 0 where it concerns the whole line.

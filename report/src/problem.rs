@@ -1,21 +1,41 @@
 //! Why a result is no pass, although its verdict does not say so.
 
 use serde::{Deserialize, Serialize};
+use tribunal_history::advice::{Audience, Message};
 
 /// Why a result is no pass, although its verdict does not say so.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[derive(Clone, Eq, Serialize, Deserialize, Debug)]
 #[non_exhaustive]
 pub struct Problem {
     /// It determines the exit code.
     pub kind: ProblemKind,
     /// One sentence, without its full stop.
     pub message: String,
+    /// What that sentence was made from, unless it was stored.
+    #[serde(skip)]
+    source: Option<Message>,
 }
 
 impl Problem {
     #[doc(hidden)]
-    pub fn new(kind: ProblemKind, message: impl Into<String>) -> Self {
-        Self { kind, message: message.into() }
+    pub fn new(kind: ProblemKind, message: impl Into<Message>) -> Self {
+        let source = message.into();
+        Self { kind, message: source.to_string(), source: Some(source) }
+    }
+
+    /// The same in the terms of this audience.
+    pub(crate) fn addressed_to(&self, audience: Audience) -> Self {
+        match &self.source {
+            Some(source) => Self::new(self.kind, source.addressed_to(audience)),
+            None => self.clone(),
+        }
+    }
+}
+
+/// A problem equals its stored copy.
+impl PartialEq for Problem {
+    fn eq(&self, other: &Self) -> bool {
+        self.kind == other.kind && self.message == other.message
     }
 }
 

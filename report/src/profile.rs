@@ -3,13 +3,13 @@
 mod brief;
 
 use super::headline::{Headline, failure, lead};
-use super::human::opening::{Openings, known, line, role, why};
+use super::human::opening::{Openings, known, profile_line, role, why};
 use super::human::{notes, paragraph, picture, told};
 use super::lattice::{Lines, draw};
 use super::leading::{LeadingModels, is_counted};
 use super::levels::draw_levels;
 use super::look::{Look, Role};
-use super::mark::{INCIDENTAL, Mark, OpenModel, left_open, precedence};
+use super::mark::{Mark, OpenModel, incidental, left_open, precedence};
 use super::matrix::{Matrix, Row, terminal};
 use super::record::Record;
 use super::{Anomalies, Answer, Exit, Kind, NOTHING, Outcome};
@@ -141,11 +141,11 @@ pub(crate) fn opening(
         false => format!("profile: {}", record.model),
     };
     if headline.exit == Exit::Good {
-        return line(&whole, &subject, (&leading.gist(), Role::Plain), "", look);
+        return profile_line(&whole, &subject, (&leading.gist(), Role::Plain), look);
     }
 
     let word = failure(headline.exit, headline.is_violation()).in_terminal();
-    let answer = line(&whole, &subject, (&word, role(headline.exit)), "", look);
+    let answer = profile_line(&whole, &subject, (&word, role(headline.exit)), look);
     if headline.overrules {
         return answer + &openings.reason(record, headline);
     }
@@ -358,8 +358,8 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
             say(format!("{}: {}{progress}", outcome.model, told(reason)), 0, Role::Doubt);
         }
     }
-    if outcomes.iter().any(Outcome::is_incidental) {
-        say(INCIDENTAL.into(), 0, Role::Faint);
+    if let Some(strict) = outcomes.iter().find(|outcome| outcome.is_incidental()) {
+        say(incidental().text(strict.audience), 0, Role::Faint);
     }
     let mut reasons: Vec<&str> = Vec::new();
     for outcome in outcomes {

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal_base::limits::Stop;
 use tribunal_explain::{Explanation, Justification, Labelling, Missing};
+use tribunal_history::advice::{Message, MessageParts};
 use tribunal_history::anomalies::Anomalies;
 use tribunal_history::evidence::Staleness;
 use tribunal_history::model::Model;
@@ -108,7 +109,7 @@ pub struct Record {
     /// These two as a sentence, if the history has locks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) labelling_text: Option<String>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "crate::note::stored")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "stored::notes")]
     pub notes: Vec<Note>,
     /// The notes that are warnings, with their names. A vacuous result that is required counts as one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -133,6 +134,9 @@ pub struct Record {
     pub options: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
+    /// The cause and the remedies of its error, and of each note that offers a choice.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) advice: Vec<MessageParts>,
     /// Why it passes, if that was asked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) justification: Option<Justification>,
@@ -197,7 +201,7 @@ pub(crate) struct Gap {
 /// Why there is no verdict.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub(crate) struct Fault {
-    pub(crate) message: String,
+    pub(crate) message: Message,
     /// 1-based; `null` where the error has no line.
     pub(crate) line: Option<u64>,
     /// 1-based; `null` where the error has no column.
@@ -208,7 +212,7 @@ impl Record {
     /// Its error, if it has one, after the line of that.
     pub fn error_with_line(&self) -> Option<String> {
         let Fault { message, line, .. } = self.error.as_ref()?;
-        Some(line.map_or_else(|| message.clone(), |line| format!("line {line}: {message}")))
+        Some(line.map_or_else(|| message.to_string(), |line| format!("line {line}: {message}")))
     }
 
     /// The least bound, for people: `k = 2`.
@@ -229,15 +233,32 @@ impl Record {
         self
     }
 
-    /// Gives the notes of a result that was read the kinds that are stored beside them.
+    /// Gives the notes and the error of a result that was read the kinds and remedies that are stored beside
+    /// them.
     pub fn with_stored_kinds(mut self) -> Self {
         let mut kinds = self.warnings.iter().map(|warning| warning.name);
         for note in &mut self.notes {
             if let Note::Unused(text) = note {
                 *note = Note::Warning(kinds.next().unwrap_or(WarningKind::Unnamed), std::mem::take(text));
             }
+            if let Some(message) = stored::with_remedies(&note.message(), &self.advice) {
+                *note = note.saying(message);
+            }
+        }
+
+        if let Some(fault) = &mut self.error
+            && let Some(message) = stored::with_remedies(&fault.message, &self.advice)
+        {
+            fault.message = message;
         }
         self
+    }
+
+    /// The parts of those messages whose remedies get lines of their own in a terminal.
+    fn laid_out_messages(&self) -> Vec<MessageParts> {
+        let of_notes = self.notes.iter().map(|note| note.message().parts()).filter(MessageParts::is_choice);
+        let of_error = self.error.iter().map(|fault| fault.message.parts());
+        of_notes.chain(of_error.filter(|parts| !parts.remedies.is_empty())).collect()
     }
 
     /// Derives `warnings` from the rest of the result.
@@ -405,11 +426,13 @@ impl Record {
             options: Some(outcome.options.clone()),
             justification: outcome.justification.clone(),
             error,
+            advice: Vec::new(),
             explanation: outcome.explanation.as_ref().map(Shown::of),
         }
         .without_pretence();
 
         record.list_warnings(&outcome.allowed);
+        record.advice = record.laid_out_messages();
         record
     }
 }
@@ -426,7 +449,7 @@ fn summary(outcome: &Outcome) -> Option<String> {
             None => format!("{} is violated", outcome.model),
         }),
         Answer::Unknown { progress, .. } if !progress.is_empty() => Some(progress.clone()),
-        Answer::Inapplicable { message, .. } => Some(message.clone()),
+        Answer::Inapplicable { message, .. } => Some(message.to_string()),
         Answer::Consistent(_) if outcome.vacuous => Some(VACUOUS.to_owned()),
         _ => None,
     }

@@ -1,6 +1,7 @@
 //! How much a model matters in a profile.
 //!
-//! That depends on the history, which `merge` does not have. So it is decided once, and each result stores it.
+//! That depends on the history, which `merge` does not have. So it is decided once, and stored in each
+//! result.
 
 use serde::{Deserialize, Serialize};
 use tribunal_history::model::{Guarantees, Model};

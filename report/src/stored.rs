@@ -5,11 +5,46 @@
 //! understood stays text.
 
 use crate::look::plain_width;
-use crate::note::Note;
+use crate::note::{GUESSED, Note, WARNING};
 use crate::upshot::{CaseFact, CaseNote, Stake, Upshot};
 use crate::warning::Warning;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tribunal_base::limits::Stop;
+use tribunal_history::advice::{Message, MessageParts, Notice};
+
+impl From<&Notice> for Note {
+    fn from(notice: &Notice) -> Self {
+        match notice {
+            Notice::Note(message) => Self::info(message.clone()),
+            Notice::Warning(message) => Self::advised(Self::Unused, message.clone()),
+            Notice::Text(text) => note(text),
+        }
+    }
+}
+
+/// A note from a released form that has only text. It displays as that text.
+fn note(text: &str) -> Note {
+    match (text.strip_prefix(WARNING), text.strip_prefix(GUESSED)) {
+        (Some(warning), _) => Note::Unused(warning.into()),
+        (_, Some(guess)) => Note::GuessedType(guess.into()),
+        _ => Note::Info(text.into()),
+    }
+}
+
+/// Reads the notes of a stored result.
+pub(crate) fn notes<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Note>, D::Error> {
+    Ok(Vec::<String>::deserialize(deserializer)?.iter().map(|text| note(text)).collect())
+}
+
+/// The message of this line, if its parts were stored.
+pub(crate) fn with_remedies(line: &str, advice: &[MessageParts]) -> Option<Message> {
+    let is_of_line = |parts: &&MessageParts| {
+        let Some(rest) = line.strip_prefix(&parts.cause) else { return false };
+        let mut lines = parts.remedies.iter().flat_map(|remedy| remedy.lines());
+        rest.starts_with("; ") && lines.all(|line| rest.contains(line))
+    };
+    advice.iter().find(is_of_line).map(|parts| Message::stored(line, parts))
+}
 
 impl From<String> for Upshot {
     fn from(word: String) -> Self {

@@ -9,8 +9,9 @@ use super::statistics::Census;
 use super::trial::{Failure, Passed, Place, Trial};
 use super::{SavedSpec, message};
 use crate::announce::warn;
+use crate::checker::advice::Audience;
 use crate::checker::engine::{Recording, require_synchronisation};
-use crate::report::{Note, ProblemKind, advice};
+use crate::report::{Note, ProblemKind};
 use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
 use tribunal_checker::history::units::Length;
 use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
@@ -138,9 +139,10 @@ impl Trial {
                 return Err(Finding { failure: Failure::Violated { message }, violation });
             }
             Answer::Error { message, .. } => {
-                return Err(
-                    Failure::Malformed(CallError::Check(CheckError::Definition(message.clone()))).into()
-                );
+                return Err(Failure::Malformed(CallError::Check(CheckError::Definition(
+                    message.to_string(),
+                )))
+                .into());
             }
         };
         Ok((verdict, outcome, telling))
@@ -157,7 +159,7 @@ impl Trial {
             Ok((passed, notes)) => {
                 // Without an overlap, only a test that has asked for none gets here.
                 let notes = notes.iter().filter(|&note| *note != Note::NoOverlap && !self.allows(note));
-                for warning in notes.filter_map(|note| advice::note(note, None).warning()) {
+                for warning in notes.filter_map(|note| note.addressed_to(Audience::Library).warning()) {
                     warn(&warning);
                 }
                 passed

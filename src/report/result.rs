@@ -35,6 +35,7 @@ impl<Consistent: Fn(Witness) -> crate::Verdict> PartialEq<Consistent> for Verdic
 pub struct ModelResult<'a> {
     pub(super) outcome: &'a Outcome,
     pub(super) history: Option<&'a History>,
+    pub(super) notes: &'a [Note],
 }
 
 impl<'a> ModelResult<'a> {
@@ -104,7 +105,7 @@ impl<'a> ModelResult<'a> {
     /// Warnings and remarks. They change the exit code only under [`deny_warnings`](crate::Check::deny_warnings).
     #[must_use]
     pub fn notes(&self) -> &'a [Note] {
-        &self.outcome.notes
+        self.notes
     }
 
     /// Why this is no pass, whatever the verdict.

@@ -110,7 +110,7 @@ fn draw_job(random: &mut Rng) -> (TempDir, Vec<&'static str>) {
     (job, [random.choice(commands).unwrap(), random.choice(options).unwrap(), &["runs"]].concat())
 }
 
-/// The paragraphs of a terminal that begin with `warning: `, without that.
+/// The paragraphs of a terminal that begin with `warning: `, without that. JSON has their lines of help.
 fn terminal_warnings(text: &str) -> Vec<String> {
     let indent = |line: &str| line.len() - line.trim_start().len();
     let mut warnings = Vec::new();
@@ -119,7 +119,8 @@ fn terminal_warnings(text: &str) -> Vec<String> {
         let Some(mut warning) = line.trim_start().strip_prefix("warning: ").map(str::to_owned) else {
             continue;
         };
-        while let Some(next) = lines.next_if(|next| indent(next) > indent(line)) {
+        let goes_on = |next: &&str| indent(next) > indent(line) && !next.trim_start().starts_with("help: ");
+        while let Some(next) = lines.next_if(goes_on) {
             warning += next;
         }
         warnings.push(warning);

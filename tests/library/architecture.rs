@@ -166,6 +166,33 @@ fn entry_points_get_their_verdicts_from_the_pipeline() {
     assert_never_names(&commands.each_ref().map(String::as_str), &own_checks, "use the pipeline");
 }
 
+/// The library and Python have no command line, so their users could not type such a flag.
+#[test]
+fn messages_name_options_as_settings() {
+    let below_the_program = ["checker/src", "checker/explain/src", "formats/src", "pipeline/src", "src"];
+    let flags = [
+        "allow",
+        "at-most",
+        "clock-error",
+        "excerpt",
+        "guards",
+        "initial",
+        "input-format",
+        "join",
+        "keyed",
+        "mapping",
+        "nil-read",
+        "order",
+        "require",
+        "settle",
+        "spec",
+        "strict",
+        "timeout",
+    ];
+    let flags = flags.map(|name| format!("--{name}"));
+    assert_never_names(&below_the_program, &flags.each_ref().map(String::as_str), "use advice::Setting");
+}
+
 #[test]
 fn reports_check_nothing() {
     let crates = crates();

@@ -9,6 +9,8 @@ pub mod csr;
 #[doc(hidden)]
 pub mod fenwick;
 #[doc(hidden)]
+pub mod files;
+#[doc(hidden)]
 pub mod graph;
 #[doc(hidden)]
 pub mod interner;

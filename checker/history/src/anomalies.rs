@@ -1,5 +1,6 @@
 //! How often, and how badly, the reads of registers returned old values.
 
+use crate::advice::Message;
 use crate::history::{KeyId, ProcessId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -31,6 +32,10 @@ pub struct Anomalies {
     /// Why a kind could not be measured. The wording may change.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unmeasured: BTreeMap<AnomalyKind, String>,
+    /// Those reasons that have remedies. Only in a result of this run.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub unmeasured_advice: BTreeMap<AnomalyKind, Message>,
     /// The first read of each kind that occurs, as its 0-based position among the operations.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub first: BTreeMap<AnomalyKind, u32>,
@@ -47,6 +52,20 @@ pub struct Anomalies {
 }
 
 impl Anomalies {
+    /// Says why a kind could not be measured.
+    #[doc(hidden)]
+    pub fn leave_unmeasured(&mut self, kind: AnomalyKind, why: &Message) {
+        self.unmeasured.insert(kind, why.to_string());
+        self.unmeasured_advice.insert(kind, why.clone());
+    }
+
+    /// Why a kind could not be measured.
+    #[doc(hidden)]
+    pub fn why_unmeasured(&self, kind: AnomalyKind) -> Option<Message> {
+        let text = self.unmeasured.get(&kind)?;
+        Some(self.unmeasured_advice.get(&kind).cloned().unwrap_or_else(|| Message::new(text)))
+    }
+
     /// The number of anomalies of a kind, if it was measured.
     #[must_use]
     pub fn count(&self, kind: AnomalyKind) -> Option<usize> {

@@ -3,6 +3,8 @@
 //!
 //! This crate is internal, and has no stable API of its own. Use `tribunal` or `tribunal-checker`, which re-export its modules.
 
+#[doc(hidden)]
+pub mod advice;
 pub mod anomalies;
 pub mod evidence;
 pub mod history;
@@ -10,6 +12,7 @@ pub mod isolation;
 mod kept;
 pub mod model;
 pub mod remark;
+mod settings;
 pub mod spec;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

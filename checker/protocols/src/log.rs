@@ -5,7 +5,10 @@ use crate::promise::Promises;
 use crate::roles::Roles;
 use bitvec::array::BitArray;
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 use std::ops::{Index, Range};
+use std::sync::Arc;
+use tribunal_base::files::Files;
 use tribunal_base::sort::Sort;
 
 /// Marks an absent process, name or event.
@@ -169,9 +172,24 @@ pub struct Log {
     pub claims: Promises,
     /// The coordinators and participants of a commit protocol.
     pub roles: Roles,
+    pub(crate) files: JoinedFiles,
+}
+
+/// The files that a log was joined from. They only name its lines, so they are no part of its hash.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct JoinedFiles(pub(crate) Option<Arc<Files>>);
+
+impl Hash for JoinedFiles {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
 impl Log {
+    /// Says which files its lines are in.
+    #[doc(hidden)]
+    pub fn set_files(&mut self, files: Arc<Files>) {
+        self.files = JoinedFiles(Some(files));
+    }
+
     /// The number of a process or a transaction.
     pub fn process(&mut self, name: &str) -> u32 {
         self.processes.number(name)

@@ -73,9 +73,10 @@ impl Log {
     }
 
     pub(crate) fn place(&self, event: u32) -> String {
-        match self[event].line {
-            0 => format!("event {event}"),
-            line => format!("line {line}"),
+        match (self[event].line, &self.files.0) {
+            (0, _) => format!("event {event}"),
+            (line, None) => format!("line {line}"),
+            (line, Some(files)) => files.place(line.into()),
         }
     }
 

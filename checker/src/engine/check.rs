@@ -138,7 +138,7 @@ fn decide(history: &History, model: Model, request: Request<'_>) -> Result<Judge
 
     let ignored = ignored::count(history, model, judgement.spec);
     judgement.vacuous |= !history.is_empty() && ignored == history.len();
-    judgement.add_notes(ignored::notes(history, model, judgement.spec, ignored));
+    judgement.add_messages(ignored::notes(history, model, judgement.spec, ignored));
     Ok(judgement)
 }
 

@@ -8,6 +8,7 @@ use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::verdict::{LeastBound, Verdict};
 use std::collections::BTreeMap;
+use tribunal_history::advice::Message;
 use tribunal_history::remark::Remark;
 
 pub use crate::problem::error::CheckError;
@@ -51,6 +52,9 @@ pub struct Judgement {
     /// Those of the notes that callers act on, as data, by their places.
     #[doc(hidden)]
     pub remarks: BTreeMap<usize, Remark>,
+    /// Those of the notes that name options, by their places.
+    #[doc(hidden)]
+    pub advice: BTreeMap<usize, Message>,
     /// The order of typed calls came from no search, and the step of their spec has accepted it part by part.
     pub(super) is_replayed: bool,
 }
@@ -78,13 +82,27 @@ impl Judgement {
             verdict => verdict.clone(),
         };
         let (missing, notes) = (self.missing.clone(), self.notes.clone());
-        Self { verdict, missing, notes, remarks: self.remarks.clone(), ..*self }
+        Self { verdict, missing, notes, remarks: self.remarks.clone(), advice: self.advice.clone(), ..*self }
     }
 
     /// Adds the notes that it does not have yet.
     pub(super) fn add_notes(&mut self, mut notes: Vec<String>) {
         notes.retain(|note| !self.notes.contains(note));
         self.notes.extend(notes);
+    }
+
+    /// The same for notes that may name options.
+    pub(super) fn add_messages(&mut self, messages: Vec<Message>) {
+        for message in messages {
+            let text = message.to_string();
+            if self.notes.contains(&text) {
+                continue;
+            }
+            if !message.is_plain() {
+                self.advice.insert(self.notes.len(), message);
+            }
+            self.notes.push(text);
+        }
     }
 
     /// Adds remarks, each with its note.
@@ -105,6 +123,7 @@ impl Judgement {
             verdict,
             method,
             is_replayed: false,
+            advice: BTreeMap::new(),
             vacuous: false,
             labelling: None,
             staleness: None,

@@ -6,6 +6,7 @@ use crate::history::{Function, History, OpId};
 use crate::isolation::level_of;
 use crate::model::{Model, clocks};
 use crate::spec::{Concern, Scope, SpecKind, concerns};
+use tribunal_history::advice::{Message, Setting, say};
 
 /// How many operations the data type skips: lock operations in a history of data, and data operations in a history of locks.
 pub(crate) fn count(history: &History, model: Model, spec: SpecKind) -> usize {
@@ -21,24 +22,36 @@ pub(crate) fn count(history: &History, model: Model, spec: SpecKind) -> usize {
 }
 
 /// Notes about the `count` operations that the data type skips, about levels, and about versions.
-pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usize) -> Vec<String> {
+pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usize) -> Vec<Message> {
     let lattice = (history.has_levels() || history.has_versions()).then(|| Lattice::of(history));
     let of = lattice
         .into_iter()
         .flat_map(|lattice| [levels(history, model, &lattice), versions(history, model, &lattice)]);
-    of.chain([others(spec, count), vectors(history, model, spec), timestamps(history, model)])
-        .flatten()
-        .collect()
+    let about_clocks = [vectors(history, model, spec), timestamps(history, model)];
+
+    let mut notes = Vec::from_iter(of.flatten().map(Message::new));
+    notes.extend(others(spec, count));
+    notes.extend(about_clocks.into_iter().flatten().map(Message::new));
+    notes
 }
 
 /// A note if something was not checked that people may assume was checked.
-fn others(spec: SpecKind, count: usize) -> Option<String> {
-    let (what, how) = match spec.scope() == Scope::Lock {
-        true => ("not on a lock", "--spec names another data type"),
-        false => ("on a lock", "--spec mutex checks the locks, -m release what they guard"),
+fn others(spec: SpecKind, count: usize) -> Option<Message> {
+    let operations = match count {
+        0 => return None,
+        1 => "1 operation".into(),
+        _ => format!("{count} operations"),
     };
-    let operations = if count == 1 { "1 operation".into() } else { format!("{count} operations") };
-    (count > 0).then(|| format!("ignored {operations} {what}: {how}"))
+    let note = if spec.scope() == Scope::Lock {
+        say(format!("ignored {operations} not on a lock: ")) + Setting::SPEC + " names another data type"
+    } else {
+        say(format!("ignored {operations} on a lock: "))
+            + Setting::spec(SpecKind::Mutex)
+            + " checks the locks, "
+            + Setting::model(Model::Release)
+            + " what they guard"
+    };
+    Some(Message::new(note))
 }
 
 /// Whether vector clocks counted.

@@ -12,7 +12,9 @@ use clap::Args;
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use tribunal_formats::{Format, Recording, WriteError, write};
+use tribunal_checker::advice::Message;
+use tribunal_formats::readouts::Readout;
+use tribunal_formats::{Format, WriteError, write};
 
 // The arguments of `convert`.
 #[derive(Args, Debug)]
@@ -62,22 +64,19 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
         let recording = match recording {
             Ok(recording) => recording,
             Err(error) => {
-                complaints.push(error.to_string());
+                complaints.push(error.placed_message());
                 return ControlFlow::Continue(());
             }
         };
         let name = recording.name.clone();
         // The fields that these are about are not written.
-        let unused = recording.notes.iter().filter_map(|note| match Note::of_text(note) {
-            Note::Unused(warning) => Some(warning),
-            _ => None,
-        });
-        warnings.extend(unused.map(|warning| format!("{name}: {warning}")));
+        let unused = recording.notes.iter().map(Note::from).filter(Note::is_warning);
+        warnings.extend(unused.map(|warning| format!("{name}: {}", warning.message())));
         let converted = caught(|| convert(recording, args, several, &mut output));
-        match converted.unwrap_or_else(|fault| Err(Trouble::Input(format!("{name}: {fault}")))) {
+        match converted.unwrap_or_else(|fault| Err(Trouble::Input(format!("{name}: {fault}").into()))) {
             Ok(()) => any = true,
             Err(Trouble::Input(message)) => complaints.push(message),
-            Err(Trouble::Format(error)) => complaints.push(format!("{name}: {error}")),
+            Err(Trouble::Format(error)) => complaints.push(format!("{name}: {error}").into()),
             Err(Trouble::Output(error)) => {
                 failed = Some(error);
                 return ControlFlow::Break(());
@@ -97,13 +96,13 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
     } else {
         drop(output);
         let path = args.output.output.as_ref();
-        complaints.extend(path.map(|path| format!("{} was not written", path.display())));
+        complaints.extend(path.map(|path| format!("{} was not written", path.display()).into()));
     }
     for remark in warnings.iter().chain(&remarks) {
         console.warn(remark);
     }
     for complaint in complaints {
-        console.complain(&complaint);
+        console.complain(complaint);
     }
     Ok(exit)
 }
@@ -111,7 +110,7 @@ pub(super) fn run(args: &ConvertArgs, console: &mut Console<'_>) -> Result<Exit,
 /// Why a history was not written.
 enum Trouble {
     /// It could not be read.
-    Input(String),
+    Input(Message),
     /// The format has no form for it.
     Format(WriteError),
     /// The output takes no more.
@@ -129,13 +128,13 @@ impl From<WriteError> for Trouble {
 
 /// Writes one history. With several inputs, each history is named after its input, because their own names may clash.
 fn convert(
-    recording: Recording,
+    recording: Readout,
     args: &ConvertArgs,
     several: bool,
     output: &mut Output<'_>,
 ) -> Result<(), Trouble> {
-    let Recording { name, history, .. } = recording;
-    let history = args.read.reader().adapt(history.map_err(|error| Trouble::Input(error.to_string()))?);
+    let Readout { name, history, .. } = recording;
+    let history = args.read.reader().adapt(history.map_err(|error| Trouble::Input(error.placed_message()))?);
     let history = if several { history.with_name(&name) } else { history };
     if args.format == Format::Native {
         return Ok(write(&history, args.format, output)?);

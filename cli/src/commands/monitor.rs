@@ -36,11 +36,13 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 use tail::Anew;
 use trial::Trial;
+use tribunal_checker::advice::Notice;
 use tribunal_checker::engine::Options;
 use tribunal_checker::engine::online::Online;
 use tribunal_checker::history::OpId;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
+use tribunal_formats::readouts::ReadError;
 use tribunal_formats::{EventOrder, Followed, Follower, FormatError, Transcript};
 use tribunal_pipeline::{HistoryReport, Pipeline, Question, conclusion, unreadable};
 
@@ -242,7 +244,7 @@ impl<'a> Monitor<'a, '_> {
                         return Ok(());
                     }
                     self.tell_error(&Answer::Error {
-                        message: why.clone(),
+                        message: why.into(),
                         line: self.follower.line_number(),
                         column: 0,
                     })?;
@@ -364,7 +366,7 @@ impl<'a> Monitor<'a, '_> {
             }
         }
 
-        match read {
+        match read.map_err(ReadError::from) {
             // An error before the first line is about the options.
             Err(error) if self.has_lines() && self.follower.line_number() > 0 => {
                 let is_foreign = self.kept.is_none() && self.trial.is_none() && kept::is_malformed(&error);
@@ -392,7 +394,7 @@ impl<'a> Monitor<'a, '_> {
                 self.seams.add_header();
                 self.reset();
                 if let Err(error) = self.follower.begin() {
-                    self.tell_fault(&error)?;
+                    self.tell_fault(&error.into())?;
                 }
                 Ok(goes_on)
             }
@@ -525,8 +527,9 @@ impl<'a> Monitor<'a, '_> {
     fn tell_online(&mut self, mut outcome: Outcome) -> Result<bool, Failure> {
         let judge = self.setting.judge;
         let disorder = self.follower.disorder().filter(|_| outcome.is_telling());
-        let mut objection =
-            disorder.as_ref().map(unreadable).or_else(|| self.bound.objection(&mut self.follower, &outcome));
+        let mut objection = disorder
+            .map(|error| unreadable(&error.into()))
+            .or_else(|| self.bound.objection(&mut self.follower, &outcome));
 
         match bound::absent_results(&self.follower, &outcome, &judge.pipeline.reader) {
             Ok(warning) => outcome.notes.extend(warning),
@@ -545,7 +548,7 @@ impl<'a> Monitor<'a, '_> {
         if let Some(trial) = &self.trial {
             trial.add_notes(self.follower.stream(), &mut outcome);
         }
-        outcome.notes.extend(self.follower.notes().iter().map(|note| Note::of_text(note)));
+        outcome.notes.extend(self.follower.notes().into_iter().map(|note| Note::from(&Notice::Text(note))));
 
         let recorded = self.follower.stream().lend(conclusion::read);
         self.tell(vec![judge.pipeline.conclude_with(vec![outcome], history, recorded)])
@@ -593,7 +596,7 @@ impl<'a> Monitor<'a, '_> {
         Ok(())
     }
 
-    fn tell_fault(&mut self, error: &FormatError) -> Result<(), Failure> {
+    fn tell_fault(&mut self, error: &ReadError) -> Result<(), Failure> {
         self.tell_error(&unreadable(error))
     }
 

@@ -17,14 +17,17 @@ use std::io::Write;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
+use tribunal_checker::advice::Message;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::{Options, violates};
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::{Format, ReadOptions, Recording, WriteError, read_bytes, write};
+use tribunal_formats::readouts::Readout;
+use tribunal_formats::{Format, ReadOptions, WriteError, read_bytes, write};
 use tribunal_pipeline::{Case, Detail, Pipeline, Question, Supervisor, Violation, clocked};
+use tribunal_report::error_lines;
 
 // The arguments of `shrink`.
 #[derive(Args, Debug)]
@@ -110,7 +113,7 @@ pub(super) fn run(args: &ShrinkArgs, console: &mut Console<'_>) -> Result<Exit, 
             let told = match recording {
                 Ok(recording) => session.part(recording, &mut output),
                 Err(error) => {
-                    session.error(&error.to_string());
+                    session.error(error.placed_message());
                     Ok(())
                 }
             };
@@ -158,9 +161,9 @@ struct Session<'a> {
 }
 
 impl Session<'_> {
-    fn error(&mut self, message: &str) {
+    fn error(&mut self, message: impl Into<Message>) {
         self.tally.totals.errors += 1;
-        self.say("error", message);
+        self.say("error", &error_lines(&message.into()));
     }
 
     fn say(&mut self, name: &str, message: &str) {
@@ -168,22 +171,22 @@ impl Session<'_> {
     }
 
     /// Shrinks one history. An error affects only this history.
-    fn part(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
+    fn part(&mut self, recording: Readout, output: &mut Output<'_>) -> Result<(), Failure> {
         let name = recording.name.clone();
         caught(|| self.recording(recording, output)).unwrap_or_else(|fault| {
-            self.error(&format!("{name}: {fault}"));
+            self.error(format!("{name}: {fault}"));
             Ok(())
         })
     }
 
     /// Checks a history, and shrinks it if it is violated.
-    fn recording(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
-        let Recording { name, history, notes, .. } = recording;
+    fn recording(&mut self, recording: Readout, output: &mut Output<'_>) -> Result<(), Failure> {
+        let Readout { name, history, notes, .. } = recording;
         let pipeline = &self.judge.pipeline;
         let history = match history {
             Ok(history) => pipeline.reader.adapt(history),
             Err(error) => {
-                self.error(&error.to_string());
+                self.error(error.placed_message());
                 return Ok(());
             }
         };
@@ -193,7 +196,7 @@ impl Session<'_> {
         let report = pipeline.conclude(outcomes, Some(history.clone()));
         let outcome = &report.outcomes[0];
         if let Answer::Violated(Refutation::Promise { .. }) = outcome.answer {
-            self.error(&format!(
+            self.error(format!(
                 "{name}: a violated invariant is not shrunk; `tribunal check` shows the few events that break it"
             ));
             return Ok(());
@@ -232,8 +235,12 @@ impl Session<'_> {
             Answer::Unknown { reason, progress } => {
                 self.say(name, &format!("{model}: UNKNOWN: {reason}; {progress}"));
             }
-            Answer::Error { message, line: 0, .. } => self.say("error", &format!("{name}: {message}")),
-            Answer::Error { message, line, .. } => self.say("error", &format!("{name}:{line}: {message}")),
+            Answer::Error { message, line: 0, .. } => {
+                self.say("error", &format!("{name}: {}", error_lines(message)));
+            }
+            Answer::Error { message, line, .. } => {
+                self.say("error", &format!("{name}:{line}: {}", error_lines(message)));
+            }
         }
 
         for problem in outcome.problems.iter().filter(|_| overruled.is_none()) {
@@ -328,7 +335,7 @@ impl Session<'_> {
         match bytes {
             Ok(bytes) => Ok(output.write_all(&bytes)?),
             Err(error) => {
-                self.error(&format!("{name}: {error}"));
+                self.error(format!("{name}: {error}"));
                 Ok(())
             }
         }

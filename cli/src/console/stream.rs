@@ -7,6 +7,7 @@ use crate::text::clean_lines;
 use std::cell::RefCell;
 use std::io::{self, ErrorKind, IsTerminal, Stderr, Stdout, Write};
 use std::rc::Rc;
+use tribunal_checker::advice::Message;
 
 /// An output stream that knows whether a person looks at it.
 pub trait Terminal: Write {
@@ -113,8 +114,8 @@ impl<'a> Log<'a> {
         _ = self.stream.write_all(plain(text).as_bytes()).and_then(|()| self.stream.flush());
     }
 
-    pub(crate) fn error(&mut self, message: &str) {
-        self.labelled("error", Role::Bad, &tribunal_report::with_remedies(message));
+    pub(crate) fn error(&mut self, message: impl Into<Message>) {
+        self.labelled("error", Role::Bad, &tribunal_report::error_lines(&message.into()));
     }
 
     pub(crate) fn warn(&mut self, message: &str) {

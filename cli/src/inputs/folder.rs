@@ -8,7 +8,10 @@ use super::listing::{Files, Listing, extension, may_be_history};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tribunal_formats::{ErrorKind, FormatError, Recording};
+use tribunal_checker::advice::{Setting, say};
+use tribunal_formats::ErrorKind;
+use tribunal_formats::FormatError;
+use tribunal_formats::readouts::{ReadError, Readout};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;
@@ -59,16 +62,16 @@ impl Folder {
     }
 
     /// Takes a history of one of the files. An empty one must not pass unnoticed among the others.
-    pub(crate) fn admit(&self, file: &Path, recording: &mut Recording) {
+    pub(crate) fn admit(&self, file: &Path, recording: &mut Readout) {
         self.has_history();
-        recording.notes.extend(self.note(file));
+        recording.notes.extend(self.note(file).map(Into::into));
 
         let is_whole_file = recording.name == file.to_string_lossy();
         let is_empty =
             recording.history.as_ref().is_ok_and(|history| history.is_empty() && !history.is_protocol());
         if is_whole_file && is_empty && self.is_strict {
-            let error =
-                FormatError::new(&recording.name, 0, 0, "no operations", "a history in each file (--strict)");
+            let expected = say("a history in each file").aside(Setting::STRICT);
+            let error = ReadError::new(&recording.name, 0, 0, "no operations", expected);
             recording.history = Err(error.kind(ErrorKind::Content));
         } else if is_whole_file && is_empty {
             self.seen().empty.push(file.into());
@@ -89,10 +92,10 @@ impl Folder {
     }
 
     /// Handles the result of reading a file, which need not be a history.
-    pub(crate) fn settle(&self, file: &Path, read: Result<(), FormatError>) -> Result<(), FormatError> {
+    pub(crate) fn settle(&self, file: &Path, read: Result<(), ReadError>) -> Result<(), ReadError> {
         match read {
             Err(error) if error.kind == ErrorKind::UnknownFormat && !self.must_be_history(file) => {
-                self.seen().others.push((file.into(), error.help));
+                self.seen().others.push((file.into(), FormatError::from(error).help));
                 Ok(())
             }
             Err(error) => {
@@ -108,9 +111,9 @@ impl Folder {
     }
 
     /// Why the folder could not be listed, was not read whole under `--strict`, or has nothing to check, once all its files were read.
-    pub(crate) fn fault(&self) -> Option<FormatError> {
+    pub(crate) fn fault(&self) -> Option<ReadError> {
         let seen = self.seen();
-        let error = |why: String| FormatError::io(&self.name(), 0, &io::Error::other(why));
+        let error = |why: String| ReadError::io(&self.name(), 0, &io::Error::other(why));
         if self.listing.error.is_some() || seen.history {
             return self
                 .listing

@@ -10,10 +10,11 @@ use std::sync::Arc;
 use std::sync::mpsc::{Sender, channel};
 use std::time::Duration;
 use tribunal_checker::limits::Stop;
-use tribunal_formats::{FormatError, ReadOptions, Recording};
+use tribunal_formats::ReadOptions;
+use tribunal_formats::readouts::{ReadError, Readout};
 
 /// A history, or the error of an input.
-type Item = Result<Recording, FormatError>;
+type Item = Result<Readout, ReadError>;
 
 /// Passes each history, or the error of an input, to `sink`. A break stops the reading. Returns remarks about folders.
 pub(crate) fn read(

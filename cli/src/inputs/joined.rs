@@ -7,7 +7,9 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
-use tribunal_formats::{FormatError, Join, ReadOptions, Recording};
+use tribunal_checker::advice::Notice;
+use tribunal_formats::readouts::{ReadError, Readout};
+use tribunal_formats::{Join, ReadOptions};
 
 #[derive(Debug)]
 pub(crate) struct Joined {
@@ -43,7 +45,7 @@ impl Joined {
         stdin: &mut Option<Stdin>,
         options: &ReadOptions,
         timer: &Timer,
-    ) -> Result<Join, FormatError> {
+    ) -> Result<Join, ReadError> {
         self.folders.iter().find_map(|folder| folder.fault()).map_or(Ok(()), Err)?;
 
         let mut open = |at: usize| -> io::Result<Box<dyn Read>> {
@@ -69,11 +71,11 @@ impl Joined {
         stdin: &mut Option<Stdin>,
         options: &ReadOptions,
         timer: &Timer,
-        sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-    ) -> Result<(), FormatError> {
-        let mut pass_on = |mut recording: Recording| {
+        sink: &mut dyn FnMut(Readout) -> ControlFlow<()>,
+    ) -> Result<(), ReadError> {
+        let mut pass_on = |mut recording: Readout| {
             let skipped = self.folders.iter().flat_map(|folder| folder.remarks());
-            recording.notes.extend(skipped.map(|remark| format!("warning: {remark}")));
+            recording.notes.extend(skipped.map(|remark| Notice::Warning(remark.into())));
             sink(recording)
         };
 

@@ -10,6 +10,7 @@ use arrow_schema::{ArrowError, Schema, SchemaRef};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
+use tribunal_formats::readouts::Readout;
 use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
 /// The histories of a table.
@@ -57,16 +58,35 @@ pub fn read_groups_in_parts(
     by: &[String],
     options: &ReadOptions,
 ) -> Result<GroupsInParts, FormatError> {
+    let GroupReadouts { schema, keys, readouts } = group_readouts(batches, by, options)?;
+    Ok(GroupsInParts { schema, keys, recordings: readouts.into_iter().map(Into::into).collect() })
+}
+
+/// [`GroupsInParts`] with remedies as values.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct GroupReadouts {
+    pub schema: SchemaRef,
+    pub keys: Vec<RecordBatch>,
+    pub readouts: Vec<Readout>,
+}
+
+#[doc(hidden)]
+pub fn group_readouts(
+    batches: impl RecordBatchReader,
+    by: &[String],
+    options: &ReadOptions,
+) -> Result<GroupReadouts, FormatError> {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let apart = by.iter().map(|name| place(&names, name)).collect::<Result<Vec<usize>, _>>()?;
     let parts = parts(batches, NAME).collect::<Result<Vec<Part>, _>>()?;
     let verbatim = strings::verbatim(&names, parts.iter().map(|part| &part.rows), options);
     let rows = Rows { names: &names, name: NAME, verbatim: &verbatim };
-    let (recordings, keys) =
+    let (readouts, keys) =
         columns::read(options, |pass| read_once(rows, &schema, &parts, &apart, pass, options))?;
     let own = Schema::new(apart.iter().map(|&at| schema.field(at).clone()).collect::<Vec<_>>());
-    Ok(GroupsInParts { schema: Arc::new(own), keys, recordings })
+    Ok(GroupReadouts { schema: Arc::new(own), keys, readouts })
 }
 
 /// One reading of all parts: the histories, and their values in the columns `apart`.
@@ -77,7 +97,7 @@ fn read_once(
     apart: &[usize],
     pass: Pass<'_>,
     options: &ReadOptions,
-) -> Result<(Vec<Recording>, Vec<RecordBatch>), FormatError> {
+) -> Result<(Vec<Readout>, Vec<RecordBatch>), FormatError> {
     let names = rows.names;
     // A grouping column does not have to be a member of an operation.
     let heading = || {
@@ -110,10 +130,12 @@ fn read_once(
         in_parallel(shares.into_iter(), Share::finish).into_iter().map(Vec::into_iter).collect();
     let threads = shares.len();
     let recordings = owners.titles.into_iter().enumerate().map(|(at, title)| {
-        let recording = shares[at % threads].next().expect("each history has a table");
+        let mut readout = shares[at % threads].next().expect("each history has a table");
         let name = if title.is_empty() { NAME.into() } else { title };
-        let history = recording.history.map_err(|error| FormatError { file: name.clone(), ..error });
-        Recording { name: name.into(), history, ..recording }
+        if let Err(error) = &mut readout.history {
+            error.file.clone_from(&name);
+        }
+        Readout { name: name.into(), ..readout }
     });
     Ok((recordings.collect(), owners.firsts))
 }
@@ -190,8 +212,8 @@ impl Share<'_> {
         }
     }
 
-    fn finish(self) -> Vec<Recording> {
-        self.tables.into_iter().map(|table| table.finish(&self.heading)).collect()
+    fn finish(self) -> Vec<Readout> {
+        self.tables.into_iter().map(|table| table.into_readout(&self.heading)).collect()
     }
 }
 

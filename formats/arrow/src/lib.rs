@@ -33,6 +33,8 @@ mod strings;
 pub use files::install;
 #[cfg(feature = "concat")]
 pub use groups::read_groups;
+#[doc(hidden)]
+pub use groups::{GroupReadouts, group_readouts};
 pub use groups::{Groups, GroupsInParts, read_groups_in_parts};
 
 use arrow_array::{RecordBatch, RecordBatchReader, new_empty_array};
@@ -41,6 +43,7 @@ use cells::Column;
 use std::convert::Infallible;
 use tribunal_formats::columns::strings::VerbatimStrings;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
+use tribunal_formats::readouts::Readout;
 use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
 /// The number of rows in a part. It limits the memory for columns that must be converted.
@@ -49,6 +52,12 @@ const ROWS: usize = 1 << 16;
 /// Reads a table as one history. `name` appears in results and errors. The line of an error is the row number, from 1.
 #[must_use]
 pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Recording {
+    readout(batches, name, options).into()
+}
+
+/// As [`read`], with remedies as values.
+#[doc(hidden)]
+pub fn readout(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Readout {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let parts: Vec<_> = parts(batches, name).collect();
@@ -67,7 +76,7 @@ fn read_once(
     parts: &[Result<Part, FormatError>],
     pass: Pass<'_>,
     options: &ReadOptions,
-) -> Recording {
+) -> Readout {
     let Rows { names, name, .. } = rows;
     let mut heading = Heading::new(names.iter().copied());
     let mut table = pass.table(name);
@@ -113,7 +122,7 @@ fn read_once(
     if let Err(error) = take() {
         table.reject(error);
     }
-    table.finish(&heading)
+    table.into_readout(&heading)
 }
 
 /// Which columns a pass reads. One that no member needs is left out if its type has no value in a history.

@@ -1,9 +1,10 @@
 //! The error for an input that is not a history. It says what the input is, if that is known, and what to give instead.
 
 use crate::error::{ErrorKind, ReadError, found};
-use crate::mapping::{Hint, Mapping, SEE_INSPECT};
+use crate::mapping::{Hint, Mapping, see_inspect};
 use crate::table;
 use tribunal_base::shell::shell_word;
+use tribunal_history::advice::{Remedy, Setting, say};
 use tribunal_history::history::Datum;
 
 /// Whether bytes begin a file of some kind.
@@ -110,17 +111,19 @@ pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> ReadError {
     }
     let known = KNOWN.iter().find(|(is, ..)| is(head));
     let found = known.map_or_else(|| found(head), |(_, what, _)| (*what).to_owned());
-    let help = known.map_or_else(|| advice(extension, head), |(.., help)| (*help).to_owned());
-    ReadError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).help(help)
+    let remedies = known.map_or_else(|| advice(extension, head), |(.., help)| vec![Remedy::new(*help)]);
+    ReadError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).remedied(remedies)
 }
 
 /// For an input that is none of the known other things.
-fn advice(extension: &str, head: &[u8]) -> String {
+fn advice(extension: &str, head: &[u8]) -> Vec<Remedy> {
     let has_fields = !super::first_members(head).is_empty();
     let is_table = matches!(extension, "csv" | "tsv");
     if !has_fields && table::is_punctuated(head) {
-        return "describe these lines of text with `pattern` in a mapping; or log each operation as JSON"
-            .into();
+        return vec![
+            Remedy::new("describe these lines of text with `pattern` in a mapping"),
+            Remedy::or("log each operation as JSON"),
+        ];
     }
 
     let fault = if has_fields {
@@ -132,16 +135,23 @@ fn advice(extension: &str, head: &[u8]) -> String {
     } else if is_table || table::has_rows(head) {
         "these columns do not show one operation in each row, with a function such as read or write"
     } else {
-        return "no format fits; write each operation as a line such as \
-                {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}; \
-                or describe a text log with `pattern` in a mapping; or name one of `tribunal formats` with \
-                --input-format"
-            .into();
+        return vec![
+            Remedy::new(
+                "no format fits; write each operation as a line such as \
+                 {\"process\":0,\"f\":\"write\",\"key\":\"x\",\"value\":1,\"start\":10,\"end\":25}",
+            ),
+            Remedy::or("describe a text log with `pattern` in a mapping"),
+            Remedy::or(say("name one of `tribunal formats` with ") + Setting::INPUT_FORMAT),
+        ];
     };
 
+    let mut remedies = vec![Remedy::new(fault)];
     // Text may look like a table by chance.
-    let of_text = if has_fields || is_table { "" } else { "; or describe the lines with `pattern`" };
-    format!("{fault}{of_text}; {SEE_INSPECT}")
+    if !has_fields && !is_table {
+        remedies.push(Remedy::or("describe the lines with `pattern`"));
+    }
+    remedies.push(see_inspect());
+    remedies
 }
 
 /// For operations that are wrapped in something else: what the wrapper is, and how to extract them.
@@ -159,7 +169,7 @@ fn wrapped(file: &str, head: &[u8]) -> Option<ReadError> {
         [] => None,
         [name] => {
             let hint = Hint::new("these are all", Mapping { each: Some(name.into()), ..Mapping::default() });
-            Some(error("an object with the operations in it").help(SEE_INSPECT).hints([hint]))
+            Some(error("an object with the operations in it").remedied([see_inspect()]).hints([hint]))
         }
         // The entry `each` takes one list, and would leave the others unchecked.
         ref names => {

@@ -176,7 +176,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         }
         Found::Event(event, line) => logs.streams.event(event, line),
     });
-    let notes = match scanned.and_then(|notes| Ok([notes, logs.unused.warnings(source)?].concat())) {
+    let notes = match scanned.and_then(|notes| Ok([notes.0, logs.unused.warnings(source)?].concat())) {
         Ok(notes) => notes,
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
         Err(error) => {

@@ -34,6 +34,7 @@ use item::What;
 use line::Line;
 use rustc_hash::FxHashMap;
 use std::ops::ControlFlow;
+use tribunal_history::advice::Remedy;
 use tribunal_history::history::{Datum, History};
 
 /// A verdict that an `expect:` line predicts.
@@ -179,10 +180,8 @@ impl Wrong {
     /// The error of a line that reads `text`.
     fn error(self, file: &str, line: u64, text: &str) -> ReadError {
         let rest = text.get(self.at..).unwrap_or("");
-        let mut error =
-            ReadError::new(file, line, self.at as u64 + 1, &found(rest.as_bytes()), self.expected);
-        error.advice.text = self.help.unwrap_or_default().into();
-        error
+        let error = ReadError::new(file, line, self.at as u64 + 1, &found(rest.as_bytes()), self.expected);
+        error.remedied(self.help.map(Remedy::new))
     }
 }
 

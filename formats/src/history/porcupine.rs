@@ -18,6 +18,7 @@ use crate::names::{self, Member, Verb};
 use crate::native::{Cell, Rows};
 use crate::recording::Parsed;
 use rustc_hash::FxHashMap;
+use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::{Datum, Function, Outcome, Value};
 
 /// The functions by their numbers.
@@ -279,7 +280,7 @@ impl Operations {
     pub(crate) fn settle(&self, mut recording: Parsed) -> Parsed {
         if self.coded {
             let note = "functions are numbers: 0 was read as get, 1 as put, 2 as append (as cas, where it has two values)";
-            recording.notes.push(note.into());
+            recording.notes.push(note);
         }
         if let Some([first, second]) = &self.positional {
             recording.notes.push(format!("\"{first}\" was read as the value of a write and the old value of a cas, \"{second}\" as its new value"));
@@ -297,9 +298,9 @@ impl Operations {
             _ => return recording,
         };
         if let Ok(history) = recording.history {
-            recording.notes.push(format!(
-                "{initial} was read and never written: it was taken for the initial value (--initial)"
-            ));
+            let note =
+                say(format!("{initial} was read and never written: it was taken for the initial value"));
+            recording.notes.push(note.aside(Setting::INITIAL));
             recording.history = Ok(history.with_initial(&initial));
         }
         recording

@@ -6,6 +6,7 @@
 
 use crate::error::ReadError;
 use crate::input::Input;
+use crate::notes::Notes;
 use crate::recording::{Parsed, Sink, Source};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
@@ -113,9 +114,10 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         let steps: Result<Vec<_>, _> =
             lines.iter().flat_map(|&(text, line)| words(text).map(move |word| read(word, line))).collect();
         let has_values = steps.iter().flatten().any(|step| step.0.value.is_some());
-        let notes = Vec::from_iter(
-            has_values.then(|| "the values of a schedule count for isolation levels only".into()),
-        );
+        let mut notes = Notes::default();
+        if has_values {
+            notes.push("the values of a schedule count for isolation levels only");
+        }
         let name = lines[0]
             .0
             .split([':', '='])

@@ -17,7 +17,7 @@ mod text;
 use crate::error::{Cause, ErrorKind, ReadError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::{Token, typed};
-use crate::mapping::{Mapping, TXN, Test, Warning};
+use crate::mapping::{Mapping, TXN, Test};
 use crate::names::{Member, Verb, nearly};
 use crate::native::{Cell, Rows};
 use crate::recording::{Mode, Sink, Source};
@@ -26,6 +26,7 @@ use csv::{ByteRecord, ReaderBuilder};
 use memchr::{memchr, memchr_iter};
 use std::io::{self, Read};
 use std::ops::Range;
+use tribunal_history::advice::{Notice, Setting, say};
 
 /// The possible separators, the most likely first.
 const SEPARATORS: &[u8] = b",;\t|";
@@ -232,9 +233,7 @@ pub(crate) trait Body {
     fn remark(&mut self, note: String);
 
     /// Takes a reason to think that some of those lines are operations.
-    fn warn(&mut self, text: String) {
-        self.remark(Warning::new(text).note(|_| true));
-    }
+    fn warn(&mut self, text: String);
 }
 
 impl Body for Rows<'_> {
@@ -246,6 +245,10 @@ impl Body for Rows<'_> {
 
     fn remark(&mut self, note: String) {
         self.note(note);
+    }
+
+    fn warn(&mut self, text: String) {
+        self.note(Notice::Warning(text.into()));
     }
 }
 
@@ -350,13 +353,17 @@ pub(crate) fn scan(
                 && !names.iter().any(|name| mapping.member_of(name) == Some(Member::Process))
             {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
-                let help = near.unwrap_or_else(|| {
-                    "name the column that identifies the client in a mapping, or pass --join if each file is one client".into()
-                });
                 let found = "no column for the process";
-                return Err(ReadError::new(file, line, 0, found, "such a column: process, client, worker")
-                    .kind(ErrorKind::Content)
-                    .help(help));
+                let error = ReadError::new(file, line, 0, found, "such a column: process, client, worker");
+                let error = error.kind(ErrorKind::Content);
+                return Err(match near {
+                    Some(near) => error.help(near),
+                    None => {
+                        error
+                            .help("name the column that identifies the client in a mapping")
+                            .or(say("pass ") + Setting::JOIN + " if each file is one client")
+                    }
+                });
             }
         } else if !(fields.clone().eq(names.iter().map(String::as_str))
             || separator == b'|' && is_drawn(text.as_bytes()))

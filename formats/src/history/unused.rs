@@ -4,6 +4,7 @@ use crate::error::{ReadError, shorten};
 use crate::ledger::Ledger;
 use crate::recording::Source;
 use std::collections::BTreeMap;
+use tribunal_history::advice::Notice;
 use tribunal_history::history::Datum;
 
 /// For each name, the first line that has it and the number of records.
@@ -23,7 +24,7 @@ impl Unused {
     ///
     /// # Errors
     /// If there is such a field, and the options are strict.
-    pub(crate) fn warnings(&self, source: &Source<'_>) -> Result<Vec<String>, ReadError> {
+    pub(crate) fn warnings(&self, source: &Source<'_>) -> Result<Vec<Notice>, ReadError> {
         let mut fields: Vec<_> = self.0.iter().collect();
         fields.sort_by_key(|(_, (line, _))| line);
 

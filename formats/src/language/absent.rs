@@ -7,6 +7,7 @@
 use super::risk::Risk;
 use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::mapping::{Hint, Mapping};
+use tribunal_history::advice::Remedy;
 use tribunal_history::history::{Datum, Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Returns;
@@ -50,8 +51,8 @@ pub struct AbsentCount {
 
 impl AbsentCount {
     /// The entries of a mapping for both readings.
-    pub fn entries() -> String {
-        Hint::offer("", &hints())
+    pub fn entries() -> Vec<Remedy> {
+        Hint::offer(&[], &hints())
     }
 
     /// Adds an operation whose response is on this line.

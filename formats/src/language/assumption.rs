@@ -9,7 +9,7 @@ pub use inferences::Inferences;
 pub use kind::AssumptionKind;
 
 use super::risk::Risk;
-use crate::mapping::{Hint, Mapping, Rule, SEE_INSPECT, Warning, is_within};
+use crate::mapping::{Hint, Mapping, Rule, Warning, is_within, see_inspect};
 use crate::names::Member;
 use crate::recording::Parsed;
 use crate::roles::Reading;
@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
+use tribunal_history::advice::{Phrase, Remedy};
 use tribunal_history::history::{Datum, EventOrder, History, OpId, Outcome};
 use tribunal_history::spec::SpecKind;
 
@@ -156,24 +157,27 @@ impl Assumption {
     }
 
     /// The reading that was taken, as the end of a sentence that begins with "if".
-    pub fn meaning(&self) -> &str {
+    pub fn meaning(&self) -> &Phrase {
         &self.taken.case
     }
 
     /// The entries for some other readings, and for the one that was taken.
-    pub fn entries<'a>(&'a self, others: impl IntoIterator<Item = &'a Alternative>) -> String {
-        Hint::offer(SEE_INSPECT, others.into_iter().map(|other| &other.hint).chain([&self.taken]))
+    pub fn entries<'a>(&'a self, others: impl IntoIterator<Item = &'a Alternative>) -> Vec<Remedy> {
+        Hint::offer(&[see_inspect()], others.into_iter().map(|other| &other.hint).chain([&self.taken]))
     }
 
     /// The same with the one that was taken first, for a result that stands.
-    pub fn entries_from_taken<'a>(&'a self, others: impl IntoIterator<Item = &'a Alternative>) -> String {
-        Hint::offer("", [&self.taken].into_iter().chain(others.into_iter().map(|other| &other.hint)))
+    pub fn entries_from_taken<'a>(
+        &'a self,
+        others: impl IntoIterator<Item = &'a Alternative>,
+    ) -> Vec<Remedy> {
+        Hint::offer(&[], [&self.taken].into_iter().chain(others.into_iter().map(|other| &other.hint)))
     }
 }
 
 impl Alternative {
     /// The end of a sentence that begins with "if". For a data type: its name, and how to ask for it.
-    pub fn meaning(&self) -> &str {
+    pub fn meaning(&self) -> &Phrase {
         &self.hint.case
     }
 
@@ -188,8 +192,8 @@ impl Alternative {
     }
 
     /// Its entries, and where they go.
-    pub fn entries(&self) -> String {
-        Hint::offer("", [&self.hint])
+    pub fn entries(&self) -> Vec<Remedy> {
+        Hint::offer(&[], [&self.hint])
     }
 
     /// Whether its history is inferred anew, and so has assumptions of its own.

@@ -9,6 +9,7 @@ use crate::names::Member;
 use crate::recording::Parsed;
 use crate::usage::come_in_twos;
 use std::collections::BTreeSet;
+use tribunal_history::advice::{Remedy, at_line, say};
 use tribunal_history::history::{Datum, Function, History, HistoryError, Outcome};
 
 /// At most this many fields are offered for one meaning.
@@ -119,9 +120,11 @@ pub(crate) fn advise_to_split(error: &mut ReadError, restarts: &[u64], format: F
         _ => "split it into one file for each run",
     };
 
-    let text =
-        format!("the times start again at line {first}{more}, so this looks like several runs: {remedy}");
-    *error.advice = Advice { text, cause: Some(Cause::SeveralRuns), hints: Vec::new() };
+    let text = say("the times start again at ")
+        + at_line(*first)
+        + format!("{more}, so this looks like several runs: {remedy}");
+    *error.advice =
+        Advice { remedies: vec![Remedy::new(text)], cause: Some(Cause::SeveralRuns), hints: Vec::new() };
 }
 
 /// Adds the roles of an unused field to its error, because ignoring it could cause a false alarm. Strict

@@ -28,7 +28,7 @@ pub(crate) use fields::{
 
 use crate::assumption::{Assumption, Example};
 use crate::error::{ReadError, shorten};
-use crate::mapping::{SEE_INSPECT, TXN, Warning};
+use crate::mapping::{TXN, Warning, see_inspect};
 use crate::names::{Member, Verb, is_request_id};
 use crate::recording::Source;
 use crate::roles::Column;
@@ -38,6 +38,7 @@ use failures::Failures;
 use fields::{Class, class, condition_in, is_expiry, is_identifier, no_in};
 use rustc_hash::FxHashMap;
 use std::mem::discriminant;
+use tribunal_history::advice::Message;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, OpId, Outcome, Value};
 use variety::Variety;
 
@@ -485,8 +486,8 @@ impl Ledger {
             let mut paths = Vec::from_iter(shown.iter().flat_map(|entry| entry.unused_paths()));
             paths.dedup();
             let hint = advice::ignoring(paths.iter().map(String::as_str));
-            let text = format!("the check does not use {}{more}; {}", names.join(", "), SEE_INSPECT);
-            warnings.push(Warning::new(text).offering("", [hint]));
+            let text = Message::new(format!("the check does not use {}{more}", names.join(", ")));
+            warnings.push(Warning::new(text.with([see_inspect()])).offering([hint]));
         }
         warnings
     }

@@ -32,6 +32,7 @@ use crate::event::{Event, Name};
 use crate::names::{self, Verb};
 use crate::scan::{Kind, Node, Tape, Token};
 use steps::step_kind;
+use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, Micro, Value};
 
 /// An operation as written in the input.
@@ -88,7 +89,7 @@ impl Spelled {
 pub(crate) struct Fault {
     pub(crate) member: Name,
     pub(crate) expected: String,
-    pub(crate) help: Option<&'static str>,
+    pub(crate) help: Option<Phrase>,
 }
 
 impl Fault {
@@ -96,8 +97,8 @@ impl Fault {
         Self { member, expected: expected.into(), help: None }
     }
 
-    fn help(mut self, help: &'static str) -> Self {
-        self.help = Some(help);
+    fn help(mut self, help: impl Into<Phrase>) -> Self {
+        self.help = Some(help.into());
         self
     }
 }

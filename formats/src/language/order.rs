@@ -9,8 +9,10 @@ use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::clock::{Timed, Typed, Unit};
 use crate::format::ReadOptions;
 use crate::mapping::{Hint, Warning};
+use tribunal_history::advice::{Message, Phrase, Setting, say};
 use tribunal_history::history::orders::{Choice, Disagreement, Doubt, Index, Offsets, Orders};
 use tribunal_history::history::{EventOrder as By, HistoryBuilder, ProcessId};
+use tribunal_history::spec::SpecKind;
 
 /// What an assumption about the order is about.
 const LINES: &str = "the order of the lines";
@@ -22,32 +24,30 @@ pub(crate) fn fences(answers: u64) -> Option<String> {
 }
 
 /// Chooses the data type of a history with a drain, if none was named.
-pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Option<String> {
+pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Option<Phrase> {
     if !builder.has_drains() || builder.spec().is_some() || options.spec.is_some() {
         return None;
     }
     builder.set_spec("bag");
-    Some(
-        "a queue that is drained is taken for one without order, a bag (--spec queue: first in, first out)"
-            .into(),
-    )
+    let note = say("a queue that is drained is taken for one without order, a bag");
+    Some(note.aside(Setting::spec(SpecKind::Queue) + ": first in, first out"))
 }
 
 /// The note about some records whose order is not that of their lines.
-pub(crate) fn note(records: &str, taken: By) -> Option<String> {
+pub(crate) fn note(records: &str, taken: By) -> Option<Phrase> {
     let by = match taken {
         By::Index => "their index, not in that of the file",
         By::Time => "their time, which contradicts that of the file",
         _ => return None,
     };
-    Some(format!("{records} are in the order of {by} (--order position: as they stand)"))
+    let note = say(format!("{records} are in the order of {by}"));
+    Some(note.aside(Setting::order("position") + ": as they stand"))
 }
 
 /// The warning about records that should be sorted, where the reader cannot do that.
 pub(crate) fn unsorted() -> Warning {
-    Warning::new(
-        "times or indices contradict the order of the lines, which was used; sort the lines, or use --order position",
-    )
+    let text = Message::new("times or indices contradict the order of the lines, which was used");
+    Warning::new(text.help("sort the lines").or(say("use ") + Setting::order("position")))
 }
 
 /// The assumption that a choice is right, if it leaves a doubt. `method` makes the history of the other
@@ -71,11 +71,12 @@ pub(crate) fn assumption(choice: Choice, method: impl FnOnce(By) -> Method) -> O
 
 fn hint(order: By) -> Hint {
     match order {
-        By::Time => Hint::option("the times give the order", "--order time"),
-        By::Index => {
-            Hint::option("the index gives the order", "sort the lines by it, and use --order position")
-        }
-        _ => Hint::option("the lines give the order", "--order position"),
+        By::Time => Hint::option("the times give the order", Setting::order("time")),
+        By::Index => Hint::option(
+            "the index gives the order",
+            say("sort the lines by it, and use ") + Setting::order("position"),
+        ),
+        _ => Hint::option("the lines give the order", Setting::order("position")),
     }
 }
 

@@ -2,38 +2,38 @@
 
 use super::{Mapping, Place, Rule, Units};
 use std::sync::{Arc, OnceLock};
+use tribunal_history::advice::{Message, Notice, Phrase, Remedy, Setting, say};
 use tribunal_history::history::units;
 
-/// Where the entries go.
-const PASTE: &str = "add to [read] in tribunal.toml or --mapping FILE";
-
 /// Every message about the meaning of records says this.
-pub(crate) const SEE_INSPECT: &str = "`tribunal inspect` shows how records are read, and drafts a mapping";
+pub(crate) fn see_inspect() -> Remedy {
+    Remedy::new("`tribunal inspect` shows how records are read, and drafts a mapping")
+}
 
 /// Entries of a mapping, and when they are the right ones.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Hint {
     /// The end of a sentence that begins with "if".
-    pub(crate) case: String,
+    pub(crate) case: Phrase,
     pub(crate) mapping: Mapping,
-    /// What to do where no entry can say it. It is empty otherwise.
-    pub(crate) option: &'static str,
+    /// What to do where no entry can say it.
+    pub(crate) option: Option<Phrase>,
 }
 
 impl Hint {
-    pub(crate) fn new(case: impl Into<String>, mapping: Mapping) -> Self {
-        Self { case: case.into(), mapping, option: "" }
+    pub(crate) fn new(case: impl Into<Phrase>, mapping: Mapping) -> Self {
+        Self { case: case.into(), mapping, option: None }
     }
 
-    pub(crate) fn option(case: &str, option: &'static str) -> Self {
-        Self { option, ..Self::new(case, Mapping::default()) }
+    pub(crate) fn option(case: &str, option: impl Into<Phrase>) -> Self {
+        Self { option: Some(option.into()), ..Self::new(case, Mapping::default()) }
     }
 
     pub(crate) fn rule(case: &str, rule: Rule) -> Self {
         Self::new(case, Mapping::of_rules([rule]))
     }
 
-    pub(crate) fn field(case: impl Into<String>, role: &str, path: &str) -> Self {
+    pub(crate) fn field(case: impl Into<Phrase>, role: &str, path: &str) -> Self {
         Self::new(case, Mapping { fields: vec![Place::new(role, path)], ..Mapping::default() })
     }
 
@@ -48,7 +48,7 @@ impl Hint {
         Self::new(format!("it is in {}", units::name(nanoseconds)), Mapping { units, ..Mapping::default() })
     }
 
-    pub(crate) fn spec(case: &str, spec: &str) -> Self {
+    pub(crate) fn spec(case: impl Into<Phrase>, spec: &str) -> Self {
         Self::new(case, Mapping { spec: Some(spec.into()), ..Mapping::default() })
     }
 
@@ -56,62 +56,55 @@ impl Hint {
         Self::new(case, Mapping { ignore: paths.into_iter().map(Into::into).collect(), ..Mapping::default() })
     }
 
-    /// The end of a message: some advice, which may be empty, and then the hints. Those of one message are
-    /// all entries, or all options.
-    pub(crate) fn offer<'h>(advice: &str, hints: impl IntoIterator<Item = &'h Self>) -> String {
-        let (entries, options): (Vec<&Self>, Vec<&Self>) =
-            hints.into_iter().partition(|hint| hint.option.is_empty());
+    /// The remedies of a message: some `advice`, and then the hints. Those of one message are all entries, or
+    /// all options.
+    pub(crate) fn offer<'h>(advice: &[Remedy], hints: impl IntoIterator<Item = &'h Self>) -> Vec<Remedy> {
+        let mut options = Vec::new();
+        let mut cases = Vec::new();
+        for hint in hints {
+            if let Some(option) = &hint.option {
+                options.push(Remedy::new(say("if ") + hint.case.clone() + ": " + option.clone()));
+            } else if hint.mapping.is_writable() && !hint.mapping.inline().is_empty() {
+                cases.push(format!("if {}: {}", hint.case, hint.mapping.inline()));
+            }
+        }
         if !options.is_empty() {
-            let case = |hint: &&Self| format!("if {}: {}", hint.case, hint.option);
-            return Vec::from_iter(options.iter().map(case)).join("; ");
+            return options;
         }
 
-        let case = |hint: &Self| format!("if {}: {}", hint.case, hint.mapping.inline());
-        let cases = entries
-            .into_iter()
-            .filter(|hint| hint.mapping.is_writable() && !hint.mapping.inline().is_empty())
-            .map(case)
-            .collect::<Vec<_>>()
-            .join("; ");
-
-        match (advice, &*cases) {
-            (_, "") => advice.into(),
-            ("", _) => format!("{PASTE}, {cases}"),
-            _ => format!("{advice}; or {PASTE}, {cases}"),
+        let mut remedies = advice.to_vec();
+        if !cases.is_empty() {
+            remedies.push(Remedy::or(say("add to ") + Setting::MAPPING).with_cases(cases));
         }
+        remedies
     }
 }
 
 /// A warning of the reader.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Warning {
-    pub(crate) text: String,
-    /// A remedy that is no entry of a mapping.
-    pub(crate) advice: &'static str,
+    pub(crate) text: Message,
     pub(crate) hints: Vec<Hint>,
     /// Its copies share the message, so that the hints are tried once.
-    message: Arc<OnceLock<String>>,
+    message: Arc<OnceLock<Message>>,
 }
 
 impl Warning {
-    pub(crate) fn new(text: impl Into<String>) -> Self {
+    pub(crate) fn new(text: impl Into<Message>) -> Self {
         Self { text: text.into(), ..Self::default() }
     }
 
-    pub(crate) fn offering(self, advice: &'static str, hints: impl IntoIterator<Item = Hint>) -> Self {
-        Self { advice, hints: Vec::from_iter(hints), ..self }
+    pub(crate) fn offering(self, hints: impl IntoIterator<Item = Hint>) -> Self {
+        Self { hints: Vec::from_iter(hints), ..self }
     }
 
     /// Its text with the hints that help.
-    pub(crate) fn message(&self, helps: impl FnMut(&&Hint) -> bool) -> &str {
-        self.message.get_or_init(|| match &*Hint::offer(self.advice, self.hints.iter().filter(helps)) {
-            "" => self.text.clone(),
-            offer => format!("{}; {offer}", self.text),
-        })
+    pub(crate) fn message(&self, helps: impl FnMut(&&Hint) -> bool) -> &Message {
+        self.message.get_or_init(|| self.text.clone().with(Hint::offer(&[], self.hints.iter().filter(helps))))
     }
 
-    /// The same in the released form of a note.
-    pub(crate) fn note(&self, helps: impl FnMut(&&Hint) -> bool) -> String {
-        format!("warning: {}", self.message(helps))
+    /// The same as one of a history's notes.
+    pub(crate) fn note(&self, helps: impl FnMut(&&Hint) -> bool) -> Notice {
+        Notice::Warning(self.message(helps).clone())
     }
 }

@@ -7,13 +7,14 @@ use crate::input::{Input, LIMIT};
 use crate::json::{Token, object};
 use crate::mapping::{Mapping, Warning};
 use crate::names::Member;
+use crate::notes::Notes;
 use crate::{detect, porcupine, usage};
 use tribunal_history::history::Datum;
 
 pub(super) struct Envelope<'t> {
     /// It stands at the beginning of the list, and ends with it.
     pub(super) list: Input<'t>,
-    pub(super) notes: Vec<String>,
+    pub(super) notes: Notes,
 }
 
 /// A field of the object, or of one inside it.
@@ -86,7 +87,7 @@ pub(super) fn open<'t>(
         return Ok(None);
     }
 
-    let mut notes = vec![format!("read the list {}, and nothing around it", Datum::text(path))];
+    let mut notes = Notes::from_iter([format!("read the list {}, and nothing around it", Datum::text(path))]);
     if let Some(other) = doubtful {
         let other = Datum::text(&other.path);
         let text = format!(

@@ -7,10 +7,12 @@ use crate::format::{Format, ReadOptions};
 use crate::input::{Input, LIMIT};
 use crate::inspection::Inspection;
 use crate::json::object;
+use crate::recording::Readout;
 use crate::survey::Survey;
 use crate::{detect, table};
 use std::borrow::Cow;
 use std::sync::Arc;
+use tribunal_history::advice::{Setting, say};
 
 /// Reads all histories in `bytes` as [`read_bytes`](crate::read_bytes) does, and tells how their fields and functions were understood.
 ///
@@ -27,6 +29,11 @@ use std::sync::Arc;
 /// # Ok::<(), tribunal_formats::FormatError>(())
 /// ```
 pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+    Ok(inspections(bytes, name, options)?)
+}
+
+/// As [`inspect`], with an error whose remedies are values.
+pub fn inspections(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, ReadError> {
     let mut inspections = survey(bytes, name, options)?;
 
     // A draft is about the first history.
@@ -46,7 +53,7 @@ pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<In
     Ok(inspections)
 }
 
-fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, ReadError> {
     let read = |survey: Survey| -> Result<_, ReadError> {
         let survey = Arc::new(survey);
         let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
@@ -72,9 +79,11 @@ fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspect
 
 /// Like [`inspect`], for records in JSON, EDN or a table whose names show no format. `error` says that, and stays their error.
 #[doc(hidden)]
-pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError) -> Option<Inspection> {
+pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &ReadError) -> Option<Inspection> {
     let mut inspection = as_records(bytes, &error.file, options)?;
-    inspection.recording.history = Err(error.clone().help("it needs a mapping, which --format toml drafts"));
+    let help = say("it needs a mapping, which ") + Setting::of_program("--format toml") + " drafts";
+    let error = error.clone().without_advice().help(help);
+    inspection.set_readout(Readout { history: Err(error), ..inspection.readout.clone() });
     Some(inspection)
 }
 

@@ -5,12 +5,14 @@
 
 mod records;
 
-use super::{inspect, read_all};
-use crate::error::{ErrorKind, FormatError};
+use super::inspect::inspections;
+use super::read_all;
+use crate::error::{ErrorKind, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::inspection::Inspection;
-use crate::recording::Recording;
+use crate::notes::Notes;
+use crate::recording::Readout;
 use records::Records;
 use std::collections::BTreeSet;
 use std::io::{self, Read};
@@ -33,7 +35,7 @@ pub struct Join {
     /// The format of the first file.
     format: Option<Format>,
     options: ReadOptions,
-    notes: Vec<String>,
+    notes: Notes,
 }
 
 impl Join {
@@ -55,17 +57,17 @@ impl Join {
         open: Open<'_, '_>,
         options: &ReadOptions,
         go_on: GoOn<'_>,
-    ) -> Result<Self, FormatError> {
+    ) -> Result<Self, ReadError> {
         let mut records = Records::new(options);
         let mut seen = BTreeSet::new();
 
         for (at, (name, process)) in names.iter().zip(processes(names)).enumerate() {
             if !seen.insert(Path::new(name).canonicalize().unwrap_or_else(|_| name.into())) {
-                return Err(FormatError::new(name, 0, 0, "this file twice", "each file once")
+                return Err(ReadError::new(name, 0, 0, "this file twice", "each file once")
                     .kind(ErrorKind::DuplicateName));
             }
 
-            let file = open(at).map_err(|error| FormatError::io(name, 0, &error))?;
+            let file = open(at).map_err(|error| ReadError::io(name, 0, &error))?;
             records.add(&mut Input::new(Watched(file, go_on), name)?, name, process)?;
         }
 
@@ -86,8 +88,8 @@ impl Join {
 
     /// What stands for the history if one of its files cannot be read. It has the name of that file.
     #[must_use]
-    pub fn failed(error: FormatError) -> Recording {
-        Recording {
+    pub fn failed(error: ReadError) -> Readout {
+        Readout {
             name: error.file.to_string(),
             format: Format::Native,
             history: Err(error),
@@ -103,22 +105,22 @@ impl Join {
         &self,
         name: &str,
         go_on: GoOn<'_>,
-        sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-    ) -> Result<(), FormatError> {
+        sink: &mut dyn FnMut(Readout) -> ControlFlow<()>,
+    ) -> Result<(), ReadError> {
         let input = || Input::new(Watched(self.text.as_bytes(), go_on), "");
         read_all(&input, "", &self.options, &mut |parsed| sink(self.located(parsed.into(), name)))
-            .map_err(|error| self.located_error(error.into(), name))
+            .map_err(|error| self.located_error(error, name))
     }
 
-    /// Like [`inspect`].
+    /// Like [`inspect`](crate::inspect).
     ///
     /// # Errors
     /// If the records are no history.
-    pub fn inspect(&self, name: &str) -> Result<Vec<Inspection>, FormatError> {
-        let mut found = inspect(self.text.as_bytes(), "", &self.options)
+    pub fn inspect(&self, name: &str) -> Result<Vec<Inspection>, ReadError> {
+        let mut found = inspections(self.text.as_bytes(), "", &self.options)
             .map_err(|error| self.located_error(error, name))?;
         for inspection in &mut found {
-            inspection.recording = self.located(inspection.recording.clone(), name);
+            inspection.set_readout(self.located(inspection.readout.clone(), name));
             let terms =
                 inspection.fields.iter_mut().chain(&mut inspection.functions).map(|term| &mut term.line);
             for line in terms.chain(inspection.shapes.iter_mut().map(|shape| &mut shape.line)) {
@@ -129,29 +131,30 @@ impl Join {
     }
 
     /// The recording with the names and lines of its files.
-    fn located(&self, recording: Recording, name: &str) -> Recording {
-        let Recording { name: part, format, history, mut notes } = recording;
+    fn located(&self, recording: Readout, name: &str) -> Readout {
+        let Readout { name: part, format, history, mut notes } = recording;
         let history = history.map(|history| history.with_files(Arc::clone(&self.files)));
         let history = history.map_err(|error| self.located_error(error, name));
 
         notes.extend_from_slice(&self.notes);
-        notes.extend(history.as_ref().ok().and_then(shared_process));
+        notes.extend(history.as_ref().ok().and_then(shared_process).map(Into::into));
         let name = history.as_ref().map_or_else(|error| error.file.to_string(), |_| format!("{name}{part}"));
-        Recording { name, format: self.format.unwrap_or(format), history, notes }
+        Readout { name, format: self.format.unwrap_or(format), history, notes }
     }
 
-    fn located_error(&self, error: FormatError, name: &str) -> FormatError {
+    fn located_error(&self, error: ReadError, name: &str) -> ReadError {
         let (file, line) = self.files.locate(error.line).unwrap_or((name, 0));
+        let message = error.message().in_files(&self.files);
         let error = match &error.kind {
-            // Its message has more lines in it.
+            // Its message has more lines in it, which its released kind cannot name by their files.
             ErrorKind::History(_) => {
-                let message = self.files.relocate(&FormatError { help: None, ..error.clone() }.message());
-                let invalid = io::Error::new(io::ErrorKind::InvalidData, message);
-                FormatError { help: error.help, ..FormatError::io(file, line, &invalid) }
+                let invalid = io::Error::new(io::ErrorKind::InvalidData, message.parts().cause);
+                ReadError::io(file, line, &invalid)
             }
-            _ => FormatError { expected: self.files.relocate(&error.expected), ..error },
+            _ => ReadError { expected: error.expected.in_files(&self.files), ..error.without_advice() },
         };
-        FormatError { file: file.into(), line, column: 0, ..error }
+        let error = error.remedied(message.into_remedies());
+        ReadError { file: file.into(), line, column: 0, ..error }
     }
 }
 

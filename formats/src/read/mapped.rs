@@ -11,6 +11,7 @@ use crate::names::Member;
 use crate::recording::Parsed;
 use crate::usage::has_several_units;
 use crate::{detect, logs, table};
+use tribunal_history::advice::{Setting, say};
 
 /// Whether an input is read as records from the start. Lines and rows are tried one by one first, also with a mapping.
 pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
@@ -70,8 +71,9 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     let has_offsets = options.spec.is_none() && is_unused(history, "offset");
     if let Some(line) = has_offsets.then(|| logs::late_poll(history)).flatten() {
         let error = ReadError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
-        let help = "add --spec log, or else name the data type with --spec";
-        return Parsed { history: Err(error.kind(ErrorKind::Call).help(help)), ..recording };
+        let error = error.kind(ErrorKind::Call).help(say("add ") + Setting::spec_named("log"));
+        let error = error.or(say("name the data type with ") + Setting::SPEC);
+        return Parsed { history: Err(error), ..recording };
     }
 
     let is_log = history.log().is_some() || history.stream().is_some();
@@ -83,8 +85,8 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     if options.keyed == Some(true) && (is_log || !has_fields) {
         let what = if is_log { "logs and streams".into() } else { format!("the format {format}") };
         if options.insists_on_keys || options.is_strict {
-            let error =
-                ReadError::new(&recording.name, 0, 0, &what, "[key value] pairs, because of --keyed yes");
+            let expected = say("[key value] pairs").aside(Setting::keyed(true));
+            let error = ReadError::new(&recording.name, 0, 0, &what, expected);
             recording.history = Err(error
                 .kind(ErrorKind::Content)
                 .help("leave the option out: this input names its keys itself"));

@@ -45,7 +45,7 @@ pub(super) fn read(
                 });
                 recording.name = renamed;
             }
-            recording.notes.push(NOTE.into());
+            recording.notes.push(NOTE);
             is_empty = false;
             flow = sink(recording);
             flow

@@ -1,11 +1,11 @@
 //! Reads the lines of a followed history again, as a file.
 
 use super::read_behind;
-use crate::error::{Cause, FormatError};
+use crate::error::{Cause, ReadError};
 use crate::format::ReadOptions;
 use crate::lines::Lines;
 use crate::native::Transcript;
-use crate::recording::Recording;
+use crate::recording::Readout;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 #[non_exhaustive]
 pub struct Reread {
     /// Usually one. A mapping may split a history by data type.
-    pub recordings: Result<Vec<Recording>, FormatError>,
+    pub recordings: Result<Vec<Readout>, ReadError>,
     /// The lines are invocations and responses.
     pub has_events: bool,
     /// They end inside a list or a record.
@@ -37,7 +37,7 @@ impl Transcript {
             .map_or_else(Some, |all| all.iter().find_map(|parsed| parsed.history.as_ref().err()));
         let is_unfinished = error.is_some_and(|error| error.is(Cause::Unfinished));
 
-        let recordings = read.map(|all| all.into_iter().map(Into::into).collect()).map_err(Into::into);
+        let recordings = read.map(|all| all.into_iter().map(Into::into).collect());
         let lines = Arc::new(Lines::behind(before, text));
         Reread { recordings, has_events: met_events.load(Ordering::Relaxed), is_unfinished, lines }
     }

@@ -5,6 +5,7 @@ use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
 use crate::names::Verb;
 use rustc_hash::FxHashSet;
+use tribunal_history::advice::{Phrase, Setting, say};
 use tribunal_history::history::{Datum, Function, History, Value};
 use tribunal_history::spec::SpecKind;
 
@@ -14,13 +15,13 @@ const REREAD: usize = 1 << 14;
 impl Assumption {
     /// That a history which names no data type is of this one.
     pub fn of_type(history: &History, spec: SpecKind) -> Self {
-        let taken = Hint::spec(&Sibling::new(spec, &[]).advice, spec.name());
+        let taken = Hint::spec(Sibling::new(spec, &[]).advice, spec.name());
         let mut assumption = Self::about(AssumptionKind::DataType, spec.with_article(), 0, taken);
 
         for Sibling { spec, advice, functions, is_reversed } in siblings(history, spec) {
             if history.len() <= REREAD || spec == SpecKind::Map || functions.is_empty() && !is_reversed {
                 let method = Method::DataType { spec, functions, is_reversed };
-                assumption = assumption.or_by(method, Hint::spec(&advice, spec.name()), Risk::MayAccuse);
+                assumption = assumption.or_by(method, Hint::spec(advice, spec.name()), Risk::MayAccuse);
             }
         }
         assumption
@@ -30,7 +31,7 @@ impl Assumption {
 struct Sibling {
     spec: SpecKind,
     /// What it is, and how to ask for it.
-    advice: String,
+    advice: Phrase,
     functions: &'static [(&'static str, &'static str)],
     is_reversed: bool,
 }
@@ -39,7 +40,7 @@ impl Sibling {
     fn new(spec: SpecKind, functions: &'static [(&'static str, &'static str)]) -> Self {
         Self {
             spec,
-            advice: format!("{} (--spec {})", spec.with_article(), spec.name()),
+            advice: say(spec.with_article()).aside(Setting::spec(spec)),
             functions,
             is_reversed: false,
         }
@@ -52,18 +53,14 @@ impl Sibling {
             .iter()
             .filter_map(|&(name, standard)| Some((name.into(), own(standard)?.into())))
             .collect();
-        let hint = Hint::new("it is one", Mapping { functions, ..Mapping::default() });
-        let entry = Hint::offer("", [&hint]);
-        Self {
-            advice: format!("{} (--spec {}, and {entry})", self.spec.with_article(), self.spec.name()),
-            ..self
-        }
+        let entry = Mapping { functions, ..Mapping::default() }.inline();
+        let how = Setting::spec(self.spec) + ", and add to " + Setting::MAPPING + ", if it is one: " + entry;
+        Self { advice: say(self.spec.with_article()).aside(how), ..self }
     }
 
     fn reversed(functions: &'static [(&'static str, &'static str)]) -> Self {
-        let advice =
-            "a priority queue that gives the smallest first (negate the values for --spec priority-queue)"
-                .into();
+        let how = say("negate the values for ") + Setting::spec(SpecKind::PriorityQueue);
+        let advice = say("a priority queue that gives the smallest first").aside(how);
         Self { advice, is_reversed: true, ..Self::new(SpecKind::PriorityQueue, functions) }
     }
 }

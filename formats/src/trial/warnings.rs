@@ -1,17 +1,18 @@
-//! Warnings become text where a recording leaves the reader. Their hints are tried then, on a few operations.
+//! The hints of warnings are tried where a history leaves the reader, on a few operations.
 
 use super::rebuilt;
 use crate::assumption::{ALL_LINES, Assumption, Assumptions, Example, Method, is_unused};
 use crate::error::ErrorKind;
 use crate::language::hints::Complaint;
-use crate::mapping::{Hint, Mapping, SEE_INSPECT, Warning};
-use crate::recording::{Parsed, Recording};
+use crate::mapping::{Hint, Mapping, Warning, see_inspect};
+use crate::recording::{Parsed, Readout};
+use tribunal_history::advice::Message;
 use tribunal_history::history::{History, OpId};
 
 /// A hint is tried on this many operations first. They may lack what it needs, so it then gets all of them.
 const SAMPLE: usize = 256;
 
-impl From<Parsed> for Recording {
+impl From<Parsed> for Readout {
     fn from(mut parsed: Parsed) -> Self {
         if let Err(error) = &mut parsed.history
             && parsed.format.has_records()
@@ -19,9 +20,10 @@ impl From<Parsed> for Recording {
                 error.kind,
                 ErrorKind::Content | ErrorKind::Call | ErrorKind::Unexplained | ErrorKind::History(_)
             )
+            // A table in memory passes here once for each of its readings.
+            && !error.advice.remedies.contains(&see_inspect())
         {
-            let advice = &mut error.advice.text;
-            advice.extend([if advice.is_empty() { "" } else { "; " }, SEE_INSPECT]);
+            error.advice.remedies.push(see_inspect());
         }
         parsed.inspected()
     }
@@ -29,20 +31,20 @@ impl From<Parsed> for Recording {
 
 impl Parsed {
     /// The recording for `inspect`, whose errors need not point to it.
-    pub(crate) fn inspected(self) -> Recording {
+    pub(crate) fn inspected(self) -> Readout {
         let Self { name, format, history, mut notes, warnings, .. } = self;
         for warning in &warnings {
             notes.push(
                 warning.note(|hint| history.as_ref().is_ok_and(|history| helps(hint, warning, history))),
             );
         }
-        Recording { name, format, history: history.map_err(Into::into), notes }
+        Readout { name, format, history, notes: notes.0 }
     }
 }
 
 impl Assumption {
     /// What the reader has warned about it.
-    pub fn warning(&self, history: &History) -> Option<&str> {
+    pub fn warning(&self, history: &History) -> Option<&Message> {
         self.warning.as_ref().map(|warning| warning.message(|hint| helps(hint, warning, history)))
     }
 }

@@ -16,6 +16,7 @@ mod values;
 
 use crate::times;
 use tribunal_base::sort::Sort;
+use tribunal_checker::advice::Message;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -79,8 +80,7 @@ pub fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<Note> {
     let operations: Vec<OpId> = history.ops().collect();
     let signs = Signs::of(history, spec, &operations).0.into_iter().filter_map(|sign| sign.note(history));
 
-    let order =
-        order::against_times(history, &operations).map(|sentence| Note::Mistake(Mistake::Order, sentence));
+    let order = order::against_times(history, &operations).map(|message| note(Mistake::Order, message));
     order.into_iter().chain(signs).collect()
 }
 
@@ -93,9 +93,9 @@ pub(crate) fn of_violation(
 ) -> Option<Note> {
     // If the order itself is in doubt, every other sign may only follow from that.
     if model.needs_times()
-        && let Some(sentence) = order::against_times(history, &explanation.operations)
+        && let Some(message) = order::against_times(history, &explanation.operations)
     {
-        return Some(Note::Mistake(Mistake::Order, sentence));
+        return Some(note(Mistake::Order, message));
     }
     if let Some(sentence) = columns::advice(history, model, spec) {
         return Some(Note::Mistake(Mistake::Columns, sentence));
@@ -117,10 +117,14 @@ pub(crate) fn of_violation(
     if sign.as_ref().is_none_or(|sign| sign.mistake >= Mistake::OldData)
         && let Some(advice) = initial::advice(history, model, spec, &wrong)
     {
-        return Some(Note::Mistake(Mistake::InitialValues, advice));
+        return Some(note(Mistake::InitialValues, advice));
     }
     let sign = sign.or_else(|| model.needs_times().then(|| clocks_differ(history))?)?;
     sign.note(history)
+}
+
+fn note(mistake: Mistake, message: Message) -> Note {
+    Note::advised(|text| Note::Mistake(mistake, text), message)
 }
 
 fn clocks_differ(history: &History) -> Option<Sign> {

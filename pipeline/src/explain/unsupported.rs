@@ -1,19 +1,27 @@
 //! Data on which the weak models find violations although the store is correct. A real bug looks the same, so the verdict stands.
 
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::history::{Datum, Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 
 /// The note about a violation by these operations, if they look like such data.
-pub(crate) fn note(history: &History, model: Model, spec: SpecKind, operations: &[OpId]) -> Option<String> {
+pub(crate) fn note(history: &History, model: Model, spec: SpecKind, operations: &[OpId]) -> Option<Message> {
     let mut steps = operations.iter().flat_map(|&op| history.micros(op));
     match spec {
-        SpecKind::Set if model.is_replicated() && steps.any(|step| is_added_again(history, step)) => Some(format!(
-            "an element here is removed, and added more than once; {model} does not support add-wins sets whose elements are \
-             added again, so if this is one, add unique elements or ask for eventual"
-        )),
-        SpecKind::Register | SpecKind::LwwRegister if model.takes_single_steps() && steps.any(|step| has_siblings(history, step)) => {
-            Some("a read returned a list of written values; if those are siblings, only eventual supports them, with --spec mv-register".into())
+        SpecKind::Set if model.is_replicated() && steps.any(|step| is_added_again(history, step)) => {
+            let sign = Message::new("an element here is removed, and added more than once");
+            Some(sign.help(format!(
+                "{model} does not support add-wins sets whose elements are added again, so if this is one, \
+                 add unique elements or ask for eventual"
+            )))
+        }
+        SpecKind::Register | SpecKind::LwwRegister
+            if model.takes_single_steps() && steps.any(|step| has_siblings(history, step)) =>
+        {
+            let condition = say("if those are siblings, only eventual supports them, with ");
+            let sign = Message::new("a read returned a list of written values");
+            Some(sign.help(condition + Setting::spec(SpecKind::MvRegister)))
         }
         _ => None,
     }

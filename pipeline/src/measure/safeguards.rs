@@ -6,6 +6,7 @@ use crate::pipeline::{Case, Pipeline};
 use crate::qualify::coverage;
 use crate::qualify::tested::{self, Obligations};
 use crate::supervisor::allowance_for;
+use tribunal_checker::advice::Message;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
 use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, WarningKind, count};
@@ -55,7 +56,7 @@ impl Pipeline {
             && tested::applies(history, SpecKind::Register)
             && let Some(link) = tested::missing_link(history, SpecKind::Register, obligations)
         {
-            warnings.push(tested::warning(bound, &link));
+            warnings.push(tested::warning(bound.setting(), &link));
         }
 
         if let Some(bound) = kept.find(|bound| bound.is_zero(history) || anomalies.lower_bounds) {
@@ -83,10 +84,11 @@ impl Pipeline {
             Kind::Unknown => "may be",
             Kind::Consistent | Kind::Inapplicable | Kind::Error => return None,
         };
-        let message = format!(
-            "{bound} is kept, but {model} {is} violated; the count has only the reads that missed a write known to be newer"
+        let rest = format!(
+            " is kept, but {model} {is} violated; the count has only the reads that missed a write known to \
+             be newer"
         );
-        Some(Note::Warning(WarningKind::LowerBound, message))
+        Some(Note::warn(WarningKind::LowerBound, Message::new(bound.setting() + rest)))
     }
 }
 

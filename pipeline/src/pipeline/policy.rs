@@ -1,6 +1,7 @@
 //! Which warnings fail a job.
 
 use super::Rule;
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_report::{Problem, ProblemKind, WarningKind};
 
 /// The options `--deny-warnings` and `--allow`.
@@ -27,7 +28,9 @@ impl WarningPolicy {
         if !self.denies || self.allowed.contains(&kind) {
             return None;
         }
-        let message = format!("the warning `{kind}` is denied; if you expect it, add --allow {kind}");
+        let allow = Setting::allow(kind.name(), &format!("{kind:?}"));
+        let message = Message::new(format!("the warning `{kind}` is denied"))
+            .help(say("if you expect it, add ") + allow);
         Some(Problem::new(ProblemKind::DeniedWarning, message))
     }
 }

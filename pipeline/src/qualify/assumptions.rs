@@ -19,6 +19,7 @@ use crate::pipeline::{Case, Pipeline};
 use crate::read::Reader;
 use consequence::Claim;
 use inquiry::{Checked, Finding, Inquiry, Trial, Tried};
+use tribunal_checker::advice::Message;
 use tribunal_checker::anomalies::Request;
 use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::History;
@@ -45,8 +46,7 @@ impl Pipeline {
             Answer::Consistent(_) => Finding::Holds,
             Answer::Violated(_) => Finding::Violated,
             Answer::Error { message, .. } if outcome.model.needs_times() => {
-                message
-                    .extend(Alternative::entries_for_times(history).map(|entries| format!("; or {entries}")));
+                *message = message.clone().with(Alternative::entries_for_times(history));
                 return Ok(());
             }
             _ => return Ok(()),
@@ -83,8 +83,13 @@ impl Pipeline {
         };
         let tried = inquiry.run(Checked { history, spec: outcome.spec }, &more);
 
-        let claim =
-            Claim { history, name: &model, finding, is_bound: false, is_strict: self.reader.is_strict };
+        let claim = Claim {
+            history,
+            name: model.to_string().into(),
+            finding,
+            is_bound: false,
+            is_strict: self.reader.is_strict,
+        };
         let notes = consequences(&claim, &tried);
         withdraw_warnings(outcome, &claim, &tried);
         outcome.notes.extend(notes?);
@@ -100,7 +105,7 @@ impl Pipeline {
         bound: &Bound,
         anomalies: &Anomalies,
         case: Case<'_>,
-    ) -> Result<Vec<Note>, String> {
+    ) -> Result<Vec<Note>, Message> {
         let history = case.history;
         let Some(finding) = compare(bound, anomalies, history) else { return Ok(Vec::new()) };
         let more = if bound.assumes_unit(history) { Assumption::of_epoch(history) } else { None };
@@ -113,7 +118,13 @@ impl Pipeline {
         let inquiry = Inquiry { reader: &self.reader, finding, is_isolation: false, judge };
         let tried = inquiry.run(Checked { history, spec: Some(SpecKind::Register) }, more.as_slice());
 
-        let claim = Claim { history, name: bound, finding, is_bound: true, is_strict: self.reader.is_strict };
+        let claim = Claim {
+            history,
+            name: bound.setting().into(),
+            finding,
+            is_bound: true,
+            is_strict: self.reader.is_strict,
+        };
         consequences(&claim, &tried).map_err(|question| question.message)
     }
 }
@@ -125,7 +136,7 @@ pub(crate) fn pass_stands(history: &History, model: Model, options: &Options) ->
     let judge = &|other: &History, spec| verdict(other, model, &Options { spec, ..options.clone() });
     let inquiry = Inquiry { reader, finding, is_isolation: matches!(model, Model::Isolation(_)), judge };
 
-    let claim = Claim { history, name: &model, finding, is_bound: false, is_strict: false };
+    let claim = Claim { history, name: model.to_string().into(), finding, is_bound: false, is_strict: false };
     consequences(&claim, &inquiry.run(Checked { history, spec: options.spec }, &[])).is_ok()
 }
 
@@ -148,7 +159,8 @@ fn withdraw_warnings(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_
         if (is_harmless || !tried.with(Trial::differs).is_empty())
             && let Some(warning) = tried.assumption.warning(claim.history)
         {
-            outcome.notes.retain(|note| !matches!(note, Note::Unused(text) if text == warning));
+            let withdrawn = Note::advised(Note::Unused, warning.clone());
+            outcome.notes.retain(|note| *note != withdrawn);
         }
     }
 }

@@ -18,8 +18,12 @@ const UNREAD: usize = 100;
 /// For a history without times: the entries that would give it some, as the error of a check has them.
 #[cfg(feature = "formats")]
 pub fn offer_of_times(history: &History) -> Option<Note> {
-    let entries = tribunal_formats::Alternative::entries_for_times(history)?;
-    Some(Note::Info(format!("linearizable needs times, and this history may have them; {entries}")))
+    let entries = tribunal_formats::Alternative::entries_for_times(history);
+    if entries.is_empty() {
+        return None;
+    }
+    let cause = "linearizable needs times, and this history may have them";
+    Some(Note::info(tribunal_checker::advice::Message::new(cause).with(entries)))
 }
 
 /// The warnings for a history that passed. `needs_times` means that its model orders operations by real time.

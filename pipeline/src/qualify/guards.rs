@@ -2,6 +2,7 @@
 //! and none guards a key, a pass says nothing about them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::history::{Function, History, KeyId, LockId, Outcome, ProcessId};
 use tribunal_checker::model::Model;
 use tribunal_report::{Kind, Note, WarningKind, count};
@@ -114,11 +115,11 @@ pub(crate) fn unchecked_locks(history: &History, model: Model) -> Option<Note> {
         0 => String::new(),
         more => format!(" and of {}", count(more, "other such key")),
     };
-    let message = format!(
+    let message = Message::new(format!(
         "the key {key} is always used under the lock {lock}, but has no guard, so stale reads of it{others} \
-         pass; name its guard with --guards"
-    );
-    Some(Note::Warning(WarningKind::UncheckedLocks, message))
+         pass"
+    ));
+    Some(Note::warn(WarningKind::UncheckedLocks, message.help(say("name its guard with ") + Setting::GUARDS)))
 }
 
 /// The names of the keys without a guard that are used only while one lock is held, each with that lock.

@@ -118,7 +118,7 @@ impl StreamCoverage {
         if let Some(unpaired) = Unpaired::of(pass.model) {
             let link = format!("a long stream is not checked for {}", unpaired.pair());
             pass.hardly_tested = true;
-            pass.notes.push(tested::warning(&pass.model, &link));
+            pass.notes.push(tested::warning(pass.model.to_string(), &link));
         }
 
         stream.lend(|history| {
@@ -137,7 +137,7 @@ impl StreamCoverage {
                 && let Some(link) = search.missing_link(history, None)
             {
                 pass.hardly_tested = true;
-                pass.notes.push(tested::warning(&pass.model, &link));
+                pass.notes.push(tested::warning(pass.model.to_string(), &link));
             }
         });
     }

@@ -96,7 +96,7 @@ pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
     let Answer::Consistent(_) = &outcome.answer else { return };
     if history.is_empty() {
         let message = "the history has no operations".to_owned();
-        outcome.answer = Answer::Inapplicable { reason: NOTHING, message };
+        outcome.answer = Answer::Inapplicable { reason: NOTHING, message: message.into() };
         outcome.vacuous = false;
     } else if !is_by_steps(outcome, history) && proves_nothing(history, outcome.spec, outcome.model) {
         outcome.vacuous = true;

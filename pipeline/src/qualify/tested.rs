@@ -27,6 +27,7 @@ use crate::overlap;
 use access::{Access, Classifier, Role};
 use latest::LatestUpdates;
 use links::Links;
+use tribunal_checker::advice::{Message, Phrase};
 use tribunal_checker::history::{Function, History, OpId, ProcessId};
 use tribunal_checker::model::clocks::{self, HappenedBefore};
 use tribunal_checker::spec::SpecKind;
@@ -80,8 +81,8 @@ pub(crate) fn missing_link(history: &History, spec: SpecKind, obligations: Oblig
 }
 
 /// The warning about a model or a bound that no read has tested.
-pub(crate) fn warning(subject: &dyn std::fmt::Display, link: &str) -> Note {
-    Note::Warning(WarningKind::Untested, format!("{subject} was not tested, because {link}"))
+pub(crate) fn warning(subject: impl Into<Phrase>, link: &str) -> Note {
+    Note::warn(WarningKind::Untested, Message::new(subject.into() + " was not tested, because " + link))
 }
 
 /// The search for one read that tests a model.

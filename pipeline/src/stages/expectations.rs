@@ -47,7 +47,7 @@ fn objection(expectation: &Expectation, answer: &Answer) -> Option<String> {
     match answer {
         Answer::Consistent(_) if expectation.holds => None,
         Answer::Violated(_) if !expectation.holds => None,
-        Answer::Inapplicable { message, .. } | Answer::Error { message, .. } => Some(message.clone()),
+        Answer::Inapplicable { message, .. } | Answer::Error { message, .. } => Some(message.to_string()),
         _ => Some(format!("the verdict is {}", answer.kind().word())),
     }
 }

@@ -12,12 +12,10 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use tribunal_checker::limits::{Limits, Meter, Stop};
-use tribunal_formats::{
-    FormatError, Join, Lines, ReadOptions, Recording, read_counted, read_path, read_slice,
-};
+use tribunal_formats::readouts::{self, ReadError, Readout, ReadoutSink};
+use tribunal_formats::{Join, Lines, ReadOptions};
 
-type Sink<'a> = &'a mut dyn FnMut(Recording) -> ControlFlow<()>;
-type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, Sink<'_>) -> Result<(), FormatError>;
+type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, ReadoutSink<'_>) -> Result<(), ReadError>;
 
 impl Pipeline {
     /// The reports of the histories in a file, or of a folder that is one history.
@@ -27,10 +25,10 @@ impl Pipeline {
 
         self.input(&name, &Arc::new(lines), supervisor, &|options, timer, sink| {
             if path.is_dir() {
-                return read_path(path, options, sink);
+                return readouts::of_path(path, options, sink);
             }
-            let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
-            read_counted(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
+            let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
+            readouts::of_file(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
         })
     }
 
@@ -55,7 +53,7 @@ impl Pipeline {
         lines.keep(bytes);
 
         self.input(name, &Arc::new(lines), supervisor, &|options, timer, sink| {
-            read_slice(bytes, name, options, &|| timer.go_on(), sink)
+            readouts::of_slice(bytes, name, options, &|| timer.go_on(), sink)
         })
     }
 
@@ -96,11 +94,11 @@ impl Pipeline {
     /// The report of what a parser has found in these lines.
     pub fn recording(
         &self,
-        recording: Recording,
+        recording: Readout,
         lines: &Arc<Lines>,
         supervisor: &dyn Supervisor,
     ) -> HistoryReport {
-        let Recording { name, history, notes, .. } = recording;
+        let Readout { name, history, notes, .. } = recording;
         let history = match history {
             Ok(history) => history,
             Err(error) => return self.without_history(&name, &unreadable(&error)),

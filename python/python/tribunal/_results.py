@@ -50,6 +50,7 @@ class Result(Mapping[str, Any], Answered):
         self._record: dict[str, Any] = member["result"]
         self._picture: Optional[str] = member["picture"]
         self._part: Optional[str] = member["part"]
+        self._error: Optional[str] = member.get("error")
         self.text: str = text
         """The program's report: the verdict, and a picture of a violation."""
 
@@ -140,7 +141,7 @@ class Result(Mapping[str, Any], Answered):
         error = self._record.get("error")
         if error is None:
             return None
-        return HistoryError(error["message"], self.history, error["line"], error["column"])
+        return HistoryError(self._error or error["message"], self.history, error["line"], error["column"])
 
     def to_dict(self) -> dict[str, Any]:
         """The result as ``tribunal check --format json`` writes it."""

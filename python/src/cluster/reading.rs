@@ -11,7 +11,8 @@ use tribunal::History;
 use tribunal::checker::history::{Datum, NEVER, OpId};
 use tribunal::checker::spec::SpecKind;
 use tribunal::formats::columns::outline::{Outline, RowKind, digest};
-use tribunal::formats::{EventOrder, Format, FormatError, ReadOptions, Recording};
+use tribunal::formats::readouts::Readout;
+use tribunal::formats::{EventOrder, Format, FormatError, ReadOptions};
 use tribunal_arrow::grid::{Grid, GridHistory, GridRow};
 use tribunal_pipeline::split::{self, Obstacle, PartFacts, Slicer, UniqueName};
 
@@ -23,7 +24,7 @@ pub(crate) struct PartHistory {
     /// The number of one of its rows.
     #[pyo3(get)]
     row: Option<u64>,
-    recording: Recording,
+    recording: Readout,
     share: Option<KeyShare>,
 }
 
@@ -109,7 +110,7 @@ impl KeyShare {
         history: &GridHistory,
         order: EventsBy,
         options: &ReadOptions,
-    ) -> Result<Recording, FormatError> {
+    ) -> Result<Readout, FormatError> {
         let mut events = marked(grid, &history.rows, options)?;
         if matches!(order, EventsBy::Index | EventsBy::Sorting) {
             let indices = events.iter().filter_map(|row| row.index);
@@ -153,7 +154,7 @@ impl KeyShare {
 }
 
 impl PartHistory {
-    fn new(grid: &Grid<'_>, history: &GridHistory, recording: Recording, share: Option<KeyShare>) -> Self {
+    fn new(grid: &Grid<'_>, history: &GridHistory, recording: Readout, share: Option<KeyShare>) -> Self {
         let row = history.rows.first().map(|&row| grid.number(row));
         Self { id: history.id, row, recording, share }
     }
@@ -193,7 +194,7 @@ impl PartHistory {
         let history = if needs_clock { history.by_clock() } else { history.clone() };
 
         let recordings = py.detach(|| {
-            for_each_key(&history, spec, |ops| Recording {
+            for_each_key(&history, spec, |ops| Readout {
                 name: self.recording.name.clone(),
                 format: Format::Table,
                 history: Ok(history.subset(ops, &[]).with_spec(spec).with_written_clock(history.clock())),

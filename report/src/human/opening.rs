@@ -1,10 +1,11 @@
 //! How a result opens in a terminal: its headline with the size of the history, one reason, and what to do.
 
+use super::help::error_lines;
 use super::{effort, paragraph, size, time, told};
 use crate::headline::Headline;
 use crate::look::{Look, Role, plain_width};
 use crate::record::{Kind, Record};
-use crate::text::{clean, clean_lines};
+use crate::text::clean;
 use crate::{Exit, Note, Upshot, VACUOUS};
 use std::collections::BTreeSet;
 
@@ -24,7 +25,7 @@ impl<'a> Openings<'a> {
         let look = self.look;
         let Some(answer) = headline.answer() else { return verdict(record, headline, look) };
 
-        let opening = line(record, &record.model, (&answer.in_terminal(), role(headline.exit)), "", look);
+        let opening = line(record, (&answer.in_terminal(), role(headline.exit)), "", look);
         opening + &self.reason(record, headline) + &about_violation(record, look)
     }
 
@@ -96,7 +97,7 @@ fn overruled(record: &Record, headline: &Headline) -> Option<String> {
 
 /// The headline of a result whose verdict is the answer.
 fn verdict(record: &Record, headline: &Headline, look: &Look) -> String {
-    let opening = |word: &str, role, rest: &str| line(record, &record.model, (word, role), rest, look);
+    let opening = |word: &str, role, rest: &str| line(record, (word, role), rest, look);
     let name = || look.paint(Role::Name, &clean(&record.history));
 
     match record.verdict {
@@ -125,40 +126,48 @@ fn verdict(record: &Record, headline: &Headline, look: &Look) -> String {
                 (Some(line), None) => format!(":{line}"),
                 (Some(line), Some(column)) => format!(":{line}:{column}"),
             };
-            let message = clean_lines(fault.map_or("no reason was given", |fault| &fault.message));
-            let message = crate::with_remedies(&message);
+            let message = fault.map_or("no reason was given".into(), |fault| error_lines(&fault.message));
             format!("{}{place}: {}: {message}\n", name(), look.paint(Role::Bad, "error"))
         }
     }
 }
 
-/// `HISTORY: SUBJECT: WORD` and the `rest`, with the facts of the record after it or below it.
-pub(crate) fn line(
-    record: &Record,
-    subject: &str,
-    (word, role): (&str, Role),
-    rest: &str,
-    look: &Look,
-) -> String {
+/// `HISTORY: MODEL: WORD` and the `rest`, with the facts of the record after it or below it.
+fn line(record: &Record, (word, role): (&str, Role), rest: &str, look: &Look) -> String {
+    let head = head(record, &record.model, (word, role), look) + rest;
+    let plain_head = [&record.history, ": ", &record.model, ": ", word, rest, " "].concat();
+
+    if plain_width(&plain_head) + width_of_facts(record) <= look.width {
+        return format!("{head} {}\n", look.paint(Role::Faint, &facts(record)));
+    }
+    format!("{head}\n{}", facts_below(record, look))
+}
+
+/// The headline of a profile. It sums up many results, so it has its line to itself, without a duration.
+pub(crate) fn profile_line(record: &Record, subject: &str, answer: (&str, Role), look: &Look) -> String {
+    format!("{}\n{}", head(record, subject, answer, look), facts_below(record, look))
+}
+
+fn head(record: &Record, subject: &str, (word, role): (&str, Role), look: &Look) -> String {
     let name = look.paint(Role::Name, &clean(&record.history));
-    let head = format!("{name}: {subject}: {}{rest}", look.paint(role, word));
+    format!("{name}: {subject}: {}", look.paint(role, word))
+}
 
-    let size = size(record);
-    let effort = effort(record);
-    let facts = format!("({size}; {effort})");
-    // Room for any usual time, so that lines break alike in each run.
-    let taken = time(record.elapsed_ms).len();
-    let wide = plain_width(&facts) + "10.0 ms".len().saturating_sub(taken);
-    let fits = |before: &str| plain_width(before) + wide <= look.width;
-    if fits(&[&record.history, ": ", subject, ": ", word, rest, " "].concat()) {
-        return format!("{head} {}\n", look.paint(Role::Faint, &facts));
-    }
+fn facts(record: &Record) -> String {
+    format!("({}; {})", size(record), effort(record))
+}
 
+/// With room for any usual time, so that lines break alike in each run.
+fn width_of_facts(record: &Record) -> usize {
+    plain_width(&facts(record)) + "10.0 ms".len().saturating_sub(time(record.elapsed_ms).len())
+}
+
+fn facts_below(record: &Record, look: &Look) -> String {
     let lines = |text: &str| paragraph(text, "  ", look, Role::Faint);
-    if fits("  ") {
-        return format!("{head}\n{}", lines(&facts));
+    if "  ".len() + width_of_facts(record) <= look.width {
+        return lines(&facts(record));
     }
-    format!("{head}\n{}{}", lines(&format!("({size};")), lines(&format!("{effort})")))
+    lines(&format!("({};", size(record))) + &lines(&format!("{})", effort(record)))
 }
 
 /// `a.jsonl: causal: VIOLATED`, with the names of its warnings in place of all that explains it.
@@ -187,7 +196,7 @@ fn about_violation(record: &Record, look: &Look) -> String {
     if record.verdict != Kind::Violated {
         return String::new();
     }
-    let guesses = record.notes.iter().filter(|note| matches!(note, Note::GuessedType(_)));
+    let guesses = record.notes.iter().filter(|note| matches!(note.released(), Note::GuessedType(_)));
     let guesses = guesses.map(|note| paragraph(&clean(&note.to_string()), "  ", look, Role::Doubt));
     known(record, look) + &String::from_iter(guesses)
 }

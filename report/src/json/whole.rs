@@ -2,7 +2,8 @@
 //! history.
 //!
 //! ```text
-//! {"text": what people are told, "results": [{"result": the result object, "picture": SVG, "part": JSON Lines}, …]}
+//! {"text": what people are told,
+//!  "results": [{"result": the result object, "picture": SVG, "part": JSON Lines, "error": its message}, …]}
 //! ```
 //! A violation has a picture. It also has its part, if the part violates the model by itself, so a caller can check it again
 //! without the history. The form is not a stable interface and may change with the program.
@@ -13,6 +14,7 @@ use crate::{Answer, Outcome};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use tribunal_formats::{Format, write};
+use tribunal_history::advice::Audience;
 use tribunal_history::history::History;
 use tribunal_history::spec::infer;
 
@@ -28,6 +30,8 @@ struct Member {
     #[cfg(feature = "check")]
     picture: Option<String>,
     part: Option<String>,
+    /// In the terms of Python, like the text. The result has those of the program.
+    error: Option<String>,
 }
 
 /// The line of one history, without a line end. `text` is the report for people.
@@ -57,7 +61,12 @@ fn member(record: Record, outcome: &Outcome, history: Option<&History>, certific
         write(&part, Format::Native, &mut lines).ok()?;
         String::from_utf8(lines).ok()
     });
+    let error = match &outcome.answer {
+        Answer::Error { message, .. } => Some(message.addressed_to(Audience::Python).to_string()),
+        _ => None,
+    };
     Member {
+        error,
         result: result.expect("a result is JSON"),
         #[cfg(feature = "check")]
         picture: shown.map(|(history, explanation)| crate::svg(history, explanation)),

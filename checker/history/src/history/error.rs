@@ -2,6 +2,7 @@
 
 use super::ids::OpId;
 use super::mention::{after_line, on_line};
+use crate::advice::{Message, Phrase, at_line, say};
 use std::fmt;
 
 /// A malformed recording. Lines are 1-based input lines; 0 where the history was built by a program.
@@ -151,87 +152,99 @@ impl HistoryError {
 
     /// What is wrong, without its line and its remedy.
     #[doc(hidden)]
-    pub fn problem(&self) -> String {
+    pub fn problem(&self) -> Phrase {
         match self {
             Self::Overlap { process, first, first_line, second, second_line, start, end } => {
-                let both = match (first_line, second_line) {
-                    (0, _) | (_, 0) => format!("operations {first} and {second}"),
-                    _ if first_line == second_line => format!("two operations (line {first_line})"),
-                    _ => format!("two operations (line {first_line} and line {second_line})"),
+                let both = match (*first_line, *second_line) {
+                    (0, _) | (_, 0) => say(format!("operations {first} and {second}")),
+                    (one, other) if one == other => say("two operations").aside(at_line(one)),
+                    (one, other) => say("two operations").aside(at_line(one) + " and " + at_line(other)),
                 };
-                format!(
-                    "{both} of process {process} overlap: the later starts at {start}, before the \
-                     earlier has ended at {end}"
+                both + format!(
+                    " of process {process} overlap: the later starts at {start}, before the earlier has \
+                     ended at {end}"
                 )
             }
             Self::EndBeforeStart { op, line, start, end } => {
-                format!("{} ends at {end}, before its start at {start}", after_line(*op, *line))
+                say(format!("{} ends at {end}, before its start at {start}", after_line(*op, *line)))
             }
             Self::MixedTimes { op, line, other, other_line, found, contrary } => {
-                let other = on_line(*other, *other_line);
-                format!("{} has {found} times but {other} {contrary}", after_line(*op, *line))
+                say(format!("{} has {found} times but ", after_line(*op, *line)))
+                    + on_line(*other, *other_line)
+                    + format!(" {contrary}")
             }
-            Self::NoEnd { op, line } => format!("{} is ok but has no \"end\"", after_line(*op, *line)),
-            Self::NoStart { op, line } => {
-                format!("{} has an \"end\" but no \"start\"", after_line(*op, *line))
-            }
+            Self::NoEnd { op, line } => say(after_line(*op, *line)) + " is ok but has no \"end\"",
+            Self::NoStart { op, line } => say(after_line(*op, *line)) + " has an \"end\" but no \"start\"",
             Self::NoCall { process, .. } => {
-                format!("process {process} got a response but has no call in flight")
+                say(format!("process {process} got a response but has no call in flight"))
             }
             Self::StillInFlight { process, pending_line, .. } => {
-                format!("process {process} makes a call while its call of line {pending_line} is in flight")
+                say(format!("process {process} makes a call while its call of "))
+                    + at_line(*pending_line)
+                    + " is in flight"
             }
             Self::WrongResponse { process, call_line, expected, found, .. } => {
-                format!(
-                    "process {process} invoked {expected} (line {call_line}) but got a response to {found}"
-                )
+                say(format!("process {process} invoked {expected}")).aside(at_line(*call_line))
+                    + format!(" but got a response to {found}")
             }
             Self::BadLog { replica, op, why, .. } => {
-                format!("the log of replica {replica} names operation {op}, {why}")
+                say(format!("the log of replica {replica} names operation {op}, {why}"))
             }
             Self::BadVersions { key, op, why } => {
-                format!("the order of versions of {key} names operation {op}, {why}")
+                say(format!("the order of versions of {key} names operation {op}, {why}"))
             }
             Self::NoClock { op, line } => {
-                let operation = after_line(*op, *line);
-                format!("{operation} says until when it lasts, but the events have no \"time\"")
+                say(after_line(*op, *line)) + " says until when it lasts, but the events have no \"time\""
             }
-            Self::TooLong { .. } => "a history holds at most 4,294,967,294 operations".into(),
+            Self::TooLong { .. } => say("a history holds at most 4,294,967,294 operations"),
         }
     }
 
     /// What it says after its line.
     #[doc(hidden)]
-    pub fn message(&self) -> String {
-        let remedy = match self {
-            Self::Overlap { .. } => "a process does one thing at a time",
-            Self::EndBeforeStart { .. } => {
-                "take both from one clock that never goes back (a monotonic clock), or swap \"start\" and \"end\""
+    pub fn message(&self) -> Message {
+        let problem = self.problem();
+        match self {
+            Self::Overlap { .. } => Message::new(problem + "; a process does one thing at a time"),
+            Self::EndBeforeStart { .. } => Message::new(problem).help(
+                "take both from one clock that never goes back (a monotonic clock), or swap \"start\" and \
+                 \"end\"",
+            ),
+            Self::MixedTimes { .. } => {
+                Message::new(problem).help("give every operation of a history times, or none")
             }
-            Self::MixedTimes { .. } => "give every operation of a history times, or none",
-            Self::NoEnd { .. } => "record when it returned, or give it \"outcome\":\"info\"",
-            Self::NoStart { .. } => "record both, or neither",
-            Self::NoCall { .. } => "its invocation must stand before it",
-            Self::StillInFlight { .. } => {
-                "a process does one thing at a time (a call whose fate is unknown needs an \"info\" line first)"
+            Self::NoEnd { .. } => {
+                Message::new(problem).help("record when it returned, or give it \"outcome\":\"info\"")
             }
-            Self::NoClock { .. } => "record it with every event",
-            Self::TooLong { .. } => "split it (`--shard`, or one file a key)",
+            Self::NoStart { .. } => Message::new(problem).help("record both, or neither"),
+            Self::NoCall { .. } => Message::new(problem + "; its invocation must stand before it"),
+            Self::StillInFlight { .. } => Message::new(
+                problem
+                    + "; a process does one thing at a time (a call whose fate is unknown needs an \
+                 \"info\" line first)",
+            ),
+            Self::NoClock { .. } => Message::new(problem).help("record it with every event"),
+            Self::TooLong { .. } => Message::new(problem).help("split it into one file for each key"),
             Self::WrongResponse { .. } | Self::BadLog { .. } | Self::BadVersions { .. } => {
-                return self.problem();
+                Message::new(problem)
             }
-        };
-        format!("{}; {remedy}", self.problem())
+        }
+    }
+
+    /// The same with its line.
+    #[doc(hidden)]
+    pub fn placed_message(&self) -> Message {
+        match self {
+            // The first names two lines, and the second concerns the header.
+            Self::Overlap { .. } | Self::BadVersions { .. } => self.message(),
+            _ => self.message().after(at_line(self.line()) + ": "),
+        }
     }
 }
 
 impl fmt::Display for HistoryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            // The first names two lines, and the second concerns the header.
-            Self::Overlap { .. } | Self::BadVersions { .. } => f.write_str(&self.message()),
-            _ => write!(f, "line {}: {}", self.line(), self.message()),
-        }
+        f.write_str(&self.placed_message())
     }
 }
 

@@ -3,6 +3,7 @@
 use super::{History, NEVER, OpId, ProcessId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+pub use tribunal_base::files::Files;
 
 /// What a history knows about the machines and clients that recorded it.
 #[derive(Clone, Default, Debug)]
@@ -41,93 +42,14 @@ pub enum MadeUpTimes {
     Doubled,
 }
 
-/// The files of a joined history. Its lines are numbered through all of them.
-#[derive(Default, Debug)]
-pub struct Files {
-    names: Vec<String>,
-    /// Where the numbering jumps: a line of the history, its file, and its line there.
-    runs: Vec<(u64, usize, u64)>,
-}
-
-impl Files {
-    /// Begins the next file.
-    pub fn begin(&mut self, name: &str) {
-        self.names.push(name.into());
-    }
-
-    /// Says that the next line of the history is this line of the last file.
-    pub fn push(&mut self, joined: u64, line: u64) {
-        let file = self.names.len().saturating_sub(1);
-        if self.runs.last().is_none_or(|&(first, of, at)| (of, at + (joined - first)) != (file, line)) {
-            self.runs.push((joined, file, line));
-        }
-    }
-
-    /// The names, in their order.
-    pub fn names(&self) -> &[String] {
-        &self.names
-    }
-
-    /// The file that a line of the history is in, and its line there.
-    pub fn locate(&self, joined: u64) -> Option<(&str, u64)> {
-        let &(first, file, line) = self.runs[..self.runs.partition_point(|run| run.0 <= joined)].last()?;
-        Some((self.names.get(file)?, line.saturating_add(joined - first)))
-    }
-
-    /// A message in which each `line 7` has become the file and its line there. What it quotes is the user's text, and stays.
-    ///
-    /// The notes and errors of a recording are strings in the released API, so their lines cannot travel as values.
-    pub fn relocate(&self, message: &str) -> String {
-        let mut relocated = String::new();
-        let mut rest = message;
-        while let Some(start) = rest.find(['"', '`']) {
-            let end = start + quotation_length(&rest[start..]);
-            relocated += &self.relocate_unquoted(&rest[..start]);
-            relocated += &rest[start..end];
-            rest = &rest[end..];
-        }
-        relocated + &self.relocate_unquoted(rest)
-    }
-
-    fn relocate_unquoted(&self, text: &str) -> String {
-        let mut parts = text.split("line ");
-        let mut relocated = String::from(parts.next().unwrap_or_default());
-        for part in parts {
-            let (number, rest) = part.split_at(part.bytes().take_while(u8::is_ascii_digit).count());
-            let is_word = !relocated.ends_with(char::is_alphanumeric);
-            match number.parse().ok().filter(|_| is_word).and_then(|line| self.locate(line)) {
-                Some((file, line)) => relocated += &format!("{file}:{line}{rest}"),
-                None => relocated.extend(["line ", part]),
-            }
-        }
-        relocated
-    }
-}
-
-/// The length of the quotation with which a text begins, or 1 if it has no end.
-fn quotation_length(text: &str) -> usize {
-    let quote = char::from(text.as_bytes()[0]);
-    let mut chars = text.char_indices().skip(1);
-    while let Some((at, c)) = chars.next() {
-        let end = at + c.len_utf8();
-
-        // A string that was shortened has lost its closing quote.
-        let is_cut = quote == '"' && c == '…' && !text[end..].starts_with(quote);
-        if c == quote || is_cut {
-            return end;
-        }
-        if quote == '"' && c == '\\' {
-            chars.next();
-        }
-    }
-    1
-}
-
 #[doc(hidden)]
 impl History {
     /// Says which files its lines are in.
     #[must_use]
     pub fn with_files(mut self, files: Arc<Files>) -> Self {
+        if let Some(log) = &mut self.protocol {
+            Arc::make_mut(log).set_files(Arc::clone(&files));
+        }
         self.machines.files = Some(files);
         self
     }

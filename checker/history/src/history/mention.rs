@@ -4,6 +4,7 @@
 //! a program has built the history, or if an error is displayed without its history.
 
 use super::{History, OpId};
+use crate::advice::{Phrase, at_line, say};
 
 /// `line 7`, or else `operation 3`.
 pub fn place(history: Option<&History>, op: OpId) -> String {
@@ -12,19 +13,15 @@ pub fn place(history: Option<&History>, op: OpId) -> String {
 
 /// `the operation on line 7`, or else `operation 3`.
 pub fn operation(history: Option<&History>, op: OpId) -> String {
-    on(history.and_then(|history| history.place(op)), op)
-}
-
-/// The same for an error that has kept the line, which is 0 if there is none.
-pub(crate) fn on_line(op: OpId, line: u64) -> String {
-    on(if line == 0 { None } else { Some(format!("line {line}")) }, op)
-}
-
-fn on(place: Option<String>, op: OpId) -> String {
-    match place {
+    match history.and_then(|history| history.place(op)) {
         Some(place) => format!("the operation on {place}"),
         None => format!("operation {op}"),
     }
+}
+
+/// The same for an error that has kept the line, which is 0 if there is none.
+pub(crate) fn on_line(op: OpId, line: u64) -> Phrase {
+    if line == 0 { say(format!("operation {op}")) } else { say("the operation on ") + at_line(line) }
 }
 
 /// `this operation` in an error that opens with its line, or else `operation 3`.

@@ -1,6 +1,7 @@
 //! Reading a data type's operations out of a history.
 
 use super::SpecKind;
+use crate::advice::{Message, Setting, say};
 use crate::history::mention::after_line;
 use crate::history::{Datum, Function, History, KeyId, LockId, OpId, Outcome, Value};
 use std::cell::OnceCell;
@@ -31,10 +32,10 @@ impl Object {
 
 /// A history that does not fit a specification.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
+#[error("{}{}", at(self.line()), self.message())]
 #[non_exhaustive]
 pub enum SpecError {
     /// A function that the data type does not have.
-    #[error("{}{}", at(*.line), self.message())]
     UnknownFunction {
         /// The operation.
         op: OpId,
@@ -48,7 +49,6 @@ pub enum SpecError {
         known: String,
     },
     /// An argument or a result of the wrong shape.
-    #[error("{}{}", at(*.line), self.message())]
     BadValue {
         /// The operation.
         op: OpId,
@@ -62,10 +62,6 @@ pub enum SpecError {
         expected: &'static str,
     },
     /// An initial value of the wrong shape.
-    #[error(
-        "the initial value is {found}, but {} starts with {expected}; set \"initial\" in the header or --initial",
-        .spec.with_article()
-    )]
     BadInitial {
         /// The data type.
         spec: SpecKind,
@@ -75,19 +71,11 @@ pub enum SpecError {
         expected: &'static str,
     },
     /// The functions of the history belong to different data types.
-    #[error(
-        "the functions of the history ({functions}) belong to no one data type; name it with --spec, or say what \
-         they do: tribunal specs --for HISTORY > my-type.rhai"
-    )]
     Ambiguous {
         /// The functions that occur.
         functions: String,
     },
     /// The functions belong to different data types, but would belong to one if one of them had another name.
-    #[error(
-        "the functions of the history ({functions}) belong to no one data type: `{found}` is one of a {of}; if it is a \
-         {spec}, record it as `{instead}`; or name the type with --spec"
-    )]
     Misnamed {
         /// The functions that occur.
         functions: String,
@@ -101,16 +89,13 @@ pub enum SpecError {
         instead: Function,
     },
     /// Calls wait for each other, and nothing says when they were made.
-    #[error("the calls of {} wait for each other: record their \"start\" and \"end\"", .spec.with_article())]
     NoTimes {
         /// The data type.
         spec: SpecKind,
     },
     /// The calls are of a type that nothing defines.
-    #[error("the calls of this history are of a type of its own: give the definition, --spec FILE.rhai")]
     Undefined,
     /// Reads find maps, and nothing is ever written.
-    #[error("{}{}", at(*.line), self.message())]
     Unwritten {
         /// The first such read.
         op: OpId,
@@ -118,9 +103,6 @@ pub enum SpecError {
         line: u64,
     },
     /// The header names a type that is none of the built-in ones.
-    #[error(
-        "the header names the data type `{name}`, which is not one of {known}; correct it, or name the type with --spec"
-    )]
     UnknownSpec {
         /// The name in the header.
         name: String,
@@ -142,22 +124,54 @@ impl SpecError {
     }
 
     /// What it says after its line.
-    pub fn message(&self) -> String {
+    pub fn message(&self) -> Message {
+        let name_it = say("name the type with ") + Setting::SPEC;
+
         match self {
-            Self::UnknownFunction { op, function, spec, known, .. } => format!(
-                "{} is `{function}`, which {} does not have (it has {known}); name another type with --spec",
+            Self::UnknownFunction { op, function, spec, known, .. } => Message::new(format!(
+                "{} is `{function}`, which {} does not have (it has {known})",
                 after_line(*op, self.line()),
                 spec.with_article()
-            ),
+            ))
+            .help(say("name another type with ") + Setting::SPEC),
             Self::BadValue { op, function, found, expected, .. } => {
-                format!("{} (`{function}`): found {found}, expected {expected}", after_line(*op, self.line()))
+                let operation = after_line(*op, self.line());
+                Message::new(format!("{operation} (`{function}`): found {found}, expected {expected}"))
             }
-            Self::Unwritten { op, .. } => format!(
-                "{} reads a map, but nothing in the history writes: of what data type is it? Name it with --spec; or \
-                 record what changes it (balances that are read together are a txn: [[\"r\",ACCOUNT,BALANCE],…])",
+            Self::BadInitial { spec, found, expected } => {
+                let spec = spec.with_article();
+                Message::new(format!("the initial value is {found}, but {spec} starts with {expected}"))
+                    .help(say("set \"initial\" in the header or ") + Setting::INITIAL)
+            }
+            Self::Ambiguous { functions } => {
+                Message::new(format!("the functions of the history ({functions}) belong to no one data type"))
+                    .help(say("name it with ") + Setting::SPEC)
+                    .or(say("say what they do: ") + Setting::SPEC_DRAFT)
+            }
+            Self::Misnamed { functions, found, of, spec, instead } => Message::new(format!(
+                "the functions of the history ({functions}) belong to no one data type: `{found}` is one of \
+                 a {of}"
+            ))
+            .help(format!("if it is a {spec}, record it as `{instead}`"))
+            .or(name_it),
+            Self::NoTimes { spec } => Message::new(format!(
+                "the calls of {} wait for each other: record their \"start\" and \"end\"",
+                spec.with_article()
+            )),
+            Self::Undefined => Message::new("the calls of this history are of a type of its own")
+                .help(say("give the definition, ") + Setting::SPEC_FILE),
+            Self::Unwritten { op, .. } => Message::new(format!(
+                "{} reads a map, but nothing in the history writes, so its data type is unclear",
                 after_line(*op, self.line())
-            ),
-            _ => self.to_string(),
+            ))
+            .help(name_it)
+            .or("record what changes it (balances that are read together are a txn: \
+                 [[\"r\",ACCOUNT,BALANCE],…])"),
+            Self::UnknownSpec { name, known } => {
+                Message::new(format!("the header names the data type `{name}`, which is not one of {known}"))
+                    .help("correct it")
+                    .or(name_it)
+            }
         }
     }
 }

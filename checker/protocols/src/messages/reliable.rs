@@ -25,7 +25,7 @@ pub(super) fn complete(messages: &Messages<'_>, options: &Options<'_>, notes: &m
         let is_late = match log.time(send) {
             _ if log.has(Action::End) || options.settle <= 0 => log.has(Action::End),
             Some((_, sent)) => Some(sent.saturating_add(options.settle)) <= last,
-            None => return unfit(log, send, "it has no \"time\", which --settle needs"),
+            None => return unfit(log, send, "it has no \"time\", which the option `settle` needs"),
         };
         if is_late {
             let events: Vec<u32> =
@@ -37,7 +37,8 @@ pub(super) fn complete(messages: &Messages<'_>, options: &Options<'_>, notes: &m
     }
     if under_way > 0 {
         notes.push(format!(
-            "messages still on their way when the log ends: {under_way}. They count as lost after {{\"f\":\"end\"}}, or with --settle"
+            "messages still on their way when the log ends: {under_way}. They count as lost after \
+             {{\"f\":\"end\"}}, or with the option `settle`"
         ));
     }
     Ok(())

@@ -93,10 +93,12 @@ fn judgement(
             };
             let progress = match ended {
                 Ended::Work if bridge.transactions.has_counters() => {
-                    "many transactions may have made the sums that were read; with --timeout the search goes on until then".into()
+                    "many transactions may have made the sums that were read; with a timeout the search \
+                     goes on until then"
+                        .into()
                 }
                 Ended::Work if has_counts(history) => {
-                    "many rows may have made the counts; with --timeout the search goes on until then".into()
+                    "many rows may have made the counts; with a timeout the search goes on until then".into()
                 }
                 Ended::Sums | Ended::Beginning => ended.to_string(),
                 _ => format!("{} transactions", bridge.ops.len()),

@@ -125,7 +125,7 @@ fn told(history: &History, spec: SpecKind, missing: &[Missing], lost: bool) -> O
         named.push(format!("and {} more", count - NAMED));
     }
     let what = if lost {
-        "still missing at the last read (--settle gives replicas more time)"
+        "still missing at the last read (the option `settle` gives replicas more time)"
     } else {
         "missing for a while, and came back"
     };

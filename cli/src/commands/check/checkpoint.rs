@@ -24,6 +24,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_pipeline::{Pipeline, Question, Rule, conclusion};
 
@@ -68,7 +69,7 @@ impl Earlier {
 }
 
 /// The name of a history and its fingerprint. The lines that can only change the exit code count too, if there are any.
-pub(super) fn known(name: &str, history: &History, notes: &[String], pipeline: &Pipeline) -> Known {
+pub(super) fn known(name: &str, history: &History, notes: &[Notice], pipeline: &Pipeline) -> Known {
     let denies_warnings = pipeline.warnings.for_history(name, &pipeline.rules).denies;
     let expected = if pipeline.reader.is_strict || denies_warnings {
         tribunal_formats::notation::expectations(history)
@@ -78,7 +79,7 @@ pub(super) fn known(name: &str, history: &History, notes: &[String], pipeline: &
     let mut lines = conclusion::lines(&conclusion::read(history));
     lines.extend(expected.iter().map(|one| format!("{} {}\n", one.model, one.holds)));
     if denies_warnings {
-        lines += &notes.concat();
+        lines.extend(notes.iter().map(ToString::to_string));
     }
 
     let beside = if lines.is_empty() { 0 } else { crate::shard::spread(&lines) };

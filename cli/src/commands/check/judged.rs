@@ -5,6 +5,7 @@ use crate::report::{Answer, Outcome, Piece, Tally};
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::path::PathBuf;
+use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::Stop;
 
@@ -28,7 +29,7 @@ pub(super) struct Judged {
 pub(super) struct Open {
     pub(super) name: String,
     pub(super) history: Option<History>,
-    pub(super) notes: Vec<String>,
+    pub(super) notes: Vec<Notice>,
     /// Its results so far.
     pub(super) outcomes: Vec<Outcome>,
     /// Its file, if that can be read again.

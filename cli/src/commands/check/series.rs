@@ -61,7 +61,7 @@ pub(crate) fn report_series(
     }
 
     for Example { name, history, models, notes, anomaly, summary, known } in examples {
-        let case = Case { name, history, notes, supervisor: &judge.supervisor(name, None) };
+        let case = Case { name, history, notes: &[], supervisor: &judge.supervisor(name, None) };
         // The usual notes look for mistakes of a recorder, and count anomalies.
         let notes = Vec::from_iter(notes.iter().cloned().map(Note::Info));
         let outcomes = models.iter().map(|&model| {

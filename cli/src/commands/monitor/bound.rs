@@ -2,6 +2,7 @@
 
 use super::claim::{is_read_alike, only_history};
 use crate::report::{Answer, Kind, Note, Outcome, count};
+use tribunal_checker::advice::Message;
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
@@ -107,14 +108,14 @@ pub(super) fn absent_results(
 
     let message = format!(
         "the verdict may depend on {} without a result, from line {} on: {} may be violated if that means that \
-         nothing was there, and the earlier lines are no longer kept; {}",
+         nothing was there, and the earlier lines are no longer kept",
         count(absent.reads, "read"),
         absent.first_line,
         outcome.model,
-        AbsentCount::entries(),
     );
+    let message = Message::new(message).with(AbsentCount::entries());
     if reader.is_strict || !absent.has_standard_names {
-        return Err(Answer::Unknown { reason: Stop::Forgotten.reason(), progress: message });
+        return Err(Answer::Unknown { reason: Stop::Forgotten.reason(), progress: message.to_string() });
     }
-    Ok(Some(Note::AbsentResults(message)))
+    Ok(Some(Note::advised(Note::AbsentResults, message)))
 }

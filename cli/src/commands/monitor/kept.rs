@@ -16,7 +16,8 @@ use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
-use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Reread, Transcript};
+use tribunal_formats::readouts::ReadError;
+use tribunal_formats::{ErrorKind, ReadOptions, Reread, Transcript};
 use tribunal_pipeline::{HistoryReport, Supervisor, unreadable};
 
 /// A check waits this long for the lines that are already on their way.
@@ -48,7 +49,7 @@ pub(super) struct Kept<'a> {
     /// The verdict of the online checker, until the next check.
     pub(super) claim: Option<Claim>,
     /// The result, if the lines turn out to be no events.
-    pub(super) refusal: Option<FormatError>,
+    pub(super) refusal: Option<ReadError>,
     /// The error of the last check, which later lines may settle.
     error: Option<Answer>,
     is_error_told: bool,
@@ -363,11 +364,11 @@ pub(super) fn find(reports: &mut [HistoryReport], kind: Kind) -> Option<&mut Out
 }
 
 /// Whether an error is in the text itself, whatever its words mean.
-pub(super) fn is_malformed(error: &FormatError) -> bool {
+pub(super) fn is_malformed(error: &ReadError) -> bool {
     matches!(error.kind, ErrorKind::Syntax | ErrorKind::Encoding | ErrorKind::Limit)
 }
 
-fn format_error(read: &Reread) -> Option<&FormatError> {
+fn format_error(read: &Reread) -> Option<&ReadError> {
     match &read.recordings {
         Ok(recordings) => recordings.iter().find_map(|recording| recording.history.as_ref().err()),
         Err(error) => Some(error),

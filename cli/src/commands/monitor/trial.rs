@@ -178,7 +178,7 @@ impl Trial {
                     OnlineError::Check(CheckError::Spec(error)) if error.line() == self.line => {
                         error.message()
                     }
-                    _ => error.to_string(),
+                    _ => error.to_string().into(),
                 };
                 let answer = Answer::Error { message, line: self.line, column: 0 };
                 Outcome { answer, ..self.outcome(stream) }

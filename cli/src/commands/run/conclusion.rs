@@ -97,7 +97,7 @@ impl Fallback {
 
     pub(super) fn error(&self, message: &str, console: &mut Console<'_>) -> Result<Exit, Failure> {
         console.complain(message);
-        self.report(&error(message.into()), Vec::new(), console)
+        self.report(&error(message), Vec::new(), console)
     }
 
     pub(super) fn nothing_ran(

@@ -304,7 +304,7 @@ fn conclude(
     if let Some(unknown) = script.and_then(Script::unknown_meaning).filter(|_| !whole.tally.fails) {
         whole.tally.any_operation = true;
         whole.outcomes[0].answer =
-            Answer::Inapplicable { reason: "all expectations were met", message: unknown.to_string() };
+            Answer::Inapplicable { reason: "all expectations were met", message: unknown.to_string().into() };
     }
     if !verdicts.is_profile {
         whole

@@ -17,10 +17,12 @@ use crate::keyed::{Evidence, evidence};
 use crate::meaning::is_steps;
 use crate::names::{self, Verb};
 use crate::native::{Rows, Scanned};
+use crate::notes::Notes;
 use crate::order::events::Backwards;
 use crate::recording::{Mode, Parsed, Source};
 use crate::scan::Token;
 use crate::usage::{Nameless, Usage};
+use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function, History, HistoryBuilder, Micro, Value};
 use tribunal_history::spec::SpecKind;
 
@@ -54,7 +56,7 @@ pub(crate) struct Mapper<'a> {
     pub(super) micros: Vec<Micro>,
     /// Scratch: the results of the event.
     pub(super) values: Vec<Option<Value>>,
-    pub(super) notes: Vec<String>,
+    pub(super) notes: Notes,
 }
 
 /// What is known about the values of the history; see [`super::keys`].
@@ -105,7 +107,7 @@ impl<'a> Mapper<'a> {
                 .then(|| Box::new(Usage::new(source.options))),
             micros: Vec::new(),
             values: Vec::new(),
-            notes: Vec::new(),
+            notes: Notes::default(),
         }
     }
 
@@ -173,7 +175,7 @@ impl<'a> Mapper<'a> {
         if self.rules.begins_empty {
             parsed.history = parsed.history.map(unless_reads_say_nil);
         }
-        parsed.notes.splice(..0, self.notes);
+        parsed.notes.splice(..0, self.notes.0);
         parsed
     }
 
@@ -295,7 +297,7 @@ impl<'a> Mapper<'a> {
             None => {
                 let (expected, help) =
                     names::unknown_function(&String::from_utf8_lossy(text.unwrap_or_default()));
-                Err(self.error(event, name.map_or(0, |name| name.at), expected).help(help))
+                Err(self.error(event, name.map_or(0, |name| name.at), expected).remedied(help))
             }
         }
     }
@@ -320,7 +322,7 @@ impl<'a> Mapper<'a> {
 
     /// An error at a byte of the event.
     #[cold]
-    pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<String>) -> ReadError {
+    pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<Phrase>) -> ReadError {
         event.error(self.source.name, at, expected)
     }
 
@@ -330,7 +332,7 @@ impl<'a> Mapper<'a> {
         &self,
         event: &Event<'_>,
         field: Option<Field>,
-        expected: impl Into<String>,
+        expected: impl Into<Phrase>,
     ) -> ReadError {
         self.error(event, field.map_or(0, |field| field.at), expected)
     }

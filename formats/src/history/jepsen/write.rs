@@ -56,7 +56,7 @@ fn check(history: &History) -> Result<(), String> {
     } else if history.default_initial() != Value::NULL
         || keys().any(|key| history.initial(key) != Value::NULL)
     {
-        "it names initial values other than null (give them with --initial instead)"
+        "it names initial values other than null (give them with the option `initial` instead)"
     } else if history.ops().any(|op| history.until(op).is_some() || history.permits(op).is_some()) {
         "it has leases, or numbers of permits"
     } else if history

@@ -18,6 +18,7 @@ use crate::order::{self, Clock};
 use crate::recording::{OrderNeeds, Parsed, Source};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use tribunal_history::advice::{Message, at_line, say};
 use tribunal_history::history::{
     Datum, EventOrder, Function, HistoryBuilder, HistoryError, MadeUpTimes, Micro, Operation as Drawn,
     Outcome as Known, Value,
@@ -402,7 +403,8 @@ impl Reader {
             let error = ReadError::new(source.name, line, 0, &f, FUNCTIONS).kind(ErrorKind::Content);
             recording.history = Err(error.help(advice));
         } else {
-            recording.warn(format!("the check does not use functions such as {f} (line {line}); {advice}"));
+            let unused = say(format!("the check does not use functions such as {f}")).aside(at_line(line));
+            recording.warn(Message::new(unused).help(advice));
         }
         recording
     }

@@ -10,11 +10,13 @@ use crate::json::object;
 use crate::json::{Fault, Token};
 use crate::names::units::time_unit;
 use crate::native::Cell;
+use crate::notes::Notes;
 use crate::recording::Source;
 use crate::usage::{self, FieldMapper};
 use crate::{etcd_log, objects, table};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeSet;
+use tribunal_history::advice::Notice;
 use tribunal_history::history::Datum;
 
 /// This many bytes are requested at once.
@@ -34,7 +36,7 @@ struct Scan<'a> {
     /// Absent if the mapping changes no record.
     mapper: Option<FieldMapper<'a>>,
     take: &'a mut dyn FnMut(Found<'_>) -> Expected,
-    notes: Vec<String>,
+    notes: Notes,
     error: Option<ReadError>,
     /// The standard names of the last cells.
     roles: Vec<&'static str>,
@@ -54,14 +56,14 @@ pub(super) fn records(
     input: &mut Input<'_>,
     source: &Source<'_>,
     take: &mut dyn FnMut(Found<'_>) -> Expected,
-) -> Result<Vec<String>, ReadError> {
+) -> Result<Notes, ReadError> {
     let mapping = &source.options.mapping;
     let mapper = (source.options.is_mapped || !mapping.ignore.is_empty()).then(|| FieldMapper::new(mapping));
     let mut scan = Scan {
         source,
         mapper,
         take,
-        notes: Vec::new(),
+        notes: Notes::default(),
         error: None,
         roles: Vec::new(),
         role_of: FxHashMap::default(),
@@ -84,7 +86,9 @@ pub(super) fn records(
     // A sample may end inside a record, and its caller still wants those before.
     if let Some((mapper, mut held)) = scan.mapper.take().zip(scan.held.take()) {
         let error = scan.error.take();
-        mapper.convert_times(&mut held, source.name, &mut scan.notes)?;
+        let mut notes = Vec::new();
+        mapper.convert_times(&mut held, source.name, &mut notes)?;
+        scan.notes.extend(notes);
         if held.iter().all(|record| scan.mapped(record, record.text.as_bytes())) {
             scan.error = error;
         }
@@ -223,5 +227,9 @@ impl table::Body for Scan<'_> {
 
     fn remark(&mut self, note: String) {
         self.notes.push(note);
+    }
+
+    fn warn(&mut self, text: String) {
+        self.notes.push(Notice::Warning(text.into()));
     }
 }

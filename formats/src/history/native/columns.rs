@@ -42,6 +42,7 @@ use crate::json::{Token, typed};
 use crate::ledger;
 use crate::mapping::TXN;
 use crate::names::{Means, Verb};
+use crate::recording::Readout;
 use crate::recording::{Mode, Recording, Source};
 use plain::FIELDS;
 use std::borrow::Cow;
@@ -353,7 +354,13 @@ impl<'s> Table<'s> {
 
     /// The history or its first error, with notes for the user.
     #[must_use]
-    pub fn finish(mut self, heading: &Heading) -> Recording {
+    pub fn finish(self, heading: &Heading) -> Recording {
+        self.into_readout(heading).into()
+    }
+
+    /// The same with its remedies as values.
+    #[must_use]
+    pub fn into_readout(mut self, heading: &Heading) -> Readout {
         let options = self.source.options;
         if options.mapping.has_parts() {
             let error = ReadError::new(

@@ -10,11 +10,13 @@ use super::line::{Draft, Scratch, no_event};
 use super::row::Field;
 use super::turns::{Held, Turn, Turns};
 use super::{duplicate, kept, name, scan};
-use crate::error::{ErrorKind, FormatError};
+use crate::error::{ErrorKind, FormatError, ReadError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Line, LineEnd};
+use crate::recording::Readout;
 use crate::recording::{Recording, Source};
 use rustc_hash::FxHashMap;
+use tribunal_history::advice::{Phrase, Setting};
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
 use whole::Whole;
 
@@ -128,7 +130,8 @@ impl<'s> Follower<'s> {
     pub fn read_kept(&self, count: usize) -> (Recording, u64) {
         let lines = self.kept.as_deref().unwrap_or_default();
         let lines = &lines[..count.min(lines.len())];
-        (kept::read(self.source, &self.name, lines).into(), lines.last().map_or(0, |line| line.number))
+        let readout = Readout::from(kept::read(self.source, &self.name, lines));
+        (readout.into(), lines.last().map_or(0, |line| line.number))
     }
 
     /// Whether lines wait for their turn.
@@ -204,9 +207,11 @@ impl<'s> Follower<'s> {
     fn late(&mut self, index: i64, number: u64) -> FormatError {
         self.taken = number;
         let what = format!("an event with the index {index}, which is late or comes twice");
-        FormatError::new(self.source.name, number, 0, &what, "events about in the order of their index")
+        ReadError::new(self.source.name, number, 0, &what, "events about in the order of their index")
             .kind(ErrorKind::Content)
-            .help("what was checked cannot be taken back: check puts a whole history in order; --order position takes events as they come")
+            .help("what was checked cannot be taken back: check puts a whole history in order")
+            .or(as_they_come())
+            .into()
     }
 
     fn take(
@@ -331,9 +336,10 @@ impl<'s> Follower<'s> {
         let line = self.draft.disorder()?;
         let expected = "events in the order of their time";
         let what = "an answer that is older than events in front of its call";
-        Some(FormatError::new(self.source.name, line, 0, what, expected).kind(ErrorKind::Content).help(
-            "for logs of several clients use check, which puts them in order; --order position takes events as they come",
-        ))
+        let error = ReadError::new(self.source.name, line, 0, what, expected)
+            .kind(ErrorKind::Content)
+            .help("for logs of several clients use check, which puts them in order");
+        Some(error.or(as_they_come()).into())
     }
 
     /// Whether events have times that are not yet checked against the whole history. A later line may still contradict the order.
@@ -344,7 +350,7 @@ impl<'s> Follower<'s> {
 
     /// Notes for the reader of a verdict, such as a torn last line that was ignored.
     pub fn notes(&mut self) -> Vec<String> {
-        self.draft.take_notes()
+        self.draft.take_notes().iter().map(ToString::to_string).collect()
     }
 
     /// Applies the header and the options to the builder.
@@ -362,6 +368,10 @@ impl<'s> Follower<'s> {
         }
         self.keys = builder.key_count();
     }
+}
+
+fn as_they_come() -> Phrase {
+    Setting::order("position") + " takes events as they come"
 }
 
 #[cfg(test)]

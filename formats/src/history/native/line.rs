@@ -31,11 +31,13 @@ use crate::format::{Format, NilRead};
 use crate::header::Header;
 use crate::ledger::Ledger;
 use crate::mapping::{Hint, REQUEST, Warning};
+use crate::notes::Notes;
 use crate::order::Clock;
 use crate::order::events::{Backwards, SortedBy};
 use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Resolutions, Retries, Usage};
 use rustc_hash::FxHashMap;
+use tribunal_history::advice::{Notice, at_line, say};
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
@@ -124,7 +126,7 @@ pub(super) struct Draft<'s> {
     lacks_clients: bool,
     begun: bool,
     error: Option<ReadError>,
-    notes: Vec<String>,
+    notes: Notes,
     warnings: Vec<Warning>,
     ledger: Ledger,
     /// The operation of the last line, if it was a call or an answer, and whether it was an answer.
@@ -179,7 +181,7 @@ impl<'s> Draft<'s> {
             lacks_clients: false,
             begun: !name.is_empty(),
             error: None,
-            notes: Vec::new(),
+            notes: Notes::default(),
             warnings: Vec::new(),
             ledger: Ledger::default(),
             last: None,
@@ -228,12 +230,12 @@ impl<'s> Draft<'s> {
     }
 
     /// Adds a remark for the reader of the verdict.
-    pub(super) fn note(&mut self, note: String) {
+    pub(super) fn note(&mut self, note: impl Into<Notice>) {
         self.notes.push(note);
     }
 
     /// Takes the notes for the reader of the verdict.
-    pub(super) fn take_notes(&mut self) -> Vec<String> {
+    pub(super) fn take_notes(&mut self) -> Notes {
         self.notes
             .extend(std::mem::take(&mut self.ledger).warnings().iter().map(|warning| warning.note(|_| true)));
         std::mem::take(&mut self.notes)
@@ -362,7 +364,7 @@ impl<'s> Draft<'s> {
             && !self.source.options.is_joined
             && let Some(earlier) = self.ids.note(row.get(Field::Id), row.line)
         {
-            let expected = format!("an id of its own (line {earlier} has it)");
+            let expected = say("an id of its own").aside(at_line(earlier) + " has it");
             let retry = Hint::field(
                 "it is a retry that the store applies once",
                 REQUEST,

@@ -86,7 +86,7 @@ fn unknown(row: &Row<'_>) -> ReadError {
     let name = row.get(Field::F).text().ok().flatten().unwrap_or_default();
     let (expected, help) = names::unknown_function(&name);
     if row.has(Field::F) {
-        row.wrong(Field::F, expected).help(help).cause(Cause::UnknownFunction)
+        row.wrong(Field::F, expected).remedied(help).cause(Cause::UnknownFunction)
     } else {
         row.missing(Field::F, expected)
     }

@@ -4,6 +4,7 @@ use super::row::{Field, Row};
 use crate::error::ReadError;
 use crate::json::Token;
 use crate::meaning::Spelled;
+use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::{HistoryBuilder, ProcessId};
 
 /// An operation without its times and its micro-operations.
@@ -35,8 +36,11 @@ pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Pro
         }
         Token::Absent => {
             let error = row.missing(Field::Process, expected);
-            let help = "name the field that identifies the client in a mapping, or pass --join if each file is one client";
-            return Err(if error.advice.text.is_empty() { error.help(help) } else { error });
+            if !error.advice.remedies.is_empty() {
+                return Err(error);
+            }
+            let error = error.help("name the field that identifies the client in a mapping");
+            return Err(error.or(say("pass ") + Setting::JOIN + " if each file is one client"));
         }
         Token::Raw(raw) if raw.starts_with(['[', '{']) => {
             return Err(row.wrong(Field::Process, expected).help(

@@ -22,6 +22,7 @@ use crate::ledger::Site;
 use crate::order::events::SortedBy;
 use crate::recording::{Parsed, Source};
 use crate::usage::Usage;
+use tribunal_history::advice::Notice;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
 
 /// A history that is read row by row.
@@ -135,7 +136,7 @@ impl<'s> Rows<'s> {
     }
 
     /// Adds a remark for the reader of the verdict.
-    pub(crate) fn note(&mut self, note: String) {
+    pub(crate) fn note(&mut self, note: impl Into<Notice>) {
         self.draft.note(note);
     }
 

@@ -7,6 +7,7 @@ use super::row::{Clock, Row, micro_operations, operation};
 use super::{Expectation, Wrong, lineage, tokens, values, waiting};
 use crate::error::ReadError;
 use crate::header::Header;
+use crate::notes::Notes;
 use crate::recording::{Parsed, Source};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -105,7 +106,7 @@ impl Figure {
     /// The history, or its first error.
     pub(super) fn finish(mut self, source: &Source<'_>) -> Parsed {
         let name = std::mem::take(&mut self.name);
-        let mut notes = Vec::new();
+        let mut notes = Notes::default();
         let history = match self.error.take() {
             Some(error) => Err(error),
             None => self.interpret(&mut notes, source).and_then(|()| self.build(source)),
@@ -114,12 +115,12 @@ impl Figure {
     }
 
     /// Applies the conventions of textbooks, and notes those that the reader may not expect.
-    fn interpret(&mut self, notes: &mut Vec<String>, source: &Source<'_>) -> Result<(), ReadError> {
+    fn interpret(&mut self, notes: &mut Notes, source: &Source<'_>) -> Result<(), ReadError> {
         if self.tabbed {
             self.rows.iter_mut().flat_map(|row| &mut row.items).for_each(|item| item.column = item.field);
         }
         if self.has_columns() && waiting::wait_for_locks(&mut self.rows) {
-            notes.push(WAITING.into());
+            notes.push(WAITING);
         }
         lineage::expand(&mut self.rows, source)?;
 
@@ -127,7 +128,7 @@ impl Figure {
         values::settle_nil(&mut self.rows, &stored);
         if self.start_at_zero(source) {
             stored.insert(Datum::Int(0));
-            notes.push(ZERO.into());
+            notes.push(ZERO);
         }
         values::refuse_strange(&self.rows, &stored, source)
     }

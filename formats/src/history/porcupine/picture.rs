@@ -14,6 +14,7 @@ use crate::recording::{Mode, Sink, Source};
 use description::{Call, Conventions};
 use serde::Deserialize;
 use serde_json::json;
+use tribunal_history::advice::{Setting, say};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
@@ -82,9 +83,8 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     let source = Source { mode: Mode::Together, ..*source };
     native::read(&mut Input::new(text.as_bytes(), source.name)?, &source, &mut |mut recording| {
         if let Some(initial) = &conventions.initial {
-            recording
-                .notes
-                .push(format!("{initial}, Go's zero value, was taken for the initial value (--initial)"));
+            let note = say(format!("{initial}, Go's zero value, was taken for the initial value"));
+            recording.notes.push(note.aside(Setting::INITIAL));
             recording.history = recording.history.map(|history| history.with_initial(initial));
         }
         sink(recording)

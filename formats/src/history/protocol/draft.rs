@@ -8,6 +8,7 @@ use crate::clock::{Timed, Typed, Unit};
 use crate::error::{ErrorKind, ReadError, found};
 use crate::json::Token;
 use crate::names::Verb;
+use crate::notes::Notes;
 use crate::recording::{Parsed, Sink, Source};
 use crate::unused::Unused;
 use std::collections::BTreeSet;
@@ -37,7 +38,7 @@ struct Open {
     name: String,
     log: Log,
     error: Option<ReadError>,
-    notes: Vec<String>,
+    notes: Notes,
     unused: Unused,
     unknown: BTreeSet<String>,
     unit: Unit,

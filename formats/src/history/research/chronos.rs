@@ -16,6 +16,7 @@ use crate::unused::Unused;
 use memchr::{memchr_iter, memmem};
 use rustc_hash::FxHashSet;
 use serde_json::{Deserializer, Value, json};
+use tribunal_history::advice::{Message, Setting};
 
 /// On an error: what was expected.
 type Expected<T> = Result<T, String>;
@@ -177,7 +178,8 @@ impl Trace {
             && reads().any(|read| read.value == 0 && !zeroed.contains(&read.key));
         if starts_at_zero {
             add(rows, 1, &[("tribunal", Token::Int(1)), ("initial", Token::Int(0))]);
-            rows.note("keys hold 0 at first, because 0 is read where nobody wrote it, and null never is; --initial sets another value".into());
+            let note = "keys hold 0 at first, because 0 is read where nobody wrote it, and null never is";
+            rows.note(Message::new(note).help(Setting::INITIAL + " sets another value"));
         }
 
         for Transaction { line, session, timestamps: [start, commit], steps } in &self.transactions {

@@ -164,7 +164,10 @@ fn add_rows(
     let has_ties = object.name != "set" && operations.iter().any(|operation| ends.contains(&operation.start));
     if has_ties {
         rows.open().0.set_made_up_times(MadeUpTimes::Doubled);
-        rows.note("an end comes before a start of the same time, as in PolyLin: a start t is shown as 2t + 1, an end as 2t".into());
+        rows.note(
+            "an end comes before a start of the same time, as in PolyLin: a start t is shown as 2t + 1, an \
+             end as 2t",
+        );
     }
 
     let mut added = FxHashSet::default();

@@ -3,6 +3,7 @@
 use crate::error::{ErrorKind, ReadError, shorten};
 use crate::mapping::{Effect, Hint, Meaning, Rule, Test, Warning, last_part};
 use crate::names::{self, Member, Verb};
+use tribunal_history::advice::{Message, Phrase, Remedy, Setting, say};
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::{Answer, answers};
 
@@ -26,8 +27,8 @@ pub(crate) enum Question {
 }
 
 impl Question {
-    fn advice(self) -> &'static str {
-        if self == Self::Expiry { "record the time of the end in \"until\"" } else { "" }
+    fn remedy(self) -> Option<Remedy> {
+        if self == Self::Expiry { Some(Remedy::new("record the time of the end in \"until\"")) } else { None }
     }
 }
 
@@ -42,29 +43,32 @@ pub(crate) fn question(
 ) -> ReadError {
     let field = format!("{}:{}", Datum::text(&shorten(path)), shorten(&value.to_string()));
     let (what, expected) = match about {
-        Question::Error => ("that counts as successful", "either an error or a success"),
-        Question::Result => ("whose result is unclear", "what that result means"),
-        Question::Condition => ("that is read without this condition", "a data type that has it (--spec)"),
-        Question::Expiry => ("that is read without this expiry", "the time of its end in \"until\""),
-        Question::Amount => ("that is read without an amount", "the amount in \"value\""),
-        Question::Levels => ("after another level", "one level, because a model holds for all transactions"),
-        Question::Unused => ("that does not use it", "only fields with a meaning (--strict)"),
+        Question::Error => ("that counts as successful", say("either an error or a success")),
+        Question::Result => ("whose result is unclear", say("what that result means")),
+        Question::Condition => {
+            ("that is read without this condition", say("a data type that has it").aside(Setting::SPEC))
+        }
+        Question::Expiry => ("that is read without this expiry", say("the time of its end in \"until\"")),
+        Question::Amount => ("that is read without an amount", say("the amount in \"value\"")),
+        Question::Levels => {
+            ("after another level", say("one level, because a model holds for all transactions"))
+        }
+        Question::Unused => ("that does not use it", only_meaningful_fields()),
     };
     let found = format!("`{field}` on an operation `{}` {what}", shorten(function));
     let error = ReadError::new(file, line, 0, "", expected).kind(ErrorKind::Unexplained);
-    ReadError { found, ..error }.help(about.advice()).hints(hints(function, path, value, about))
+    ReadError { found, ..error }.remedied(about.remedy()).hints(hints(function, path, value, about))
 }
 
 /// The error about a column that is not used, under strict options.
 pub(super) fn unused_column(file: &str, name: &str) -> ReadError {
-    let error = ReadError::new(
-        file,
-        0,
-        0,
-        &format!("the field {}", Datum::text(name)),
-        "only fields with a meaning (--strict)",
-    );
+    let found = format!("the field {}", Datum::text(name));
+    let error = ReadError::new(file, 0, 0, &found, only_meaningful_fields());
     error.kind(ErrorKind::Unexplained).hints([ignoring([name])])
+}
+
+fn only_meaningful_fields() -> Phrase {
+    say("only fields with a meaning").aside(Setting::STRICT)
 }
 
 /// The entries that say what a field means.
@@ -188,8 +192,8 @@ impl Suspicion {
     pub(super) fn new(function: &str, name: &str, (path, value): (&str, &Datum), about: Question) -> Self {
         let is_expiry = about == Question::Expiry;
         let what = if is_expiry { "effects may have expired" } else { "operations may have been refused" };
-        let warning = Warning::new(format!("{what} according to the unused field {}", Datum::text(name)));
-        let warning = warning.offering(about.advice(), hints(function, path, value, about));
+        let text = Message::new(format!("{what} according to the unused field {}", Datum::text(name)));
+        let warning = Warning::new(text.with(about.remedy())).offering(hints(function, path, value, about));
         Self { is_expiry, warning, function: function.into(), path: path.into(), value: value.clone() }
     }
 }

@@ -34,7 +34,8 @@ struct Proposals {
 impl Ledger {
     /// Attaches the assumptions to a history that was read by `mapping`, and adds their notes and the warnings that are left.
     pub(crate) fn conclude(mut self, mut parsed: Parsed, source: &Source<'_>, mapping: &Mapping) -> Parsed {
-        parsed.notes.splice(..0, self.assumptions.iter().filter_map(|assumption| assumption.note.clone()));
+        let notes = self.assumptions.iter().filter_map(|assumption| assumption.note.as_ref());
+        parsed.notes.splice(..0, notes.map(Into::into));
         parsed.warnings.extend(self.assumptions.iter().filter_map(|assumption| assumption.warning.clone()));
         let Ok(history) = &parsed.history else {
             parsed.warnings.extend(self.warnings());
@@ -186,7 +187,7 @@ impl Entry {
                 let hints = unused.others.iter().map(|role| &role.hint).chain([&unused.taken]).cloned();
                 let text =
                     format!("the check does not use {} (on {})", unused.subject, count(self.lines, "line"));
-                proposals.warnings.push(Warning::new(text).offering("", hints));
+                proposals.warnings.push(Warning::new(text).offering(hints));
                 // An old value may also be a result, which no role tries. So no check settles its warning.
                 unused.warning = proposals.warnings.last().filter(|_| !self.is_old()).cloned();
                 needs_warning = false;

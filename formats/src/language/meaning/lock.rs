@@ -5,7 +5,9 @@ use crate::event::Name;
 use crate::names;
 use crate::names::Verb;
 use crate::scan::{Node, Token};
+use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Value};
+use tribunal_history::spec::SpecKind;
 
 impl Words<'_> {
     /// The name of the lock.
@@ -21,9 +23,15 @@ impl Words<'_> {
             Token::Text(..) => Ok(self.intern(value, builder)),
             Token::Int(_) if self.spec == Some("semaphore") => Ok(Value::NULL),
             Token::Int(_) if self.spec == Some("mutex") => Ok(self.intern(value, builder)),
-            Token::Int(_) => Err(Fault::new(Name::Value, format!("the name of the lock, or no value with {function}"))
-                .help("a number may be a lock's name (put it into \"lock\", or say --spec mutex), a number of permits (\"permits\", or \
-                       --spec semaphore) or a fence (\"fence\")")),
+            Token::Int(_) => {
+                let as_name = say("put it into \"lock\", or say ") + Setting::spec(SpecKind::Mutex);
+                let as_permits = say("\"permits\", or ") + Setting::spec(SpecKind::Semaphore);
+                let help = say("a number may be a lock's name").aside(as_name)
+                    + say(", a number of permits").aside(as_permits)
+                    + " or a fence (\"fence\")";
+                let expected = format!("the name of the lock, or no value with {function}");
+                Err(Fault::new(Name::Value, expected).help(help))
+            }
             _ => Err(Fault::new(Name::Value, format!("no value with {function}"))
                 .help("a lock's name stands in \"lock\"")),
         }

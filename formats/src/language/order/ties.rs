@@ -6,6 +6,7 @@ use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::language::risk::Risk;
 use crate::mapping::Hint;
 use tribunal_base::sort::Sort;
+use tribunal_history::advice::Setting;
 use tribunal_history::history::{History, OpId, ProcessId};
 
 /// The assumption that such lines are in order. The other reading has each tie the other way round, or
@@ -20,7 +21,8 @@ pub(crate) fn assumption<T: Ord>(history: &History, times: impl Fn(OpId) -> T) -
     }
     let line = ties.iter().map(|tie| history.line(tie[0])).min()?;
 
-    let taken = Hint::option("operations at the same time are in the order of their lines", "--order time");
+    let taken =
+        Hint::option("operations at the same time are in the order of their lines", Setting::order("time"));
     let other = Hint::option("they are not", "sort the lines of each client");
     let assumption = Assumption::about(AssumptionKind::Order, LINES, line, taken);
     if history.is_timed() {

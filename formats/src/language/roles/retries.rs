@@ -8,6 +8,7 @@ use crate::language::quoted;
 use crate::mapping::{Hint, REQUEST, Warning};
 use crate::names::units::words;
 use rustc_hash::FxHashMap;
+use tribunal_history::advice::at_line;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 
 pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Warning> {
@@ -53,18 +54,19 @@ pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Warn
         return None;
     }
 
-    let text = format!(
-        "line {} repeats the update of line {} with the same {}, {}, and was checked as an operation of its own",
-        history.line(second),
-        history.line(first),
-        quoted(&column.name),
-        shorten(&column.get(first)?.to_string())
-    );
+    let id = shorten(&column.get(first)?.to_string());
+    let text = at_line(history.line(second))
+        + " repeats the update of "
+        + at_line(history.line(first))
+        + format!(
+            " with the same {}, {id}, and was checked as an operation of its own",
+            quoted(&column.name)
+        );
     let hints = [
         Hint::field("the store applies a retried request once", REQUEST, &column.name),
         Hint::ignore("each attempt may take effect", [&*column.name]),
     ];
-    Some(Warning::new(text).offering("", hints))
+    Some(Warning::new(text).offering(hints))
 }
 
 fn is_update(history: &History, op: OpId) -> bool {

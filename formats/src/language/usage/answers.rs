@@ -337,7 +337,7 @@ pub(super) fn of_creates(
         functions.extend(silent.iter().filter_map(|create| create.recorded()));
     } else if let Some(function) = silent.first().and_then(|create| create.recorded()) {
         let text = format!("`{function}` does not say whether it wrote, so its outcome is unknown");
-        warning = Some(Warning::new(text).offering("", entry(function)));
+        warning = Some(Warning::new(text).offering(entry(function)));
     }
     Ok(Assumption {
         warning,

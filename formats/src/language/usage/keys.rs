@@ -9,6 +9,7 @@ use crate::meaning::{is_step, takes_steps};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use crate::scan::{Tape, flat};
+use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Whether a value is a list of micro-operations, as far as its first item shows.
@@ -56,7 +57,7 @@ pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assum
                     "a value with a key",
                     "none, as in the calls before it",
                 );
-                Err(error.kind(ErrorKind::Content).help("--keyed no takes pairs as values"))
+                Err(error.kind(ErrorKind::Content).help(Setting::keyed(false) + " takes pairs as values"))
             }
             None => Ok(None),
         },
@@ -120,7 +121,8 @@ pub(super) fn split(row: &mut Record, file: &str) -> Result<(), ReadError> {
             "keys only in [key value] pairs",
         );
         let hint = Hint::ignore("it does not matter", row.field(Member::Key).map(|said| &*said.name));
-        return Err(error.kind(ErrorKind::Unexplained).help("leave out --keyed yes").hints([hint]));
+        let help = say("leave out ") + Setting::keyed(true);
+        return Err(error.kind(ErrorKind::Unexplained).help(help).hints([hint]));
     }
     let function = row.verb().map(Verb::function);
     let (key, value) = match row.get(Member::Value) {
@@ -171,9 +173,9 @@ fn without_pair(row: &Record, file: &str) -> Result<(), ReadError> {
         _ => {
             let found = value.map_or("no value".into(), |value| format!("`{}`", shorten(&value.to_string())));
             let error = ReadError::new(file, row.line, 0, &found, "a value that is [key value]");
-            Err(error
-                .kind(ErrorKind::Content)
-                .help("with --keyed yes, or keys in other values, all values have a key"))
+            Err(error.kind(ErrorKind::Content).help(
+                say("with ") + Setting::keyed(true) + ", or keys in other values, all values have a key",
+            ))
         }
     }
 }

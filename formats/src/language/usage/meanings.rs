@@ -89,7 +89,7 @@ impl Meanings {
     /// Lists an assumption that the scanner, the clock or the vocabulary of a data type applies.
     pub(super) fn list(&mut self, assumption: Assumption) {
         if assumption.taken.mapping == Mapping::default()
-            && assumption.taken.option.is_empty()
+            && assumption.taken.option.is_none()
             && assumption.note.is_none()
             && assumption.warning.is_none()
             && assumption.others.is_empty()

@@ -44,13 +44,14 @@ use crate::names::Member;
 use heard::Heard;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
+use tribunal_history::advice::{Message, Phrase, Setting, at_line, say};
 use tribunal_history::history::{Datum, Function};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Returns};
 use types::Type;
 
 /// The error about an operation that fits no call. The caller adds the file.
-fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<String>) -> ReadError {
+fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<Phrase>) -> ReadError {
     ReadError::new("", line, 0, found.as_ref(), expected).kind(ErrorKind::Call)
 }
 
@@ -66,7 +67,7 @@ pub(super) fn settle(
     spec: Option<&str>,
     (header, initial): (Option<&Header>, &[Datum]),
     meanings: &mut Meanings,
-    (notes, idle): (&mut Vec<String>, &mut Vec<IdleEntry>),
+    (notes, advice, idle): (&mut Vec<String>, &mut Vec<Message>, &mut Vec<IdleEntry>),
 ) -> Result<Option<String>, ReadError> {
     let named = spec.and_then(SpecKind::named);
     let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
@@ -191,7 +192,7 @@ pub(super) fn settle(
         }
         renamed.insert((heard.word, name));
     }
-    notes.extend(heard::unclear(&heard));
+    advice.extend(heard::unclear(&heard).map(Message::new));
     if kind.definition.is_own && !is_asked {
         notes.push(format!("its functions show that it is of {kind}"));
     }
@@ -218,7 +219,7 @@ fn same_keys(heard: &[Heard<'_>]) -> Result<(), ReadError> {
         (Some(with), Some(without)) => Err(wrong_call(
             without.line,
             format!("{} without a key", without.word),
-            format!("its queue or group in \"key\", as on line {}", with.line),
+            say("its queue or group in \"key\", as on ") + at_line(with.line),
         )),
         _ => Ok(()),
     }
@@ -244,11 +245,9 @@ fn choose<'a>(
                 if !kind.definition.is_own && calls.iter().zip(first).all(|(a, b)| a.0.name == b.0.name) => {}
             (Ok(_), Some((first, _))) => {
                 let found = format!("calls that fit {first} and {kind}");
-                return Err(wrong_call(
-                    heard[0].line,
-                    found,
-                    format!("the name of the type: --spec {} or --spec {}", first.option(), kind.option()),
-                ));
+                let either =
+                    Setting::spec_named(first.option()) + " or " + Setting::spec_named(kind.option());
+                return Err(wrong_call(heard[0].line, found, say("the name of the type: ") + either));
             }
         }
     }
@@ -259,7 +258,7 @@ fn choose<'a>(
 fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Result<Vec<Reading>, ReadError> {
     let definition = kind.definition;
     let named = |error: ReadError| ReadError {
-        expected: format!("{}; see `tribunal specs {}`", error.expected, kind.option()),
+        expected: error.expected + format!("; see `tribunal specs {}`", kind.option()),
         ..error
     };
     let meanings: FxHashMap<&str, _> = words.iter().map(|word| (&**word, kind.calls(word, words))).collect();

@@ -12,6 +12,7 @@ use crate::order::events::{self, Place, SortedBy};
 use crate::order::operations::{Stamp, Stamps, TimeField};
 use crate::{order, words};
 use std::sync::Arc;
+use tribunal_history::advice::Message;
 use tribunal_history::history::{Datum, EventOrder as By};
 
 /// What has become of the order of some records.
@@ -19,7 +20,7 @@ use tribunal_history::history::{Datum, EventOrder as By};
 pub(super) struct Arranged {
     /// `None` if they have not moved.
     pub(super) by: Option<SortedBy>,
-    pub(super) note: Option<String>,
+    pub(super) note: Option<Message>,
     pub(super) warning: Option<Warning>,
     pub(super) assumption: Option<Assumption>,
 }
@@ -47,7 +48,7 @@ fn of_events(rows: &mut Vec<Record>) -> Arranged {
     };
 
     *rows = events::permuted(std::mem::take(rows), &sorted.order);
-    Arranged { by: Some(sorted.by), note: Some(sorted.by.note()), ..Arranged::default() }
+    Arranged { by: Some(sorted.by), note: Some(sorted.by.note().into()), ..Arranged::default() }
 }
 
 fn place(row: &Record) -> Place<Option<&Datum>> {
@@ -89,7 +90,7 @@ fn of_operations(rows: &mut Vec<Record>, options: &ReadOptions, header: Option<&
     let is_inferred = options.wanted_order().is_none();
     let note = if is_inferred { order::note("each client's operations", choice.taken) } else { None };
     let by = if choice.taken == By::Time { SortedBy::Time } else { SortedBy::Index };
-    Arranged { by: Some(by), note, warning: None, assumption }
+    Arranged { by: Some(by), note: note.map(Message::new), warning: None, assumption }
 }
 
 fn time_field(rows: &[Record]) -> Option<TimeField<'_>> {

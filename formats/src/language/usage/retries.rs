@@ -12,6 +12,7 @@ use crate::names::{Member, Verb};
 use crate::recording::Source;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
+use tribunal_history::advice::{Message, at_line, say};
 use tribunal_history::history::{Datum, Function, Outcome};
 use tribunal_history::spec::named::{Call, Definition};
 
@@ -31,14 +32,21 @@ pub(crate) struct Retries {
 
 impl Retries {
     pub(super) fn warnings(&self) -> impl Iterator<Item = Warning> {
-        let unplaced = self.unplaced.map(|line| format!(
-"the request of line {line} counts as unanswered, because its client made other calls before the retry; \
-                 record \"start\" and \"end\" to check that it took effect"));
-        let renamed = self.renamed.map(|[first, second]| format!(
-"line {second} repeats the request of line {first} as another process, and was not joined with it; \
-                 let a client keep its name after a timeout"));
-        unplaced.into_iter().chain(renamed).map(Warning::new)
+        let unplaced = self.unplaced.map(unplaced_request);
+        unplaced.into_iter().chain(self.renamed.map(renamed_client)).map(Warning::new)
     }
+}
+
+fn unplaced_request(line: u64) -> Message {
+    let why = " counts as unanswered, because its client made other calls before the retry";
+    Message::new(say("the request of ") + at_line(line) + why)
+        .help("record \"start\" and \"end\" to check that it took effect")
+}
+
+fn renamed_client([first, second]: [u64; 2]) -> Message {
+    let repeats = at_line(second) + " repeats the request of " + at_line(first);
+    Message::new(repeats + " as another process, and was not joined with it")
+        .help("let a client keep its name after a timeout")
 }
 
 /// Takes the id out of a record, unless one of the `other` entries needs that field too.
@@ -206,10 +214,8 @@ fn renamed(rows: &[Record], requests: &[Vec<Try>]) -> Option<[u64; 2]> {
 fn confirm_same(rows: &[Record], attempts: &[Try], file: &str) -> Result<(), ReadError> {
     let error = |first: &Try, other: &Try, what: &str| {
         let id = id(rows, first.op).map(|id| shorten(&id.to_string())).unwrap_or_default();
-        let expected = format!(
-            "that of line {}, because both are attempts of the request {id}",
-            rows[first.op.call].line
-        );
+        let why = format!(", because both are attempts of the request {id}");
+        let expected = say("that of ") + at_line(rows[first.op.call].line) + why;
         let error = ReadError::new(file, rows[other.op.call].line, 0, &format!("another {what}"), expected);
         error.kind(ErrorKind::Unexplained).cause(Cause::Entry)
     };

@@ -9,6 +9,7 @@ use crate::mapping::{Hint, Mapping};
 use crate::names::{Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
+use tribunal_history::advice::{Message, Setting, say};
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Outcome};
 
 /// Makes operations of a list of responses alone. When each began is not known, so they have no times.
@@ -124,6 +125,7 @@ pub(super) fn held(
     ops: &[Op],
     earlier: usize,
     notes: &mut Vec<String>,
+    advice: &mut Vec<Message>,
 ) -> Vec<(Datum, Datum)> {
     let mut ends: Vec<(usize, Op)> = ops.iter().filter_map(|op| Some((op.answer?, *op))).collect();
     ends.sort_by_rank_of(|&(end, op)| (op.call < earlier && swapped(&rows[op.call]).is_none(), end));
@@ -165,7 +167,8 @@ pub(super) fn held(
     if strange.len() as u64 <= missing_lines(rows) {
         excused.append(&mut strange);
     } else {
-        notes.push("only one value of each key can be from before the log; if more writes are missing, use --excerpt".into());
+        let note = Message::new("only one value of each key can be from before the log");
+        advice.push(note.help(say("if more writes are missing, use ") + Setting::EXCERPT));
     }
     if !excused.is_empty() {
         notes.push(format!(

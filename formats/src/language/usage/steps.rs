@@ -21,17 +21,18 @@ use crate::mapping::{Hint, REQUEST, TXN, Warning};
 use crate::names::{self, Member, Verb};
 use crate::order::events::SortedBy;
 use crate::recording::Source;
+use tribunal_history::advice::{Message, Remedy, Setting, say};
 
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, MadeUpTimes};
 use tribunal_history::spec::SpecKind;
 
-const NO_CLIENTS: &str = "no field names the client, so each operation has a process of its own; if each file is one client, pass --join";
-
 /// The records of a history, and what was found out about them.
 pub(crate) struct Interpretation {
     pub(crate) rows: Vec<Record>,
     pub(crate) notes: Vec<String>,
+    /// The notes that name an option or a line.
+    pub(crate) advice: Vec<Message>,
     pub(crate) warnings: Vec<Warning>,
     /// The initial values of keys, if the history is part of a longer one.
     pub(crate) initial_of: Vec<(Datum, Datum)>,
@@ -80,6 +81,7 @@ impl Interpretation {
         Self {
             rows,
             notes,
+            advice: Vec::new(),
             initial_of,
             installed,
             kind: None,
@@ -187,9 +189,10 @@ impl Interpretation {
             source.options.is_strict && own.is_empty() && named::deletes_have_results(&self.rows, &ops);
         let spec = spec.or(needs_map.then(|| SpecKind::Map.name()));
         if !source.options.takes_any_call() && (spec.is_some() || !self.meanings.mapping().is_complete) {
-            let Self { rows, meanings, notes, initial, idle, .. } = self;
-            self.kind = named::settle(rows, &ops, &own, spec, (header, initial), meanings, (notes, idle))
-                .map_err(of_call)?;
+            let Self { rows, meanings, notes, advice, initial, idle, .. } = self;
+            self.kind =
+                named::settle(rows, &ops, &own, spec, (header, initial), meanings, (notes, advice, idle))
+                    .map_err(of_call)?;
         }
         if self.kind.is_none() && !source.options.takes_any_call() {
             self.near = spec.is_none().then(|| named::near(&self.rows, source.options)).flatten();
@@ -236,7 +239,8 @@ impl Interpretation {
         {
             self.rows.iter_mut().for_each(|row| row.leave_out(Member::Process));
         } else {
-            self.notes.push(NO_CLIENTS.into());
+            let note = Message::new("no field names the client, so each operation has a process of its own");
+            self.advice.push(note.help(say("if each file is one client, pass ") + Setting::JOIN));
         }
     }
 
@@ -277,7 +281,7 @@ impl Interpretation {
         let arranged = order::arrange(&mut self.rows, source.options, header);
         self.is_sample &= arranged.by.is_none() && arranged.assumption.is_none();
         self.sorted_by = arranged.by;
-        self.notes.extend(arranged.note);
+        self.advice.extend(arranged.note);
         self.warnings.extend(arranged.warning);
         arranged.assumption.into_iter().for_each(|assumption| self.meanings.list(assumption));
     }
@@ -330,10 +334,13 @@ impl Interpretation {
             } else if let Some(op) = ops.iter().find(|op| has_markers && !is_known(op)) {
                 let row = &self.rows[op.call];
                 let name = row.function().unwrap_or_default();
-                let (expected, help) = names::unknown_function(name);
+                let (expected, mut remedies) = names::unknown_function(name);
                 let error = ReadError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
-                let help = format!("{help}; the statements around a transaction are begin, commit and abort");
-                return Err(error.kind(ErrorKind::Unexplained).help(help).cause(Cause::UnknownFunction));
+                remedies.push(Remedy::new("the statements around a transaction are begin, commit and abort"));
+                return Err(error
+                    .kind(ErrorKind::Unexplained)
+                    .remedied(remedies)
+                    .cause(Cause::UnknownFunction));
             }
             return Ok(false);
         }
@@ -399,7 +406,8 @@ impl Interpretation {
         }
 
         if is_truncated {
-            self.initial_of = start::held(&mut self.rows, &ops, orphans.len(), &mut self.notes);
+            self.initial_of =
+                start::held(&mut self.rows, &ops, orphans.len(), &mut self.notes, &mut self.advice);
         }
         self.initial_of.extend(begun_with);
         Ok(())

@@ -5,6 +5,7 @@ use super::apply::key_name;
 use crate::mapping::Warning;
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
+use tribunal_history::advice::Message;
 use tribunal_history::history::Datum;
 
 /// The place of each process in a list.
@@ -17,9 +18,9 @@ pub(super) fn name_entries(rows: &mut [Record], warnings: &mut Vec<Warning>) {
     }
     let Some(places) = numberings(rows).into_iter().find(|places| counts_own_operations(rows, places)) else {
         let warning = "the check does not use the vector clocks, because it is not clear which entry of a list is whose";
-        warnings.push(
-            Warning::new(warning).offering("write each as an object with an entry for each process", []),
-        );
+        warnings.push(Warning::new(
+            Message::new(warning).help("write each as an object with an entry for each process"),
+        ));
         return;
     };
 

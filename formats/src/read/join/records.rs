@@ -6,12 +6,13 @@ use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::json::object::members;
 use crate::json::{Cell, Fault, Token, python};
-use crate::mapping::Warning;
 use crate::names::Member;
+use crate::notes::Notes;
 use crate::recording::{Mode, Source};
 use crate::{detect, objects, table};
 use std::collections::BTreeMap;
 use std::fmt::Write;
+use tribunal_history::advice::{Notice, Phrase, Setting, say};
 use tribunal_history::history::{Datum, Files};
 
 pub(super) struct Records<'o> {
@@ -24,7 +25,7 @@ pub(super) struct Records<'o> {
     pub(super) files: Files,
     /// The format of the first file.
     pub(super) format: Option<Format>,
-    pub(super) notes: Vec<String>,
+    pub(super) notes: Notes,
     /// Some records are Jepsen's events.
     pub(super) is_jepsen: bool,
     /// Whether the records so far are porcupine's, which do not go with others.
@@ -90,9 +91,10 @@ impl<'o> Records<'o> {
         let first = file.first;
         match first {
             None if options.is_strict => {
-                return Err(refusal(name, 0, "no operations", "some in each file (--strict)"));
+                let expected = say("some in each file").aside(Setting::STRICT);
+                return Err(refusal(name, 0, "no operations", expected));
             }
-            None => self.notes.push(Warning::new(format!("{name} has no operations")).note(|_| true)),
+            None => self.notes.push(Notice::Warning(format!("{name} has no operations").into())),
             Some(_) if *self.is_porcupine.get_or_insert(is_porcupine) != is_porcupine => {
                 return Err(refusal(
                     name,
@@ -231,7 +233,7 @@ impl table::Body for File<'_, '_> {
     }
 
     fn warn(&mut self, text: String) {
-        self.records.notes.push(Warning::new(format!("{}: {text}", self.name)).note(|_| true));
+        self.records.notes.push(Notice::Warning(format!("{}: {text}", self.name).into()));
     }
 }
 
@@ -240,6 +242,6 @@ fn is_torn(error: &ReadError, input: &Input<'_>) -> bool {
     error.is(Cause::Unfinished) && !input.bytes().trim_ascii_start().contains(&b'\n')
 }
 
-fn refusal(file: &str, line: u64, found: &str, expected: &str) -> ReadError {
+fn refusal(file: &str, line: u64, found: &str, expected: impl Into<Phrase>) -> ReadError {
     ReadError::new(file, line, 0, found, expected).kind(ErrorKind::Content)
 }

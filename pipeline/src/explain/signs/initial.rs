@@ -5,8 +5,8 @@
 
 use crate::clocked::clocked;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal_base::shell::single_quoted;
 use tribunal_base::sort::Sort;
+use tribunal_checker::advice::{Message, Setting};
 use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::limits::{Limits, Purpose};
@@ -20,8 +20,8 @@ pub(super) const MOST: usize = 4096;
 const TABLES: u64 = 16 << 20;
 
 /// A sentence with the options that make the history consistent, as a user types them, and the assumption that they make.
-pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[OpId]) -> Option<String> {
-    const HELD: &str = "makes the history right, if the keys held that at first";
+pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[OpId]) -> Option<Message> {
+    const HELD: &str = " makes the history right, if the keys held that at first";
     if history.len() > MOST || history.initial_values().next().is_some() {
         return None;
     }
@@ -37,7 +37,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
     if let (1, Some(&value)) = (values.len(), values.first())
         && right(&history.clone().with_initial(value))
     {
-        return Some(format!("--initial {} {HELD}", single_quoted(&value.to_string())));
+        return Some(Message::new(Setting::initial(value) + HELD));
     }
     if named.is_empty() || !right(&history.clone().with_initial_of(named.clone())) {
         // Textbooks let every variable start at 0, and their readers look for the anomaly that is left then.
@@ -53,7 +53,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
         other => other.to_string().into(),
     };
     let object = Datum::map(named.iter().map(|(name, value)| (key(name), value.clone())).collect());
-    Some(format!("--initial-of {} {HELD}", single_quoted(&object.to_string())))
+    Some(Message::new(Setting::initial_of(&object) + HELD))
 }
 
 /// Whether a check with bounded effort finds the history consistent, and no other reading of its file questions that.

@@ -5,13 +5,14 @@
 
 use super::place;
 use tribunal_base::sort::Sort;
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::history::{History, NEVER, OpId};
 
 /// A sentence about two of these operations of which one precedes the other by the order of events, but not by their times.
 ///
 /// # Complexity
 /// O(n) for the history, and a sort of the operations.
-pub(super) fn against_times(history: &History, operations: &[OpId]) -> Option<String> {
+pub(super) fn against_times(history: &History, operations: &[OpId]) -> Option<Message> {
     if !history.has_clock() || history.is_picture() {
         return None;
     }
@@ -30,12 +31,13 @@ pub(super) fn against_times(history: &History, operations: &[OpId]) -> Option<St
         if is_response {
             latest = latest.filter(|&latest| by_time.end(latest) >= by_time.end(op)).or(Some(op));
         } else if let Some(earlier) = latest.filter(|&earlier| by_time.end(earlier) > by_time.start(op)) {
-            return Some(format!(
-                "{} ended before {} began by the order of the events, but not by their times; if events are written late and \
-                 all times come from one clock, use --order time",
+            let sign = Message::new(format!(
+                "{} ended before {} began by the order of the events, but not by their times",
                 place(history, earlier),
                 place(history, op)
             ));
+            let condition = say("if events are written late and all times come from one clock, use ");
+            return Some(sign.help(condition + Setting::order("time")));
         }
     }
     None

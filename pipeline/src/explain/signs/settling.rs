@@ -5,6 +5,7 @@
 
 use crate::clocked::clocked;
 use std::borrow::Cow;
+use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::engine::{Options, check_for};
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
@@ -19,7 +20,7 @@ const TRIES: usize = 32;
 const EFFORT: usize = 500_000;
 
 /// A sentence with the option that makes the history eventually consistent, if the store was converging.
-pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation) -> Option<String> {
+pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation) -> Option<Message> {
     let tries = Some(TRIES.min(EFFORT / history.len().max(1))).filter(|&tries| tries > 0)?;
     let history = clocked(history, Model::Eventual, 1);
     let history = as_operations(&history, Model::Eventual).map_or(history, Cow::Owned);
@@ -35,9 +36,10 @@ pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation)
         let options = Options { spec: Some(spec), settle, ..Options::default() };
         match check_for(Purpose::ANSWER.briefly(), &history, Model::Eventual, &options).ok()?.verdict {
             Verdict::Consistent(_) => {
-                let settle = history.duration(settle).replace(' ', "");
-                return Some(format!(
-                    "the store may still have been converging: with --settle {settle}, only later reads are final, and eventual holds"
+                let option = Setting::SETTLE.with_length(&history.duration(settle).replace(' ', ""), settle);
+                let opening = say("the store may still have been converging: with ");
+                return Some(Message::new(
+                    opening + option + ", only later reads are final, and eventual holds",
                 ));
             }
             Verdict::Violated(next) => refutation = next,

@@ -7,6 +7,7 @@ use super::inquiry::Finding;
 use super::verdict;
 use crate::caught;
 use crate::pipeline::{Case, Pipeline};
+use tribunal_checker::advice::{Message, at_line, say};
 use tribunal_checker::engine::Options;
 use tribunal_checker::history::{History, OpId};
 use tribunal_formats::{Alternative, Assumption, AssumptionKind};
@@ -83,15 +84,12 @@ fn has_other_results(one: &History, other: &History) -> bool {
 }
 
 fn warning(field: &Assumption, other: &Alternative, history: &History) -> Note {
-    let entries = match field.kind {
-        AssumptionKind::UnusedRefusal => field.warning(history).unwrap_or_default().into(),
-        _ => field.entries([other]),
+    let cause = say(format!("this counterexample depends on what {} means", field.subject))
+        .aside(at_line(field.line))
+        + format!(": it does not stand if {}", other.meaning());
+    let message = match field.warning(history) {
+        Some(warning) if field.kind == AssumptionKind::UnusedRefusal => warning.clone().after(cause + "; "),
+        _ => Message::new(cause).with(field.entries([other])),
     };
-    let text = format!(
-        "this counterexample depends on what {} means (line {}): it does not stand if {}; {entries}",
-        field.subject,
-        field.line,
-        other.meaning()
-    );
-    Note::Warning(WarningKind::Assumption, text)
+    Note::warn(WarningKind::Assumption, message)
 }

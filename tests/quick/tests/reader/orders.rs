@@ -188,7 +188,7 @@ fn frame(lines: &[Line<'_>]) -> History {
             let row = row.iter().map(|text| if text.is_empty() { Cell::Missing } else { Cell::Text(text) });
             table.push(&mut heading, number, &Vec::from_iter(row));
         }
-        Ok::<_, Infallible>((vec![table.finish(&heading)], ()))
+        Ok::<_, Infallible>((vec![table.into_readout(&heading)], ()))
     });
     let Ok((mut recordings, ())) = read;
     recordings.remove(0).history.unwrap()

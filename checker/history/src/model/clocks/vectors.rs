@@ -26,13 +26,7 @@ impl HappenedBefore {
     /// If they are not valid vector clocks of the clients. The text says where that shows.
     pub fn of(history: &History) -> Result<Self, String> {
         let processes = || (0..history.process_count()).map(ProcessId::from_index);
-        let place = |op: OpId| {
-            if history.line(op) > 0 {
-                format!("line {}", history.line(op))
-            } else {
-                format!("operation {op}")
-            }
-        };
+        let place = |op: OpId| history.place(op).unwrap_or_else(|| format!("operation {op}"));
         let names: FxHashMap<_, _> =
             processes().map(|one| (history.values().plain(history.process_name(one)), one)).collect();
         let vector = |op: OpId| {

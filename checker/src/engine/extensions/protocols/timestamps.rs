@@ -77,7 +77,7 @@ pub(super) fn check(all: &Stamped<'_>, promises: Promises) -> Report {
 }
 
 fn place(history: &History, op: OpId) -> String {
-    if history.line(op) > 0 { format!("on line {}", history.line(op)) } else { format!("number {op}") }
+    history.place(op).map_or_else(|| format!("number {op}"), |place| format!("on {place}"))
 }
 
 fn fault(fault: TimestampFault, history: &History, op: OpId, other: Option<OpId>, what: &str) -> Checked {

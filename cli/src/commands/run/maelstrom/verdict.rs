@@ -241,7 +241,7 @@ fn adapt(note: &mut Note) -> bool {
         *more = "`tribunal check --all`";
     }
     !matches!(
-        note,
+        note.released(),
         Note::NoOverlap
             | Note::Mistake(Mistake::OldData | Mistake::LeftOut | Mistake::Retry, _)
             | Note::Observed(Remark::Missing(_) | Remark::Unpolled(_))

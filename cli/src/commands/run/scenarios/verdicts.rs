@@ -127,7 +127,7 @@ impl Verdicts {
     /// The bare answer for one history. We wrote it, so it has no other reading, and only all together must prove something.
     pub(super) fn answer(&self, history: &History, model: Model) -> Answer {
         let outcome = self.pipeline.decide_or(self.case(history), level(history, model), &|error| {
-            Answer::Inapplicable { reason: error.reason(), message: error.to_string() }
+            Answer::Inapplicable { reason: error.reason(), message: error.to_string().into() }
         });
         outcome.answer
     }
@@ -239,7 +239,7 @@ impl State {
         let mut violations = Vec::new();
         for (model, answer) in answers.into_iter().filter(|(_, answer)| !holds(answer)) {
             match &answer {
-                Answer::Error { message, .. } => return Err(message.clone()),
+                Answer::Error { message, .. } => return Err(message.to_string()),
                 Answer::Inapplicable { message, .. } if !is_profile => {
                     return Err(format!("{model} does not apply to scenarios: {message}"));
                 }

@@ -15,6 +15,7 @@ use crate::mapping::{Hint, Mapping};
 use crate::meaning::{Beside, record_drained};
 use crate::names::{self, Verb};
 use crate::{absent, ledger};
+use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::{
     EventKind, Function, Micro, OpId, Operation, Outcome, ProcessId, Response, Value,
 };
@@ -127,9 +128,9 @@ impl Draft<'_> {
             parts(row, Phase::Call, self.source.options, spec, &mut self.builder, micros, form)?;
         if spelled.function.returns_value() && is_keyed(row.get(Field::Value)) {
             let expected = format!("no value with the call of a {}", spelled.function);
-            return Err(row
-                .wrong(Field::Value, expected)
-                .help("where values are [key,value] pairs of independent keys, say --keyed yes"));
+            return Err(row.wrong(Field::Value, expected).help(
+                say("where values are [key,value] pairs of independent keys, say ") + Setting::keyed(true),
+            ));
         }
         let operation = Operation {
             answer,

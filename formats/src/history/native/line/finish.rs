@@ -9,14 +9,15 @@ use crate::input::Line;
 use crate::language::hints;
 use crate::mapping::{Mapping, Warning};
 use crate::recording::{Mode, OrderNeeds, Parsed};
+use tribunal_history::advice::{Message, Setting, say};
 
 use crate::{absent, numerals, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 
-const UNANSWERED_INSERT: &str = "a successful put-if-absent has no result, so its outcome counts as \
-    unknown, and a lost one passes; record whether it wrote, or check with --spec map";
+const UNANSWERED_INSERT: &str =
+    "a successful put-if-absent has no result, so its outcome counts as unknown, and a lost one passes";
 
 impl Draft<'_> {
     /// The history, or its first error.
@@ -45,7 +46,8 @@ impl Draft<'_> {
         self.ask_for_sorted_records();
         self.note_idle_options();
         if self.has_unanswered_insert {
-            self.warnings.push(Warning::new(UNANSWERED_INSERT));
+            let text = Message::new(UNANSWERED_INSERT).help("record whether it wrote");
+            self.warnings.push(Warning::new(text.or(say("check with ") + Setting::spec(SpecKind::Map))));
         }
         if let Some(met_events) = &self.source.options.met_events {
             met_events.store(self.has_events(), Ordering::Relaxed);
@@ -187,7 +189,8 @@ impl Draft<'_> {
     fn note_idle_options(&mut self) {
         let options = self.source.options;
         if options.nil_read == Some(NilRead::Any) && self.is_custom() {
-            self.warnings.push(Warning::new("--nil-read any does not apply to this data type; leave out the results that were not recorded"));
+            let text = Message::new(Setting::NIL_READ_ANY + " does not apply to this data type");
+            self.warnings.push(Warning::new(text.help("leave out the results that were not recorded")));
         }
     }
 
@@ -270,9 +273,16 @@ impl Draft<'_> {
 }
 
 /// A note about versions that the header does not claim.
-fn unclaimed(versions: usize) -> Option<String> {
-    let lines = if versions == 1 { "1 line has".into() } else { format!("{versions} lines have") };
-    (versions > 0).then(|| {
-        format!("{lines} a `version`, which is evidence only where the header says so: {{\"tribunal\":1,\"versions\":true}}; if writes name the version that they expect, use --spec versioned-register")
-    })
+fn unclaimed(versions: usize) -> Option<Message> {
+    let lines = match versions {
+        0 => return None,
+        1 => "1 line has".into(),
+        _ => format!("{versions} lines have"),
+    };
+    let note = Message::new(format!(
+        "{lines} a `version`, which is evidence only where the header says so: \
+         {{\"tribunal\":1,\"versions\":true}}"
+    ));
+    let versioned = Setting::spec_named("versioned-register");
+    Some(note.help(say("if writes name the version that they expect, use ") + versioned))
 }

@@ -10,6 +10,7 @@ use crate::order::events::SortedBy;
 use crate::order::{self, operations, ties};
 use crate::recording::Mode;
 use crate::words;
+use tribunal_history::advice::Setting;
 use tribunal_history::history::orders::{Choice, Doubt, Index, Orders};
 use tribunal_history::history::{Clock, Datum, EventOrder as By, History, HistoryBuilder, OpId};
 
@@ -96,13 +97,12 @@ impl Draft<'_> {
         match options.wanted_order() {
             Some(By::Position) => {}
             _ if options.is_joined && taken == By::Position => {
-                self.notes
-                    .push("some events have no \"time\", so nothing orders those of different files".into());
+                self.notes.push("some events have no \"time\", so nothing orders those of different files");
                 return history.without_times();
             }
             _ if options.is_joined || self.sorted_by == Some(SortedBy::Time) => {}
             Some(By::Time) if taken != By::Time => {
-                self.notes.push("some events have no time: they are in the order in which they stand".into());
+                self.notes.push("some events have no time: they are in the order in which they stand");
             }
             Some(_) => {}
             None => self.notes.extend(order::note("events", taken)),
@@ -151,8 +151,9 @@ impl Draft<'_> {
         if self.source.options.wanted_order().is_none() {
             self.ledger.assumptions.extend(ties);
         } else if ties.is_none() && !has_stamps && self.style == Some(Style::Operations) {
-            self.warnings
-                .push(Warning::new("--order applies to events; these operations are ordered by their times"));
+            self.warnings.push(Warning::new(
+                Setting::ORDER + " applies to events; these operations are ordered by their times",
+            ));
         }
     }
 }

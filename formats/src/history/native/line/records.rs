@@ -187,7 +187,8 @@ impl Draft<'_> {
 
     /// Takes over what inference has found out about the history as a whole.
     fn take_findings(&mut self, interpretation: &mut Interpretation) {
-        self.notes.append(&mut interpretation.notes);
+        self.notes.extend(interpretation.notes.drain(..));
+        self.notes.extend(interpretation.advice.drain(..));
         self.converted = interpretation.converted;
         self.retries = std::mem::take(&mut interpretation.retries);
         self.lacks_clients = interpretation.lacks_clients;

@@ -4,11 +4,12 @@ use super::{Field, Row, Scanned};
 use crate::error::{Cause, ErrorKind, ReadError, found};
 use crate::json::{Fault, Scanner};
 use crate::names;
+use tribunal_history::advice::Phrase;
 
 impl Row<'_> {
     /// The error of a member whose value is not what it should be.
     #[cold]
-    pub(in crate::history::native) fn wrong(&self, field: Field, expected: impl Into<String>) -> ReadError {
+    pub(in crate::history::native) fn wrong(&self, field: Field, expected: impl Into<Phrase>) -> ReadError {
         if let Some(Scanned { event, .. }) = self.scanned {
             return event.error(self.file, event.field(field).map_or(0, |field| field.at), expected);
         }
@@ -26,7 +27,7 @@ impl Row<'_> {
 
     /// The error for a missing member. It mentions a member whose name is nearly right.
     #[cold]
-    pub(in crate::history::native) fn missing(&self, field: Field, expected: impl Into<String>) -> ReadError {
+    pub(in crate::history::native) fn missing(&self, field: Field, expected: impl Into<Phrase>) -> ReadError {
         if self.scanned.is_some() {
             return self.wrong(field, expected);
         }

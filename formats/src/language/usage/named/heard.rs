@@ -12,6 +12,7 @@ use crate::names::Member;
 use crate::words::answers::{CODES, Tells};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
+use tribunal_history::advice::{Phrase, at_line, say};
 use tribunal_history::history::{Datum, Outcome};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Definition, Returns};
@@ -56,14 +57,12 @@ pub(super) struct Heard<'a> {
 const KEYS: &[&str] = &["path", "znode", "messagegroupid"];
 
 /// A note about the errors that were not understood.
-pub(super) fn unclear(all: &[Heard<'_>]) -> Option<String> {
+pub(super) fn unclear(all: &[Heard<'_>]) -> Option<Phrase> {
     let mut unclear = all.iter().filter_map(|op| Some((op.line, op.unclear.as_ref()?)));
     let (line, error) = unclear.next()?;
     let error: String = error.to_string().chars().take(60).collect();
-    Some(format!(
-        "errors that mean nothing here count as an unknown outcome: {error} (line {line}, {} in all)",
-        1 + unclear.count()
-    ))
+    let note = say(format!("errors that mean nothing here count as an unknown outcome: {error}"));
+    Some(note.aside(at_line(line) + format!(", {} in all", 1 + unclear.count())))
 }
 
 /// Whether the value of a line has the steps of a transaction, which may have any name.

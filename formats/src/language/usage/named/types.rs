@@ -9,6 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use std::fmt;
 use tribunal_base::sort::Sort;
+use tribunal_history::advice::{Setting, say};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Call, Definition, Returns};
@@ -113,12 +114,10 @@ pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -
         .min_by_key(lacking)
         .filter(|kind| (1..words.len().div_ceil(2)).contains(&lacking(kind)))?;
     let row = calls().find(|row| !has(&kind, &functions::plain(row.function().unwrap_or_default())))?;
-    let expected = format!(
-        "a function of {kind}, like most others here; see `tribunal specs {}`; leave these operations out, or define a type: \
-         `tribunal specs --for HISTORY > my-type.rhai`",
-        kind.option()
-    );
-    Some(wrong_call(row.line, format!("`{}`", row.function()?), expected))
+    let expected =
+        format!("a function of {kind}, like most others here; see `tribunal specs {}`", kind.option());
+    let error = wrong_call(row.line, format!("`{}`", row.function()?), expected);
+    Some(error.help("leave these operations out").or(say("define a type: ") + Setting::SPEC_DRAFT))
 }
 
 /// Replaces an error about a function that no plain type has with the error of the nearest type.

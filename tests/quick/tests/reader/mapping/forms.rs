@@ -180,9 +180,9 @@ fn frame(records: &[Record], options: &ReadOptions) -> Recording {
             });
             table.push(&mut heading, number, &cells.collect::<Vec<_>>());
         }
-        Ok::<_, ()>((vec![table.finish(&heading)], ()))
+        Ok::<_, ()>((vec![table.into_readout(&heading)], ()))
     });
-    read.expect("it cannot fail").0.remove(0)
+    read.expect("it cannot fail").0.remove(0).into()
 }
 
 /// All that a history says, without the lines on which it stood.
