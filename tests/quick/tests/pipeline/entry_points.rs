@@ -5,10 +5,11 @@ use super::histories::{TWISTS, Twist, generate, pick};
 use crate::support::{CONSISTENT, Ran, folder, objects, run_in, timeless};
 use fastrand::Rng;
 use serde_json::Value;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::path::Path;
 use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::{Check, Model, Report};
+use tribunal::{Check, Model, Report, SpecKind};
 use tribunal_tiers::{cases, is_full};
 
 /// One history and one way to check it.
@@ -170,14 +171,7 @@ fn compare_library(case: &Case<'_>, checked: &Ran) {
     // Both take the locale and the width from this environment. The digits of a time decide where a line breaks.
     let of_library = words(&report.to_string());
     let of_program = words(&case.run("check -m").out);
-    match first_flag(&of_program) {
-        None => assert_eq!(of_library, of_program),
-        Some(flag) => {
-            let clause = of_program[..flag].rfind([';', ':', '(']).unwrap();
-            assert!(of_library.starts_with(of_program[..clause].trim_end()), "{of_library}\n{of_program}");
-            assert_eq!(first_flag(&of_library), None, "{of_library}");
-        }
-    }
+    assert_eq!(of_library, in_terms_of_library(&of_program));
 
     let of_bytes = first_result(&case.library().bytes(case.text));
     assert_eq!((meaning(&of_bytes), &of_bytes["notes"]), (meaning(expected), &expected["notes"]), "{case:?}");
@@ -188,10 +182,30 @@ fn compare_library(case: &Case<'_>, checked: &Ran) {
     }
 }
 
-/// Where a report first names a flag. The library has its own advice there.
-fn first_flag(report: &str) -> Option<usize> {
-    let mut dashes = report.match_indices("--").map(|(at, _)| at);
-    dashes.find(|&at| report[..at].ends_with([' ', '(']) && report[at + 2..].starts_with(char::is_alphabetic))
+/// A report of the program with the methods of the library in place of its options.
+fn in_terms_of_library(report: &str) -> String {
+    let mut report = report.to_owned();
+
+    // The longest name comes first, because some begin with another one.
+    let mut kinds = SpecKind::ALL.to_vec();
+    kinds.sort_by_key(|kind| Reverse(kind.name().len()));
+    for kind in kinds {
+        let call = format!("`Check::spec(SpecKind::{kind:?})`");
+        report = report.replace(&format!("--spec {}", kind.name()), &call);
+    }
+
+    for (option, method) in [
+        ("[read] in tribunal.toml or --mapping FILE", "`Check::mapping`"),
+        ("-m strict-serializable", "`Check::new(\"strict-serializable\".parse()?)`"),
+        ("--at-most", "`Check::at_most`"),
+        ("--initial", "`Check::initial`"),
+        ("--spec", "`Check::spec`"),
+        ("--strict", "`Check::strict`"),
+        ("; --all shows an example of each", ""),
+    ] {
+        report = report.replace(option, method);
+    }
+    report
 }
 
 fn first_result(report: &Report) -> Value {
