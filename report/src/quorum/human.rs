@@ -131,6 +131,8 @@ fn caveats(text: &mut String, caveats: &Caveats, look: &Look) {
     }
 }
 
+const WRITE_BACK: &str = "  (reads store what they return)";
+
 fn guarantees(text: &mut String, outcome: &Outcome, look: &Look) {
     let clients = &outcome.clients;
     paragraph(text, &format!("what clients get, {}:", words::assumption(outcome)), 2, look);
@@ -148,6 +150,9 @@ fn guarantees(text: &mut String, outcome: &Outcome, look: &Look) {
 
             let _ = write!(text, "  {} {model}", mark(holds, look));
             used += width;
+        }
+        if write_back && used + WRITE_BACK.len() <= look.width {
+            text.push_str(WRITE_BACK);
         }
         text.push('\n');
     }
