@@ -72,7 +72,7 @@ impl Remedy {
     /// The action, and below it each case on a line of its own.
     fn lines(&self, audience: Audience) -> String {
         let action = self.action.text(audience);
-        if self.cases.is_empty() { action } else { format!("{action},\n{}", self.cases.join("\n")) }
+        if self.cases.is_empty() { action } else { format!("{action},\n{}", self.cases.join(";\n")) }
     }
 }
 
@@ -296,7 +296,7 @@ mod tests {
     #[test]
     fn a_stored_message_has_the_same_line_and_parts() {
         let parts = message().parts();
-        assert_eq!(parts.remedies, ["use --order time", "pass --at-most stale=0", "add,\nif a: 1\nif b: 2"]);
+        assert_eq!(parts.remedies, ["use --order time", "pass --at-most stale=0", "add,\nif a: 1;\nif b: 2"]);
 
         let stored = Message::stored(&message(), &parts);
         assert_eq!((&*stored, stored.parts()), (&*message(), parts));
