@@ -33,6 +33,11 @@ impl Host {
         Self { histories, ..Self::default() }
     }
 
+    #[cfg(feature = "check")]
+    pub(crate) fn has_histories(&self) -> bool {
+        !self.histories.is_empty() || !self.readouts.is_empty()
+    }
+
     /// Takes all its histories out.
     pub(crate) fn take_histories(&mut self) -> Vec<Readout> {
         self.histories.drain(..).map(Readout::from).chain(self.readouts.drain(..)).collect()

@@ -6,7 +6,7 @@ mod explanation;
 use super::{Failure, caught};
 use crate::args::{LimitArgs, Narrowed, OutputArgs, ReadArgs, model_parser};
 use crate::console::{Console, Output};
-use crate::host::Stdin;
+use crate::host::{Host, Stdin};
 use crate::inputs::{self, Input};
 use crate::report::{Exit, Joiner, Look, ProfileView, Renderer, ReportFormat, Totals, Verification, Worth};
 use crate::units;
@@ -76,7 +76,7 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     if !shows_certificates(args.format) {
         return Err(Failure::Usage("CSV has no columns for certificates: use --format jsonl".into()));
     }
-    let has_histories = console.host.as_ref().is_some_and(|host| !host.histories.is_empty());
+    let has_histories = console.host.as_ref().is_some_and(Host::has_histories);
     if args.history == "-" && args.certificate == "-" && !has_histories {
         return Err(Failure::Usage("`-` (standard input) can be read only once".into()));
     }
