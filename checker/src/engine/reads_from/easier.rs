@@ -31,7 +31,8 @@ pub(crate) fn refute(asked: Question<'_>) -> Found {
 /// A check passes over all operations of its history, so the part is copied.
 fn violation(Question { table, scope, .. }: Question<'_>, ops: &[OpId], meter: &Meter) -> Option<Finding> {
     let history = &scope.history.subset(ops, &[]);
-    let scope = Scope { history, keep: Some(&history.ops().collect()), witness: false, ..scope };
+    let all = history.ops().collect();
+    let scope = Scope { history, keep: Some(&all), witness: false, ..scope };
 
     let finding = super::decide(table, scope, meter).ok()?;
     let refutation = finding.evidence.as_ref().err()?.renamed(&|op| ops[op.index()]);
