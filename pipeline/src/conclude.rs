@@ -197,7 +197,10 @@ impl Requirements {
             format!("only {} of {} succeeded", grouped(succeeded), count(record.operations, "operation"));
         let warning = Note::warn(WarningKind::FewSuccesses, Message::new(say(few) + minimum));
         record.hardly_tested = true;
-        if (record.strongest || !record.is_optional) && !record.notes.contains(&warning) {
+
+        // A stored result has its warning as text alone.
+        let is_stored = record.notes.iter().any(|note| note.released() == warning.released());
+        if (record.strongest || !record.is_optional) && !is_stored {
             record.notes.push(warning);
         }
     }
