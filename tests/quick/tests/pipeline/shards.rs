@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 use tribunal_tiers::cases;
 
-/// The last line of `profile`. It names options that `merge` does not have.
+/// A line near the end of `profile`. It names options that `merge` does not have.
 const HINT: &str = "--all shows every model, and --explain draws a violation\n";
 
 /// Options of `tribunal generate`, each with a violation that fits them. Those for `release` have locks.
@@ -151,7 +151,7 @@ fn report(folder: &Path, command: &str, format: &str) -> (i32, String) {
     let text = match format {
         "junit" => without_times(&text),
         "html" => headings(&text),
-        _ => timeless(text.strip_suffix(HINT).unwrap_or(&text)),
+        _ => timeless(&text.replace(HINT, "")),
     };
     (code, text)
 }
