@@ -16,6 +16,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_formats::{Format, ReadOptions, read_bytes};
 use tribunal_pipeline::substance::proves_nothing;
 use tribunal_pipeline::{Case, Pipeline, Question};
+use tribunal_report::{ProfileFeatures, Relevance};
 use tribunal_scenarios::{Checker, Correct, History as Recorded, Precedence, Violation};
 
 /// The field `run` of the histories after the first, which has all settings.
@@ -45,6 +46,11 @@ struct State {
     elapsed: Duration,
     /// Some result could have been wrong.
     is_telling: bool,
+}
+
+/// How much a model matters in the profile of all scenarios, whose histories are transactions without locks.
+fn relevance(model: Model) -> Relevance {
+    ProfileFeatures::of(&[Model::STRICT_SERIALIZABLE], false).relevance(model)
 }
 
 impl Verdicts {
@@ -118,6 +124,7 @@ impl Verdicts {
                 elapsed: if index == 0 || !self.is_profile { state.elapsed } else { Duration::ZERO },
                 vacuous: holds(&answer) && !state.is_telling,
                 standing: self.is_profile.then_some(standing),
+                relevance: if self.is_profile { Some(relevance(*model)) } else { None },
                 ..Outcome::new(name, *model, Some(SPEC), answer)
             }
         };
