@@ -115,7 +115,7 @@ pub(crate) fn object(
     certificates: Carried,
 ) -> String {
     let object = Object {
-        record,
+        record: Record { advice: record.laid_out_messages(), ..record },
         explanation: outcome.explanation.as_ref().map(|told| ExplanationObject {
             shown: super::case::shown(outcome, history),
             claims: claims::Claims::of(outcome, told, certificates),

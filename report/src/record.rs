@@ -134,7 +134,7 @@ pub struct Record {
     pub options: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Fault>,
-    /// The cause and the remedies of its error, and of each note that offers a choice.
+    /// The cause and the remedies of its error, and of each note that offers a choice. Only JSON has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) advice: Vec<MessageParts>,
     /// Why it passes, if that was asked.
@@ -255,7 +255,7 @@ impl Record {
     }
 
     /// The parts of those messages whose remedies get lines of their own in a terminal.
-    fn laid_out_messages(&self) -> Vec<MessageParts> {
+    pub(crate) fn laid_out_messages(&self) -> Vec<MessageParts> {
         let of_notes = self.notes.iter().map(|note| note.message().parts()).filter(MessageParts::is_choice);
         let of_error = self.error.iter().map(|fault| fault.message.parts());
         of_notes.chain(of_error.filter(|parts| !parts.remedies.is_empty())).collect()
@@ -432,7 +432,6 @@ impl Record {
         .without_pretence();
 
         record.list_warnings(&outcome.allowed);
-        record.advice = record.laid_out_messages();
         record
     }
 }
