@@ -1,6 +1,4 @@
 //! The stable interface: the library's dependencies, and the oldest compiler that builds it.
-//!
-//! `released/api` holds the library's exports.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -5,6 +5,8 @@ mod action;
 mod architecture;
 #[cfg(feature = "formats")]
 mod calls;
+#[cfg(feature = "quorum")]
+mod checks;
 mod claims;
 mod declarations;
 #[cfg(all(feature = "proptest", feature = "shuttle"))]
@@ -24,13 +26,18 @@ mod initial;
 mod memmove;
 #[cfg(feature = "formats")]
 mod memory;
+mod names;
 #[cfg(feature = "cli")]
 mod quorum;
+#[cfg(feature = "formats")]
+mod regressions;
 mod report;
 mod shrink;
 mod simulation;
 #[cfg(unix)]
 mod tiers;
 mod typed;
+#[cfg(feature = "quorum")]
+mod warnings;
 #[cfg(feature = "formats")]
 mod words;

@@ -4,7 +4,6 @@ use crate::simulation::{Shape, simulate};
 use fastrand::Rng;
 use regex_lite::Regex;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal::report::{Mistake, Note};
 use tribunal::spec::{Lock, Map, Memory, MemoryOp, MemoryRet, Plain, PriorityQueue, PriorityQueueOp};
 use tribunal::{Calls, Check, Model, Report, SequentialSpec, Workload};
 use tribunal_tiers::cases;
@@ -113,16 +112,6 @@ fn advice_names_the_method_and_its_argument() {
         let report = check.bytes(history);
         assert!(on_one_line(&report).contains(advice), "{advice}: {report}");
     }
-}
-
-#[test]
-fn notes_with_advice_are_the_released_variants() {
-    let report = Check::new(Model::Causal).bytes("P1: R(x)7\n");
-    let notes = report.results().next().unwrap().notes();
-
-    let [Note::Mistake(Mistake::InitialValues, text)] = notes else { panic!("{notes:?}") };
-    assert!(text.starts_with("--initial '7' makes"), "{text}");
-    assert!(on_one_line(&report).contains("`Check::initial(Datum::Int(7))` makes"), "{report}");
 }
 
 #[test]

@@ -1,24 +1,19 @@
-//! Released means kept: today's code on the files that each release wrote or accepted, and on its command line.
+//! Stored files open in every later release: today's code on the files that each release wrote or accepted.
 //!
 //! `tests/released/add COMMIT` makes the folder of a release in `stored/`, with the files that differ from
-//! the release before. They are never edited. The crate in `api/` holds the Rust API.
+//! the release before. They are never edited.
 
 #[cfg(all(unix, feature = "run"))]
 mod adapters;
 mod calls;
-mod checks;
 mod deltas;
 mod fields;
-mod flags;
 mod forged;
 mod later_calls;
-mod later_checks;
 mod memory;
 mod named_calls;
-mod regressions;
 mod runs;
 mod typed_calls;
-mod warnings;
 
 use calls::{Files, Store};
 use deltas::releases;
@@ -56,14 +51,6 @@ fn saved_calls_open_whole() {
             memory::hold(Files::Read(&folder));
         }
     }
-}
-
-#[test]
-fn a_program_that_uses_check_gets_the_same_answers() {
-    let inputs = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/inputs");
-    checks::hold(&inputs);
-    later_checks::hold(&inputs);
-    warnings::hold(&inputs);
 }
 
 #[test]

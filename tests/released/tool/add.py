@@ -1,4 +1,4 @@
-"""Adds a release to the guard: the files that it writes, its command line, and its Rust API."""
+"""Records the files that a release writes or accepts, and what it says about them."""
 
 import argparse
 import shutil
@@ -6,7 +6,6 @@ import subprocess
 from pathlib import Path
 
 import anomalies
-import api
 import checkpoints
 import deltas
 import drafts
@@ -14,9 +13,8 @@ import driven
 import mapped
 import named_warnings
 import quorums
-from program import Program
 from release import ROOT, Release
-from stored import INPUTS, Store
+from stored import Store
 
 RELEASED = ROOT / "tests" / "released"
 
@@ -29,26 +27,10 @@ HARNESS = {
     "memory": "src/spec/memory.rs",
 }
 
-# The same for the modules that assert what the library answers.
-PROGRAMS = {
-    "checks": "src/checking.rs",
-    "later_checks": "src/harness/log.rs",
-    "warnings": "report/src/warning.rs",
-}
-
-# The tests of `regressions.rs`, each with the releases that fail it.
-REGRESSIONS = {
-    "a_state_may_hold_one_part": ["7ec78ab1"],
-    "a_violation_costs_a_small_multiple_of_a_pass": ["7ec78ab1"],
-    "a_transaction_result_may_add_steps": ["7ec78ab1"],
-    "a_small_u128_is_saved": ["7ec78ab1"],
-    "a_small_i128_is_saved": ["7ec78ab1"],
-}
-
 
 def run_program(release: Release, modules: list[str], body: str, folder: Path) -> None:
     """Compiles modules of the test against the release, and runs these statements in a folder."""
-    workspace = release.main()
+    workspace = release.build()
     package = next(each["id"] for each in workspace.published() if each["name"] == "tribunal")
 
     source = release.folder / "harness.rs"
@@ -79,29 +61,6 @@ def save_calls(release: Release, folder: Path) -> None:
     run_program(release, modules, called, folder)
 
 
-def confirm_answers(release: Release) -> None:
-    """Runs the test's assertions against the release, because the test may only expect what the release did."""
-    modules = [module for module, needed in PROGRAMS.items() if (release.source / needed).exists()]
-    called = "".join(f'{module}::hold(".".as_ref());' for module in modules)
-
-    # A release that compiles `later_checks.rs` also has the API that `regressions.rs` uses.
-    if "later_checks" in modules:
-        modules.append("regressions")
-        called += "".join(regression_statement(release, test) for test in REGRESSIONS)
-
-    if modules:
-        run_program(release, modules, called, INPUTS)
-
-
-def regression_statement(release: Release, test: str) -> str:
-    """Rust code that runs a test. A release with the regression must fail, or else the test misses it."""
-    if release.name not in REGRESSIONS[test]:
-        return f"regressions::{test}();"
-
-    announcement = f'eprintln!("{release.name} is known to fail {test}:");'
-    return f'{announcement} std::panic::catch_unwind(regressions::{test}).expect_err("{test} must fail");'
-
-
 def store(release: Release) -> None:
     """Writes the release's full folder beside its build, and keeps what is new in `stored`."""
     folder = release.folder / "stored" / release.name
@@ -109,7 +68,6 @@ def store(release: Release) -> None:
     folder.mkdir(parents=True)
 
     save_calls(release, folder / "calls")
-    confirm_answers(release)
 
     files = Store(release.program, release.source, folder)
     files.write()
@@ -129,10 +87,10 @@ def store(release: Release) -> None:
         quorums.write_sizes(files)
     if "run" in files.program.commands():
         driven.write(files)
+        # `adapters.rs` runs the release's adapters on each of its workloads.
+        workloads = files.program.values("run", "--workload")
+        (folder / "flags.txt").write_text(f"run --workload {' '.join(workloads)}\n")
     files.save_runs()
-
-    flags = Program(release.program, INPUTS / "project").flags()
-    (folder / "flags.txt").write_text("".join(f"{line}\n" for line in flags))
 
     deltas.add(release.name, folder)
 
@@ -143,9 +101,8 @@ def main() -> None:
     parser.add_argument("commit")
     release = Release(parser.parse_args().commit)
 
-    api.add(release)
     store(release)
-    print(f"added {release.name}; now run: tests/all rust --test released --lib")
+    print(f"added {release.name}; now run: tests/all rust --test released")
 
 
 if __name__ == "__main__":

@@ -3,28 +3,10 @@
 import json
 import re
 import subprocess
-from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 from release import Json
-
-# Tried in turn for an option whose help lists no values. The files are those of `inputs/project`.
-SAMPLES = [
-    "1",
-    "1s",
-    "1GiB",
-    "0.5",
-    "1/2",
-    "{}",
-    "none",
-    "tribunal.toml",
-    "declared.rhai",
-    "load",
-    "register",
-]
-SAMPLES += ["linearizable", "monitor", "raft", "majority", "max_load=1", "exponential:1", "dot=graph.dot"]
-SAMPLES += ["mapping.toml", "report.html", "stale=1%"]
 
 
 def listed(text: str) -> list[str]:
@@ -38,7 +20,6 @@ class Option:
     """An option of a command."""
 
     names: list[str]
-    takes_value: bool
     values: list[str]
 
 
@@ -77,7 +58,7 @@ class Program:
             values = self.models() if "<MODEL>" in head else listed(re.split(r"\n\S", entry)[0])
             if "--allow" in names:
                 values = self.warnings()
-            options.append(Option(names, "<" in head, values))
+            options.append(Option(names, values))
         return options
 
     def models(self) -> list[str]:
@@ -99,28 +80,3 @@ class Program:
     def has(self, command: str, name: str) -> bool:
         """Whether a command has this option."""
         return any(name in each.names for each in self.options(command))
-
-    def flags(self) -> Iterator[str]:
-        """Each command, and each option with values that it accepts: `check --unknown fail warn`."""
-        inner = [f"{outer} {name}" for outer in self.commands() for name in self.commands(outer)]
-        for command in self.commands() + inner:
-            yield command
-            for option in self.options(*command.split()):
-                if "--help" not in option.names:
-                    values = option.values or self.samples(command, option)
-                    yield from (
-                        " ".join([command, name, *values[: None if name[1] == "-" else 1]])
-                        for name in option.names
-                    )
-
-    def samples(self, command: str, option: Option) -> list[str]:
-        """Values for an option whose help lists none. Values are parsed before `--help` ends the program."""
-        if not option.takes_value:
-            return []
-        for value in SAMPLES:
-            ran = self.run(*command.split(), option.names[0], value, "--help")
-            if ran.returncode == 0:
-                return [value]
-            if values := listed(ran.stderr):
-                return values
-        raise ValueError(f"{command} {option.names[0]} accepts none of SAMPLES: add a value")

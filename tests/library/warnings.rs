@@ -1,30 +1,32 @@
-//! A program that uses the named warnings that 7ec78ab1 added to the library.
-//!
-//! As with `checks.rs`, `add` runs it against a release, so it keeps to that API.
+//! Named warnings, and the policy that denies or allows them.
 
-use std::path::Path;
+use crate::checks::inputs;
 use tribunal::report::{Note, ProblemKind, WarningKind};
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 use tribunal::{Check, Log, Model, Report};
 
-/// `inputs` is the folder of that name beside this file.
-pub(crate) fn hold(inputs: &Path) {
+#[test]
+fn a_warning_of_a_file_can_be_denied_and_allowed() {
     for (kind, name) in [
         (WarningKind::Untested, "untested"),
         (WarningKind::NoOverlap, "no-overlap"),
         (WarningKind::UnreadWrites, "unread-writes"),
     ] {
-        let history = inputs.join(format!("warnings/{name}.csv"));
+        let history = inputs().join(format!("warnings/{name}.csv"));
         assert_name(kind, name);
         assert_policy(kind, &|check| check.file(&history));
     }
+}
 
-    // The program never gives these two, so no stored result has them.
+#[test]
+fn the_warnings_that_only_the_library_gives_have_names() {
     assert_name(WarningKind::SpecDeclaration, "spec-declaration");
     assert_name(WarningKind::OpenCalls, "open-calls");
-    open_calls();
+}
 
-    let violated = Check::new(Model::Linearizable).deny_warnings().file(inputs.join("histories/stale.csv"));
+#[test]
+fn a_violation_outweighs_a_denied_warning() {
+    let violated = Check::new(Model::Linearizable).deny_warnings().file(inputs().join("histories/stale.csv"));
     assert_eq!(violated.exit_code(), 1);
 }
 
@@ -42,7 +44,7 @@ fn warning_kinds(report: &Report) -> Vec<WarningKind> {
 fn assert_policy(kind: WarningKind, run: &dyn Fn(Check) -> Report) {
     let plain = || Check::new(Model::Linearizable);
 
-    // A later release may add warnings, so all others are allowed.
+    // The history may have other warnings too.
     let mut others = warning_kinds(&run(plain()));
     others.retain(|other| *other != kind);
     let denying = || others.iter().copied().fold(plain().deny_warnings(), Check::allow);
@@ -62,7 +64,8 @@ fn assert_policy(kind: WarningKind, run: &dyn Fn(Check) -> Report) {
     }
 }
 
-fn open_calls() {
+#[test]
+fn open_calls_can_be_denied_and_allowed() {
     let mut log = Log::<Registers<String, u32>>::new();
     let write = log.invoke("ann", RegistersOp::write("x", 1), 0);
     log.ok(write, RegistersRet::Written, 5);

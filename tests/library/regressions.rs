@@ -1,6 +1,4 @@
-//! Uses of the library that worked in 40b8b5e0, and that 7ec78ab1 broke.
-//!
-//! `add` runs each of them against a release, so this file keeps to the API of 40b8b5e0.
+//! Uses of the library that a release once broke.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -38,8 +36,8 @@ impl Op {
 }
 
 /// As in porcupine, the state is that of one account, and only the partition tells accounts apart.
-#[cfg_attr(test, test)]
-pub(crate) fn a_state_may_hold_one_part() {
+#[test]
+fn a_state_may_hold_one_part() {
     let spec = Plain::new(0, |balance, op: &Op| op.apply(balance)).partition_by(Op::account);
 
     for (last_balance, expected) in [(30, CONSISTENT), (0, VIOLATED)] {
@@ -94,8 +92,8 @@ fn count_steps(calls: Vec<Call<Op, u64>>, expected: u8) -> u64 {
     steps.load(Ordering::Relaxed)
 }
 
-#[cfg_attr(test, test)]
-pub(crate) fn a_violation_costs_a_small_multiple_of_a_pass() {
+#[test]
+fn a_violation_costs_a_small_multiple_of_a_pass() {
     let mut stale = rounds_of_calls();
     let last_read = stale.last_mut().expect("a call");
     last_read.ret = last_read.ret.map(|balance| balance - 1);
@@ -106,8 +104,8 @@ pub(crate) fn a_violation_costs_a_small_multiple_of_a_pass() {
 }
 
 /// A client books the seat only if it is free, so the request cannot list the write.
-#[cfg_attr(test, test)]
-pub(crate) fn a_transaction_result_may_add_steps() {
+#[test]
+fn a_transaction_result_may_add_steps() {
     let booked_by = |client| Transaction::done([Step::saw("seat", None), Step::write("seat", client)]);
     let found_taken = Transaction::done([Step::saw("seat", 1)]);
 
@@ -129,8 +127,8 @@ fn save_and_check<S: SavedSpec>(calls: &Calls<S>) -> Report {
     Check::new(Model::Linearizable).file(file)
 }
 
-#[cfg_attr(test, test)]
-pub(crate) fn a_small_u128_is_saved() {
+#[test]
+fn a_small_u128_is_saved() {
     for (seen, expected) in [(500, CONSISTENT), (501, VIOLATED)] {
         let mut log = Log::<Registers<String, u128>>::new();
         let write = log.invoke("ann", RegistersOp::write("supply", 500), 0);
@@ -142,8 +140,8 @@ pub(crate) fn a_small_u128_is_saved() {
     }
 }
 
-#[cfg_attr(test, test)]
-pub(crate) fn a_small_i128_is_saved() {
+#[test]
+fn a_small_i128_is_saved() {
     for (taken, expected) in [(-40, CONSISTENT), (40, VIOLATED)] {
         let mut log = Log::<Queue<i128>>::new();
         let enqueue = log.invoke("ann", QueueOp::Enqueue { value: -40 }, 0);
