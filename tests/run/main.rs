@@ -27,3 +27,4 @@ mod sql;
 mod sql_text;
 mod support;
 mod systems;
+mod urls;

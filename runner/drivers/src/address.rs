@@ -224,6 +224,21 @@ pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
+/// Refuses a fragment, and any parameter but the `known` ones. A library would ignore them, also if they ask for TLS.
+#[cfg(any(feature = "mysql", feature = "redis", feature = "etcd"))]
+pub(crate) fn only_parameters(url: &Url, known: &[&str]) -> Result<(), String> {
+    let scheme = url.scheme();
+    if url.fragment().is_some() {
+        return Err(format!("in a URL of {scheme}, write # as %23"));
+    }
+    if url.query_pairs().all(|(name, _)| known.contains(&&*name)) {
+        return Ok(());
+    }
+
+    let but = if known.is_empty() { String::new() } else { format!(" but `{}`", known.join("`, `")) };
+    Err(format!("a URL of {scheme} has no parameters{but}"))
+}
+
 /// Gives a URL without a password the one in this variable.
 #[cfg(any(feature = "mysql", feature = "redis", feature = "etcd"))]
 pub(crate) fn with_password_of(name: &str, mut url: Url) -> Url {
@@ -273,7 +288,14 @@ mod tests {
             let (user, at, port) = if scheme == "s3" { ("", "", "") } else { ("app", "@", ":1") };
 
             let host = format!("{at}host");
-            let mut parts = vec![user, &host, port, "/0", "?region=a", "&endpoint=http://host/b"];
+            let [first, second] = match scheme {
+                "postgres" => ["?dbname=a", "&sslrootcert=/host/b"],
+                "mysql" => ["?charset=a", "&socket=/host/b"],
+                "redis" => ["?protocol=2", "&protocol=3"],
+                "etcd" => ["/a", "/b"],
+                _ => ["?region=a", "&endpoint=http://host/b"],
+            };
+            let mut parts = vec![user, &host, port, "/0", first, second];
             let misplaced = format!("{signs}{label}{SECRET}{after}");
             parts.insert(place + 1, &misplaced);
             let text = format!("{scheme}://{}", parts.concat());

@@ -4,7 +4,7 @@
 
 mod watch;
 
-use crate::address::{decoded, with_password_of};
+use crate::address::{decoded, only_parameters, with_password_of};
 use crate::template::{self, Commands};
 use crate::{Driver, Isolation, Options, http};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -32,7 +32,7 @@ pub(crate) const DRIVER: Driver = Driver {
     schemes: &["etcd", "etcds"],
     port: Some(PORT),
     secret_variables: &[PASSWORD],
-    complete: |url| http::check_prefix(&decoded(url.path())).map(|()| with_password_of(PASSWORD, url)),
+    complete,
     connect,
 };
 
@@ -51,6 +51,12 @@ struct Etcd {
     /// How far the revisions of the workload `watch` are behind those of etcd, once that is known.
     shift: Option<i64>,
     options: Options,
+}
+
+fn complete(url: Url) -> Result<Url, String> {
+    only_parameters(&url, &[])?;
+    http::check_prefix(&decoded(url.path()))?;
+    Ok(with_password_of(PASSWORD, url))
 }
 
 fn connect(url: &Url, options: &Options) -> Result<Box<dyn Client>, Error> {

@@ -59,7 +59,7 @@ pub struct Driver {
     port: Option<u16>,
     /// The environment variables that hold its passwords.
     secret_variables: &'static [&'static str],
-    /// Puts what the environment says about the server into the URL.
+    /// Refuses what the driver would ignore in a URL, and adds what the environment says about the server.
     complete: fn(Url) -> Result<Url, String>,
     connect: Connect,
 }
@@ -154,9 +154,14 @@ pub fn without_strings(sql: &str) -> String {
     }
 }
 
+#[cfg(any(all(feature = "postgres", unix), feature = "redis", feature = "etcd", feature = "s3"))]
+#[expect(deprecated, reason = "the other provider adds minutes to a build, for post-quantum algorithms")]
+fn cryptography() -> rustls::crypto::CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
 /// Chooses the cryptography of TLS for clients that leave that to the program.
 #[cfg(any(feature = "redis", feature = "etcd", feature = "s3"))]
-#[expect(deprecated, reason = "the other provider adds minutes to a build, for post-quantum algorithms")]
 fn prepare_tls() {
-    _ = rustls::crypto::ring::default_provider().install_default();
+    _ = cryptography().install_default();
 }

@@ -1,6 +1,6 @@
-//! MySQL and MariaDB. URLs work as in sqlx, and `MYSQL_PWD` may hold the password.
+//! MySQL and MariaDB. URLs have the parameters of sqlx, and `MYSQL_PWD` may hold the password.
 
-use crate::address::with_password_of;
+use crate::address::{only_parameters, with_password_of};
 use crate::sql::connection::{self, ErrorKind};
 use crate::sql::{self, Access, Connection, MYSQL, Purpose, Settings};
 use crate::{Driver, Isolation};
@@ -12,6 +12,24 @@ use url::Url;
 
 const PASSWORD: &str = "MYSQL_PWD";
 
+/// Those that sqlx reads.
+const PARAMETERS: &[&str] = &[
+    "ssl-mode",
+    "sslmode",
+    "ssl-ca",
+    "sslca",
+    "ssl-cert",
+    "sslcert",
+    "ssl-key",
+    "sslkey",
+    "socket",
+    "charset",
+    "collation",
+    "timezone",
+    "time-zone",
+    "statement-cache-capacity",
+];
+
 pub(crate) const DRIVER: Driver = Driver {
     name: "MySQL",
     workloads: sql::WORKLOADS,
@@ -20,7 +38,7 @@ pub(crate) const DRIVER: Driver = Driver {
     schemes: &["mysql", "mariadb"],
     port: Some(3306),
     secret_variables: &[PASSWORD],
-    complete: |url| Ok(with_password_of(PASSWORD, url)),
+    complete,
     connect: |url, options| ACCESS.connect(url, options),
 };
 
@@ -36,6 +54,21 @@ const ACCESS: Access = Access {
     ],
     find_waiting: None,
 };
+
+fn complete(mut url: Url) -> Result<Url, String> {
+    only_parameters(&url, PARAMETERS)?;
+
+    // sqlx reads the authority's file only in these modes. MySQL's own client takes the first if none is named.
+    let last = |names: [&str; 2]| url.query_pairs().filter(|(name, _)| names.contains(&&**name)).last();
+    if last(["ssl-ca", "sslca"]).is_some() {
+        match last(["ssl-mode", "sslmode"]).map(|(_, mode)| mode.to_ascii_lowercase()).as_deref() {
+            Some("verify_ca" | "verify_identity") => {}
+            Some(_) => return Err("`ssl-ca` needs `ssl-mode=verify_ca` or `ssl-mode=verify_identity`".into()),
+            None => _ = url.query_pairs_mut().append_pair("ssl-mode", "verify_ca"),
+        }
+    }
+    Ok(with_password_of(PASSWORD, url))
+}
 
 fn open(url: &Url, purpose: Purpose) -> Result<Box<dyn Connection>, Error> {
     let settings = MySqlConnectOptions::from_url(url).map(|settings| settings.pipes_as_concat(false));

@@ -1,16 +1,26 @@
-//! PostgreSQL, and stores that speak its protocol. URLs, `PG*` variables and `.pgpass` work as in sqlx.
+//! PostgreSQL, and stores that speak its protocol. A URL means what it means in libpq, or is refused.
 
+mod files;
+mod parameters;
 mod settings;
+mod tls;
+#[cfg(unix)]
+mod tunnel;
 
 use crate::address::variable;
 use crate::sql::connection::{self, ErrorKind};
 use crate::sql::{self, Access, Connection, POSTGRES, Pooling, Purpose};
 use crate::{Driver, Isolation};
+use parameters::Parameters;
 use sqlx::ConnectOptions;
 use sqlx::error::DatabaseError;
-use sqlx::postgres::{PgConnectOptions, PgQueryResult, Postgres};
+use sqlx::postgres::{PgConnectOptions, PgQueryResult, PgSslMode, Postgres};
+use std::path::Path;
+use tls::{Identity, Mode, Roots};
 use tribunal_runner::Error;
 use url::Url;
+
+const PORT: u16 = 5432;
 
 pub(crate) const DRIVER: Driver = Driver {
     name: "PostgreSQL",
@@ -18,7 +28,7 @@ pub(crate) const DRIVER: Driver = Driver {
     isolations: Isolation::SQL,
     sql: Some(ACCESS),
     schemes: &["postgres", "postgresql"],
-    port: Some(5432),
+    port: Some(PORT),
     secret_variables: &["PGPASSWORD"],
     complete,
     connect: |url, options| ACCESS.connect(url, options),
@@ -37,19 +47,122 @@ const ACCESS: Access = Access {
     find_waiting: Some(find_waiting),
 };
 
-/// A relay needs to know the port.
+/// Refuses what no connection could do. Files are looked at only later, because `--start` may create them.
 fn complete(mut url: Url) -> Result<Url, String> {
-    if let Some(port) = variable("PGPORT").filter(|_| url.port().is_none() && url.has_host()) {
-        _ = url.set_port(Some(port.parse().map_err(|_| "PGPORT is not a port")?));
+    let parameters = Parameters::of(&url)?;
+    Mode::of(&parameters)?;
+
+    // A relay needs to know where the server is.
+    if url.has_host() && url.port().is_none() {
+        _ = url.set_port(parameters.port());
+    }
+    if let Some(address) = parameters.get("hostaddr") {
+        let query = url.query().unwrap_or_default().split_terminator('&').map(|pair| format!("{pair}&"));
+        url.set_query(Some(&format!("{}hostaddr={address}", String::from_iter(query))));
     }
     Ok(url)
 }
 
 fn open(url: &Url, purpose: Purpose) -> Result<Box<dyn Connection>, Error> {
-    // PgBouncer refuses a connection that sets this.
-    let settings = PgConnectOptions::from_url(url).map(|settings| settings.extra_float_digits(None));
-    let classify = if purpose == Purpose::Script { classify_in_script } else { classify };
-    connection::open::<Postgres>(settings, classify, PgQueryResult::rows_affected)
+    let parameters = &Parameters::of(url).map_err(Error::Fatal)?;
+    let mode = Mode::of(parameters).map_err(Error::Fatal)?;
+    let attempt = Attempt { parameters, options: options(parameters)?, purpose };
+
+    match mode {
+        Mode::Disable => attempt.without_tls(),
+        Mode::Allow => match attempt.without_tls() {
+            Err(Error::Fatal(why)) => {
+                attempt.with_tls(mode).map_err(|error| error.map(|also| format!("{why}; with TLS: {also}")))
+            }
+            opened => opened,
+        },
+        _ => attempt.with_tls(mode),
+    }
+}
+
+/// Everything but TLS. sqlx reads some variables itself, but not as libpq does, so each setting is made again.
+fn options(parameters: &Parameters) -> Result<PgConnectOptions, Error> {
+    // Only in a URL does sqlx take these as they are. It reads PGOPTIONS itself.
+    let mut url = Url::parse("postgres://").expect("a URL");
+    if let Some(options) = parameters.get("options")
+        && variable("PGOPTIONS").is_none()
+    {
+        url.query_pairs_mut().append_pair("options", options);
+    }
+    let mut options = PgConnectOptions::from_url(&url).map_err(|error| Error::Fatal(error.to_string()))?;
+
+    if let Some(name) = parameters.get("application_name").or(parameters.get("fallback_application_name")) {
+        options = options.application_name(name);
+    }
+
+    let port = parameters.port().unwrap_or(PORT);
+    let user = &parameters.get("user").unwrap_or(options.get_username()).to_owned();
+    let database = parameters.get("dbname").unwrap_or(user);
+    let password = match parameters.get("password") {
+        Some(password) => password.to_owned(),
+        None => files::password(parameters, port, database, user).unwrap_or_default(),
+    };
+
+    let options = options.host(parameters.server()).port(port).username(user).database(database);
+    // PgBouncer refuses a connection that sets `extra_float_digits`.
+    Ok(options.password(&password).extra_float_digits(None))
+}
+
+/// A connection that is about to be opened.
+struct Attempt<'a> {
+    parameters: &'a Parameters,
+    options: PgConnectOptions,
+    purpose: Purpose,
+}
+
+impl Attempt<'_> {
+    fn connect(&self, options: PgConnectOptions) -> Result<Box<dyn Connection>, Error> {
+        let classify = if self.purpose == Purpose::Script { classify_in_script } else { classify };
+        connection::open::<Postgres>(Ok(options), classify, PgQueryResult::rows_affected)
+    }
+
+    fn without_tls(&self) -> Result<Box<dyn Connection>, Error> {
+        self.connect(self.options.clone().ssl_mode(PgSslMode::Disable))
+    }
+
+    fn with_tls(&self, mode: Mode) -> Result<Box<dyn Connection>, Error> {
+        let identity = Identity::of(self.parameters).map_err(Error::Fatal)?;
+        let mut options = self.options.clone();
+
+        options = match Roots::of(self.parameters, mode).map_err(Error::Fatal)? {
+            Roots::File(roots) => return self.through_tunnel(mode, &roots, identity.as_ref()),
+            // sqlx would take PGSSLROOTCERT for the name of a file.
+            Roots::System => options.ssl_mode(PgSslMode::VerifyFull).ssl_root_cert_from_pem(Vec::new()),
+            Roots::Anybody if mode == Mode::Prefer => options.ssl_mode(PgSslMode::Prefer),
+            Roots::Anybody => options.ssl_mode(PgSslMode::Require),
+        };
+        if let Some(Identity { certificate, key }) = identity {
+            options = options.ssl_client_cert(certificate).ssl_client_key(key);
+        }
+        self.connect(options)
+    }
+
+    #[cfg(unix)]
+    fn through_tunnel(
+        &self,
+        mode: Mode,
+        roots: &Path,
+        identity: Option<&Identity>,
+    ) -> Result<Box<dyn Connection>, Error> {
+        match tunnel::open(self.parameters, self.options.get_port(), mode, roots, identity) {
+            Ok(folder) => {
+                self.connect(self.options.clone().socket(folder.path()).ssl_mode(PgSslMode::Disable))
+            }
+            Err(Error::Fatal(_)) if mode == Mode::Prefer => self.without_tls(),
+            Err(error) => Err(error),
+        }
+    }
+
+    #[cfg(not(unix))]
+    fn through_tunnel(&self, _: Mode, _: &Path, _: Option<&Identity>) -> Result<Box<dyn Connection>, Error> {
+        let remedy = "write `sslrootcert=system`, and name the file in SSL_CERT_FILE";
+        Err(Error::Fatal(format!("a file of root certificates is not supported on this system; {remedy}")))
+    }
 }
 
 /// A session is known by its statement, because behind a pooler its process changes.

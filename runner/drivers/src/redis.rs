@@ -4,7 +4,7 @@
 
 mod streams;
 
-use crate::address::with_password_of;
+use crate::address::{only_parameters, with_password_of};
 use crate::template::{self, as_operation, fill};
 use crate::{Driver, Options};
 use redis::{Cmd, Connection, RedisError, Value, cmd};
@@ -23,7 +23,7 @@ pub(crate) const DRIVER: Driver = Driver {
     schemes: &["redis", "rediss", "valkey", "valkeys"],
     port: Some(6379),
     secret_variables: &[PASSWORD],
-    complete: |url| Ok(with_password(url)),
+    complete,
     connect,
 };
 
@@ -90,6 +90,16 @@ struct Redis {
     options: Options,
     /// The keys below this number have been removed.
     removed: u32,
+}
+
+fn complete(url: Url) -> Result<Url, String> {
+    // This fragment turns off the verification of the server's certificate.
+    let mut checked = url.clone();
+    if matches!(url.scheme(), "rediss" | "valkeys") && url.fragment() == Some("insecure") {
+        checked.set_fragment(None);
+    }
+    only_parameters(&checked, &["protocol"])?;
+    Ok(with_password(url))
 }
 
 /// A single word before the `@` is the password, as for redis-cli, unless the environment has one.
