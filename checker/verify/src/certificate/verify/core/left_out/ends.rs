@@ -14,6 +14,8 @@ use rustc_hash::FxHashMap;
 
 enum Effect {
     Inserts(Datum),
+    /// An insertion that changed nothing. In a set, it found the value.
+    Refused(Datum),
     /// Null if it found nothing.
     Peeks(Datum),
     Removes(Datum),
@@ -29,6 +31,7 @@ pub(super) fn first_that_matters(left_out: &LeftOut<'_>) -> Option<OpId> {
             named.contains_key(&(key, value))
         }
         Some((key, Effect::RemovesUnknown)) => named.iter().any(|(cell, &left)| cell.0 == key && left > 0),
+        Some((_, Effect::Refused(_))) => false,
         None => true,
     })
 }
@@ -45,7 +48,7 @@ fn named_values(left_out: &LeftOut<'_>) -> Option<FxHashMap<(KeyId, Datum), i64>
 
         let (value, change) = match effect {
             Effect::Inserts(value) => (value, 1),
-            Effect::Peeks(value) => (value, 0),
+            Effect::Peeks(value) | Effect::Refused(value) => (value, 0),
             Effect::Removes(value) => (value, -i64::from(left_out.is_certain(op))),
             Effect::RemovesUnknown if left_out.is_certain(op) => return None,
             Effect::RemovesUnknown => continue,
@@ -71,6 +74,7 @@ fn effect(case: &Case<'_>, op: OpId) -> Option<(KeyId, Effect)> {
         ("push-back" | "push-front" | "add", None | Some(Datum::Bool(true))) => {
             Effect::Inserts(datum(argument).filter(|value| *value != Datum::Null)?)
         }
+        ("push-back" | "push-front" | "add", Some(Datum::Bool(false))) => Effect::Refused(datum(argument)?),
         ("peek-back" | "peek-front" | "first" | "last", result) => Effect::Peeks(result?),
         ("pop-back" | "pop-front" | "poll-first" | "poll-last", result) => {
             result.map_or(Effect::RemovesUnknown, Effect::Removes)
