@@ -6,6 +6,7 @@ use crate::checker::limits::Meter;
 use crate::{
     Call, CallError, Calls, CheckError, History, Limits, Model, Options, SequentialSpec, SpecKind, Verdict,
 };
+use tribunal_pipeline::{verified, verified_calls};
 use tribunal_report::{Warning, WarningKind};
 
 /// A history that can be checked by specifications of type `S`: [`Calls`] and slices of [`Call`] by their own
@@ -47,7 +48,8 @@ type Doubted = Result<(Verdict, Option<String>), CallError>;
 
 fn verdict(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Doubted {
     let meter = Meter::start(limits);
-    let verdict = engine::check_recording(recording, model, limits)?;
+    let found = engine::check_recording(recording, model, limits)?;
+    let verdict = verified_calls(recording, model, found, limits);
     let doubt = engine::doubt_partition(recording, model, &verdict, &meter.rest_of(limits));
     Ok((verdict, doubt))
 }
@@ -70,8 +72,7 @@ impl Judged<SpecKind> for History {
     type Error = CheckError;
 
     fn judge(&self, spec: &SpecKind, model: Model, limits: &Limits) -> Result<Verdict, CheckError> {
-        let options = Options { spec: Some(*spec), limits: limits.clone(), ..Options::default() };
-        Ok(engine::check(self, model, &options)?.verdict)
+        self.judge(&Options { spec: Some(*spec), ..Options::default() }, model, limits)
     }
 }
 
@@ -81,7 +82,8 @@ impl Judged<Options> for History {
     /// Uses the limits given here and ignores the limits in the options.
     fn judge(&self, options: &Options, model: Model, limits: &Limits) -> Result<Verdict, CheckError> {
         let options = Options { limits: limits.clone(), ..options.clone() };
-        Ok(engine::check(self, model, &options)?.verdict)
+        let found = engine::check(self, model, &options)?;
+        Ok(verified(self, model, options.settle, found, limits).verdict)
     }
 }
 
@@ -96,8 +98,9 @@ impl Judged<Options> for History {
 /// [`Registers`](crate::spec::Registers) does. A recorded [`History`] of registers can be checked against any model.
 /// [`checker::engine::check`] returns more than the verdict.
 ///
-/// [`Verdict::Violated`] has a refutation that names the operations. [`Verdict::Unknown`] comes only from [`Limits`]; never treat it as a
-/// pass. [`verify`](crate::checker::certificate::verify) checks the evidence of either verdict without the engine.
+/// [`Verdict::Violated`] has a refutation that names the operations. [`Verdict::Unknown`] comes from [`Limits`], or replaces a
+/// violation that the verifier refutes; never treat it as a pass.
+/// [`verify`](crate::checker::certificate::verify) checks the evidence of either verdict without the engine.
 ///
 /// # Errors
 /// If the history cannot be checked: it is malformed, or the model does not apply to its data type.

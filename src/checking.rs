@@ -214,13 +214,15 @@ impl Check {
     /// ```
     pub fn explain(mut self) -> Self {
         self.pipeline.detail = Detail::FirstViolation;
+        self.pipeline.trusts_engine = false;
         self.pipeline.explains_passes = true;
         self
     }
 
-    /// Gives only verdicts, without the search for a small counterexample.
+    /// Gives only verdicts, without the search for a small counterexample or the verification of violations.
     pub fn no_explain(mut self) -> Self {
         self.pipeline.detail = Detail::Verdicts;
+        self.pipeline.trusts_engine = true;
         self.pipeline.explains_passes = false;
         self
     }

@@ -7,12 +7,14 @@ mod facts;
 mod telling;
 
 use crate::decide::is_by_steps;
+use crate::explain::Violation;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::qualify::guards;
 use crate::qualify::substance::proves_nothing;
 use crate::read::{DataType, Reader};
 use crate::report::HistoryReport;
 use crate::supervisor::{Guard, Supervisor, Task};
+use crate::verify::why_steps_refute;
 use crate::{caught, error};
 use rustc_hash::FxHashMap;
 use std::any::Any;
@@ -206,6 +208,25 @@ impl Supervisor for Typed<'_, '_> {
             error => CheckError::NotDeclared(error.to_string()),
         })
     }
+
+    fn why_refuted(&self, violation: &Violation<'_>) -> Option<String> {
+        if violation.spec != SpecKind::Custom {
+            return violation.why_refuted();
+        }
+
+        let search =
+            AssertUnwindSafe(|| why_steps_refute(self.recording, violation.model, violation.refutation));
+        catch_unwind(search).unwrap_or_else(|panic| {
+            self.panic.replace(Some(panic));
+            None
+        })
+    }
+
+    fn decided(&self, judgement: &Judgement) {
+        if let Verdict::Unknown(unknown) = &judgement.verdict {
+            self.facts.borrow_mut().stop = Some(unknown.reason);
+        }
+    }
 }
 
 impl Typed<'_, '_> {
@@ -228,6 +249,7 @@ impl Typed<'_, '_> {
             }
             if outcome.answer.kind() == Kind::Unknown
                 && !outcome.is_left_open
+                && !outcome.answer.is_bug()
                 && self.is_own_spec(outcome, history)
             {
                 outcome.notes.push(Note::Info(ABOUT_REGISTERS.into()));
@@ -280,8 +302,7 @@ impl Typed<'_, '_> {
                 judgement.vacuous = facts.telling == Some(0) && !has_reads;
             }
             Verdict::Consistent(_) => facts.telling = Some(telling::in_history(task.history, &judgement)),
-            Verdict::Unknown(unknown) => facts.stop = Some(unknown.reason),
-            Verdict::Violated(_) => {}
+            Verdict::Violated(_) | Verdict::Unknown(_) => {}
         }
         Ok(judgement)
     }

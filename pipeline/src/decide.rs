@@ -4,6 +4,7 @@ use crate::clocked::clocked;
 use crate::pipeline::{Case, Pipeline};
 use crate::recorder_facts::RecorderFacts;
 use crate::supervisor::Task;
+use crate::verify::verified;
 use crate::{caught, clock_error, overlap};
 use std::time::Instant;
 use tribunal_checker::advice::Message;
@@ -39,6 +40,7 @@ impl Pipeline {
         outcome
     }
 
+    /// Every verdict of a result comes from here, so that each violation has been before the verifier.
     pub(crate) fn judgement(
         &self,
         case: Case<'_>,
@@ -48,13 +50,20 @@ impl Pipeline {
         let settle = self.settle(case.history);
         let history = &*clocked(case.history, model, settle);
         let wants_witness = self.wants_evidence(history);
-        case.supervisor.decide(&Task {
+        let task = Task {
             history,
             model,
             spec: self.reader.spec(),
             settle,
             purpose: Purpose { wants_witness, ..purpose },
-        })
+        };
+
+        let mut judgement = case.supervisor.decide(&task)?;
+        if !self.trusts_engine {
+            judgement = verified(history, model, settle, judgement, case.supervisor);
+        }
+        case.supervisor.decided(&judgement);
+        Ok(judgement)
     }
 
     /// A result without an answer.
@@ -134,9 +143,7 @@ pub fn fill(outcome: &mut Outcome, judgement: Judgement) {
     outcome.answer = match judgement.verdict {
         Verdict::Consistent(witness) => Answer::Consistent(witness),
         Verdict::Violated(refutation) => Answer::Violated(refutation),
-        Verdict::Unknown(unknown) => {
-            Answer::Unknown { reason: unknown.reason.reason(), progress: unknown.progress }
-        }
+        Verdict::Unknown(unknown) => unknown.into(),
     };
 }
 

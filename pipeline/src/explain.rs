@@ -52,6 +52,12 @@ impl Violation<'_> {
         self.explain_within(limits, &Allowance::new(i64::MAX)).explanation
     }
 
+    /// Whether a verified claim shows that the history is violated, whatever the refutation is worth.
+    pub(crate) fn is_proved_by_claims(&self, limits: &Limits) -> bool {
+        let explained = self.explain_within(limits, &allowance(self.refutation, self.history.len(), 0));
+        explained.explanation.counterexample().is_some() || counterexample::has_proof(&explained.explanation)
+    }
+
     fn explain_within(&self, limits: &Limits, allowance: &Allowance) -> Explained {
         let Self { history, model, spec, settle, refutation } = *self;
         let history = settled(Cow::Borrowed(history), model);
@@ -191,7 +197,7 @@ impl Pipeline {
         certificate: &Certificate,
     ) -> bool {
         let (limits, _guard) = case.supervisor.begin();
-        let options = VerifyOptions { settle: self.settle(case.history), limits };
+        let options = VerifyOptions { settle: self.settle(case.history), limits, steps: None };
         verify(&clocked(case.history, model, options.settle), model, spec, certificate, &options)
             == Ok(Verification::Verified)
     }

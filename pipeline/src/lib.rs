@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | [`read`] | applies the user's options to what a parser found |
 //! | `decide` | asks the engine |
+//! | `verify` | withdraws a violation whose evidence the independent verifier refutes |
 //! | `qualify` | finds verdicts that rest on a guess, and passes that prove nothing |
 //! | `explain` | finds a small counterexample, and how much else is wrong |
 //! | `measure` | counts the reads that returned old values |
@@ -44,6 +45,7 @@ pub mod split;
 mod stages;
 mod supervisor;
 mod times;
+mod verify;
 
 pub use at_most::Bound;
 pub use bounds::settle_ticks;
@@ -65,6 +67,7 @@ pub use recorder_facts::RecorderFacts;
 pub use report::{HistoryReport, INLINE, carried_by_default};
 pub use supervisor::{Guard, Supervisor, Task};
 pub use tribunal_report::Kind;
+pub use verify::{contradicted, verified, verified_calls};
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

@@ -6,8 +6,10 @@
 
 use crate::caught;
 use crate::clocked::clocked;
+use crate::explain::Violation;
 use crate::pipeline::{Case, Pipeline};
 use crate::supervisor::{Task, allowance_for};
+use crate::verify::objection;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Meter, Purpose};
@@ -87,8 +89,15 @@ impl Pipeline {
 
         let (mut limits, _guard) = case.supervisor.begin();
         limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
-        let found = caught(|| unpaired.refutation(&clocked(case.history, pair, 0), spec, &limits));
-        let Ok(Some(refutation)) = found else { return };
+        let history = &*clocked(case.history, pair, 0);
+        let Ok(Some(refutation)) = caught(|| unpaired.refutation(history, spec, &limits)) else { return };
+
+        let found = Violation { history, model: pair, spec, settle: 0, refutation: &refutation };
+        if !self.trusts_engine
+            && let Some(bug) = objection(&found, case.supervisor)
+        {
+            return outcome.notes.push(Note::Info(format!("{pair} is unknown: {}", bug.progress)));
+        }
 
         let mut violation =
             Outcome { answer: Answer::Violated(refutation), spec: Some(spec), ..self.outcome(case, pair) };

@@ -24,6 +24,8 @@ pub struct Pipeline {
     /// For `eventual`: how long after the last write a read is final.
     pub settle: Length,
     pub detail: Detail,
+    /// Violations are reported without the verifier. Only the user may ask for that.
+    pub trusts_engine: bool,
     /// A pass says why it is one.
     pub explains_passes: bool,
     pub counts_anomalies: bool,
@@ -51,6 +53,7 @@ impl Pipeline {
             reader: Reader::default(),
             settle: Length::Ticks(0),
             detail: Detail::FirstViolation,
+            trusts_engine: false,
             explains_passes: false,
             counts_anomalies: true,
             bounds_profiles: false,

@@ -38,8 +38,9 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
     mark_untested(outcomes, history, required);
     point_to_logs(outcomes, history);
 
-    let has_failed =
-        |outcome: &Outcome| matches!(outcome.answer, Answer::Unknown { .. }) && !outcome.is_left_open;
+    let has_failed = |outcome: &Outcome| {
+        outcome.answer.kind() == Kind::Unknown && !outcome.is_left_open && !outcome.answer.is_bug()
+    };
     for outcome in outcomes.iter_mut().filter(|outcome| has_failed(outcome)) {
         outcome.notes.extend(what_would_help(history).map(Note::Info));
     }

@@ -1,5 +1,6 @@
 //! Who sets the limits of the stages, and watches over them.
 
+use crate::explain::Violation;
 use std::any::Any;
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,6 +27,14 @@ pub trait Supervisor {
         let (limits, _guard) = self.begin();
         task.run(limits)
     }
+
+    /// Runs the verifier, and returns what it finds wrong with a violation.
+    fn why_refuted(&self, violation: &Violation<'_>) -> Option<String> {
+        violation.why_refuted()
+    }
+
+    /// The verdict of a task is final. What [`decide`](Self::decide) returns is not.
+    fn decided(&self, _judgement: &Judgement) {}
 
     /// The limit behind a stop. The work sees only a flag, which a supervisor may raise for any limit.
     fn cause(&self, stop: Stop) -> Stop {

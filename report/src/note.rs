@@ -216,6 +216,7 @@ pub(crate) fn limit_in_words(reason: &str) -> &str {
         "timeout" => "the time was up",
         "memory" => "the memory limit was reached",
         "budget" => "the search used up its steps",
+        "bug" => "a bug in tribunal",
         other => other,
     }
 }

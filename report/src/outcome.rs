@@ -3,6 +3,7 @@
 use crate::{Explanation, Note, Problem, Relevance, WarningKind};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
+use tribunal_base::limits::Stop;
 use tribunal_explain::{Justification, Labelling, Missing};
 use tribunal_history::advice::{Audience, Message};
 use tribunal_history::anomalies::Anomalies;
@@ -10,7 +11,7 @@ use tribunal_history::evidence::{Refutation, Staleness, Witness};
 use tribunal_history::history::{Clock, History};
 use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
-use tribunal_history::verdict::LeastBound;
+use tribunal_history::verdict::{LeastBound, Unknown};
 
 /// The result for one history and one model.
 #[derive(Clone, Debug)]
@@ -248,7 +249,18 @@ pub enum Answer {
     },
 }
 
+impl From<Unknown> for Answer {
+    fn from(Unknown { reason, progress }: Unknown) -> Self {
+        Self::Unknown { reason: reason.reason(), progress }
+    }
+}
+
 impl Answer {
+    /// Whether it replaces a violation that the verifier has refuted.
+    pub fn is_bug(&self) -> bool {
+        matches!(self, Self::Unknown { reason, .. } if *reason == Stop::Bug.reason())
+    }
+
     /// The `verdict` of a result object.
     pub fn kind(&self) -> Kind {
         match self {
@@ -290,6 +302,11 @@ pub struct Totals {
 }
 
 impl Totals {
+    /// The violations, whether or not the user expects them.
+    pub fn violations(&self) -> usize {
+        self.violated + self.known
+    }
+
     /// The answers for one history, and whether they are vacuous.
     pub fn of(answers: impl IntoIterator<Item = (Kind, bool)>) -> Self {
         let mut totals = Self { histories: 1, ..Self::default() };

@@ -121,7 +121,7 @@ impl<'de> Deserialize<'de> for Stake {
 
 /// The limit that the `reason` of a result names.
 pub(crate) fn limit(reason: &str) -> Option<Stop> {
-    let limits = [Stop::Timeout, Stop::Memory, Stop::Interrupted, Stop::Budget, Stop::Forgotten];
+    let limits = [Stop::Timeout, Stop::Memory, Stop::Interrupted, Stop::Budget, Stop::Forgotten, Stop::Bug];
     limits.into_iter().find(|limit| limit.reason() == reason)
 }
 

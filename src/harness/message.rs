@@ -3,6 +3,7 @@
 use super::context::Annotation;
 use super::statistics::Census;
 use crate::checker::engine::Recording;
+use crate::checker::limits::Stop;
 use crate::{History, Model, Outcome, Unknown};
 use std::fmt::Write as _;
 use tribunal_explain::{Explanation, call_text};
@@ -66,6 +67,10 @@ fn others_do_not_matter(others: usize) -> String {
 /// Says that a limit was reached before a verdict, and what to do.
 pub(super) fn unknown(calls: usize, model: Model, unknown: &Unknown) -> String {
     let (reason, progress) = (unknown.reason, &unknown.progress);
+    if reason == Stop::Bug {
+        return format!("nobody knows whether the history is {model}: {progress}\n");
+    }
+
     let mut message = format!(
         "nobody knows whether the history is {model}: the check ended by {reason}\n\n  {calls} operations"
     );

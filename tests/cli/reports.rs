@@ -84,6 +84,17 @@ fn failing_keys_are_counted() {
 }
 
 #[test]
+fn a_key_that_the_clock_error_excuses_does_not_fail() {
+    let writes = "process,f,key,value,start,end\na,write,x,1,0,10\nb,write,y,1,0,10\n";
+    let folder = folder(&[("keys.csv", &format!("{writes}c,read,y,0,12,20\nd,read,x,0,1000,1010\n"))]);
+
+    for (error, failing) in [("0", "2 of 2 keys fail"), ("5", "1 of 2 keys fails: x")] {
+        let out = run_in(folder.path(), &["check", "keys.csv", "--initial", "0", "--clock-error", error]).out;
+        assert!(out.contains(failing), "{out}");
+    }
+}
+
+#[test]
 fn anomalies_are_counted_by_type() {
     let transaction = |process: usize, steps: Value, outcome: &str| {
         format!(

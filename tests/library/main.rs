@@ -14,6 +14,7 @@ mod driver;
 #[cfg(feature = "cli")]
 mod entrances;
 mod face;
+mod false_violations;
 #[cfg(feature = "formats")]
 mod files;
 #[cfg(feature = "cli")]

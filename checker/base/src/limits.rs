@@ -50,7 +50,7 @@ pub struct Limits {
     pub threads: Option<usize>,
 }
 
-/// Which limit ended a check.
+/// Why a check ended without a verdict.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Stop {
@@ -64,6 +64,8 @@ pub enum Stop {
     Budget,
     /// A stream continued with something that cannot be checked without operations that were already dropped.
     Forgotten,
+    /// The engine found a violation that the verifier refutes.
+    Bug,
 }
 
 impl Stop {
@@ -76,6 +78,7 @@ impl Stop {
             Self::Interrupted => "interrupted",
             Self::Budget => "budget",
             Self::Forgotten => "forgotten",
+            Self::Bug => "bug",
         }
     }
 }

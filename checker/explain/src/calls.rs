@@ -2,10 +2,12 @@
 
 mod encoded;
 mod outline;
+mod refuted;
 mod scene;
 
 pub use encoded::{justify_in_own_words, remove_ranks};
 pub use outline::{Outline, OutlinedCall, outline, saved_explanation};
+pub use refuted::has_legal_order;
 
 use self::scene::Scene;
 use crate::explanation::{Explanation, Lane, Name};
@@ -140,15 +142,7 @@ fn verified<S: SequentialSpec>(
     calls: &[Call<S::Op, S::Ret>],
     mut order: CallOrder<S::State>,
 ) -> Option<CallOrder<S::State>> {
-    let recorded = calls.iter().map(|&Call { process, ref op, ref ret, outcome, start, end }| Recorded {
-        process,
-        op,
-        ret: ret.as_ref().filter(|_| outcome == Outcome::Ok),
-        outcome,
-        start,
-        end,
-    });
-    let recorded: Vec<Recorded<'_, S>> = recorded.collect();
+    let recorded = recorded(calls.iter());
 
     let mut check = |is_whole: bool| {
         order.is_whole = is_whole;
@@ -157,6 +151,21 @@ fn verified<S: SequentialSpec>(
     let checked = check(true).or_else(|_| check(false));
     assert_not_refuted(&order, &checked);
     checked.is_ok().then_some(order)
+}
+
+/// Calls as the verifier takes them.
+fn recorded<'a, S: SequentialSpec>(
+    calls: impl Iterator<Item = &'a Call<S::Op, S::Ret>>,
+) -> Vec<Recorded<'a, S>> {
+    let recorded = calls.map(|&Call { process, ref op, ref ret, outcome, start, end }| Recorded {
+        process,
+        op,
+        ret: ret.as_ref().filter(|_| outcome == Outcome::Ok),
+        outcome,
+        start,
+        end,
+    });
+    recorded.collect()
 }
 
 /// Adds the text of each call to an explanation of the history that stands for them. If a call is more than the read that it stands

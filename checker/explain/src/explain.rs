@@ -29,7 +29,7 @@ pub fn explain(
     let subject = Subject { history, model, spec };
     let mut claims = find::Claims::new(
         subject,
-        VerifyOptions { settle: smallest.settle, limits: smallest.limits.clone() },
+        VerifyOptions { settle: smallest.settle, limits: smallest.limits.clone(), steps: None },
     );
     if find::reported::find(subject, refutation, smallest, &mut claims) {
         return wording::reported::render(subject, &claims);

@@ -43,11 +43,13 @@ pub use tribunal_checker::engine::{Labelling, Lattice, Missing};
 
 /// Makes explanations.
 pub mod make {
-    pub use crate::calls::{explain_calls, in_own_words, justify_in_own_words, outline, remove_ranks};
+    pub use crate::calls::{
+        explain_calls, has_legal_order, in_own_words, justify_in_own_words, outline, remove_ranks,
+    };
     pub use crate::census::Census;
     pub use crate::explain::explain;
     pub use crate::justify::{JUSTIFIED, justify};
     pub use crate::minimise::{Numbered, Smallest, smallest};
     pub use crate::overview::{Findings, overview};
-    pub use tribunal_claims::{cited, settled};
+    pub use tribunal_claims::{afresh, cited, settled};
 }

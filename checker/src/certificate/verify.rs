@@ -69,7 +69,13 @@ pub fn verify(
         _ => return Ok(given),
     };
 
-    let renewed = verify_as_given(history, model, spec, &proposed, &VerifyOptions { settle, limits: rest() })
-        .or_else(Unchecked::into_verification)?;
+    let renewed = verify_as_given(
+        history,
+        model,
+        spec,
+        &proposed,
+        &VerifyOptions { limits: rest(), ..options.clone() },
+    )
+    .or_else(Unchecked::into_verification)?;
     Ok(if renewed == Verification::Verified { conclusion } else { given })
 }

@@ -158,10 +158,15 @@ pub fn check_calls_after<S: SequentialSpec>(
     limits: &Limits,
 ) -> Result<Verdict, CallError> {
     let features = CallFeatures { crashes: crashes.to_vec(), ..CallFeatures::default() };
-    with_recording(spec, calls, &features, |recording| check_recording(&recording, model, limits))
+    with_recording(
+        spec,
+        calls,
+        &features,
+        |recording| Ok(check_recording(&recording, model, limits)?.verdict),
+    )
 }
 
-/// The bare verdict on a recording.
+/// The engine's result for a recording. Its data type is `Custom` if the steps of the spec have decided.
 ///
 /// # Errors
 /// As [`check_calls`].
@@ -169,12 +174,11 @@ pub fn check_recording(
     recording: &Recording<'_>,
     model: Model,
     limits: &Limits,
-) -> Result<Verdict, CallError> {
+) -> Result<Judgement, CallError> {
     recording.validate()?;
     let meter = Meter::start(limits);
-    let confirmed = |mut judgement| {
-        confirm_by_step(recording, &mut judgement, &meter.rest_of(limits)).map(|_| judgement.verdict)
-    };
+    let confirmed =
+        |mut judgement| confirm_by_step(recording, &mut judgement, &meter.rest_of(limits)).map(|_| judgement);
 
     // Callers rely on the refutations of the search, so registers get one wherever that is cheap.
     if recording.plan(model) != CallPlan::History && recording.spec.registers(&[]).is_some() {

@@ -116,7 +116,8 @@ impl Judgement {
     }
 
     /// A result with a verdict and no further details.
-    pub(super) fn new(model: Model, spec: SpecKind, verdict: Verdict, method: &'static str) -> Self {
+    #[must_use]
+    pub fn new(model: Model, spec: SpecKind, verdict: Verdict, method: &'static str) -> Self {
         Self {
             model,
             spec,

@@ -16,7 +16,7 @@ use crate::history::{Count, History, Outcome};
 use crate::level::{Isolation, Level};
 use crate::naive;
 use rustc_hash::FxHashSet;
-use search::Allowance;
+pub use search::Allowance;
 use std::fmt;
 use tribunal_base::limits::ask;
 
@@ -78,15 +78,20 @@ pub fn witness(history: &History, level: Level, witness: &Witness) -> Result<(),
 /// # Errors
 /// The reason why the evidence is wrong, or that it is too large.
 pub fn violation(history: &History, level: Level, violation: &Violation) -> Result<(), Fault> {
-    polled(history, level, violation, &|| ())
+    polled(history, level, violation, Allowance::FULL)
 }
 
-/// Like [`violation`]. A long search calls `poll` from time to time.
+/// Like [`violation`], with a bound on each search.
 ///
 /// # Errors
 /// The reason why the evidence is wrong, or that it is too large.
 #[doc(hidden)]
-pub fn polled(history: &History, level: Level, violation: &Violation, poll: &dyn Fn()) -> Result<(), Fault> {
+pub fn polled(
+    history: &History,
+    level: Level,
+    violation: &Violation,
+    allowance: Allowance<'_>,
+) -> Result<(), Fault> {
     if level.isolation() == Isolation::RepeatableRead
         && let Some(found) = history.without_misses()
     {
@@ -96,7 +101,7 @@ pub fn polled(history: &History, level: Level, violation: &Violation, poll: &dyn
         };
         let names = Names { transaction: &Some, position: &here, key: &|key| key };
         let Some(own) = violation.renamed(&names) else { return refuted("it names no transactions") };
-        return polled(&found.history, level, &own, poll);
+        return polled(&found.history, level, &own, allowance);
     }
     let level = level.of_items();
     if !level.implies(violation.level) {
@@ -117,7 +122,7 @@ pub fn polled(history: &History, level: Level, violation: &Violation, poll: &dyn
             cycle::check(history, violation.level, steps)
         }
         Proof::Core { transactions, exhausted: true } => {
-            no_order(history, violation.level, transactions, &[], poll)
+            no_order(history, violation.level, transactions, &[], allowance)
         }
         Proof::Core { transactions, exhausted: false } => {
             if transactions.len() > naive::MOST || !transactions.iter().all(known) {
@@ -135,7 +140,7 @@ pub fn polled(history: &History, level: Level, violation: &Violation, poll: &dyn
                 violation.level,
                 &|_| true,
                 &[],
-                Allowance { steps: u64::MAX, poll },
+                Allowance { steps: u64::MAX, ..allowance },
             )
             .unwrap_or_else(|| !naive::satisfied(&part, &[violation.level]).is_empty());
             if holds { refuted("the transactions that it names satisfy the level") } else { Ok(()) }
@@ -164,15 +169,16 @@ pub fn no_order(
     level: Level,
     named: &[u32],
     counts: &[Count],
-    poll: &dyn Fn(),
+    allowance: Allowance<'_>,
 ) -> Result<(), Fault> {
     let named: FxHashSet<u32> = named.iter().copied().collect();
     let is_left_out = |t: u32| history.outcome(t) != Outcome::Aborted && !named.contains(&t);
     let mut is_part_open = history.transactions().any(is_left_out);
 
     // Either search may be far longer than the other, so they take turns.
-    for steps in TURNS {
-        let allowance = Allowance { steps, poll };
+    let turns = TURNS.into_iter().enumerate().filter(|&(turn, steps)| turn == 0 || steps <= allowance.steps);
+    for (_, steps) in turns {
+        let allowance = Allowance { steps: steps.min(allowance.steps), ..allowance };
         if is_part_open {
             match search::has_order(history, level, &|t| named.contains(&t), counts, allowance) {
                 Some(false) => return Ok(()),

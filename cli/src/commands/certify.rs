@@ -319,7 +319,7 @@ impl Session<'_> {
 
         let handle = self.watchdog.stop_handle();
         let limits = self.watchdog.limits(self.args.limits.timeout, &handle);
-        let options = VerifyOptions { settle: self.settle(history, claim), limits };
+        let options = VerifyOptions { settle: self.settle(history, claim), limits, steps: None };
         Ok(match (explanation::verify(history, (model, spec), stored, options)?, verdict) {
             (Checked::Verified, verdict) | (Checked::Unverified(_), verdict @ Checked::Unverified(_)) => {
                 verdict
@@ -357,7 +357,7 @@ impl Session<'_> {
         let handle = self.watchdog.stop_handle();
         let limits = self.watchdog.limits(self.args.limits.timeout, &handle);
         let settle = self.settle(history, claim);
-        let options = VerifyOptions { settle, limits };
+        let options = VerifyOptions { settle, limits, steps: None };
         verify(&clocked(history, model, settle), model, spec, &certificate, &options)
             .map_err(|error| error.to_string())
     }

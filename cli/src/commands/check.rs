@@ -166,7 +166,7 @@ pub(crate) struct ResultArgs {
     #[arg(long, help_heading = "Output")]
     pub(super) explain: bool,
 
-    /// Give only verdicts, without the search for a small counterexample
+    /// Give only verdicts: do not verify a violation, or search for a small counterexample
     #[arg(long, overrides_with_all = ["explain", "all"], help_heading = "Output", hide_short_help = true)]
     no_explain: bool,
 
@@ -329,6 +329,7 @@ pub(super) fn try_all(
         reader,
         settle: args.settle,
         detail: args.results.detail(renderer.look),
+        trusts_engine: args.results.no_explain,
         explains_passes: renderer.walks,
         bounds_profiles: is_for_people && !has_time_limit && rounds == 0,
         require_ops: args.require_ops,

@@ -8,6 +8,7 @@
 use super::Violation;
 use crate::clocked::clocked;
 use crate::pipeline::{Case, Detail, Pipeline};
+use crate::verify::objection_to_part;
 use std::collections::BTreeMap;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::certificate::verify::VerifyOptions;
@@ -89,13 +90,13 @@ impl Pipeline {
             examples: Vec::new(),
         };
         let limits = survey.options.limits.clone();
+        let history = || clocked(case.history, outcome.model, self.settle(case.history));
         let count = || match refutation {
             Refutation::Transactions(_) => {
-                let history = clocked(case.history, outcome.model, self.settle(case.history));
-                outcome.explanation.as_mut().and_then(|first| survey.anomalies(&history, first))
+                outcome.explanation.as_mut().and_then(|first| survey.anomalies(&history(), first))
             }
             _ if outcome.model == Model::Linearizable && !case.history.has_versions() => {
-                survey.keys(case.history, refutation)
+                survey.keys(&history(), refutation)
             }
             _ => None,
         };
@@ -129,19 +130,6 @@ impl Survey {
         None
     }
 
-    fn show(&mut self, part: &History, refutation: &Refutation) {
-        if self.look.is_some() {
-            let violation = Violation {
-                history: part,
-                model: self.model,
-                spec: self.spec,
-                settle: self.options.settle,
-                refutation,
-            };
-            self.add_example(part, &violation.explain(&self.options.limits));
-        }
-    }
-
     fn add_example(&mut self, history: &History, explanation: &Explanation) {
         self.examples
             .extend(self.look.map(|look| picture(history, explanation, &Look { color: false, ..look })));
@@ -170,11 +158,17 @@ impl Survey {
             let refuted = allowance.during(|| self.refute(ops.len(), || history.subset(ops, &[])));
             spare_looks = spare_looks.min(allowance.left());
 
-            if let Some((part, refutation)) = refuted {
-                failing.push(key);
-                if failing.len() <= KEYS {
-                    self.show(&part, &refutation);
-                }
+            let Some((part, refutation)) = &refuted else { continue };
+            let Self { model, spec, .. } = *self;
+            let violation = Violation { history: part, model, spec, settle: self.options.settle, refutation };
+            if objection_to_part(&violation, &self.options.limits).is_some() {
+                self.is_partial = true;
+                continue;
+            }
+
+            failing.push(key);
+            if self.look.is_some() && failing.len() <= KEYS {
+                self.add_example(part, &violation.explain(&self.options.limits));
             }
         }
 
@@ -205,7 +199,8 @@ impl Survey {
         let rows = if has_looks(history) { history.key_count() } else { 0 };
         let cost = history.len().saturating_mul(1 + rows / ROWS_OF_AN_OPERATION);
 
-        let options = VerifyOptions { settle: self.options.settle, limits: self.options.limits.clone() };
+        let options =
+            VerifyOptions { settle: self.options.settle, limits: self.options.limits.clone(), steps: None };
         let mut census = Census::new(history, self.model, self.spec, first, options)?;
         self.count_anomalies(&mut census, history.len(), cost);
 

@@ -15,13 +15,15 @@ use super::Question;
 use super::substance::proves_nothing;
 use crate::at_most::Bound;
 use crate::clocked::clocked;
+use crate::explain::Violation;
 use crate::pipeline::{Case, Pipeline};
 use crate::read::Reader;
+use crate::verify::objection;
 use consequence::Claim;
 use inquiry::{Checked, Finding, Inquiry, Trial, Tried};
 use tribunal_checker::advice::Message;
 use tribunal_checker::anomalies::Request;
-use tribunal_checker::engine::{self, Options};
+use tribunal_checker::engine::{self, Judgement, Options};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
@@ -72,8 +74,11 @@ impl Pipeline {
         }
 
         let (limits, _guard) = case.supervisor.begin();
+        // Beside a violation, that of another reading is not reported.
+        let verifies = finding != Finding::Violated && !self.trusts_engine;
         let judge = &|other: &History, spec| {
-            verdict(other, model, &Options { spec, settle: self.settle(other), limits: limits.clone() })
+            let options = Options { spec, settle: self.settle(other), limits: limits.clone() };
+            if verifies { verified_verdict(other, model, &options) } else { verdict(other, model, &options) }
         };
         let inquiry = Inquiry {
             reader: &self.reader,
@@ -167,14 +172,34 @@ fn withdraw_warnings(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_
 
 /// The verdict on another history, if it has one within the budget.
 fn verdict(history: &History, model: Model, options: &Options) -> Option<Finding> {
+    let model = model.in_ticks(history).on(history);
+    let judgement = check(Purpose::VERDICT, &clocked(history, model, options.settle), model, options)?;
+    finding(&judgement, history, model)
+}
+
+/// The same, but a violation that the verifier refutes is no verdict.
+fn verified_verdict(history: &History, model: Model, options: &Options) -> Option<Finding> {
+    let (model, settle) = (model.in_ticks(history).on(history), options.settle);
+    let checked = &*clocked(history, model, settle);
+    let judgement = check(Purpose::ANSWER, checked, model, options)?;
+
+    if let Verdict::Violated(refutation) = &judgement.verdict {
+        let violation = Violation { history: checked, model, spec: judgement.spec, settle, refutation };
+        if objection(&violation, &options.limits).is_some() {
+            return None;
+        }
+    }
+    finding(&judgement, history, model)
+}
+
+fn check(purpose: Purpose, history: &History, model: Model, options: &Options) -> Option<Judgement> {
     let budget = TABLES + TABLES_PER_OPERATION * history.len() as u64;
     let memory = Some(options.limits.memory.map_or(budget, |memory| memory.min(budget)));
     let options = Options { limits: Limits { memory, ..options.limits.clone() }, ..options.clone() };
+    engine::check_for(purpose, history, model, &options).ok()
+}
 
-    let model = model.in_ticks(history).on(history);
-    let judgement =
-        engine::check_for(Purpose::VERDICT, &clocked(history, model, options.settle), model, &options)
-            .ok()?;
+fn finding(judgement: &Judgement, history: &History, model: Model) -> Option<Finding> {
     match judgement.verdict {
         Verdict::Consistent(_)
             if judgement.vacuous || proves_nothing(history, Some(judgement.spec), model) =>

@@ -11,7 +11,7 @@ use tribunal_transactions::certificate::{ReadFrom, Witness};
 use tribunal_transactions::history::Count;
 use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::naive;
-use tribunal_transactions::verify::{self, Fault, witness};
+use tribunal_transactions::verify::{self, Allowance, Fault, witness};
 
 /// The most reads of cells for which all choices are tried.
 const ENUMERATED: usize = 16;
@@ -83,7 +83,7 @@ pub(super) fn no_order(
     history: &History,
     level: Level,
     named: &[OpId],
-    poll: &dyn Fn(),
+    allowance: Allowance<'_>,
 ) -> Result<(), Fault> {
     if level.isolation() == Isolation::RepeatableRead {
         return Err(Fault::Unverified("a count may miss any row at this level".into()));
@@ -92,7 +92,7 @@ pub(super) fn no_order(
     let bridge = Bridge::choosing(history, &rows, &rows.choice(Some(false))).map_err(unfit)?;
     let is_named = |&one: &u32| named.binary_search(&bridge.ops[one as usize]).is_ok();
     let named: Vec<u32> = bridge.transactions.transactions().filter(is_named).collect();
-    verify::no_order(&bridge.transactions, level, &named, &counts_of(&bridge, &rows), poll)
+    verify::no_order(&bridge.transactions, level, &named, &counts_of(&bridge, &rows), allowance)
 }
 
 /// Whether some choice of rows for the counts of the `asked` operations satisfies the level, by enumeration. `None` if there is

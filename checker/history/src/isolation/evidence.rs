@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 use tribunal_transactions::anomaly::Anomaly;
 use tribunal_transactions::certificate::{Names, ReadFrom, Violation, Witness};
 use tribunal_transactions::level::{Isolation, Level};
-use tribunal_transactions::verify::{Fault, polled, witness};
+use tribunal_transactions::verify::{Allowance, Fault, polled, witness};
 
 /// The commit order of transactions, and which of them each read returned. Numbers are operation ids.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -103,9 +103,14 @@ pub fn explains(history: &History, level: Level, witnessed: &Witnessed) -> Resul
     counted::explains(history, &rows, level, &own(&bridge)?)
 }
 
-/// Checks that a violation refutes the level. The error says what is wrong. A long search calls `poll` from time to time.
+/// Checks that a violation refutes the level. The error says what is wrong.
 #[doc(hidden)]
-pub fn refutes(history: &History, level: Level, refuted: &Refuted, poll: &dyn Fn()) -> Result<(), Fault> {
+pub fn refutes(
+    history: &History,
+    level: Level,
+    refuted: &Refuted,
+    allowance: Allowance<'_>,
+) -> Result<(), Fault> {
     let by = |bridge: Result<Bridge, NotTransactions>, level| {
         let bridge = bridge.map_err(unfit)?;
         let places = places(&bridge);
@@ -113,7 +118,7 @@ pub fn refutes(history: &History, level: Level, refuted: &Refuted, poll: &dyn Fn
             &bridge.transactions,
             level,
             &rename(&refuted.0, &|op| places.get(&op).copied()).ok_or_else(stranger)?,
-            poll,
+            allowance,
         )
     };
     if !has_counts(history) {
@@ -121,7 +126,7 @@ pub fn refutes(history: &History, level: Level, refuted: &Refuted, poll: &dyn Fn
     }
     if refuted.0.anomaly == Anomaly::WrongCount {
         let named = refuted.operations();
-        let searched = counted::no_order(history, level, &named, poll);
+        let searched = counted::no_order(history, level, &named, allowance);
         if !matches!(searched, Err(Fault::Unverified(_))) {
             return searched;
         }

@@ -20,11 +20,16 @@ use std::collections::BTreeMap;
 
 /// What a search may spend.
 #[derive(Clone, Copy)]
-pub(super) struct Allowance<'a> {
+pub struct Allowance<'a> {
     /// A step looks at one operation.
     pub steps: u64,
     /// Is called from time to time.
     pub poll: &'a dyn Fn(),
+}
+
+impl Allowance<'_> {
+    /// As many steps as the verifier ever takes.
+    pub const FULL: Self = Self { steps: u64::MAX, poll: &|| () };
 }
 
 /// The most words that the states in memory may have together.

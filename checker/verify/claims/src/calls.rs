@@ -1,5 +1,9 @@
 //! The claim about typed calls, whose meaning only their spec knows, and its check by a replay.
 
+mod search;
+
+pub use search::has_order;
+
 use crate::verifier::{Checked, Fault, require};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Outcome;

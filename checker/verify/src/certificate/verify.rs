@@ -48,14 +48,17 @@ use super::earlier::translations;
 use super::{Certificate, Refutation, Witness};
 use crate::history::History;
 use crate::isolation::{declaring, explains, meant_by, refutes};
-use crate::limits::{self, Limits, Stop};
+use crate::limits::{self, Allowance, Limits, Stop};
 use crate::model::Model;
 use crate::spec::replicated::{applies as is_replicated, as_operations};
 use crate::spec::{SpecKind, as_register, converges, infer, judged_as, one_writer as check_one_writer};
 use facts::orders::Orders;
 use facts::{causal, clocks, flow, orders, reads_from, registers, replay};
 use fault::Fault;
-use tribunal_transactions::verify::Fault as Unexplained;
+use tribunal_transactions::verify::{Allowance as SearchAllowance, Fault as Unexplained};
+
+/// An enumeration looks at its meter once for each choice, which costs about so many steps of a search.
+const STEPS_PER_CHOICE: u64 = 16;
 
 /// How to check a certificate.
 #[derive(Clone, Default, Debug)]
@@ -64,6 +67,8 @@ pub struct VerifyOptions {
     pub settle: i64,
     /// The limits for enumerating a core.
     pub limits: Limits,
+    /// About the most steps of each search. `None` leaves the searches their own budgets, which take seconds.
+    pub steps: Option<u64>,
 }
 
 /// The result of checking a certificate.
@@ -117,7 +122,12 @@ pub fn verify_as_given(
         })
     };
     let stopped = |stop: Stop| Ok(Verification::Unverified(format!("a limit came first: {stop}")));
-    limits::in_time(&options.limits, work).and_then(|done| done).unwrap_or_else(stopped)
+    let done = match options.steps {
+        Some(steps) => Allowance::new((steps / STEPS_PER_CHOICE) as i64)
+            .during(|| limits::in_time(&options.limits, work)),
+        None => limits::in_time(&options.limits, work),
+    };
+    done.and_then(|done| done).unwrap_or_else(stopped)
 }
 
 /// The history in which each operation that a crash cut off has the deadline that the model gives it.
@@ -204,7 +214,8 @@ fn of_operations(
                 explains(history, level, witnessed)
             }
             Certificate::Refutation(super::Refutation::Transactions(refuted)) => {
-                refutes(history, level, refuted, &limits::ask)
+                let steps = options.steps.unwrap_or(u64::MAX);
+                refutes(history, level, refuted, SearchAllowance { steps, poll: &limits::ask })
             }
             _ => Ok(()),
         };

@@ -46,6 +46,9 @@ struct Line {
     results: Vec<Piece>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     files: Vec<CertificateFile>,
+    /// Its violations have been before the verifier, unless the run has `--no-explain`. Releases up to 0.1.4 lack this.
+    #[serde(default)]
+    is_verified: bool,
 }
 
 /// The results of earlier runs, and the searches of this run.
@@ -63,8 +66,16 @@ impl Earlier {
             self.searches.begin(known);
             return None;
         };
-        let Line { tally, results, files, .. } = serde_json::from_str(line).ok()?;
-        Some(Judged { results, files, tally, known: Some(known.clone()), open: None })
+        let Line { tally, results, files, is_verified, .. } = serde_json::from_str(line).ok()?;
+        let has_unverified_violation = !is_verified && tally.totals.violations() > 0;
+        Some(Judged {
+            results,
+            files,
+            tally,
+            known: Some(known.clone()),
+            open: None,
+            has_unverified_violation,
+        })
     }
 }
 
@@ -164,6 +175,7 @@ impl Checkpoint {
             tally: judged.tally,
             results: std::mem::take(&mut judged.results),
             files: std::mem::take(&mut judged.files),
+            is_verified: !judged.has_unverified_violation,
         };
         // Results that have no JSON form (a folder whose name is not text) are checked again.
         if let Ok(text) = serde_json::to_string(&line) {

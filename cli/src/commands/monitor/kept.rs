@@ -239,11 +239,11 @@ impl<'a> Kept<'a> {
         let mut reports = self.through_pipeline(read, &Forewarned { supervisor, known });
 
         // The lines behind a violation can make the search hard.
-        if find(&mut reports, Kind::Unknown).is_some() {
+        if at_limit(&mut reports).is_some() {
             reports = self.through_pipeline(&self.setting.read(transcript, lines), supervisor);
         }
         // At a limit the violation stands, without evidence.
-        if let Some(unknown) = find(&mut reports, Kind::Unknown) {
+        if let Some(unknown) = at_limit(&mut reports) {
             let notes = [&unknown.notes[..], &known.notes].concat();
             return vec![
                 self.setting.judge.pipeline.conclude(vec![Outcome { notes, ..known.clone() }], None),
@@ -361,6 +361,11 @@ fn last_refuted_line(report: &HistoryReport) -> Option<u64> {
 /// The first result of a kind.
 pub(super) fn find(reports: &mut [HistoryReport], kind: Kind) -> Option<&mut Outcome> {
     reports.iter_mut().flat_map(|report| &mut report.outcomes).find(|outcome| outcome.answer.kind() == kind)
+}
+
+/// The first result that a limit has left unknown.
+fn at_limit(reports: &mut [HistoryReport]) -> Option<&mut Outcome> {
+    find(reports, Kind::Unknown).filter(|outcome| !outcome.answer.is_bug())
 }
 
 /// Whether an error is in the text itself, whatever its words mean.

@@ -14,7 +14,7 @@ use tribunal_checker::engine::{CheckError, Options};
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::{Case, RecorderFacts, StreamCoverage, Unpaired};
+use tribunal_pipeline::{Case, RecorderFacts, StreamCoverage, Unpaired, contradicted};
 
 /// A history being checked.
 pub(super) struct Trial {
@@ -199,19 +199,25 @@ impl Trial {
         outcome
     }
 
-    /// Adds the evidence to a violation whose operations are still stored, and returns their history.
+    /// Adds the evidence to a violation whose operations are still stored, and returns their history. The
+    /// violation becomes `unknown` if their check contradicts it.
     pub(super) fn add_evidence(&self, judge: &Judge, outcome: &mut Outcome) -> Option<History> {
         let Some(Ok(Standing::Violated(Violation { prefix: Some(history), .. }))) = &self.answer else {
             return None;
         };
         let (name, supervisor) = (&self.name, &judge.supervisor(&self.name, None));
         let mut checked = judge.pipeline.check(Case { name, history, notes: &[], supervisor }, self.model);
-        if !matches!(checked.answer, Answer::Violated(_)) {
+        match checked.answer.kind() {
+            Kind::Violated => checked.notes.append(&mut outcome.notes),
+            Kind::Consistent => {
+                let bug = contradicted("`check` finds its operations consistent");
+                checked = Outcome { answer: bug.into(), notes: Vec::new(), ..outcome.clone() };
+            }
+            _ if checked.answer.is_bug() => {}
             // A limit: the violation stands, without evidence.
-            return None;
+            _ => return None,
         }
 
-        checked.notes.append(&mut outcome.notes);
         *outcome = Outcome {
             size: outcome.size,
             reads: outcome.reads,

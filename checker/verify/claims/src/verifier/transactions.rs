@@ -13,7 +13,7 @@ use edges::Observed;
 use names::{forbids, name_by_definition, of_evidence};
 use tribunal_history::history::{MicroOp, OpId};
 use tribunal_history::isolation::{self, Level, Proof, Refuted, Violation, has_looks, meant_by};
-use tribunal_transactions::verify::{Fault as Unproved, has_order};
+use tribunal_transactions::verify::{Allowance, Fault as Unproved, has_order};
 
 /// The steps of the search that confirms a violation without a small proof, and the further steps for each transaction.
 const STEPS: u64 = 1 << 24;
@@ -130,7 +130,7 @@ impl Verifier<'_> {
             key: is_alone.then_some(key.0),
             proof: Proof::Read { reader: count.operation.0, position: count.step as u32, with },
         };
-        Ok(isolation::refutes(history, level, &Refuted(Box::new(violation)), &|| ())?)
+        Ok(isolation::refutes(history, level, &Refuted(Box::new(violation)), Allowance::FULL)?)
     }
 
     pub(super) fn count(&self, Count { others }: &Count) -> Checked {

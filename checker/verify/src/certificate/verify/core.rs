@@ -61,7 +61,7 @@ use left_out::LeftOut;
 use rustc_hash::FxHashSet;
 
 /// The most pairs of an operation and a member that are compared for an exhausted core.
-const PAIRS: usize = 1 << 30;
+const PAIRS: u64 = 1 << 30;
 
 /// Checks a certificate of a core. An `exhausted` one does not claim that its operations are enough, so the whole history is
 /// searched if they are not.
@@ -74,12 +74,15 @@ pub(super) fn confirm(
 ) -> Result<(), Fault> {
     let length = case.history.len();
     let is_part = operations.len() < length || !pending.is_empty();
-    let is_worth_trying = is_part && operations.len().saturating_mul(length) <= PAIRS;
+    let pairs = (operations.len() as u64).saturating_mul(length as u64);
+    let is_worth_trying = is_part && pairs <= case.options.steps.unwrap_or(PAIRS);
     let why = if exhausted {
         if is_worth_trying && check(case, operations, pending).is_ok() {
             return Ok(());
         }
         "the search was complete, but no small part of the history shows the violation".into()
+    } else if case.options.steps.is_some_and(|steps| pairs > steps) {
+        "the core is too large to be compared with the other operations".into()
     } else {
         match check(case, operations, pending) {
             Err(Fault::Unverified(why)) => why,

@@ -19,10 +19,11 @@ pub(super) fn witnesses_up_to(renderers: &[Renderer], certificates: Option<&Cert
 }
 
 impl Judge {
-    /// Whether no refutation is explained, written or reused. Without a renderer the caller takes the results as they are.
+    /// Whether no refutation is verified, explained, written or reused. Without a renderer the caller takes the results as they are.
     pub(super) fn shows_only_verdicts(&self) -> bool {
         let pipeline = &self.pipeline;
-        pipeline.detail == Detail::Verdicts
+        pipeline.trusts_engine
+            && pipeline.detail == Detail::Verdicts
             && pipeline.witnesses_up_to.is_none()
             && matches!(pipeline.question, Question::Models(_))
             && !self.renderers.is_empty()

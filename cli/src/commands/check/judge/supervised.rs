@@ -13,7 +13,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
-use tribunal_pipeline::{Guard, Question, Supervisor, Task};
+use tribunal_pipeline::{Guard, Supervisor, Task};
 
 /// The work on one history.
 pub(crate) struct Supervised<'a> {
@@ -65,12 +65,6 @@ impl Supervised<'_> {
         }
         (Limits { threads: self.threads, ..limits }, handle)
     }
-
-    /// Whether nobody will look at a refutation. The severity of a profile is known only at its end.
-    fn shows_only_verdicts(&self) -> bool {
-        let is_check = matches!(self.judge.pipeline.question, Question::Models(_));
-        self.judge.shows_only_verdicts() || is_check && self.only_names(Severity::Failing)
-    }
 }
 
 impl Supervisor for Supervised<'_> {
@@ -96,7 +90,7 @@ impl Supervisor for Supervised<'_> {
             Some(searches) if !task.purpose.is_brief => {
                 engine::resume_for(task.purpose, task.history, task.model, &task.options(limits), searches)
             }
-            None if self.shows_only_verdicts() => {
+            None if judge.shows_only_verdicts() => {
                 Task { purpose: Purpose { wants_small_evidence: false, ..task.purpose }, ..*task }.run(limits)
             }
             _ => task.run(limits),
@@ -108,10 +102,15 @@ impl Supervisor for Supervised<'_> {
         {
             unknown.reason = stop;
         }
-        if let Some((desk, _)) = self.desk {
-            desk.note(&judgement);
-        }
+        #[cfg(test)]
+        super::false_violations::inject(name, task.history, &mut judgement);
         Ok(judgement)
+    }
+
+    fn decided(&self, judgement: &Judgement) {
+        if let Some((desk, _)) = self.desk {
+            desk.note(judgement);
+        }
     }
 
     fn cause(&self, stop: Stop) -> Stop {

@@ -48,7 +48,7 @@ pub(super) fn check(case: &Case<'_>, suspect: Option<OpId>) -> Result<(), Fault>
     let mut objects = objects(case);
     objects.sort_by_key(|(object, _)| Some(*object) != suspect);
 
-    let budget = STEPS + STEPS_EACH * history.len() as u64;
+    let budget = case.options.steps.unwrap_or(STEPS + STEPS_EACH * history.len() as u64);
     let mut steps = budget;
     let mut open = None;
     for object in &objects {
