@@ -4,6 +4,7 @@
 
 mod machines;
 mod medium;
+mod mixed_keys;
 mod named;
 mod random;
 mod replicas;
@@ -12,6 +13,7 @@ mod transactions;
 
 pub use machines::{critical_sections, pipelined, session, skewed};
 pub use medium::{Shape, simulate, simulate_from};
+pub use mixed_keys::{mixed_keys, padded};
 pub use named::longer;
 pub use random::Random;
 pub use replicas::Replicas;

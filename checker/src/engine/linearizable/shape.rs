@@ -27,7 +27,7 @@ pub(crate) struct Shape<'a> {
     pub has_ties: bool,
     /// Some part of the history has such ties.
     pub history_has_ties: bool,
-    /// Ties join several objects.
+    /// It has several objects. That does not imply ties: a reduction may have dropped those that joined them.
     pub is_joined: bool,
     /// Most operations start and end in the tick in which the previous one of their process ended.
     pub is_coarse: bool,
@@ -100,7 +100,7 @@ impl<'a> Shape<'a> {
             is_in_doubt: part.is_in_doubt(),
             has_ties,
             history_has_ties: !after.is_empty(),
-            is_joined: has_ties && ops.iter().any(|op| object(op) != object(&ops[0])),
+            is_joined: ops.iter().any(|op| object(op) != object(&ops[0])),
             is_coarse: has_ties && 2 * ops.iter().filter(is_within_tick).count() > ops.len(),
             is_atomic: matches!(model, Model::Linearizable | Model::Strict) && !levels::count(history, model),
             redelivers: kind == SpecKind::Queue && end_by_themselves(history),

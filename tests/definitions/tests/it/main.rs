@@ -13,5 +13,6 @@ mod medium;
 mod medium_logs;
 mod medium_transactions;
 mod procedures;
+mod reductions;
 mod replicated;
 mod sessions;
