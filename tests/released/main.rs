@@ -54,6 +54,21 @@ fn saved_calls_open_whole() {
 }
 
 #[test]
+fn a_false_violation_in_a_checkpoint_is_corrected() {
+    let release = releases().into_iter().find(|release| release.name == "da6daa66").unwrap().rebuild();
+    let (checkpoint, history) = ("checkpoints/misjudged.checkpoint", "checkpoints/coarse-clock.csv");
+    let saved = std::fs::read(release.path().join(checkpoint)).unwrap();
+    assert!(String::from_utf8_lossy(&saved).contains(r#"verdict\":\"violated"#));
+
+    let ran = tribunal(release.path(), &["check", "--checkpoint", checkpoint, history, "--format", "jsonl"]);
+    let result: serde_json::Value = serde_json::from_slice(&ran.stdout).unwrap();
+    assert_eq!(result["verdict"], "consistent");
+
+    // A checkpoint that does not fit the run would get a warning.
+    assert_eq!(String::from_utf8_lossy(&ran.stderr), "");
+}
+
+#[test]
 #[ignore = "helper: fails on purpose, in a process of its own"]
 fn replayed() {
     // Without calls the assertion would fail too, but for another reason.

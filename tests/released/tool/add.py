@@ -85,6 +85,9 @@ def store(release: Release) -> None:
         checkpoints.write(files)
     if (release.source / "pipeline/src/quorum/sizes.rs").exists():
         quorums.write_sizes(files)
+    if (release.source / "checker/src/engine/linearizable/used_up.rs").exists():
+        files.used_up_certificate()
+        checkpoints.write_misjudged(files)
     if "run" in files.program.commands():
         driven.write(files)
         # `adapters.rs` runs the release's adapters on each of its workloads.

@@ -28,3 +28,15 @@ def write(store: Store) -> None:
         # The older description of a run cannot express `--allow`, so only the identity can match.
         store.checkpoint(file, "--allow", "excerpt", *options.split(), f"{FOLDER}/lagging.csv")
         assert file in store.runs[-1]["arguments"], f"the release refuses {options}"
+
+
+def write_misjudged(store: Store) -> None:
+    """A checkpoint of a correct history that 0.1.4 calls violated. `main.rs` resumes from it."""
+    rows = ["process,f,key,value,start,end"]
+    for tick, call in enumerate(["write,x,1", "write,y,2", "read,x,1"]):
+        flag = [f"{f},flag,{turn % 2}" for turn in range(7) for f in ("write", "read")]
+        rows += [f"p,{each},{2 * tick},{2 * tick}" for each in [call, *flag]]
+
+    history = f"{FOLDER}/coarse-clock.csv"
+    (store.folder / history).write_text("\n".join(rows) + "\n")
+    store.program.results("check", "--checkpoint", f"{FOLDER}/misjudged.checkpoint", history)

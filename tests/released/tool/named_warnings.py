@@ -34,6 +34,9 @@ CHECKS = {
     "absent-results": "absent-results.jsonl",
     "excerpt": "--excerpt excerpt.csv",
     "unmet-expectation": "--model sequential unmet-expectation.hist",
+    "few-values": "--model sequential few-values.csv",
+    "shared-client": "shared-client.jsonl",
+    "unchecked-locks": "--model release sound.csv",
 }
 
 # The same for the warnings about a whole job, which no result lists unless they are denied.
@@ -51,11 +54,13 @@ def write(store: Store) -> None:
     shutil.copytree(INPUTS / FOLDER, store.folder / FOLDER)
     program = Program(store.program.path, store.folder / FOLDER)
 
-    lacking = set(program.warnings()) - {*CHECKS, *JOBS, *OTHERS}
+    known = set(program.warnings())
+    lacking = known - {*CHECKS, *JOBS, *OTHERS}
     assert not lacking, f"add a history for each of these warnings: {lacking}"
 
     for name, arguments in CHECKS.items():
-        deny_and_allow(store, program, name, f"check {arguments}")
+        if name in known:
+            deny_and_allow(store, program, name, f"check {arguments}")
     for name, arguments in JOBS.items():
         record(store, DENIED, f"check --deny-warnings {arguments}")
         record(store, PASSED, f"check --deny-warnings --allow {name} {arguments}")

@@ -284,17 +284,32 @@ class Store:
         short_lived_clients = "process,f,value,start,end\n" + "".join(rows)
 
         for history, text in [("cases.hist", repeated_values), ("windows.csv", short_lived_clients)]:
-            (self.folder / history).write_text(text)
-            form = Path(history).stem
+            certificate = self.certified(history, text, "causal")
+            assert Path(history).stem in certificate, f"{history} has another form of certificate"
 
-            check = ["check", "--model", "causal", history]
-            self.record(*check, "--format", "jsonl")
-            [(line, result)] = self.program.results(*check, "--certificates", "inline")
-            assert form in result["certificate"], f"{history} has another form of certificate"
+    def used_up_certificate(self) -> None:
+        """A value comes back once more than it was written. A shorter history would get a core."""
+        timeouts = 400
+        rows = [f"t{client},write,1,info,0,1" for client in range(timeouts)]
+        for at in range(2, 4 * timeouts + 3, 4):
+            rows += [f"p,write,2,ok,{at},{at + 1}", f"p,read,1,ok,{at + 2},{at + 3}"]
 
-            (self.folder / f"{form}.jsonl").write_text(line + "\n")
-            self.record("certify", "--format", "jsonl", history, f"{form}.jsonl")
-            self.record("merge", "--format", "jsonl", f"{form}.jsonl")
+        text = "\n".join(["process,f,value,outcome,start,end", *rows, ""])
+        certificate = self.certified("used-up.csv", text, "linearizable")
+        assert certificate["kind"] == "used-up", "the history has another kind of certificate"
+
+    def certified(self, history: str, text: str, model: str) -> Json:
+        """Writes a history and its result, which is certified and merged. Returns the certificate."""
+        (self.folder / history).write_text(text)
+        check = ["check", "--model", model, history]
+        self.record(*check, "--format", "jsonl")
+        [(line, result)] = self.program.results(*check, "--certificates", "inline")
+
+        results = f"{Path(history).stem}.jsonl"
+        (self.folder / results).write_text(line + "\n")
+        self.record("certify", "--format", "jsonl", history, results)
+        self.record("merge", "--format", "jsonl", results)
+        return result["certificate"]
 
     def project(self) -> None:
         """Options in a file, specs in Rhai, and quorum configurations."""
