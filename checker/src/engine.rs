@@ -50,6 +50,8 @@ pub use crate::problem::calls::{Call, CallCrash, CallError};
 pub use crate::problem::contains::Lattice;
 #[doc(hidden)]
 pub use crate::problem::crashes::{Crashed, crashed};
+#[doc(hidden)]
+pub use crate::problem::holds::{HoldEnd, Holds};
 pub use calls::{check_calls, check_calls_after};
 #[doc(hidden)]
 pub use calls::{check_recording, confirm_by_step, doubt_partition, judge_recording};

@@ -20,7 +20,7 @@
 //! feature requires it.
 //!
 //! **Who read from whom.** The weaker models ask for several orders, which depend on that: [`reads_from`]. On sets, lists and
-//! counters a read has many sources: [`replicated`].
+//! counters a read has many sources: [`replicated`]. The models with locks also ask how each of the [`holds`] may end.
 //!
 //! [`contains`] decides whether a solution of one problem solves another one, so that a verdict may be reused.
 
@@ -33,6 +33,7 @@ pub(crate) mod error;
 pub(crate) mod fit;
 pub(crate) mod groups;
 pub(crate) mod hints;
+pub(crate) mod holds;
 pub(crate) mod ignored;
 pub(crate) mod leases;
 pub(crate) mod levels;

@@ -18,6 +18,8 @@ mod dispatch;
 mod footprint;
 mod infer;
 mod kind;
+#[doc(hidden)]
+pub mod lock_rules;
 mod machine;
 mod multi_register;
 mod mutex;

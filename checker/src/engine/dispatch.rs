@@ -5,7 +5,7 @@ use super::judgement::{CheckError, Judgement, Options};
 use super::procedures::COLUMNS;
 use super::reads_from::{self, Table};
 use super::related::{self, buffered, convergence, staleness};
-use super::scope::{Scope, fits};
+use super::scope::{Scope, fits, locks_fit};
 use super::total_order::Subject;
 use super::{causal, client_centric, linearizable, release, replicated, sequential};
 use crate::evidence::Witness;
@@ -154,6 +154,9 @@ fn solve_registers(
 ) -> Result<Judgement, CheckError> {
     let &Task { ref history, model, spec, .. } = task;
     fits(history)?;
+    if model.is_synchronised() {
+        locks_fit(history)?;
+    }
 
     let scope = Scope {
         settle: options.settle,

@@ -1,7 +1,7 @@
 //! Release, entry and weak consistency.
 //!
-//! The synchronisation operations have one order, which extends program order and real time, and in which no conflicting holds of a
-//! lock overlap. It gives *happens-before*. The writes to each key have one order that extends happens-before and program order. A read
+//! The synchronisation operations have one order, which extends program order and real time, and in which each lock follows the
+//! [rules of `mutex`](crate::spec::lock_rules). The calls that are not refused give *happens-before*. The writes to each key have one order that extends happens-before and program order. A read
 //! returns no later write, and none that is overwritten by a write before the read, where either of these two orders counts.
 //!
 //! | model | what happens before what |

@@ -67,3 +67,15 @@ pub(super) fn fits(history: &History) -> Result<(), CheckError> {
     crate::sync::try_map_with(history.len().div_ceil(BLOCK), || Decoder::new(history), fits)?;
     Ok(())
 }
+
+/// Whether the fences and the numbers of permits are those of a mutex.
+pub(super) fn locks_fit(history: &History) -> Result<(), CheckError> {
+    let has_more = |&op: &OpId| {
+        history.function(op).is_sync() && (history.returned(op).is_known() || history.permits(op).is_some())
+    };
+    let mut decoder = Decoder::new(history);
+    for op in history.ops().filter(has_more).filter(|&op| kept(history, SpecKind::Mutex, op)) {
+        SpecKind::Mutex.operation(&mut decoder, op)?;
+    }
+    Ok(())
+}

@@ -27,6 +27,7 @@ mod closure;
 mod encoding;
 mod epochs;
 mod formula;
+mod lock_index;
 mod locks;
 mod replay;
 pub(super) mod replicated;

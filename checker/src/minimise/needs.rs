@@ -5,7 +5,8 @@
 //! member and the previous node, and the demand is one edge into the chain. So the size of the graph is linear in the history.
 
 use super::part::{Case, Part};
-use crate::history::{KeyId, LockId, OpId, ProcessId, Value};
+use crate::history::{KeyId, LockId, OpId, Value};
+use crate::problem::holds::needs::List;
 use crate::sort;
 use rustc_hash::FxHashMap;
 use tribunal_base::csr::Csr;
@@ -27,8 +28,8 @@ pub(crate) enum Cell {
     Text(KeyId),
     /// The operations that change a lock.
     Lock(LockId),
-    /// The operations of a process on a lock that may or may not have happened.
-    Doubtful(ProcessId, LockId),
+    /// Calls on a lock, under a model of synchronisation.
+    Calls(List),
 }
 
 /// The graph under construction.
@@ -86,7 +87,12 @@ impl<'a> Draft<'a> {
     /// An operation is a member of a cell.
     pub(crate) fn member(&mut self, node: u32, cell: Cell) {
         let start = self.case.history.start(self.part.ops[node as usize]);
-        self.cells.entry(cell).or_default().push((start, node));
+        self.member_at(node, cell, start);
+    }
+
+    /// Like `member`, for a cell whose bounds are places instead of times.
+    pub(crate) fn member_at(&mut self, node: u32, cell: Cell, place: i64) {
+        self.cells.entry(cell).or_default().push((place, node));
     }
 
     /// An operation needs all members of a cell that start no later than `bound`.

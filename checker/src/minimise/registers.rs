@@ -4,7 +4,7 @@
 //!
 //! Algorithm: start from operations that are known (or believed) to be enough, and close them. Then remove operations one by one,
 //! as long as the rest is closed and violates the model. A *closed* set has, for each read and cas, every write of that value to
-//! that key. For each acquire, it has its process's releases of the lock. For eventual, it has all operations on its keys. So
+//! that key. For each call on a lock, it has what its [holds](Holds) need. For eventual, it has all operations on its keys. So
 //! adding the other operations back cannot repair it: they add no write that a read could read from, and no order depends on the
 //! absence of an operation.
 //!
@@ -12,9 +12,10 @@
 
 use super::delta::{self, Attempt};
 use crate::evidence::{ENUMERABLE, Refutation};
-use crate::history::{Function, History, KeyId, LockId, MicroOp, OpId, ProcessId, Value};
+use crate::history::{Function, History, KeyId, MicroOp, OpId, Value};
 use crate::limits::{Purpose, Stop};
 use crate::model::Model;
+use crate::problem::holds::Holds;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
@@ -24,7 +25,7 @@ const SHRINKABLE: usize = 400;
 /// Whether some operations of a history violate its model.
 pub(crate) type Oracle<'a> = &'a dyn Fn(&FxHashSet<OpId>) -> Result<bool, Stop>;
 
-/// The core of a violation that follows from the `suspects` among these operations, together with their closure.
+/// The core of a violation that follows from the `suspects` among these ascending operations, together with their closure.
 ///
 /// # Errors
 /// The limit that was reached.
@@ -66,7 +67,7 @@ struct Closure<'a> {
     all_of_key: bool,
     by_key: FxHashMap<KeyId, Vec<OpId>>,
     writers: FxHashMap<(KeyId, Value), Vec<OpId>>,
-    releases: FxHashMap<(ProcessId, Option<LockId>), Vec<OpId>>,
+    holds: Holds,
 }
 
 impl<'a> Closure<'a> {
@@ -84,14 +85,15 @@ impl<'a> Closure<'a> {
             }
         }
 
-        let mut releases: FxHashMap<_, Vec<_>> = FxHashMap::default();
-        for op in history.ops().filter(|&op| history.function(op) == Function::Release) {
-            releases.entry((history.process(op), history.micro(op).lock())).or_default().push(op);
-        }
-        Self { history, all_of_key, by_key, writers, releases }
+        let holds = if model.is_synchronised() {
+            Holds::new(history, &|op| operations.binary_search(&op).is_ok())
+        } else {
+            Holds::default()
+        };
+        Self { history, all_of_key, by_key, writers, holds }
     }
 
-    /// What an operation needs.
+    /// What an operation on a key needs.
     fn needs(&self, op: OpId) -> &[OpId] {
         let history = self.history;
         let needed = match history.function(op) {
@@ -100,13 +102,13 @@ impl<'a> Closure<'a> {
                 let micro = history.micro(op);
                 micro.key().and_then(|key| self.writers.get(&(key, micro.value)))
             }
-            Function::Acquire => self.releases.get(&(history.process(op), history.micro(op).lock())),
             _ => None,
         };
         needed.map_or(&[], Vec::as_slice)
     }
 
     fn close(&self, set: &mut FxHashSet<OpId>) {
+        self.holds.close(self.history, set);
         let mut todo: Vec<OpId> = set.iter().copied().collect();
         while let Some(op) = todo.pop() {
             for &other in self.needs(op) {
@@ -118,6 +120,8 @@ impl<'a> Closure<'a> {
     }
 
     fn is_closed(&self, set: &FxHashSet<OpId>) -> bool {
-        set.iter().all(|&op| self.needs(op).iter().all(|other| set.contains(other)))
+        let mut closed = set.clone();
+        self.close(&mut closed);
+        closed.len() == set.len()
     }
 }

@@ -4,6 +4,7 @@
 //! This crate is internal, and has no stable API of its own. Use `tribunal` or `tribunal-checker`, which re-export its modules.
 
 pub mod certificate;
+pub mod locks;
 pub mod naive;
 
 use tribunal_base::{bits, limits};

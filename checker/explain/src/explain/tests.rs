@@ -156,6 +156,7 @@ fn forged_reasons(a: OpId, b: OpId, n: usize) -> Vec<Because> {
         Because::NotHeld,
         Because::Held { holder: a, releases: some.into_iter().collect(), is_later: step == 0 },
         Because::NobodyHeld,
+        Because::StillHeld { acquire: a },
         Because::Fence { other: a },
         Because::NoPermit { permits: n, operations: list.clone() },
         Because::NoneTaken { operations: list },

@@ -163,6 +163,12 @@ impl Search<'_, '_> {
     fn reason(&self) -> Option<Reason> {
         let history = self.subject.history;
         let about = nearest(&self.about, self.stuck());
+        if self.subject.model.is_synchronised() {
+            let mut guesses = about.iter().flat_map(|&call| reasons::guesses_for_lock(history, call, &about));
+            return guesses
+                .find(|reason| self.claims.verifier().check(&Claim::Reason(reason.clone())).is_ok());
+        }
+
         // In a long history, a read may have a source that the search does not look at.
         let is_true = |reason: &Reason| {
             !is_reverted(reason) || self.claims.verifier().check(&Claim::Reason(reason.clone())).is_ok()

@@ -13,7 +13,7 @@ mod set;
 
 use crate::subject::Subject;
 use object::Object;
-use tribunal_checker::history::{Function, OpId, Outcome, Value};
+use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, kept, object_of};
 use tribunal_claims::{Because, Reason};
@@ -32,6 +32,27 @@ pub(crate) fn of(subject: Subject<'_>, stuck: OpId, about: &[OpId]) -> Option<Re
 
     let because = because(&Object::new(subject, stuck, others(subject, stuck, about)?), spec)?;
     Some(Reason { operation: stuck, because })
+}
+
+/// The reasons that a call on a lock may have under weak, release or entry. Only the verifier tells which of them are true.
+pub(crate) fn guesses_for_lock(history: &History, call: OpId, about: &[OpId]) -> Vec<Reason> {
+    let is_rival = |&&other: &&OpId| {
+        other != call
+            && history.function(other) == Function::Acquire
+            && history.micro(other).lock() == history.micro(call).lock()
+    };
+    let acquires = about.iter().filter(is_rival).copied();
+
+    let guesses = match (history.function(call), history.answer(call)) {
+        (Function::Acquire, Some(false)) => vec![Because::NobodyHeld],
+        (Function::Acquire, _) if history.returned(call).is_known() => {
+            acquires.map(|other| Because::Fence { other }).collect()
+        }
+        (Function::Release, Some(false)) => acquires.map(|acquire| Because::StillHeld { acquire }).collect(),
+        (Function::Release, Some(true)) => vec![Because::NotHeld],
+        _ => Vec::new(),
+    };
+    guesses.into_iter().map(|because| Reason { operation: call, because }).collect()
 }
 
 /// The other operations on the object that a reason may depend on, unless they are too many.

@@ -91,7 +91,13 @@ pub(super) fn no_order(
         Some(wrong) => format!("{}, which no order of the operations explains", did(history, wrong)),
         None if !is_proof => nothing_explains(model, &count(history.len(), "operation")),
         None if model.is_synchronised() && shown.iter().all(|&op| history.function(op).is_sync()) => {
-            "In every order of these operations, a lock is acquired while it is held".to_owned()
+            let has_result = |&op: &OpId| history.answer(op).is_some() || history.returned(op).is_known();
+            let fault = if shown.iter().any(has_result) {
+                "the result of a call does not fit the holds of its lock"
+            } else {
+                "a lock is acquired while it is held"
+            };
+            format!("In every order of these operations, {fault}")
         }
         None => nothing_explains(model, &count(shown.len(), "operation")),
     };

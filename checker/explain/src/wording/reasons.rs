@@ -253,6 +253,10 @@ impl Wrong<'_> {
                     &format!("{holder} held it too"),
                 )
             }
+            Because::StillHeld { .. } => rule(
+                format!("{me} was refused the release of {}, although it still held it", self.object("lock")),
+                "should succeed",
+            ),
             Because::NobodyHeld => rule(
                 format!("{me} was refused {}, but nobody can have held it", self.object("lock")),
                 "should succeed",

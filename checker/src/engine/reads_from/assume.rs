@@ -29,7 +29,7 @@ use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::limits::{Charged, Stop};
-use crate::problem::reads_from::{Kind, Moments, NONE, Parts, UNKNOWN, releases};
+use crate::problem::reads_from::{Kind, LockNeeds, Moments, NONE, Parts, UNKNOWN};
 use estimate::{Estimate, Prices};
 use std::ops::Range;
 use tribunal_base::sort::Sort;
@@ -72,6 +72,7 @@ pub(crate) fn decide<const WORDS: usize>(
         asked,
         estimate,
         parts: Parts::new(registers, registers.sources.all()),
+        lock_needs: LockNeeds::new(scope.history, registers),
         is_taken: vec![false; registers.len()],
     }
     .run(patience)
@@ -81,6 +82,7 @@ struct Repair<'a, const WORDS: usize> {
     asked: Question<'a>,
     estimate: Estimate<'a, WORDS>,
     parts: Parts<'a>,
+    lock_needs: LockNeeds<'a>,
     /// By node, while a window is collected.
     is_taken: Vec<bool>,
 }
@@ -159,12 +161,12 @@ impl<const WORDS: usize> Repair<'_, WORDS> {
 
         let mut wanted: Vec<u32> =
             estimate.nodes(places.clone()).filter(|&node| !registers.is_optional(node)).collect();
+        wanted.extend(self.lock_needs.of(wanted.iter().copied()));
         let mut nodes = Vec::with_capacity(wanted.len());
         while let Some(node) = wanted.pop() {
             if node < UNKNOWN && !std::mem::replace(&mut self.is_taken[node as usize], true) {
                 nodes.push(node);
                 wanted.extend(source(node));
-                wanted.extend(releases(scope.history, registers, node));
             }
         }
         nodes.iter().for_each(|&node| self.is_taken[node as usize] = false);
@@ -210,8 +212,8 @@ impl<const WORDS: usize> Repair<'_, WORDS> {
     fn refute(&mut self, progress: &Progress) -> Found {
         let &Progress { repairs, ref suspects, .. } = progress;
         let registers = self.asked.registers;
-        let releases = suspects.iter().flat_map(|&node| releases(self.asked.scope.history, registers, node));
-        let nodes = registers.with_their_sources(releases.chain(suspects.iter().copied()).collect());
+        let locks = self.lock_needs.of(suspects.iter().copied());
+        let nodes = registers.with_their_sources([suspects, &locks[..]].concat());
 
         // The solver has turns of its own at a short history. That a cas happened may follow from a read outside these nodes.
         if registers.len() <= solver::FEW_NODES || nodes.len() > 4 * solver::FEW_NODES || registers.cas > 0 {

@@ -14,7 +14,9 @@ use crate::sort;
 /// The limit that was reached.
 pub(crate) fn refute(asked: Question<'_>) -> Found {
     let Question { table, scope, registers, meter } = asked;
-    let ops = sort::sorted(registers.op.iter().copied(), |op| op);
+    let expiries = registers.op.iter().filter_map(|&op| registers.holds.expiry(op));
+    let mut ops = sort::sorted(registers.op.iter().copied().chain(expiries), |op| op);
+    ops.dedup();
     let reductions = [Reduction::Keys, Reduction::Clients, easier::STRETCHES];
 
     let found = easier::refute(scope.history, &ops, &reductions, meter, |part, meter| {

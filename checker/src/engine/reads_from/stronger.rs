@@ -25,6 +25,7 @@ use crate::engine::{linearizable, sequential};
 use crate::evidence::Witness;
 use crate::model::Model;
 use crate::problem::contains::Lattice;
+use crate::problem::reads_from::LockCalls;
 use crate::spec::SpecKind;
 
 /// Finds that a history satisfies the model, if a few passes show that it satisfies a stronger one.
@@ -46,12 +47,15 @@ pub(crate) fn sequential(asked: Question<'_>) -> Found {
     implied_by(Model::Sequential, asked)
 }
 
-/// The same by the [runs] of threads. Their order respects locks, so it also serves the models that sequential does not imply because
+/// The same by the [runs] of threads. Their order respects plain locks, so it also serves the models that sequential does not imply because
 /// it ignores them: happens-before follows that order, in which each read returns the last write.
 ///
 /// # Errors
 /// The limit that was reached.
 pub(crate) fn by_runs(Question { scope, registers, meter, .. }: Question<'_>) -> Found {
+    if !LockCalls::new(scope.history, registers).is_plain {
+        return Ok(None);
+    }
     let order = runs::order(scope.history, registers, meter)?;
     Ok(order.and_then(|order| of_order(scope.history, &order, scope.model)).map(Finding::holds))
 }

@@ -2,6 +2,8 @@
 
 use crate::history::{Function, History, KeyId, LockId, MicroOp, OpId, Outcome, ProcessId};
 use crate::model::Model;
+use crate::problem::holds::Holds;
+use crate::spec::lock_rules::LockReply;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 use tribunal_history::history::mention;
@@ -9,28 +11,56 @@ use tribunal_history::history::mention;
 /// The maximum number of notes of one kind.
 const MOST: usize = 4;
 
+/// What a process has certainly done to a lock so far.
+#[derive(Default)]
+struct Use {
+    /// The acquire of its open hold.
+    held: Option<OpId>,
+    /// A timeout or a lease makes a further release reasonable.
+    is_in_doubt: bool,
+}
+
 /// Notes for the report about the locks of a history that is checked against weak, release or entry.
 pub(crate) fn notes(history: &History, model: Model) -> Vec<String> {
+    let holds = Holds::new(history, &|_| true);
     let (mut without, mut again, mut kept) = (Vec::new(), Vec::new(), Vec::new());
     for process in (0..history.process_count()).map(ProcessId::from_index) {
-        let mut held: FxHashMap<LockId, OpId> = FxHashMap::default();
+        let mut uses: FxHashMap<LockId, Use> = FxHashMap::default();
         for &op in history.program_order(process) {
             let Some(lock) = history.micros(op).next().and_then(MicroOp::lock) else { continue };
-            // It is not known whether the other operations took effect.
-            if history.outcome(op) != Outcome::Ok {
-                continue;
-            }
-            match history.function(op) {
-                Function::Acquire => again.extend(held.insert(lock, op).map(|_| (op, lock))),
-                Function::Release if held.remove(&lock).is_none() => without.push((op, lock)),
+            let Use { held, is_in_doubt } = uses.entry(lock).or_default();
+            match (history.function(op), LockReply::of(history, op)) {
+                // A client may release a lock to be safe, whatever the error was.
+                (_, LockReply::Unknown) if history.outcome(op) == Outcome::Fail => *is_in_doubt = true,
+                (Function::Acquire, LockReply::Unknown) => *is_in_doubt = true,
+                (Function::Acquire, LockReply::Refused) => {}
+                (Function::Acquire, _) => {
+                    if held.replace(op).is_some_and(|hold| !holds.may_lapse_before(history, hold, op)) {
+                        again.push((op, lock));
+                    }
+                    *is_in_doubt = holds.lapse(op).is_some();
+                }
+                (Function::Release, LockReply::Unknown) => (*held, *is_in_doubt) = (None, true),
+                (Function::Release, reply) => {
+                    if held.take().is_none() && !*is_in_doubt && reply != LockReply::Refused {
+                        without.push((op, lock));
+                    }
+                }
                 _ => {}
             }
         }
-        kept.extend(held.into_iter().map(|(lock, op)| (op, lock)));
+
+        let open = uses.into_iter().filter_map(|(lock, used)| Some((used.held?, lock)));
+        kept.extend(open.filter(|&(hold, _)| holds.lapse(hold).is_none()));
     }
+
     let mut notes = Vec::new();
     tell(history, &mut notes, without, "releases", "without holding it");
+    let is_reentered = !again.is_empty();
     tell(history, &mut notes, again, "acquires", "while holding it already");
+    if is_reentered {
+        notes.push("if a holder may take its lock again, record only the outermost hold".into());
+    }
     tell(history, &mut notes, kept, "acquires", "without ever releasing it");
     if model == Model::Entry {
         notes.extend(unguarded(history));
@@ -86,6 +116,7 @@ mod tests {
             [
                 "P releases L (operation 0) without holding it",
                 "P acquires L (operation 2) while holding it already",
+                "if a holder may take its lock again, record only the outermost hold",
                 "Q acquires M (operation 4) without ever releasing it"
             ]
         );
@@ -96,6 +127,8 @@ mod tests {
         );
         let fine = history("P: Acq(Lx) W(x)1 Rel(Lx)\nQ: Acq(Lx)?");
         assert!(notes(&fine, Model::Entry).is_empty());
+        let timeouts = history("P: Acq(L) Rel(L)? Acq(L) Rel(L)? Rel(L)\nQ: Acq(L)? Rel(L) Acq(L) Rel(L)?");
+        assert_eq!(notes(&timeouts, Model::Release), [""; 0]);
         let many = history("P: Rel(L) Rel(L) Rel(L) Rel(L) Rel(L) Rel(L)");
         assert_eq!(
             notes(&many, Model::Weak).last().map(String::as_str),

@@ -35,7 +35,6 @@ mod handovers;
 mod happens_before;
 mod known;
 pub(crate) mod labelled;
-mod locks;
 mod repair;
 mod sections;
 mod syncs;
@@ -46,19 +45,20 @@ use crate::engine::finding::Finding;
 use crate::engine::reads_from::{Found, Question};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
-use crate::history::OpId;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Kind, Moments, NONE, Parts, Registers, releases};
+use crate::problem::reads_from::{Kind, LockCalls, LockNeeds, Moments, NONE, Parts, Registers};
 use arbitration::{Arbitration, readers};
 use constraints::Constraints;
 use explain::{Contradiction, explain};
 use forced::{Edge, Forced};
-use rustc_hash::{FxHashMap, FxHashSet};
 use syncs::Syncs;
 use tribunal_base::csr::Csr;
 
 /// When a round finds at most one new order per this many known ones, an order is built and tried.
 const LITTLE: usize = 8;
+
+/// The work of the solver on operations that are only suspected of a violation.
+const CONFIRMATION: u64 = 1 << 26;
 
 /// Clocks with so many counters in all take hundreds of megabytes.
 const MANY_COUNTERS: usize = 1 << 25;
@@ -68,54 +68,46 @@ const MANY_COUNTERS: usize = 1 << 25;
 pub(super) fn decide(Question { table, scope, registers, meter }: Question<'_>) -> Found {
     let moments = &Moments::new(scope.history, registers);
     let likely = &moments.order();
+    let calls = &LockCalls::new(scope.history, registers);
 
-    let order = crate::sync::filter(likely, |node| registers.kind(node) == Kind::Sync);
-    let is_unsure = order.iter().any(|&sync| registers.is_unanswered(sync));
-    let (mut locks, mut tried) = (FxHashMap::default(), None);
-    if order.iter().all(|&sync| locks::step(scope, registers, &mut locks, sync)) {
-        match attempt::attempt(scope, registers, likely, &order, meter)? {
+    // An acquire that timed out is more often a hindrance than a help.
+    let is_expected = |node: u32| {
+        registers.kind(node) == Kind::Sync && !(calls.of(node).may_hold() && registers.is_unanswered(node))
+    };
+    let (order, mut tried) = (crate::sync::filter(likely, is_expected), None);
+    if calls.replay(&order).is_some() {
+        match attempt::attempt(scope, calls, likely, &order, meter)? {
             Ok(finding) => return Ok(Some(finding)),
-            Err(conflicts) => tried = Some((order, conflicts)),
+            // Other calls may hand over less in another order.
+            Err(conflicts) if calls.is_plain => tried = Some((order, conflicts)),
+            Err(_) => {}
         }
     }
 
-    if is_unsure && scope.history.has_latest() {
+    if !calls.is_plain && scope.history.has_latest() {
         return Ok(None);
     }
 
-    let scope = Scope { evidence: scope.evidence || is_unsure, ..scope };
-    let (readers, syncs) = (&readers(registers), &Syncs::new(scope, registers));
+    let scope = Scope { evidence: scope.evidence || !calls.is_plain, ..scope };
+    let (readers, syncs) = (&readers(registers), &Syncs::new(scope, calls));
     let may_schedule = !scope.history.is_timed() && registers.len() > table.budgets.few_operations;
     match (Saturation { scope, registers, readers, syncs, moments, likely, meter })
         .decide(tried, may_schedule)?
     {
-        Some(Finding { evidence: Err(refutation), .. }) if is_unsure => {
-            confirm(scope, registers, syncs, &refutation.named(), meter)
+        Some(Finding { evidence: Err(refutation), .. }) if !calls.is_plain => {
+            confirm(scope, registers, &registers.nodes_of(refutation.named()), meter)
         }
         finding => Ok(finding),
     }
 }
 
-/// The orders above keep a release of unknown outcome in its place in program order, but it may have come later. So the solver must
-/// confirm a violation. It gets the suspects and every release that may end one of their holds.
-fn confirm(
-    scope: Scope<'_>,
-    registers: &Registers,
-    syncs: &Syncs,
-    suspects: &[OpId],
-    meter: &Meter,
-) -> Result<Option<Finding>, Stop> {
-    let suspects: FxHashSet<OpId> = suspects.iter().copied().collect();
-    let mut nodes: Vec<u32> =
-        registers.nodes().filter(|&node| suspects.contains(&registers.op(node))).collect();
+/// The orders above pair each acquire with the next release of its process. But a call that timed out may have come later or never,
+/// and a hold may have lapsed. So the solver must confirm a violation. It gets the suspects and all that their holds need.
+fn confirm(scope: Scope<'_>, registers: &Registers, suspects: &[u32], meter: &Meter) -> Found {
+    let locks = LockNeeds::new(scope.history, registers).of(suspects.iter().copied());
+    let nodes = registers.with_their_sources([suspects, &locks].concat());
 
-    let acquires =
-        (0..syncs.nodes.len()).filter(|&rank| syncs.holds(rank).is_some()).map(|rank| syncs.nodes[rank]);
-    for acquire in acquires.filter(|&node| suspects.contains(&registers.op(node))) {
-        nodes.extend(releases(scope.history, registers, acquire));
-    }
-
-    let part = Parts::new(registers, registers.sources.all()).take(&registers.with_their_sources(nodes));
+    let part = Parts::new(registers, registers.sources.all()).take(&nodes);
     Ok(Some(solver::decide(scope, &part, meter)?).filter(|finding| finding.evidence.is_err()))
 }
 
@@ -123,7 +115,7 @@ struct Saturation<'a> {
     scope: Scope<'a>,
     registers: &'a Registers,
     readers: &'a Csr,
-    syncs: &'a Syncs,
+    syncs: &'a Syncs<'a>,
     moments: &'a Moments,
     /// All nodes by their moments.
     likely: &'a [u32],
@@ -161,11 +153,20 @@ impl Saturation<'_> {
         // Each chain takes a counter in the clocks. What is forced without the short ones is also forced with them.
         let nodes = self.without_branches();
         let registers = &Parts::new(self.registers, self.registers.sources.all()).take(&nodes);
-        let (readers, syncs) = (&readers(registers), &Syncs::new(self.scope, registers));
+        let calls = &LockCalls::new(self.scope.history, registers);
+        let (readers, syncs) = (&readers(registers), &Syncs::new(self.scope, calls));
         let original =
             |edge: &Edge| Edge { from: nodes[edge.from as usize], to: nodes[edge.to as usize], ..*edge };
         Saturation { registers, readers, syncs, ..*self }
             .derive(|edges| self.repair(None, &edges.iter().map(original).collect::<Vec<_>>()))
+    }
+
+    /// A violation of some nodes, if the solver finds one soon.
+    fn confirm_briefly(&self, suspects: &[u32]) -> Found {
+        match confirm(self.scope, self.registers, suspects, &self.meter.with_work(CONFIRMATION)) {
+            Err(Stop::Budget | Stop::Memory) => Ok(None),
+            found => found,
+        }
     }
 
     /// All nodes but the writes of unknown outcome in the middle of a process, and what read from them.

@@ -12,7 +12,9 @@
 //! A graph is named by its first vertex. Node `n` is vertex `graph + n`.
 
 use super::formula::Formula;
+use super::lock_index::LockIndex;
 use crate::engine::scope::Scope;
+use crate::history::Function;
 use crate::limits::{Meter, Stop};
 use crate::model::{Guarantees, Model};
 use crate::problem::reads_from::{INITIAL, Kind, NONE, Registers, synchronised_order};
@@ -94,6 +96,7 @@ pub(super) struct Encoding<'a> {
     pub(super) agreements: Vec<(u32, u32)>,
     /// By key.
     pub(super) writes: Csr,
+    pub(super) locks: LockIndex<'a>,
 }
 
 impl<'a> Encoding<'a> {
@@ -113,9 +116,10 @@ impl<'a> Encoding<'a> {
         } else {
             scope.model
         };
+        let locks = LockIndex::new(scope.history, registers);
         let (graphs, copies) = match model {
             _ if problem.has_process_views() => (viewers.len(), 1),
-            _ if model.is_synchronised() => (3, 1),
+            _ if model.is_synchronised() => (3, 1 + usize::from(locks.has_lapses())),
             Model::CausalConvergent => (2, 1),
             Model::Session(_) => (2, 4),
             _ => (1, 1),
@@ -125,7 +129,7 @@ impl<'a> Encoding<'a> {
         let happened = |node: u32| {
             let is_sync = registers.kind(node) == Kind::Sync;
             if problem.is_optional(node) || is_partial && !is_sync {
-                formula.choice(is_sync)
+                formula.choice(is_sync && locks.calls.of(node).function == Function::Release)
             } else {
                 formula.truth
             }
@@ -140,6 +144,7 @@ impl<'a> Encoding<'a> {
             readings: Vec::new(),
             is_by_value: !matches!(model, Model::Causal | Model::Session(_)),
             agreements: Vec::new(),
+            locks,
             writes: Csr::new(registers.keys, writes.map(|&node| (registers.key(node), node))),
         };
 

@@ -8,6 +8,7 @@ use super::formula::Journal;
 use crate::evidence::Witness;
 use crate::history::Mixer;
 use crate::limits::{Meter, Running, Stop};
+use crate::problem::reads_from::LockCalls;
 
 /// A witness, or `None` if the model is violated.
 ///
@@ -52,6 +53,10 @@ fn name(Problem { scope, registers, .. }: Problem<'_>, viewers: &[usize]) -> u12
     let mut name = Mixer::new();
     name.add_bytes(&scope.history.fingerprint().to_le_bytes());
     name.add_bytes(format!("solver {:?} {viewers:?}", scope.model).as_bytes());
+    // What releases up to 0.1.4 have learnt about such locks is false.
+    if LockCalls::new(scope.history, registers).has_features {
+        name.add_bytes(b"rules of mutex");
+    }
     for node in registers.nodes() {
         name.add(u64::from(registers.op(node).0) << 32 | u64::from(registers.source(node)));
     }

@@ -13,7 +13,7 @@
 use super::encoding::{Encoding, Problem};
 use crate::engine::scope::Scope;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{INITIAL, Moments, NONE, Parts, Registers, UNKNOWN, releases};
+use crate::problem::reads_from::{INITIAL, LockNeeds, Moments, NONE, Parts, Registers, UNKNOWN};
 use std::ops::Range;
 use tribunal_base::csr::Csr;
 use tribunal_base::sort::Sort;
@@ -66,6 +66,7 @@ struct Windows<'a> {
     writes: Csr,
     /// The source of each node so far. [`NONE`] for a cas that did not happen.
     sources: Vec<u32>,
+    lock_needs: LockNeeds<'a>,
     meter: &'a Meter,
 }
 
@@ -97,6 +98,7 @@ impl<'a> Windows<'a> {
             writers,
             writes,
             sources: registers.sources.all().to_vec(),
+            lock_needs: LockNeeds::new(scope.history, registers),
             meter,
         }
     }
@@ -199,8 +201,8 @@ impl<'a> Windows<'a> {
         let mut nodes = inside.to_vec();
         for &node in inside {
             nodes.extend(candidates(node).into_iter().flatten().filter(|&source| source < UNKNOWN));
-            nodes.extend(releases(scope.history, registers, node));
         }
+        nodes.extend(self.lock_needs.of(inside.iter().copied()));
         nodes.sort_by_rank();
         nodes.dedup();
 

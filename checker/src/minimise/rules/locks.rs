@@ -2,44 +2,32 @@
 
 use crate::history::{Function, LockId, MicroOp, OpId, ProcessId};
 use crate::minimise::needs::{Cell, Draft};
+use crate::problem::holds::Holds;
+use crate::problem::holds::needs::{List, Need};
 use crate::spec::SpecKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
-/// The synchronised models: a hold must not last longer than it did. So an acquire needs the next release of its process
-/// that is known to have happened, and those that may have happened at any time.
-///
-/// Why that is sound: the hold ends with the first release after it in the order of synchronisation. In the whole history, that
-/// is the next certain release, or a doubtful one before it. All of these are kept. A release without a hold creates no hold, and
-/// less synchronisation forces fewer orders.
+/// The synchronised models have the [needs](crate::problem::holds::needs) of their holds. Less synchronisation forces fewer orders.
 pub(crate) fn synchronisation(draft: &mut Draft<'_>) {
     let history = draft.case.history;
-    for Uses { process, lock, ops } in by_process_and_lock(draft) {
-        let cell = Cell::Doubtful(process, lock);
-        let mut next = None;
-        for &(node, op) in ops.iter().rev() {
-            match (history.function(op), draft.is_certain(op)) {
-                (Function::Release, true) => next = Some(node),
-                (Function::Release, false) => draft.member(node, cell),
-                (_, true) => {
-                    next.into_iter().for_each(|next| draft.needs(node, next));
-                    draft.demand(node, cell, i64::MAX);
+    let holds = Holds::new(history, &|op| draft.node(op).is_some());
+    let mut listed: FxHashMap<List, usize> = FxHashMap::default();
+
+    for (node, op) in draft.nodes().filter(|&(_, op)| history.function(op).is_sync()) {
+        for need in holds.needs(history, op) {
+            match need {
+                Need::One(other) => draft.node(other).into_iter().for_each(|other| draft.needs(node, other)),
+                Need::First(count, list) => {
+                    let listed = listed.entry(list).or_default();
+                    for at in *listed..count {
+                        let member =
+                            draft.node(holds.listed(history, list, at)).expect("the holds are of the part");
+                        draft.member_at(member, Cell::Calls(list), at as i64);
+                    }
+                    *listed = count.max(*listed);
+                    draft.demand(node, Cell::Calls(list), count as i64 - 1);
                 }
-                _ => {}
-            }
-        }
-    }
-    // An acquire of unknown outcome is also a hold, if it happened. It needs all releases of its process, because each may end
-    // it.
-    for (node, op) in draft.nodes() {
-        if history.function(op) == Function::Acquire && !draft.is_certain(op) {
-            let own = history.program_order(history.process(op));
-            let ends = |other: &&OpId| {
-                history.function(**other) == Function::Release
-                    && history.micro(**other).lock() == history.micro(op).lock()
-            };
-            for &release in own.iter().filter(ends) {
-                draft.node(release).into_iter().for_each(|release| draft.needs(node, release));
             }
         }
     }
@@ -125,7 +113,6 @@ fn brackets(draft: &mut Draft<'_>, ops: &[(u32, OpId)]) {
 
 /// What a process did to a lock, or may have done.
 struct Uses {
-    process: ProcessId,
     lock: LockId,
     /// With their nodes, in program order.
     ops: Vec<(u32, OpId)>,
@@ -146,7 +133,7 @@ fn by_process_and_lock(draft: &Draft<'_>) -> Vec<Uses> {
                 && let Some(node) = draft.node(op)
             {
                 let place = *of_lock.entry(lock).or_insert_with(|| {
-                    all.push(Uses { process, lock, ops: Vec::new() });
+                    all.push(Uses { lock, ops: Vec::new() });
                     all.len() - 1
                 });
                 all[place].ops.push((node, op));

@@ -1,8 +1,8 @@
 //! Chains: the pieces of program order.
 //!
 //! A process's operations form one chain, except for `info` operations that are not its last. Program order puts the earlier
-//! operations before such an operation and nothing after it. So it is a chain of its own, after a `parent`. An `info` release
-//! stays in the chain of its process, where it ends a hold.
+//! operations before such an operation and nothing after it. So it is a chain of its own, after a `parent`. An `info` acquire or
+//! release stays in the chain of its process, where it begins or ends a hold.
 
 use super::NONE;
 use crate::history::ProcessId;

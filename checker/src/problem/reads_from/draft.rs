@@ -43,8 +43,8 @@ pub(super) struct Row {
 }
 
 impl Row {
-    /// The row of an operation, if it shows anything. An acquire or a sync of unknown outcome can only add constraints, so it is
-    /// taken not to have happened.
+    /// The row of an operation, if it shows anything. A sync of unknown outcome can only add constraints, so it is taken not to have
+    /// happened. The end of a lease counts as a property of its acquire.
     pub(super) fn of(history: &History, op: OpId, with_syncs: bool) -> Option<Self> {
         let (function, outcome) = (history.function(op), history.outcome(op));
         let is_unanswered = outcome == Outcome::Info;
@@ -54,10 +54,10 @@ impl Row {
             _ if is_mismatch => Kind::Read,
             Function::Write => Kind::Write,
             Function::Cas => Kind::Cas,
-            Function::Release if with_syncs => Kind::Sync,
+            Function::Acquire | Function::Release if with_syncs => Kind::Sync,
             _ if is_unanswered => return None,
             Function::Read => Kind::Read,
-            _ if with_syncs && function.is_sync() => Kind::Sync,
+            Function::Sync if with_syncs => Kind::Sync,
             _ => return None,
         };
 

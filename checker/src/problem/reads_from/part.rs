@@ -2,6 +2,7 @@
 
 use super::draft::Kind;
 use super::{Chains, NONE, Registers, Sources, UNKNOWN};
+use std::sync::Arc;
 
 /// Takes parts out of one history, and reuses its working data from part to part.
 pub(crate) struct Parts<'a> {
@@ -71,6 +72,7 @@ impl<'a> Parts<'a> {
             unanswered: nodes.iter().map(|&node| registers.is_unanswered(node)).collect(),
             keys: registers.keys,
             set_aside: 0,
+            holds: Arc::clone(&registers.holds),
             cas: nodes.iter().filter(|&&node| registers.kind(node) == Kind::Cas).count(),
         };
         for &node in nodes {
@@ -118,6 +120,7 @@ impl Registers {
             key: self.key.clone(),
             unanswered: self.unanswered.clone(),
             sources: Sources::known(sources),
+            holds: Arc::clone(&self.holds),
             ..*self
         }
     }

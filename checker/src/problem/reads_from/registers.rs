@@ -10,8 +10,10 @@ use super::{Chains, NONE, Sources, UNKNOWN};
 use crate::history::{History, OpId, ProcessId, Value};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
+use crate::problem::holds::Holds;
 use bitvec::vec::BitVec;
 use rustc_hash::{FxHashMap, FxHashSet};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_base::sort::Sort;
 use tribunal_base::threads;
@@ -37,6 +39,8 @@ pub(crate) struct Registers {
     pub(crate) set_aside: usize,
     /// How many nodes are cas.
     pub(crate) cas: usize,
+    /// How the holds of locks may end. A part shares them with the registers that it was taken from.
+    pub(crate) holds: Arc<Holds>,
 }
 
 impl Registers {
@@ -60,7 +64,10 @@ impl Registers {
             }
             Some(row)
         });
-        Ok(Self { set_aside: set_aside.into_inner(), ..Self::of_draft(history, draft, meter)? })
+        let holds = || if with_syncs { Holds::new(history, &keep) } else { Holds::default() };
+        let (registers, holds) =
+            threads::join_for(history.len(), || Self::of_draft(history, draft, meter), holds);
+        Ok(Self { set_aside: set_aside.into_inner(), holds: Arc::new(holds), ..registers? })
     }
 
     /// All operations on registers, where a mismatched cas may read any write to its key. The caller must compare the values. To list
@@ -90,7 +97,18 @@ impl Registers {
         let (sources, (kind, key)) = threads::join_for(op.len(), || sources.renumber(&op), columns);
 
         let cas = kind.iter().filter(|&&kind| kind == Kind::Cas).count();
-        Ok(Self { chains, op, kind, key, unanswered, sources, keys: history.key_count(), set_aside: 0, cas })
+        Ok(Self {
+            chains,
+            op,
+            kind,
+            key,
+            unanswered,
+            sources,
+            keys: history.key_count(),
+            set_aside: 0,
+            cas,
+            holds: Arc::default(),
+        })
     }
 
     /// The number of nodes.

@@ -56,21 +56,3 @@ pub(crate) fn synchronised_order(history: &History, model: Model, registers: &Re
         }
     })
 }
-
-/// The releases that may end the hold of an acquire: its process's next answered one, and the unanswered ones before that.
-/// Other nodes have none.
-pub(crate) fn releases(history: &History, registers: &Registers, acquire: u32) -> Vec<u32> {
-    if registers.kind(acquire) != Kind::Sync || history.function(registers.op(acquire)) != Function::Acquire {
-        return Vec::new();
-    }
-
-    let own = registers.chains.range(registers.chains.of(acquire));
-    let is_release = |&node: &u32| {
-        registers.key(node) == registers.key(acquire)
-            && history.function(registers.op(node)) == Function::Release
-    };
-
-    let next = (acquire..own.end).filter(is_release).find(|&node| !registers.is_unanswered(node));
-    let unanswered = registers.unanswered[own.start as usize..next.unwrap_or(own.end) as usize].iter_ones();
-    unanswered.map(|at| own.start + at as u32).filter(is_release).chain(next).collect()
-}

@@ -1,17 +1,14 @@
 //! What **weak**, **release** and **entry** ask of their happens-before.
 //!
 //! > A total order of all synchronisation operations exists that extends their program order and their real-time order,
-//! > in which an exclusive hold of a lock (acquire to the same process's release) excludes every other hold of that lock
-//! > and a shared hold excludes exclusive ones; hb built from it has no cycle; and a reads-from assignment and, for each
+//! > and that follows the [rules of locks](crate::locks); hb built from those that were not refused has no cycle; and a reads-from assignment and, for each
 //! > key, a total order of the writes to it ("arbitration") exist such that
 //! > (1) arbitration contains hb, and program order, among the writes to the key;
 //! > (2) no read reads from a write that comes after it in hb or in its own process;
 //! > (3) a read r that reads from w has no write w' to its key with w before w' in arbitration and w' before r in hb or in
 //! >     r's own process; a read of NIL has no write to its key before it in hb or in its own process.
 //!
-//! Locks are not re-entrant: a process that holds a lock, in either mode, cannot acquire it. A release without a hold creates no
-//! hold, and does not end the hold of another process. A hold that is never released lasts to the end. Arbitration puts the write
-//! that a cas reads from before the cas.
+//! Arbitration puts the write that a cas reads from before the cas.
 
 pub(super) mod entry;
 pub(super) mod release;
@@ -23,8 +20,9 @@ use super::registers::{Op, Source, World};
 use super::relation::Relation;
 use super::view::{self, Free, Replay};
 use crate::evidence::Witness;
-use crate::history::{Function, History, LockId, OpId, Outcome, ProcessId};
+use crate::history::{Function, History, LockId, OpId, Outcome};
 use crate::limits::{Meter, Stop};
+use crate::locks::{LockRules, Locks, deadline, is_call};
 
 /// The operations that happened, those on keys and those that synchronise.
 pub(super) struct Scene<'a> {
@@ -37,8 +35,7 @@ pub(super) type Thing = usize;
 
 /// The synchronisation operations that may have happened.
 pub(super) fn operations(history: &History) -> Vec<OpId> {
-    let takes_part = |op: &OpId| history.function(*op).is_sync() && history.outcome(*op) != Outcome::Fail;
-    history.ops().filter(takes_part).collect()
+    history.ops().filter(|&op| is_call(history, op)).collect()
 }
 
 /// A model's happens-before, from the order of all synchronisation operations (positions in [`Scene::syncs`]): whether
@@ -110,8 +107,10 @@ pub(super) fn holds(
         orders::program(history, a, b) || orders::real_time(history, a, b)
     };
     let mut found = None;
-    view::each(&Locks(scene), &all, &respected, meter, &mut |order| {
-        let before = Relation::new(scene.len(), |a, b| directly(scene, order, a, b)).closed();
+    let replay = LockReplay { scene, rules: LockRules::new(history) };
+    view::each(&replay, &all, &respected, meter, &mut |order| {
+        let effective = replay.effective(order);
+        let before = Relation::new(scene.len(), |a, b| directly(scene, &effective, a, b)).closed();
         if !before.has_cycle() {
             let sync_order: Vec<OpId> = order.iter().map(|&sync| scene.syncs[sync]).collect();
             found = agrees(&scene.world, &before, &sync_order, meter)?;
@@ -122,39 +121,40 @@ pub(super) fn holds(
 }
 
 /// Who may hold which lock when.
-struct Locks<'a>(&'a Scene<'a>);
+struct LockReplay<'a> {
+    scene: &'a Scene<'a>,
+    rules: LockRules<'a>,
+}
 
-impl Replay for Locks<'_> {
-    /// The holds: the lock, by whom, whether shared.
-    type State = Vec<(LockId, ProcessId, bool)>;
+impl LockReplay<'_> {
+    /// The operations of an order that take part in happens-before.
+    fn effective(&self, order: &[usize]) -> Vec<usize> {
+        let ops: Vec<OpId> = order.iter().map(|&sync| self.scene.syncs[sync]).collect();
+        let effective = self.rules.replay(&ops).unwrap_or_default();
+        order.iter().copied().filter(|&sync| effective.contains(&self.scene.syncs[sync])).collect()
+    }
+}
+
+impl Replay for LockReplay<'_> {
+    /// The locks, and the operations that are still to come.
+    type State = (Locks, Vec<OpId>);
 
     fn initial(&self) -> Self::State {
-        Vec::new()
+        (Locks::default(), self.scene.syncs.clone())
     }
 
-    fn step(&self, holds: &Self::State, sync: usize) -> Option<Self::State> {
-        let (history, op) = (self.0.world.history, self.0.syncs[sync]);
-        let lock = history.micro(op).lock().expect("a synchronisation operation names one");
-        let (process, shared) = (history.process(op), history.shared(op));
-        let mut after = holds.clone();
-        match history.function(op) {
-            Function::Acquire => {
-                let hinders = |&(held, by, shares): &(LockId, ProcessId, bool)| {
-                    held == lock && (by == process || !shares || !shared)
-                };
-                if holds.iter().any(hinders) {
-                    return None;
-                }
-                after.push((lock, process, shared));
-            }
-            Function::Release => after.retain(|&(held, by, _)| (held, by) != (lock, process)),
-            _ => {}
-        }
-        Some(after)
+    fn step(&self, state: &Self::State, sync: usize) -> Option<Self::State> {
+        let (history, op) = (self.scene.world.history, self.scene.syncs[sync]);
+        let horizon = state.1.iter().map(|&other| deadline(history, other)).min()?;
+
+        let (mut locks, mut left) = state.clone();
+        self.rules.step(&mut locks, op, horizon).ok()?;
+        left.retain(|&other| other != op);
+        Some((locks, left))
     }
 
-    fn heap(&self, holds: &Self::State) -> usize {
-        size_of_val(&holds[..])
+    fn heap(&self, state: &Self::State) -> usize {
+        size_of_val(&state.1[..])
     }
 }
 
@@ -200,7 +200,8 @@ fn agrees(
 /// Whether the history is properly labelled: no two operations on the same key, one of them a write, are unordered by the
 /// happens-before of the witness's synchronisation order and, within one process, by program order.
 pub(super) fn properly_labelled(scene: &Scene<'_>, directly: HappensBefore, order: &[usize]) -> bool {
-    let before = Relation::new(scene.len(), |a, b| directly(scene, order, a, b)).closed();
+    let order = LockReplay { scene, rules: LockRules::new(scene.world.history) }.effective(order);
+    let before = Relation::new(scene.len(), |a, b| directly(scene, &order, a, b)).closed();
     let ordered = |a: usize, b: usize| before.has(a, b) || scene.program(a, b);
     let ops = &scene.world.ops;
     let conflict = |a: usize, b: usize| {

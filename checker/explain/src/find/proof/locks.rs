@@ -37,7 +37,8 @@ impl<'a> SyncOrder<'a> {
     pub(super) fn unordered(&self) -> Vec<(Node, Node)> {
         let scene = self.scene;
         let matters = |&(a, b): &(Node, Node)| {
-            excludes(scene, a, b) || hands_over(scene, a, b) || hands_over(scene, b, a)
+            let have_happened = scene.members[a].is_certain && scene.members[b].is_certain;
+            have_happened && (excludes(scene, a, b) || hands_over(scene, a, b) || hands_over(scene, b, a))
         };
         let is_open = |&(a, b): &(Node, Node)| !self.after[a].has(b) && !self.after[b].has(a);
 
@@ -78,21 +79,31 @@ impl<'a> SyncOrder<'a> {
             })
         };
 
-        // If any release and acquire join two operations, the nearest ones do.
+        // If any release and acquire join two operations, the nearest ones do, unless that release timed out or may be late.
         let rank = |node: &Node| scene.members[*node].rank;
-        let next_release =
-            |a| of_guard(a, Release).filter(|&release| scene.in_program_order(a, release)).min_by_key(rank);
+        let later_releases = |a| {
+            let mut releases: Vec<Node> =
+                of_guard(a, Release).filter(|&release| scene.in_program_order(a, release)).collect();
+            releases.sort_by_key(rank);
+            let is_final =
+                |&release: &Node| scene.members[release].is_certain && scene.is_effective(release, release);
+            releases.truncate(releases.iter().position(is_final).map_or(releases.len(), |last| last + 1));
+            releases
+        };
         let last_acquire =
             |b| of_guard(b, Acquire).filter(|&acquire| scene.in_program_order(acquire, b)).max_by_key(rank);
-        let releases: Vec<Option<Node>> = scene.nodes().map(next_release).collect();
+        let releases: Vec<Vec<Node>> = scene.nodes().map(later_releases).collect();
         let acquires: Vec<Option<Node>> = scene.nodes().map(last_acquire).collect();
-        let handover = move |a: Node, b: Node| releases[a].zip(acquires[b]);
-
-        let holds = |a, b| {
-            let is_guarded =
-                || handover(a, b).is_some_and(|(release, acquire)| order.after[release].has(acquire));
-            scene.share_key(a, b) && (scene.in_program_order(a, b) || is_guarded())
+        let known = Rc::clone(&order);
+        let handover = move |a: Node, b: Node| {
+            let acquire = acquires[b]?;
+            let joins =
+                |&&release: &&Node| known.after[release].has(acquire) && scene.is_effective(release, acquire);
+            Some((*releases[a].iter().find(joins)?, acquire))
         };
+
+        let holds =
+            |a, b| scene.share_key(a, b) && (scene.in_program_order(a, b) || handover(a, b).is_some());
 
         let (order, handover) = (Rc::clone(&order), handover.clone());
         Graph::new(scene, holds, move |a, b| match handover(a, b) {
@@ -123,7 +134,8 @@ impl<'a> SyncOrder<'a> {
 
 /// The new orders between a hold and the acquires that it excludes.
 fn exclusions(scene: &Scene<'_>, graph: &Graph<'_>, acquire: Node, release: Option<Node>) -> Vec<Rc<Fact>> {
-    let rivals = scene.nodes().filter(|&rival| excludes(scene, acquire, rival));
+    let rivals =
+        scene.nodes().filter(|&rival| excludes(scene, acquire, rival) && scene.lasts(acquire, rival));
 
     let Some(release) = release else {
         let earlier = graph.before(acquire);
@@ -154,10 +166,11 @@ fn excludes(scene: &Scene<'_>, a: Node, b: Node) -> bool {
 /// Whether writes pass from one synchronisation operation to another one, if that comes later.
 fn hands_over(scene: &Scene<'_>, a: Node, b: Node) -> bool {
     let (first, second) = (&scene.members[a], &scene.members[b]);
-    match (scene.model, first.function, second.function) {
+    let may_hand_over = match (scene.model, first.function, second.function) {
         (Model::Weak, one, other) => one.is_sync() && other.is_sync(),
         (Model::Release, Sync, Sync) => true,
         (_, Release, Acquire) => first.lock == second.lock,
         _ => false,
-    }
+    };
+    may_hand_over && scene.is_effective(a, b) && scene.is_effective(b, b)
 }

@@ -4,6 +4,7 @@ use crate::find::orders::{given, is_mismatch, taken};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::certificate::Assumption;
+use tribunal_checker::engine::{HoldEnd, Holds};
 use tribunal_checker::history::{Function, History, KeyId, LockId, OpId, Outcome, ProcessId, Value};
 use tribunal_checker::model::Model;
 
@@ -28,7 +29,7 @@ pub(super) struct Member {
     pub(super) lock: Option<LockId>,
     pub(super) reads: Option<Value>,
     pub(super) writes: Option<Value>,
-    is_certain: bool,
+    pub(super) is_certain: bool,
     /// Its place in its process.
     pub(super) rank: usize,
 }
@@ -40,6 +41,7 @@ pub(super) struct Scene<'a> {
     pub(super) members: Vec<Member>,
     /// Each acquire with the release that ends its hold, if one does. Holds whose end is uncertain are left out.
     pub(super) holds: Vec<(Node, Option<Node>)>,
+    locks: Holds,
     /// The possible sources of each read. `None` is the initial value.
     candidates: BTreeMap<Node, Vec<Option<Node>>>,
     /// The writes to each key, ascending.
@@ -57,7 +59,10 @@ impl<'a> Scene<'a> {
             Function::Read | Function::Write | Function::Cas => {
                 read_of(history, op).or(write_of(history, op)).is_some()
             }
-            function => function.is_sync() && model.is_synchronised() && history.outcome(op) == Outcome::Ok,
+            Function::Acquire | Function::Release | Function::Sync => {
+                model.is_synchronised() && history.outcome(op) == Outcome::Ok && !history.was_refused(op)
+            }
+            _ => false,
         };
         let mut ops: BTreeSet<OpId> = about.iter().copied().filter(takes_part).take(LARGEST + 1).collect();
 
@@ -68,8 +73,14 @@ impl<'a> Scene<'a> {
             return None;
         }
 
-        let holds: Vec<(OpId, Option<OpId>)> =
-            ops.iter().filter_map(|&op| Some((op, end_of_hold(history, op)?))).collect();
+        let locks = if model.is_synchronised() { Holds::new(history, &|_| true) } else { Holds::default() };
+        let with_end = |&acquire: &OpId| match locks.end(history, acquire) {
+            HoldEnd::By(release) => Some((acquire, Some(release))),
+            HoldEnd::Never => Some((acquire, None)),
+            HoldEnd::Uncertain => None,
+        };
+        let acquires = ops.iter().filter(|&&op| history.function(op) == Function::Acquire);
+        let holds: Vec<(OpId, Option<OpId>)> = acquires.filter_map(with_end).collect();
         ops.extend(holds.iter().filter_map(|hold| hold.1));
 
         let mut scene = Self {
@@ -77,6 +88,7 @@ impl<'a> Scene<'a> {
             model,
             members: members(history, &ops),
             holds: Vec::new(),
+            locks,
             candidates: BTreeMap::new(),
             writes: BTreeMap::new(),
             steps_left: Cell::new(STEPS.min(STEPS_EACH * ops.len())),
@@ -116,6 +128,17 @@ impl<'a> Scene<'a> {
         let (history, first) = (self.history, &self.members[a]);
         let end = if self.model == Model::Strict { history.start(first.op) } else { history.end(first.op) };
         history.is_timed() && first.is_certain && end < history.start(self.op(b))
+    }
+
+    /// Whether the hold of an acquire cannot lapse before a later one.
+    pub(super) fn lasts(&self, acquire: Node, later: Node) -> bool {
+        self.locks.lasts(self.history, self.op(acquire), self.op(later))
+    }
+
+    /// Whether a synchronisation operation takes part in happens-before, if it is not after `later`.
+    pub(super) fn is_effective(&self, call: Node, later: Node) -> bool {
+        self.members[call].function != Function::Release
+            || self.locks.publishes(self.history, self.op(call), self.op(later))
     }
 
     pub(super) fn share_key(&self, a: Node, b: Node) -> bool {
@@ -198,22 +221,6 @@ fn read_of(history: &History, op: OpId) -> Option<(KeyId, Value)> {
 /// What an operation wrote, if it happened.
 fn write_of(history: &History, op: OpId) -> Option<(KeyId, Value)> {
     given(history, op).next().filter(|_| history.outcome(op) != Outcome::Fail)
-}
-
-/// The release that ends the hold of an acquire: `Some(None)` if there is none, and `None` if that is not certain.
-fn end_of_hold(history: &History, acquire: OpId) -> Option<Option<OpId>> {
-    if history.function(acquire) != Function::Acquire {
-        return None;
-    }
-    let releases = |op: OpId, outcome: Outcome| {
-        history.function(op) == Function::Release
-            && history.outcome(op) == outcome
-            && history.micro(op).lock() == history.micro(acquire).lock()
-    };
-
-    let own = history.program_order(history.process(acquire)).iter().copied();
-    let is_certain = !own.clone().any(|op| releases(op, Outcome::Info));
-    is_certain.then(|| own.skip_while(|&op| op != acquire).find(|&op| releases(op, Outcome::Ok)))
 }
 
 /// What is known about reads in one case.

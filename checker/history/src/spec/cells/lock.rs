@@ -21,7 +21,10 @@
 //!
 //! # Unknown results
 //! An acquire or release of unknown outcome may have happened, or not.
+//!
+//! The decisions are made in [`lock_rules`](super::super::lock_rules). This file keeps the state.
 
+use super::super::lock_rules::{LockEffect, LockMode, LockReply, LockSituation};
 use super::super::{Decoder, Row, SpecKind, functions};
 use super::{CellsOp, CellsRet, Decoded, Rules, Table, get, int, with};
 use crate::history::{Function, OpId, Outcome, ProcessId, Value};
@@ -128,52 +131,46 @@ pub(super) fn step(
     ret: Option<&CellsRet>,
     next: &mut Vec<Table>,
 ) {
-    let refused = ret.is_some_and(|ret| ret.yes == Some(false));
-    let after = match op.function {
-        Function::Acquire => acquired(reentrant, table, op, ret.map_or(Value::ABSENT, |ret| ret.value)),
-        Function::Release => released(table, op.process),
-        _ => return expired(table, op.until, next),
+    if op.function == Function::Expire {
+        return expired(table, op.until, next);
+    }
+
+    let found = situation(reentrant, table, op.process);
+    let reply = ret.map_or(LockReply::Unknown, |ret| LockReply::of_answer(ret.yes));
+    let fence = ret.map_or(Value::ABSENT, |ret| ret.value);
+    let is_acquire = op.function == Function::Acquire;
+    let effect = if is_acquire {
+        found.acquire(LockMode::new(op.shared), fence.as_small_int(), reply)
+    } else {
+        found.release(reply)
     };
-    match after {
-        Ok(after) if !refused => next.push(after),
-        // Where the answer is not known it may have been "no".
-        Err(Refused::Held) if refused || ret.is_none() || is_late(table, op, ret) => next.push(table.clone()),
-        _ => {}
+
+    match effect {
+        Ok(LockEffect::Changes) if is_acquire => next.push(acquired(table, op, fence)),
+        Ok(LockEffect::Changes) => next.push(released(table, op.process)),
+        Ok(LockEffect::Nothing) => next.push(table.clone()),
+        Err(_) => {}
     }
 }
 
-/// Why a step is not possible.
-enum Refused {
-    /// The lock is not available, or the releasing process does not hold it.
-    Held,
-    /// The fence is not right.
-    Fence,
+fn situation(is_reentrant: bool, table: &Table, process: ProcessId) -> LockSituation {
+    let me = cell(process);
+    let own = get(table, me).map(Hold::of);
+    // Several holders all share the lock, so one of them stands for all.
+    let other = table.iter().find(|cell| cell.0.as_small_int().is_some() && cell.0 != me);
+    LockSituation {
+        is_reentrant,
+        own: own.map(|hold| LockMode::new(hold.shared)),
+        owns_fence: own.is_some_and(|hold| hold.fenced),
+        has_lapsed: get(table, lease(process)) == Some(LATE),
+        others: other.map(|cell| LockMode::new(Hold::of(cell.1).shared)),
+        last_fence: get(table, FENCE).and_then(Value::as_small_int),
+    }
 }
 
-fn acquired(reentrant: bool, table: &Table, op: &CellsOp, fence: Value) -> Result<Table, Refused> {
+fn acquired(table: &Table, op: &CellsOp, fence: Value) -> Table {
     let me = cell(op.process);
     let own = get(table, me).map(Hold::of);
-    let holders = || table.iter().filter(|cell| cell.0.as_small_int().is_some() && cell.0 != me);
-    let free = match own {
-        // An exclusive holder may also take it in shared mode, but not the other way round.
-        Some(hold) => reentrant && (op.shared || !hold.shared),
-        None => holders().all(|cell| op.shared && Hold::of(cell.1).shared),
-    };
-    if !free {
-        return Err(Refused::Held);
-    }
-    let last = get(table, FENCE).and_then(Value::as_small_int);
-    let grows = match (fence.as_small_int(), last) {
-        (Some(fence), Some(last)) => match own {
-            Some(Hold { fenced: true, .. }) => fence == last,
-            None if holders().next().is_some() => fence >= last,
-            _ => fence > last,
-        },
-        _ => true,
-    };
-    if !grows {
-        return Err(Refused::Fence);
-    }
     let hold = Hold {
         times: own.map_or(0, |hold| hold.times) + 1,
         fenced: fence.is_known() || own.is_some_and(|hold| hold.fenced),
@@ -184,27 +181,20 @@ fn acquired(reentrant: bool, table: &Table, op: &CellsOp, fence: Value) -> Resul
         after = with(&after, FENCE, Some(fence));
     }
     // When a lease is renewed, the most recent one decides when it ends.
-    Ok(with(&after, lease(op.process), Some(op.until).filter(|until| until.is_known())))
+    with(&after, lease(op.process), Some(op.until).filter(|until| until.is_known()))
 }
 
-fn released(table: &Table, process: ProcessId) -> Result<Table, Refused> {
-    let hold = Hold::of(get(table, cell(process)).ok_or(Refused::Held)?);
-    let left = Hold { times: hold.times - 1, ..hold };
-    if left.times > 0 {
-        return Ok(with(table, cell(process), Some(left.value())));
+fn released(table: &Table, process: ProcessId) -> Table {
+    match get(table, cell(process)).map(Hold::of) {
+        Some(hold) if hold.times > 1 => {
+            with(table, cell(process), Some(Hold { times: hold.times - 1, ..hold }.value()))
+        }
+        _ => without(table, process),
     }
-    Ok(without(table, process))
 }
 
 fn without(table: &Table, process: ProcessId) -> Table {
     with(&with(table, cell(process), None), lease(process), None)
-}
-
-/// Whether a release without a recorded answer came after the end of its lease. Its answer was then "no".
-fn is_late(table: &Table, op: &CellsOp, ret: Option<&CellsRet>) -> bool {
-    op.function == Function::Release
-        && ret.is_some_and(|ret| ret.yes.is_none())
-        && get(table, lease(op.process)) == Some(LATE)
 }
 
 /// Ends one of the holds whose lease ends at `until`. Nothing happens if all of them ended before.

@@ -8,26 +8,27 @@ use crate::engine::reads_from::saturation::explain::reads_from;
 use crate::engine::scope::Scope;
 use crate::evidence::Witness;
 use crate::limits::{Charged, Meter, Stop};
-use crate::problem::reads_from::{Registers, Timeline};
+use crate::problem::reads_from::{LockCalls, Registers, Timeline};
 use tribunal_base::threads;
 
 /// The caller repairs all conflicts at once, up to this many.
 const MOST: usize = 1 << 14;
 
-/// The verdict if `syncs` explains the reads. Otherwise the conflicts, as pairs of nodes of which one happens before the other.
+/// The verdict if `syncs`, which follows the rules of locks, explains the reads. Otherwise the conflicts, as pairs of nodes of which one happens before the other.
 ///
 /// # Errors
 /// The limit that was reached.
 pub(super) fn attempt(
     scope: Scope<'_>,
-    registers: &Registers,
+    calls: &LockCalls<'_>,
     likely: &[u32],
     syncs: &[u32],
     meter: &Meter,
 ) -> Result<Result<Finding, Vec<Conflict>>, Stop> {
+    let registers = calls.registers;
     let mut memory = Charged::new(meter);
     memory.now(registers.len() * Timeline::BYTES)?;
-    let timeline = &handovers::timeline(scope, registers, likely, syncs);
+    let timeline = &handovers::timeline(scope, registers, likely, &calls.effective(syncs));
 
     let arbitrate = || Arbiter::new(timeline, &meter.with_work(u64::MAX))?.order(Extent::EachKey, MOST);
     let (arbitrated, early) = threads::join_for(registers.len(), arbitrate, || early_reads(timeline, meter));

@@ -1,154 +1,435 @@
-//! An order of the synchronisation operations that extends the forced order and respects the mutual exclusion of holds.
+//! An order of the synchronisation operations that extends the forced order and follows the rules of locks.
 //!
-//! Of the operations that may come next, the one with the earliest [moment] goes first. An acquire whose lock is taken waits for
-//! a release. Besides the forced order there are wishes: orders that conflicts ask for. Wishes may contradict one another, so
-//! they are kept only as long as some operation can proceed.
+//! Of the operations that may come next, the one with the earliest [turn](timetable) goes first. If it does not fit, it draws on the
+//! *open* calls of its lock, whose predecessors are all placed. If they do not help, it waits until the lock changes.
 //!
-//! Complexity: O(e log s) for e edges among s operations, except that every release wakes all operations that wait for its lock.
+//! | this call | draws on |
+//! | --- | --- |
+//! | an acquire that finds a hold | its release, else its lapse, else a release that timed out |
+//! | a refused acquire that finds none | an acquire whose hold can end before the next one must begin |
+//! | a release that needs a hold | an acquire of its process that timed out |
+//!
+//! A call that timed out is placed only if another one needs it. A refusal changes nothing, so it is placed as soon as it fits.
+//!
+//! Correct: every step follows the rules. Not complete: it never takes a step back.
+//!
+//! Complexity: O(e log s) for e edges among s operations, except that every change of a lock visits its open calls.
 
-use super::forced::{Edge, graph};
-use super::locks::step;
+mod queue;
+mod timetable;
+
+use super::forced::Edge;
 use super::syncs::Syncs;
 use crate::engine::scope::Scope;
-use crate::history::OpId;
+use crate::history::{Function, NEVER};
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Moments, Registers};
-use rustc_hash::FxHashMap;
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
-use tribunal_base::csr::Csr;
+use crate::problem::reads_from::{LockCall, LockCalls, LockStates, Moments};
+use crate::spec::lock_rules::{LockMode, LockReply};
+use queue::{AT_ONCE, Queue};
+use std::collections::VecDeque;
+use timetable::{Agenda, Timetable};
 
-/// The order, as nodes; `None` if it runs into a deadlock.
+/// A refusal looks at so many of the last acquires that timed out, and at so many of the next granted ones.
+const NEARBY: usize = 64;
+
+/// The calls that wait for each other, and the acquires that they depend on.
+#[derive(Debug)]
+pub(super) struct Deadlock(pub(super) Vec<u32>);
+
+/// The order, as nodes.
 ///
 /// # Errors
 /// If a limit is reached.
 pub(super) fn order(
     scope: Scope<'_>,
-    registers: &Registers,
-    syncs: &Syncs,
+    syncs: &Syncs<'_>,
     moments: &Moments,
     edges: &[Edge],
     wishes: &[(u32, u32)],
     meter: &Meter,
-) -> Result<Option<Vec<u32>>, Stop> {
-    let count = syncs.nodes.len();
-    let mut next = Next::new(scope, registers, syncs, moments, edges, wishes);
-    let (mut locks, mut waiting) = (FxHashMap::default(), FxHashMap::<u32, Vec<usize>>::default());
-    let mut order = Vec::with_capacity(count);
-    let mut placed = vec![false; count];
-    while let Some(rank) = next.pop() {
-        if placed[rank] {
-            continue;
-        }
-        let node = syncs.nodes[rank];
-        if order.len().is_multiple_of(1024) {
-            meter.check()?;
-        }
-        if !step(scope, registers, &mut locks, node) {
-            waiting.entry(registers.key(node)).or_default().push(rank);
-            continue;
-        }
-        order.push(node);
-        placed[rank] = true;
-        if syncs.holds(rank).is_none()
-            && let Some(woken) = waiting.get_mut(&registers.key(node))
-        {
-            woken.drain(..).for_each(|rank| next.push(rank));
-        }
-        next.done(rank);
-    }
-    Ok((order.len() == count).then_some(order))
+) -> Result<Result<Vec<u32>, Deadlock>, Stop> {
+    let (calls, times) = (syncs.calls, &Timetable::new(syncs, moments));
+    let first_turn = |rank: usize| if calls.has_features { AT_ONCE } else { times.turn(calls.nodes[rank]) };
+    let mut builder = Builder {
+        calls,
+        times,
+        queue: Queue::new(scope, syncs, edges, wishes, &first_turn),
+        states: LockStates::new(calls),
+        order: Vec::with_capacity(calls.nodes.len()),
+        stages: vec![Stage::Ahead; calls.nodes.len()],
+        locks: vec![OpenCalls::default(); scope.history.lock_count()],
+        spare_releases: vec![VecDeque::new(); if calls.is_plain { 0 } else { calls.users }],
+        by_deadline: times.by_deadline(),
+        grants: times.grants(),
+        fences: times.fences(),
+    };
+    builder.run(meter)?;
+
+    let is_complete = builder.stages.iter().all(|&stage| matches!(stage, Stage::Placed | Stage::Spare));
+    Ok(if is_complete { Ok(builder.order) } else { Err(builder.deadlock()) })
 }
 
-/// What may come next.
-struct Next<'a> {
-    moments: &'a Moments,
-    registers: &'a Registers,
-    syncs: &'a Syncs,
-    /// Reversed edges, of what is forced and of what is wished for.
-    forced: Csr,
-    hopes: Csr,
-    /// How many of each still point at a vertex.
-    missing: Vec<u32>,
-    wished: Vec<u32>,
-    /// Ranks with no incoming edges left, and ranks with only wishes left. The earliest comes first.
-    ready: BinaryHeap<Reverse<(Moment, usize)>>,
-    hoping: BinaryHeap<Reverse<(Moment, usize)>>,
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    Ahead,
+    Open,
+    /// It has had its turn in vain.
+    Waiting,
+    /// It timed out, and is open. Nothing waits for it.
+    Spare,
+    Placed,
 }
 
-/// When an operation probably took effect, and when its hold ended. Of two holds that begin in one tick of a coarse clock, only one
-/// that also ends in it can be the first. Other ties are broken by id.
-type Moment = (i64, i64, OpId);
+/// The open calls of a lock. Some may have been placed since.
+#[derive(Clone, Default)]
+struct OpenCalls {
+    refusals: Vec<u32>,
+    releases: Vec<u32>,
+    grants: Vec<u32>,
+    spare_acquires: Vec<u32>,
+    waiting: Vec<u32>,
+}
 
-impl<'a> Next<'a> {
-    fn new(
-        scope: Scope<'a>,
-        registers: &'a Registers,
-        syncs: &'a Syncs,
-        moments: &'a Moments,
-        edges: &[Edge],
-        wishes: &[(u32, u32)],
-    ) -> Self {
-        let count = syncs.nodes.len();
-        let vertices = if scope.history.is_timed() { 2 * count } else { count };
-        let flip = |(from, to): (u32, u32)| (to, from);
-        let forced: Vec<_> = graph(scope, registers, syncs, edges).into_iter().map(flip).collect();
-        #[expect(clippy::cast_possible_truncation, reason = "ranks have 32 bits")]
-        let rank = |node: u32| syncs.rank(node) as u32;
-        let hopes: Vec<_> = wishes.iter().map(|&(from, to)| (rank(to), rank(from))).collect();
-        let pointing = |edges: &[(u32, u32)], vertices: usize| {
-            let mut pointing = vec![0_u32; vertices];
-            edges.iter().for_each(|&(to, _)| pointing[to as usize] += 1);
-            pointing
-        };
-        let (missing, wished) = (pointing(&forced, vertices), pointing(&hopes, count));
-        let (forced, hopes) = (Csr::incoming(vertices, &forced), Csr::incoming(count, &hopes));
-        let (ready, hoping) = (BinaryHeap::new(), BinaryHeap::new());
-        let mut next = Self { moments, registers, syncs, forced, hopes, missing, wished, ready, hoping };
-        for rank in 0..count {
-            if next.missing[rank] == 0 {
-                next.push(rank);
+struct Builder<'a> {
+    calls: &'a LockCalls<'a>,
+    times: &'a Timetable<'a>,
+    queue: Queue<'a>,
+    states: LockStates<'a>,
+    order: Vec<u32>,
+    /// By rank.
+    stages: Vec<Stage>,
+    locks: Vec<OpenCalls>,
+    /// By user. The oldest comes first, because it hands over the least.
+    spare_releases: Vec<VecDeque<u32>>,
+    by_deadline: Agenda,
+    grants: Agenda,
+    fences: Agenda,
+}
+
+impl Builder<'_> {
+    fn run(&mut self, meter: &Meter) -> Result<(), Stop> {
+        let mut turns = 0_usize;
+        loop {
+            let placed = self.order.len();
+            while let Some(rank) = self.queue.pop() {
+                if turns.is_multiple_of(1024) {
+                    meter.check()?;
+                }
+                turns += 1;
+                self.take_turn(self.calls.nodes[rank]);
             }
-        }
-        next
-    }
 
-    /// This rank has no forced predecessor left.
-    fn push(&mut self, rank: usize) {
-        let node = self.syncs.nodes[rank];
-        let last = self.syncs.partner(rank).map_or(node, |partner| partner.max(node));
-        let moment = (self.moments.of(node), self.moments.of(last), self.registers.op(node));
-        let heap = if self.wished[rank] == 0 { &mut self.ready } else { &mut self.hoping };
-        heap.push(Reverse((moment, rank)));
-    }
-
-    fn pop(&mut self) -> Option<usize> {
-        self.ready.pop().or_else(|| self.hoping.pop()).map(|Reverse((_, rank))| rank)
-    }
-
-    /// The successors of this rank no longer wait for it.
-    fn done(&mut self, rank: usize) {
-        #[expect(clippy::cast_possible_truncation, reason = "ranks have 32 bits")]
-        let mut done = vec![rank as u32];
-        for at in 0..self.hopes.of(done[0]).len() {
-            let next = self.hopes.of(done[0])[at] as usize;
-            self.wished[next] -= 1;
-            if self.wished[next] == 0 && self.missing[next] == 0 {
-                self.push(next);
+            // A hold may have become old enough to lapse, without any change of its lock.
+            if placed == self.order.len() || !self.calls.has_features {
+                return Ok(());
             }
+            (0..self.locks.len() as u32).for_each(|lock| self.wake(lock));
         }
-        while let Some(vertex) = done.pop() {
-            for at in 0..self.forced.of(vertex).len() {
-                let next = self.forced.of(vertex)[at];
-                self.missing[next as usize] -= 1;
-                match self.missing[next as usize] {
-                    0 if (next as usize) < self.syncs.nodes.len() => self.push(next as usize),
-                    // A moment between operations.
-                    0 => done.push(next),
-                    _ => {}
+    }
+
+    fn take_turn(&mut self, node: u32) {
+        let call = self.calls.of(node);
+        match self.stage(node) {
+            Stage::Ahead if call.reply == LockReply::Unknown => self.set_aside(node, call),
+            Stage::Ahead if self.calls.has_features => self.open(node, call),
+            Stage::Ahead | Stage::Open => {
+                if !self.place_with_help(node, call) {
+                    self.set_stage(node, Stage::Waiting);
+                    self.locks[call.lock as usize].waiting.push(node);
                 }
             }
+            Stage::Waiting | Stage::Spare | Stage::Placed => {}
         }
+    }
+
+    fn set_aside(&mut self, node: u32, call: LockCall) {
+        if call.function == Function::Acquire {
+            self.locks[call.lock as usize].spare_acquires.push(node);
+        } else {
+            self.spare_releases[call.user as usize].push_back(node);
+        }
+        self.set_stage(node, Stage::Spare);
+        self.queue.finish(self.calls.rank(node));
+        self.wake(call.lock);
+    }
+
+    fn open(&mut self, node: u32, call: LockCall) {
+        self.set_stage(node, Stage::Open);
+        if call.reply == LockReply::Refused && self.place(node) {
+            return;
+        }
+
+        self.tidy(call.lock);
+        let open = &mut self.locks[call.lock as usize];
+        match (call.function, call.reply) {
+            (_, LockReply::Refused) => open.refusals.push(node),
+            (Function::Acquire, _) => open.grants.push(node),
+            (Function::Release, _) => open.releases.push(node),
+            _ => {}
+        }
+        self.queue.push(self.calls.rank(node), self.times.turn(node));
+        self.wake(call.lock);
+    }
+
+    fn place_with_help(&mut self, node: u32, call: LockCall) -> bool {
+        match (call.function, call.reply) {
+            _ if self.calls.is_plain => self.place(node),
+            (Function::Acquire, LockReply::Refused) => self.place(node) || self.find_holder(node, call),
+            (Function::Acquire, _) => self.grant(node, call),
+            (Function::Release, LockReply::Refused) => {
+                self.states.own_hold(node).is_none_or(|hold| self.end_hold(hold)) && self.place(node)
+            }
+            (Function::Release, _) => self.release(node, call),
+            _ => self.place(node),
+        }
+    }
+
+    fn grant(&mut self, acquire: u32, call: LockCall) -> bool {
+        if !self.grant_smaller_fences(acquire, call.lock) || !self.clear_way(acquire) {
+            return false;
+        }
+
+        // A release that needs an acquire that timed out may not be able to wait for the end of this hold.
+        let first_end = self.times.first_end(acquire);
+        let is_urgent = |builder: &Self, release: u32| {
+            builder.times.due(release) < first_end && builder.states.effect(release).is_err()
+        };
+        let mut at = 0;
+        while let Some(&release) = self.locks[call.lock as usize].releases.get(at) {
+            if self.is_open(release) && is_urgent(self, release) {
+                self.release(release, self.calls.of(release));
+            }
+            at += 1;
+        }
+        self.place(acquire)
+    }
+
+    fn grant_smaller_fences(&mut self, acquire: u32, lock: u32) -> bool {
+        let Some(fence) = self.calls.fence(acquire) else { return true };
+        loop {
+            let Self { calls, stages, fences, .. } = self;
+            let smallest =
+                fences.rest(lock, |node| stages[calls.rank(node)] == Stage::Placed).first().copied();
+            match smallest.filter(|&other| calls.fence(other) < Some(fence)) {
+                None => return true,
+                Some(other) if self.is_open(other) && self.grant(other, self.calls.of(other)) => {}
+                Some(_) => return false,
+            }
+        }
+    }
+
+    /// Ends the holds that keep an acquire from being granted.
+    fn clear_way(&mut self, acquire: u32) -> bool {
+        while let Some(hold) = self.states.obstacle(acquire) {
+            if !self.end_hold(hold) {
+                return false;
+            }
+        }
+        true
+    }
+
+    fn end_hold(&mut self, hold: u32) -> bool {
+        let call = self.calls.of(hold);
+        self.share_fence(hold);
+
+        let is_own = |&&release: &&u32| self.calls.of(release).user == call.user && self.is_open(release);
+        if let Some(&release) = self.locks[call.lock as usize].releases.iter().find(is_own) {
+            return self.release(release, self.calls.of(release));
+        }
+
+        // Such a release must find the hold, unless that has lapsed.
+        let pending = self
+            .pending_return(hold)
+            .map(|release| self.calls.of(release))
+            .filter(|release| release.reply.is_success());
+        if pending.is_some_and(|release| release.reply == LockReply::Granted) {
+            return false;
+        }
+
+        let horizon = self.horizon();
+        if self.states.lapse(hold, horizon) {
+            self.notice_change(call.lock);
+            return true;
+        }
+        pending.is_none_or(|release| release.is_unpaired)
+            && self.spare_releases[call.user as usize].pop_front().is_some_and(|release| self.place(release))
+    }
+
+    /// Before a shared hold ends, it lets those in that repeat its fence.
+    fn share_fence(&mut self, hold: u32) {
+        let call = self.calls.of(hold);
+        let Some(fence) = self.calls.fence(hold).filter(|_| call.mode == LockMode::Shared) else { return };
+
+        let mut at = 0;
+        while let Some(&other) = self.locks[call.lock as usize].grants.get(at) {
+            if self.is_open(other) && self.calls.fence(other) == Some(fence) {
+                self.place(other);
+            }
+            at += 1;
+        }
+    }
+
+    fn release(&mut self, release: u32, call: LockCall) -> bool {
+        self.states.own_hold(release).into_iter().for_each(|hold| self.share_fence(hold));
+        let horizon = self.horizon();
+        self.states.make_way(release, horizon);
+        if self.place(release) {
+            return true;
+        }
+
+        let spares = &self.locks[call.lock as usize].spare_acquires;
+        let is_own = |&&acquire: &&u32| {
+            self.calls.of(acquire).user == call.user && self.stage(acquire) == Stage::Spare
+        };
+        let Some(&acquire) = spares.iter().rfind(is_own) else { return false };
+        self.clear_way(acquire) && self.place(acquire) && self.place(release)
+    }
+
+    /// Grants an acquire early, so that a refusal finds its hold. The refusal is then placed with it.
+    fn find_holder(&mut self, refusal: u32, call: LockCall) -> bool {
+        let open = &self.locks[call.lock as usize];
+        let granted = open.grants.iter().filter(|&&acquire| self.is_open(acquire));
+        let spare = open
+            .spare_acquires
+            .iter()
+            .rev()
+            .take(NEARBY)
+            .filter(|&&acquire| self.stage(acquire) == Stage::Spare);
+
+        // Of those that timed out, the one whose release is due first is of the least use later.
+        let urgency = |acquire: u32| match self.calls.of(acquire).reply {
+            LockReply::Unknown => {
+                (1, self.pending_return(acquire).map_or(NEVER, |release| self.times.due(release)))
+            }
+            _ => (0, self.times.due(acquire)),
+        };
+        let explains = |&acquire: &u32| {
+            let other = self.calls.of(acquire);
+            other.mode.excludes(call.mode) || other.user == call.user
+        };
+
+        for acquire in crate::sort::sorted(granted.chain(spare).copied().filter(explains), urgency) {
+            if self.has_room(acquire) {
+                self.grant(acquire, self.calls.of(acquire));
+            }
+            if self.stage(refusal) == Stage::Placed {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Whether the hold of an acquire can end before any acquire is due that it excludes.
+    fn has_room(&mut self, acquire: u32) -> bool {
+        let call = self.calls.of(acquire);
+        let lapse = self.calls.lapse(acquire).unwrap_or(NEVER);
+        let first_end = match self.pending_return(acquire) {
+            _ if call.is_grant() => self.times.first_end(acquire),
+            Some(_) if self.times.is_confirmed(acquire) => self.times.first_end(acquire),
+            _ if !self.spare_releases[call.user as usize].is_empty() => i64::MIN,
+            None if self.times.next_return(acquire).is_some() => lapse,
+            _ => self.times.first_end(acquire),
+        };
+
+        let Self { calls, times, stages, grants, .. } = self;
+        let is_placed = |node: u32| stages[calls.rank(node)] == Stage::Placed;
+        let sooner = grants
+            .rest(call.lock, is_placed)
+            .iter()
+            .take(NEARBY)
+            .take_while(|&&other| times.due(other) < first_end);
+        !sooner.copied().filter(|&other| other != acquire && !is_placed(other)).any(|other| {
+            let other = calls.of(other);
+            other.mode.excludes(call.mode) || other.user == call.user
+        })
+    }
+
+    /// The next release of an acquire's process that returned, unless it is placed.
+    fn pending_return(&self, acquire: u32) -> Option<u32> {
+        self.times.next_return(acquire).filter(|&release| self.stage(release) != Stage::Placed)
+    }
+
+    /// Places a call if it fits. One that is placed already counts as fitting.
+    fn place(&mut self, node: u32) -> bool {
+        let (call, stage) = (self.calls.of(node), self.stage(node));
+        if stage == Stage::Placed {
+            return true;
+        }
+        if self.states.step(node).is_err() {
+            return false;
+        }
+
+        self.order.push(node);
+        self.set_stage(node, Stage::Placed);
+        if stage != Stage::Spare {
+            self.queue.finish(self.calls.rank(node));
+        }
+
+        // With plain locks, only a release helps those that wait.
+        if call.reply != LockReply::Refused && (self.calls.has_features || call.function != Function::Acquire)
+        {
+            self.notice_change(call.lock);
+        }
+        true
+    }
+
+    fn notice_change(&mut self, lock: u32) {
+        let mut refusals = std::mem::take(&mut self.locks[lock as usize].refusals);
+        refusals.retain(|&refusal| !self.place(refusal));
+        self.locks[lock as usize].refusals = refusals;
+        self.wake(lock);
+    }
+
+    /// Gives the waiting calls of a lock another turn.
+    fn wake(&mut self, lock: u32) {
+        while let Some(node) = self.locks[lock as usize].waiting.pop() {
+            if self.stage(node) == Stage::Waiting {
+                self.set_stage(node, Stage::Open);
+                self.queue.push(self.calls.rank(node), self.times.turn(node));
+            }
+        }
+    }
+
+    /// Drops the placed calls from the lists of a lock. Those lists must not change while a call has its turn.
+    fn tidy(&mut self, lock: u32) {
+        let Self { calls, stages, locks, .. } = self;
+        let open = &mut locks[lock as usize];
+        for list in [&mut open.releases, &mut open.grants] {
+            list.retain(|&node| stages[calls.rank(node)] != Stage::Placed);
+        }
+    }
+
+    /// The first deadline of the calls that remain.
+    fn horizon(&mut self) -> i64 {
+        let Self { calls, stages, by_deadline, .. } = self;
+        let rest = by_deadline.rest(0, |node| stages[calls.rank(node)] == Stage::Placed);
+        rest.first().map_or(NEVER, |&node| calls.deadline(node))
+    }
+
+    fn deadlock(&mut self) -> Deadlock {
+        let mut suspects = Vec::new();
+        for lock in 0..self.locks.len() as u32 {
+            let Self { calls, stages, fences, states, locks, .. } = self;
+            let waiting = &locks[lock as usize].waiting;
+            if !waiting.is_empty() {
+                suspects.extend(waiting.iter().chain(states.holders(lock)));
+                suspects.extend(states.last_fenced(lock));
+                suspects.extend(fences.rest(lock, |node| stages[calls.rank(node)] == Stage::Placed).first());
+            }
+        }
+        Deadlock(suspects)
+    }
+
+    fn stage(&self, node: u32) -> Stage {
+        self.stages[self.calls.rank(node)]
+    }
+
+    fn set_stage(&mut self, node: u32, stage: Stage) {
+        self.stages[self.calls.rank(node)] = stage;
+    }
+
+    fn is_open(&self, node: u32) -> bool {
+        matches!(self.stage(node), Stage::Open | Stage::Waiting)
     }
 }
 
@@ -157,14 +438,16 @@ mod tests {
     use super::*;
     use crate::history::{Function, History, HistoryBuilder, Micro, Operation};
     use crate::model::Model;
+    use crate::problem::reads_from::LockCalls;
     use crate::testing::Draft;
 
     fn ordered(history: &History) -> Vec<u32> {
         let (scope, meter) = (Scope::new(history, Model::Release), &Meter::unlimited());
         let registers = &scope.registers(meter).unwrap();
-        let (syncs, moments) = (&Syncs::new(scope, registers), &Moments::new(history, registers));
+        let calls = &LockCalls::new(history, registers);
+        let (syncs, moments) = (&Syncs::new(scope, calls), &Moments::new(history, registers));
 
-        let order = order(scope, registers, syncs, moments, &[], &[], meter).unwrap().expect("no deadlock");
+        let order = order(scope, syncs, moments, &[], &[], meter).unwrap().expect("no deadlock");
         registers.ops(&order).iter().map(|op| op.0).collect()
     }
 

@@ -32,7 +32,7 @@ impl Constraints {
         registers: &Registers,
         readers: &Csr,
         arbitration: &Arbitration,
-        syncs: &Syncs,
+        syncs: &Syncs<'_>,
         known: &Known,
         meter: &Meter,
     ) -> Result<Self, Stop> {
@@ -103,7 +103,7 @@ impl Constraints {
     }
 
     /// If a later row of a chain must not contain a node, its earlier rows must not either.
-    fn carry_back(&mut self, registers: &Registers, syncs: &Syncs, known: &Known) {
+    fn carry_back(&mut self, registers: &Registers, syncs: &Syncs<'_>, known: &Known) {
         let width = self.width;
         for chain in 0..registers.chains.len() {
             let mut next: FxHashMap<u32, u32> = FxHashMap::default();
@@ -124,7 +124,7 @@ impl Constraints {
     pub(super) fn edges(
         &self,
         registers: &Registers,
-        syncs: &Syncs,
+        syncs: &Syncs<'_>,
         known: &Known,
         order: &Forced,
         round: usize,
@@ -159,7 +159,7 @@ impl Constraints {
 }
 
 /// If two operations belong to holds that exclude each other, the order of the holds; else of the operations.
-pub(super) fn whole_holds(registers: &Registers, syncs: &Syncs, take: u32, give: u32) -> (u32, u32) {
+pub(super) fn whole_holds(registers: &Registers, syncs: &Syncs<'_>, take: u32, give: u32) -> (u32, u32) {
     let rank = syncs.rank(take);
     let same_lock = registers.key(take) == registers.key(give);
     let of_give = syncs.partner(syncs.rank(give)).map(|acquire| (acquire, syncs.rank(acquire)));
@@ -177,7 +177,7 @@ pub(super) fn whole_holds(registers: &Registers, syncs: &Syncs, take: u32, give:
 }
 
 /// The orders that follow from the exclusion of holds.
-pub(super) fn exclusion(registers: &Registers, syncs: &Syncs, order: &Forced, round: usize) -> Vec<Edge> {
+pub(super) fn exclusion(registers: &Registers, syncs: &Syncs<'_>, order: &Forced, round: usize) -> Vec<Edge> {
     let chains = &registers.chains;
     let mut edges = Vec::new();
     for (rank, &acquire) in syncs.nodes.iter().enumerate() {
@@ -199,7 +199,7 @@ pub(super) fn exclusion(registers: &Registers, syncs: &Syncs, order: &Forced, ro
 }
 
 /// If a hold never ends, all holds that exclude it come before it.
-pub(super) fn unreleased(registers: &Registers, syncs: &Syncs) -> Vec<Edge> {
+pub(super) fn unreleased(registers: &Registers, syncs: &Syncs<'_>) -> Vec<Edge> {
     let mut edges = Vec::new();
     for (rank, &acquire) in syncs.nodes.iter().enumerate() {
         let Some(lock) = syncs.holds(rank).filter(|_| syncs.partner(rank).is_none()) else { continue };

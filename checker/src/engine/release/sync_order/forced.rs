@@ -52,7 +52,7 @@ impl Forced {
     pub(super) fn new(
         scope: Scope<'_>,
         registers: &Registers,
-        syncs: &Syncs,
+        syncs: &Syncs<'_>,
         edges: &[Edge],
         meter: &Meter,
     ) -> Result<Result<Self, Vec<u32>>, Stop> {
@@ -122,7 +122,7 @@ impl Forced {
 pub(super) fn graph(
     scope: Scope<'_>,
     registers: &Registers,
-    syncs: &Syncs,
+    syncs: &Syncs<'_>,
     edges: &[Edge],
 ) -> Vec<(u32, u32)> {
     let (chains, history) = (&registers.chains, scope.history);

@@ -15,7 +15,7 @@ struct Handed {
     taken_by: u32,
 }
 
-/// The timeline in which the synchronisation operations have the order of `syncs`. The other operations follow `likely`.
+/// The timeline in which the synchronisation operations that take part have the order of `syncs`. The other operations follow `likely`.
 pub(super) fn timeline(scope: Scope<'_>, registers: &Registers, likely: &[u32], syncs: &[u32]) -> Timeline {
     let mut linking = Linking {
         scope,
@@ -27,7 +27,7 @@ pub(super) fn timeline(scope: Scope<'_>, registers: &Registers, likely: &[u32], 
         stack: Vec::new(),
     };
 
-    // A release that is not in the order did not happen, and is passed like any other step.
+    // A call that is not in the order did not happen or was refused, and is passed like any other step.
     let mut is_listed = vec![false; registers.len()];
     syncs.iter().for_each(|&sync| is_listed[sync as usize] = true);
 
@@ -84,7 +84,10 @@ impl Linking<'_> {
 
         if role.takes {
             self.links[place as usize].2 = handed.place;
-            handed.taken_by = sync;
+            // Nothing in its process follows an acquire that timed out.
+            if role.gives || !registers.is_unanswered(sync) {
+                handed.taken_by = sync;
+            }
         }
         if role.gives {
             let taken_by = handed.taken_by;

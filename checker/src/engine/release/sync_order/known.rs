@@ -24,12 +24,16 @@ pub(super) struct Known {
 pub(super) fn known(
     scope: Scope<'_>,
     registers: &Registers,
-    syncs: &Syncs,
+    syncs: &Syncs<'_>,
     order: &Forced,
     meter: &Meter,
 ) -> Result<Known, Stop> {
     let width = registers.chains.len();
-    let takes = syncs.roles.iter().flatten().filter(|role| role.takes).count();
+    let takes = syncs
+        .roles
+        .iter()
+        .filter(|role| scope.model == Model::Weak || role.is_some_and(|role| role.takes))
+        .count();
     meter.charge((takes + 1) * width * size_of::<u32>())?;
     let chains = &registers.chains;
     let mut rows: Vec<u32> = Vec::with_capacity((takes + 1) * width);
@@ -56,7 +60,7 @@ pub(super) fn known(
 }
 
 /// Gives every operation on a key the row that its process has there.
-fn spread(scope: Scope<'_>, registers: &Registers, syncs: &Syncs, mut known: Known) -> Known {
+fn spread(scope: Scope<'_>, registers: &Registers, syncs: &Syncs<'_>, mut known: Known) -> Known {
     let through = clocks_of_keys(scope.history, scope.model);
     let mut row_of = vec![0; registers.len()];
     let mut order = Vec::with_capacity(registers.len() - syncs.nodes.len());
@@ -91,7 +95,7 @@ fn spread(scope: Scope<'_>, registers: &Registers, syncs: &Syncs, mut known: Kno
 
 struct Making<'a> {
     registers: &'a Registers,
-    syncs: &'a Syncs,
+    syncs: &'a Syncs<'a>,
     order: &'a Forced,
     width: usize,
     rows: Vec<u32>,

@@ -6,10 +6,10 @@ use crate::engine::reads_from::saturation::ancestors::Ancestors;
 use crate::engine::scope::Scope;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Kind, Moments, Registers, Timeline};
+use crate::problem::reads_from::{Kind, LockCalls, Moments, Registers, Step, Timeline};
 
-/// Whether a history is properly labelled by this order of its synchronisation operations. `None` if operations of unknown
-/// outcome make that hard to decide.
+/// Whether a history is properly labelled by this order of its synchronisation operations. `None` if that depends on whether
+/// some writes of unknown outcome happened.
 ///
 /// # Errors
 /// If there is no room.
@@ -19,12 +19,12 @@ pub(crate) fn labelled(
     sync_order: &[OpId],
     meter: &Meter,
 ) -> Result<Option<Labelling>, Stop> {
-    if !registers.sources.optional.is_empty() {
-        return Ok(None);
-    }
     let likely = Moments::new(scope.history, registers).order();
-    let timeline = handovers::timeline(scope, registers, &likely, &registers.nodes_in_order(sync_order));
-    label(registers, &timeline, meter).map(Some)
+    let order = registers.nodes_in_order(sync_order);
+    let effective = LockCalls::new(scope.history, registers).effective(&order);
+    let labelling = label(registers, &handovers::timeline(scope, registers, &likely, &effective), meter)?;
+    Ok(Some(labelling)
+        .filter(|&labelling| labelling != Labelling::Proper || registers.sources.optional.is_empty()))
 }
 
 /// Whether the history is properly labelled: of any two operations on one key, one of them a write, one happens before the other.
@@ -38,7 +38,8 @@ pub(super) fn label(registers: &Registers, timeline: &Timeline, meter: &Meter) -
     // By key: the last write, if there is one, and the reads since then.
     let mut recent: Vec<Vec<u32>> = vec![Vec::new(); registers.keys];
 
-    for (place, step) in (0..).zip(&timeline.steps).filter(|(_, step)| step.kind != Kind::Sync) {
+    let is_access = |step: &Step| step.kind != Kind::Sync && !registers.is_optional(step.node);
+    for (place, step) in (0..).zip(&timeline.steps).filter(|(_, step)| is_access(step)) {
         if ancestors.work > 1 << 14 {
             ancestors.work = 0;
             meter.check()?;
@@ -52,7 +53,7 @@ pub(super) fn label(registers: &Registers, timeline: &Timeline, meter: &Meter) -
                 let mut follows = false;
                 ancestors.reset();
                 ancestors.search(place, write, |_, earlier| {
-                    follows |= earlier.key == step.key && earlier.kind != Kind::Sync;
+                    follows |= earlier.key == step.key && is_access(earlier);
                     !follows
                 });
                 (!follows).then_some(write)

@@ -16,7 +16,7 @@
 
 use super::Saturation;
 use super::attempt::attempt;
-use super::build;
+use super::build::{self, Deadlock};
 use super::constraints::whole_holds;
 use super::forced::{Edge, graph};
 use super::syncs::last_below;
@@ -59,17 +59,21 @@ impl Saturation<'_> {
             } else {
                 let literal = |wish| self.literal(wish, self.against(wish));
                 let wishes = clauses.settle(vertices, &forced, &syncs.nodes, literal, meter)?;
-                let Some(order) = build::order(scope, registers, syncs, moments, edges, &wishes, meter)?
-                else {
-                    return Ok(None);
+                let order = match build::order(scope, syncs, moments, edges, &wishes, meter)? {
+                    Ok(order) => order,
+                    Err(Deadlock(suspects)) if wishes.is_empty() && !syncs.calls.is_plain => {
+                        return self.confirm_briefly(&suspects);
+                    }
+                    Err(_) => return Ok(None),
                 };
-                match attempt(scope, registers, likely, &order, meter)? {
+                match attempt(scope, syncs.calls, likely, &order, meter)? {
                     Ok(finding) => return Ok(Some(finding)),
                     Err(conflicts) => (order, conflicts),
                 }
             };
-            let order: Vec<usize> = order.into_iter().map(|sync| syncs.rank(sync)).collect();
-            let mut place = vec![0; order.len()];
+            let order: Vec<usize> =
+                syncs.calls.effective(&order).iter().map(|&sync| syncs.calls.rank(sync)).collect();
+            let mut place = vec![NONE; syncs.nodes.len()];
             for (at, &rank) in (0..).zip(&order) {
                 place[rank] = at;
             }
@@ -91,8 +95,8 @@ impl Saturation<'_> {
 
     /// A conflict of processes with themselves. It is cheap to find, and no order of the synchronisation operations repairs it.
     pub(super) fn alone(&self) -> Result<Option<Finding>, Stop> {
-        let Self { scope, registers, likely, meter, .. } = *self;
-        let conflicts = attempt(Scope { evidence: false, ..scope }, registers, likely, &[], meter)?.err();
+        let Self { scope, registers, syncs, likely, meter, .. } = *self;
+        let conflicts = attempt(Scope { evidence: false, ..scope }, syncs.calls, likely, &[], meter)?.err();
         let nodes = conflicts.iter().flatten().map(|pairs| self.nodes(pairs, &[]));
         Ok(nodes.min_by_key(Vec::len).map(|nodes| Finding::suspects(registers.ops(&nodes))))
     }
@@ -122,7 +126,7 @@ impl Saturation<'_> {
         let take = if lock == COMMON {
             syncs.gives.of(lock).find(|gives| gives.0 == to).and_then(|(_, syncs)| last_below(syncs, b + 1))
         } else {
-            syncs.excluded(lock, false).find(|of| of.0 == to).and_then(|(_, takes)| last_below(takes, b + 1))
+            syncs.takes(lock).find(|of| of.0 == to).and_then(|(_, takes)| last_below(takes, b + 1))
         };
         give.zip(take).map(|link| vec![link])
     }
@@ -137,7 +141,8 @@ impl Saturation<'_> {
         let mut knows: FxHashMap<usize, Link> = FxHashMap::default();
         let mut told: FxHashMap<u32, u32> = FxHashMap::default();
         let reach = REACH * chains.len().max(REACH);
-        for &rank in order[*place.get(start)? as usize..].iter().take(reach) {
+        let first = place[start..].iter().find(|&&place| place != NONE)?;
+        for &rank in order[*first as usize..].iter().take(reach) {
             let Some(role) = syncs.roles[rank] else { continue };
             let sync = syncs.nodes[rank];
             let chain = chains.of(sync);

@@ -12,11 +12,11 @@
 //! try ignores those outside all holds.
 //!
 //! Correct: both answers are only guesses. An order is [repaired](super::repair) and checked like any other. Operations without an
-//! order are a violation only if the solver [confirms](confirm) it under the model itself.
+//! order are a violation only if the solver [confirms](super::confirm) it under the model itself.
 //!
 //! Complexity: that of the schedule, which is nearly linear or gives up.
 
-use super::{Saturation, confirm, constraints};
+use super::{Saturation, constraints};
 use crate::engine::reads_from::Found;
 use crate::engine::sequential::schedule;
 use crate::engine::total_order::answer::Answer;
@@ -27,9 +27,6 @@ use crate::problem::reads_from::{INITIAL, Kind, Moments, NONE, Registers, UNKNOW
 const STEPS: usize = 256;
 const STEPS_PER_CHAIN: usize = 16;
 const MOST_CHAINS: usize = 128;
-
-/// The work of the solver on the operations that have no order.
-const CONFIRMATION: u64 = 1 << 26;
 
 impl Saturation<'_> {
     /// Whether the input is far from the likely order, as when logs follow one another. Local repairs do not help then.
@@ -76,7 +73,7 @@ impl Saturation<'_> {
 
     /// Checks some ascending nodes, together with the operations that synchronise them.
     fn confirm_conflict(&self, mut nodes: Vec<u32>) -> Found {
-        let Self { scope, registers, syncs, meter, .. } = *self;
+        let Self { registers, syncs, .. } = *self;
         debug_assert!(nodes.is_sorted());
 
         let mut around = Vec::new();
@@ -96,7 +93,7 @@ impl Saturation<'_> {
         }
 
         nodes.append(&mut around);
-        confirm(scope, registers, syncs, &registers.ops(&nodes), &meter.with_work(CONFIRMATION))
+        self.confirm_briefly(&nodes)
     }
 
     /// The first and the last node of each hold.

@@ -2,26 +2,28 @@
 
 use crate::engine::scope::Scope;
 use crate::history::Function;
-use crate::problem::reads_from::{Chains, Kind, NONE, Registers, Role, role};
+use crate::problem::reads_from::{Chains, LockCalls, NONE, Role, role};
+use crate::spec::lock_rules::{LockMode, LockReply};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 
-/// The synchronisation operations of a history whose chains are whole processes and that all happened.
-pub(super) struct Syncs {
+/// The synchronisation operations of a history whose chains are whole processes. Unless the calls are [plain](LockCalls::is_plain),
+/// this is only what they probably do.
+pub(super) struct Syncs<'a> {
+    pub(super) calls: &'a LockCalls<'a>,
     /// Their nodes, ascending; a *rank* is a place in it.
-    pub(super) nodes: Vec<u32>,
+    pub(super) nodes: &'a [u32],
     /// By rank: what it does for happens-before.
     pub(super) roles: Vec<Option<Role>>,
     /// By rank: for an acquire, the node of the release that ends its hold. For a release, the node of the acquire whose hold it
     /// ends. [`NONE`] if there is none.
     partner: Vec<u32>,
-    /// By rank: whether it acquires in shared mode.
-    shared: Vec<bool>,
-    /// By rank: the lock that it acquires, or [`NONE`].
+    /// By rank: the lock that it holds until its partner, or for ever. Otherwise [`NONE`].
     acquired: Vec<u32>,
     /// The operations that hand over, by the place where they do so.
     pub(super) gives: Lists,
-    /// All acquires, and the exclusive ones, by lock.
+    /// By lock: the granted acquires, those whose holds do not end early, and the exclusive ones of those.
+    grants: Lists,
     acquires: Lists,
     exclusive: Lists,
     /// An acquire by a process that holds the lock already: the first such pair.
@@ -69,57 +71,48 @@ pub(super) fn last_below(nodes: &[u32], bound: u32) -> Option<u32> {
     nodes.partition_point(|&node| node < bound).checked_sub(1).map(|at| nodes[at])
 }
 
-impl Syncs {
-    pub(super) fn new(scope: Scope<'_>, registers: &Registers) -> Self {
-        let nodes: Vec<u32> = registers.nodes().filter(|&node| registers.kind(node) == Kind::Sync).collect();
-        let function = |node: u32| scope.history.function(registers.op(node));
-        let roles: Vec<_> =
-            nodes.iter().map(|&node| role(scope.model, function(node), registers.key(node))).collect();
-        let shared: Vec<bool> = nodes
-            .iter()
-            .map(|&node| function(node) == Function::Acquire && scope.history.shared(registers.op(node)))
-            .collect();
-        let chains = &registers.chains;
-        let (mut partner, mut acquired, mut again) = (vec![NONE; nodes.len()], vec![NONE; nodes.len()], None);
-        let mut held: FxHashMap<(usize, u32), usize> = FxHashMap::default();
-        let (mut acquires, mut exclusive) = (Vec::new(), Vec::new());
-        for (rank, &node) in nodes.iter().enumerate() {
-            let lock = registers.key(node);
-            match function(node) {
-                Function::Acquire => {
-                    acquired[rank] = lock;
-                    acquires.push((lock, node));
-                    exclusive.extend((!shared[rank]).then_some((lock, node)));
-                    if let Some(held) = held.insert((chains.of(node), lock), rank) {
-                        again.get_or_insert((nodes[held], node));
-                    }
-                }
-                Function::Release => {
-                    if let Some(held) = held.remove(&(chains.of(node), lock)) {
-                        partner[held] = node;
-                        partner[rank] = nodes[held];
-                    }
-                }
-                _ => {}
-            }
-        }
+impl<'a> Syncs<'a> {
+    pub(super) fn new(scope: Scope<'_>, calls: &'a LockCalls<'a>) -> Self {
+        let (nodes, chains) = (&calls.nodes[..], &calls.registers.chains);
+        let pairs = Pairs::new(calls);
+        let role_of = |(&node, &is_silent): (&u32, &bool)| {
+            let call = calls.of(node);
+            role(scope.model, call.function, call.lock).filter(|_| !is_silent)
+        };
+        let roles: Vec<_> = nodes.iter().zip(&pairs.is_silent).map(role_of).collect();
+
         let gives = (nodes.iter().zip(&roles))
             .filter_map(|(&node, role)| role.filter(|role| role.gives).map(|role| (role.place, node)))
             .collect();
+        let grants =
+            nodes.iter().filter(|&&node| calls.of(node).is_grant()).map(|&node| (calls.of(node).lock, node));
+        let acquires: Vec<_> =
+            grants.clone().filter(|&(_, node)| pairs.acquired[calls.rank(node)] != NONE).collect();
+        let exclusive = acquires
+            .iter()
+            .copied()
+            .filter(|&(_, node)| calls.of(node).mode == LockMode::Exclusive)
+            .collect();
         Self {
-            roles,
-            partner,
-            shared,
-            acquired,
-            gives: Lists::new(chains, gives),
-            acquires: Lists::new(chains, acquires),
-            exclusive: Lists::new(chains, exclusive),
-            again,
+            calls,
             nodes,
+            roles,
+            gives: Lists::new(chains, gives),
+            grants: Lists::new(chains, if calls.is_plain { Vec::new() } else { grants.collect() }),
+            exclusive: Lists::new(chains, exclusive),
+            acquires: Lists::new(chains, acquires),
+            partner: pairs.partner,
+            acquired: pairs.acquired,
+            again: pairs.again,
         }
     }
 
-    /// The rank of a synchronisation operation.
+    /// For each chain that has any, the acquires that take over what was released to a lock.
+    pub(super) fn takes(&self, lock: u32) -> impl Iterator<Item = (usize, &[u32])> {
+        if self.calls.is_plain { &self.acquires } else { &self.grants }.of(lock)
+    }
+
+    /// The rank of a synchronisation operation, or of the next one after another node.
     pub(super) fn rank(&self, node: u32) -> usize {
         self.nodes.partition_point(|&other| other < node)
     }
@@ -141,11 +134,65 @@ impl Syncs {
     }
 
     pub(super) fn is_shared(&self, rank: usize) -> bool {
-        self.shared[rank]
+        self.calls.of(self.nodes[rank]).mode == LockMode::Shared
     }
 
     /// For each chain that has any, the acquires of a lock that exclude another process's acquire of this kind.
     pub(super) fn excluded(&self, lock: u32, shared: bool) -> impl Iterator<Item = (usize, &[u32])> {
         if shared { &self.exclusive } else { &self.acquires }.of(lock)
+    }
+}
+
+/// Each acquire with the next release of its process. The fields are those of [`Syncs`].
+struct Pairs {
+    partner: Vec<u32>,
+    acquired: Vec<u32>,
+    again: Option<(u32, u32)>,
+    /// By rank: it need not take part in happens-before.
+    is_silent: Vec<bool>,
+}
+
+impl Pairs {
+    fn new(calls: &LockCalls<'_>) -> Self {
+        let count = calls.nodes.len();
+        let mut pairs = Self {
+            partner: vec![NONE; count],
+            acquired: vec![NONE; count],
+            again: None,
+            is_silent: vec![false; count],
+        };
+        // By user: its open hold, its last hold, and whether one of its releases has timed out.
+        let mut users: Vec<(Option<u32>, Option<u32>, bool)> = vec![(None, None, false); calls.users];
+
+        for (rank, &node) in calls.nodes.iter().enumerate() {
+            let call = calls.of(node);
+            let (open, last, has_timeout) = &mut users[call.user as usize];
+            if call.is_grant() {
+                let is_firm = !*has_timeout && calls.lapse(node).is_none();
+                pairs.acquired[rank] = if is_firm { call.lock } else { NONE };
+                if let Some(held) = open.filter(|&held| pairs.acquired[calls.rank(held)] != NONE) {
+                    pairs.again.get_or_insert((held, node));
+                }
+                (*open, *last) = (Some(node), Some(node));
+            } else if call.function == Function::Release {
+                *has_timeout |= call.reply == LockReply::Unknown;
+                let start = calls.history.start(calls.registers.op(node));
+                let is_late = last
+                    .and_then(|last| calls.lapse(last))
+                    .is_some_and(|from| from <= start || !calls.history.is_timed());
+                pairs.is_silent[rank] =
+                    call.reply == LockReply::Refused || is_late && call.reply != LockReply::Granted;
+
+                if !pairs.is_silent[rank]
+                    && let Some(held) = open.take()
+                {
+                    (pairs.partner[calls.rank(held)], pairs.partner[rank]) = (node, held);
+                    pairs.acquired[calls.rank(held)] = call.lock;
+                }
+            } else {
+                pairs.is_silent[rank] = call.function == Function::Acquire;
+            }
+        }
+        pairs
     }
 }

@@ -79,6 +79,8 @@ pub enum Because {
     NotHeld,
     /// It acquired a lock that the acquire `holder` had too. `releases` end these holds. With `is_later`, `holder` came first.
     Held { holder: OpId, releases: Vec<OpId>, is_later: bool },
+    /// It was refused the release of a lock, although nothing can have ended the hold of its `acquire`.
+    StillHeld { acquire: OpId },
     /// It was refused a lock that nobody can have held.
     NobodyHeld,
     /// Its fence is not greater than that of the `other` acquire before it.
@@ -139,6 +141,7 @@ impl Because {
             | Self::Diverges { other }
             | Self::Undelivered { put: other }
             | Self::Fence { other }
+            | Self::StillHeld { acquire: other }
             | Self::SameId { other }
             | Self::SmallerId { other }
             | Self::Unlisted { write: other, .. } => vec![*other],

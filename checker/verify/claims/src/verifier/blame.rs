@@ -105,8 +105,13 @@ impl Verifier<'_> {
         let is_plain_lock = self.spec == SpecKind::Mutex
             && history.answer(op) != Some(false)
             && !history.returned(op).is_known();
+        let has_own_result = history.answer(op) == Some(false) || history.returned(op).is_known();
 
         match history.function(op) {
+            Function::Acquire if self.model.is_synchronised() && has_own_result => self.happened(op),
+            Function::Release if self.model.is_synchronised() => {
+                self.happened(op) && history.answer(op).is_some()
+            }
             Function::Acquire if self.model.is_synchronised() || is_plain_lock => {
                 self.happened(op) && self.may_overlap_a_hold(op)
             }
@@ -157,8 +162,8 @@ impl Verifier<'_> {
         let history = &*self.history;
         let with_pending = |more: &[OpId]| history.subset(&part.operations, &[&part.pending, more].concat());
 
-        // An acquire also makes writes visible. It is wrong only if the locks are, whatever was read.
-        if self.model.is_synchronised() && history.function(op) == Function::Acquire {
+        // A call on a lock also makes writes visible. It is wrong only if the locks are, whatever was read.
+        if self.model.is_synchronised() && history.function(op).is_sync() {
             let mut data = part.operations.clone();
             data.retain(|&other| !history.function(other).is_sync());
             if self.is_consistent(&with_pending(&data))? {

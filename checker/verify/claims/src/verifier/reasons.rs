@@ -7,6 +7,7 @@ mod containers;
 mod locks;
 mod numbers;
 mod registers;
+mod synchronised;
 
 use super::Verifier;
 use super::facts::{Checked, require};
@@ -22,7 +23,7 @@ impl Verifier<'_> {
 
         // A crash that takes the store back undoes what these reasons take for certain.
         let has_one_order = self.model.is_one_view() && self.model != Model::BufferedDurableLinearizable;
-        require(has_one_order, "the model does not ask for one order")?;
+        require(has_one_order || self.model.is_synchronised(), "the model does not ask for one order")?;
         let history = &*self.history;
         let has_steps = named.iter().chain([operation]).all(|&op| history.micros(op).len() > 0);
         require(self.happened(*operation) && has_steps, "the operation has no result")?;
@@ -30,7 +31,8 @@ impl Verifier<'_> {
         let scene = Scene::new(self, *operation);
         let are_others = named.iter().all(|op| scene.others.binary_search(op).is_ok());
         require(are_others, "it names an operation that failed, or is on another object")?;
-        require(scene.holds(because) == Some(true), "the history does not bear the reason out")
+        let holds = if has_one_order { scene.holds(because) } else { scene.breaks_rule_of_locks(because) };
+        require(holds == Some(true), "the history does not bear the reason out")
     }
 }
 
@@ -103,6 +105,7 @@ impl<'a> Scene<'a> {
 
             Because::NotHeld => self.is_not_held(),
             Because::Held { holder, ref releases, is_later } => self.is_held(holder, releases, is_later),
+            Because::StillHeld { .. } => None,
             Because::NobodyHeld => self.was_free(),
             Because::Fence { other } => self.has_old_fence(other),
             Because::NoPermit { permits, ref operations } => self.has_no_permit(permits, operations),

@@ -12,7 +12,8 @@
 //! of H. In H, a read or cas of C reads from the initial state or from a write of its value to its key, and all these writes are
 //! in C. So it reads from the same one in C, and no operation of C came between. A mismatched cas finds in C the value that it
 //! found in H, because all writes to its key are in C. The restricted visible sets keep their rules. A hold of a lock in C is a
-//! hold in H, and ends no later, because each release that may end it is in C. **eventual**: all operations on its keys are in C
+//! hold in H, and ends where it did, because all that may end it is in C.
+//! So are the holds that its refusals, fences and releases may rely on. **eventual**: all operations on its keys are in C
 //! and none is pending, so its final reads are those of H.
 //!
 //! **k-atomic, delta-atomic.** As below. Leaving out a write only brings other writes nearer to their readers.
@@ -54,6 +55,7 @@ use super::fault::{Fault, refuted};
 use super::orders::Orders;
 use super::registers::{mismatched, read_of, write_of};
 use crate::history::{Function, KeyId, MicroOp, OpId, Outcome, Value};
+use crate::locks::{LockRules, is_call};
 use crate::model::Model;
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
 use crate::spec::{SpecKind, kept, object_of};
@@ -230,7 +232,10 @@ impl<'a> Core<'a> {
             Model::Eventual => {
                 outside.into_iter().find(|&op| kept(history, self.case.spec, op) && self.shares_key(op))
             }
-            _ => outside.into_iter().find(|&op| self.explains(op) || self.releases(op)),
+            _ => {
+                let of_locks = self.needs_of_locks();
+                outside.into_iter().find(|&op| self.explains(op) || of_locks.contains(&op))
+            }
         };
         match mending {
             Some(op) => refuted(format!("the core leaves out operation {op}, which could explain the rest")),
@@ -331,26 +336,16 @@ impl<'a> Core<'a> {
         write_of(history, op).into_iter().chain(parts)
     }
 
-    /// Whether the operation may be the release that ends a hold of the core.
-    fn releases(&self, op: OpId) -> bool {
-        let Case { history, ref orders, .. } = *self.case;
-        let is_own = |other: OpId, function: Function| {
-            history.function(other) == function
-                && history.process(other) == history.process(op)
-                && history.micro(other).lock() == history.micro(op).lock()
-        };
+    /// What the calls on locks need, if the model has any.
+    fn needs_of_locks(&self) -> FxHashSet<OpId> {
+        let history = self.case.history;
+        let calls: Vec<OpId> = self.members.iter().copied().filter(|&op| is_call(history, op)).collect();
+        if calls.is_empty() || !self.case.model.is_synchronised() {
+            return FxHashSet::default();
+        }
 
-        let may_end = |&acquire: &OpId| {
-            let ends_sooner = |&release: &OpId| {
-                is_own(release, Function::Release)
-                    && orders.program(acquire, release)
-                    && orders.program(release, op)
-            };
-            is_own(acquire, Function::Acquire)
-                && !orders.program(op, acquire)
-                && !self.certain.iter().any(ends_sooner)
-        };
-        history.function(op) == Function::Release && self.members.iter().any(may_end)
+        let rules = LockRules::new(history);
+        calls.iter().flat_map(|&call| rules.needs(call, self.certain.contains(&call), &calls)).collect()
     }
 
     /// Whether the operation is on a key of the core.

@@ -18,7 +18,8 @@ use super::Case;
 use super::fault::{Fault, refuted};
 use super::registers::mismatched;
 use crate::evidence::{Assumption, Edge, Why};
-use crate::history::{OpId, Outcome};
+use crate::history::{Function, OpId, Outcome};
+use crate::locks::{LockRules, is_call};
 use crate::model::Model;
 use crate::spec::{SpecKind, kept};
 use sources::Sources;
@@ -28,7 +29,8 @@ pub(super) fn check(case: &Case<'_>, edges: &[Edge], lemmas: &[Edge]) -> Result<
     let named = named(edges.iter().chain(lemmas));
     case.orders.known(&named)?;
     require_registers(case)?;
-    Facts { case, sources: Sources::new(case, &named), given: &[] }.cycle(edges, lemmas)
+    let locks = &LockRules::new(case.history);
+    Facts { case, sources: Sources::new(case, &named), locks, given: &[] }.cycle(edges, lemmas)
 }
 
 fn require_registers(case: &Case<'_>) -> Result<(), Fault> {
@@ -44,7 +46,8 @@ fn require_registers(case: &Case<'_>) -> Result<(), Fault> {
 #[cfg(test)]
 pub(super) fn edge_holds(case: &Case<'_>, edge: &Edge, lemmas: &[Edge]) -> bool {
     let named = named(lemmas.iter().chain([edge]));
-    let facts = Facts { case, sources: Sources::new(case, &named), given: &[] };
+    let locks = &LockRules::new(case.history);
+    let facts = Facts { case, sources: Sources::new(case, &named), locks, given: &[] };
     let justified = |result: Result<(), Fault>| match result {
         Err(Fault::Refuted(why)) => !why.contains("not shown to be"),
         other => other.is_ok(),
@@ -71,6 +74,7 @@ fn named<'e>(edges: impl Iterator<Item = &'e Edge>) -> Vec<OpId> {
 struct Facts<'a> {
     case: &'a Case<'a>,
     sources: Sources,
+    locks: &'a LockRules<'a>,
     /// What is assumed, in a proof by cases.
     given: &'a [Assumption],
 }
@@ -81,7 +85,10 @@ impl Facts<'_> {
         if edges.is_empty() || edges.iter().zip(next).any(|(edge, next)| edge.to != next.from) {
             return refuted("its edges do not form a cycle");
         }
-        self.all_happened(&named(edges.iter().chain(lemmas)))?;
+        // A path leaves a release that timed out only by the end of its hold, which shows that it happened.
+        let mut named = named(edges.iter().chain(lemmas));
+        named.retain(|&op| !self.is_timed_out_release(op));
+        self.all_happened(&named)?;
 
         match self.case.model {
             Model::CausalWeak | Model::CausalConvergent => pasts::check(self, edges, lemmas),
@@ -125,6 +132,14 @@ impl Facts<'_> {
         self.case.history.function(op).is_sync()
     }
 
+    fn is_timed_out_release(&self, op: OpId) -> bool {
+        let Case { history, model, .. } = *self.case;
+        model.is_synchronised()
+            && history.function(op) == Function::Release
+            && history.outcome(op) == Outcome::Info
+            && history.latest(op).is_none()
+    }
+
     fn same_key(&self, a: OpId, b: OpId) -> bool {
         let key = |op| self.case.history.micro(op).key();
         key(a).is_some() && key(a) == key(b)
@@ -134,7 +149,7 @@ impl Facts<'_> {
     fn all_happened(&self, named: &[OpId]) -> Result<(), Fault> {
         let Case { history, model, .. } = *self.case;
         let takes_part = |op: OpId| match model.is_synchronised() && self.is_sync(op) {
-            true => history.outcome(op) != Outcome::Fail,
+            true => is_call(history, op),
             false => {
                 kept(history, SpecKind::Register, op) && (model.is_one_view() || !mismatched(history, op))
             }

@@ -1,7 +1,7 @@
 //! Witnesses of weak, release and entry: an order of the synchronisation operations, reads-from, and for each key an
 //! arbitration.
 //!
-//! The order extends program order and real time, and two holds that exclude each other do not overlap. Happens-before is looked
+//! The order extends program order and real time, and follows the [rules of locks](crate::locks). Happens-before is looked
 //! up in [`happens`]. With "before" meaning happens-before or one process's program order, these conditions must hold:
 //!
 //! 1. a write has nothing before it that the arbitration of its key puts after it;
@@ -28,14 +28,14 @@ pub(super) fn check(case: &Case<'_>, witness: &Witness) -> Result<(), Fault> {
     let Witness::Synchronised { sync_order, reads_from, arbitration: by_key } = witness else {
         return refuted(format!("{} needs an order of the synchronisation operations", case.model));
     };
-    locks::check(case, sync_order)?;
+    let effective = locks::check(case, sync_order)?;
     let flat: Vec<OpId> = by_key.iter().flatten().copied().collect();
     one_order_a_key(case, by_key)?;
     let (places, happened) = arbitration(case, &flat)?;
     let sources = Sources::new(case, reads_from, happened)?;
     let scene = Scene { case, sources: &sources, places: &places };
     scene.own_process()?;
-    happens::check(&scene, sync_order)
+    happens::check(&scene, &effective)
 }
 
 /// Each order is of one key, and no key has two.

@@ -10,7 +10,7 @@ impl Scene<'_> {
         self.with(function).filter(|&op| !self.was_refused(op))
     }
 
-    fn is_granted(&self, op: OpId, function: Function) -> bool {
+    pub(super) fn is_granted(&self, op: OpId, function: Function) -> bool {
         self.is(op, function) && self.happened(op) && !self.was_refused(op)
     }
 
@@ -73,12 +73,13 @@ impl Scene<'_> {
         (self.spec == SpecKind::Mutex).then(|| was_refused && self.granted(Function::Acquire).all(is_over))
     }
 
+    pub(super) fn fence(&self, op: OpId) -> Option<i64> {
+        self.history.returned(op).as_small_int().filter(|_| self.is_granted(op, Function::Acquire))
+    }
+
     pub(super) fn has_old_fence(&self, other: OpId) -> Option<bool> {
-        let fence = |op: OpId| {
-            self.history.returned(op).as_small_int().filter(|_| self.is_granted(op, Function::Acquire))
-        };
         let is_exclusive = self.spec == SpecKind::Mutex && !self.history.shared(self.op);
-        Some(is_exclusive && self.is_sure(other) && fence(self.op)? <= fence(other)?)
+        Some(is_exclusive && self.is_sure(other) && self.fence(self.op)? <= self.fence(other)?)
     }
 
     /// The number of permits, if the object is a semaphore whose operations take and return one each.

@@ -15,6 +15,7 @@ use crate::certificate::verify::fault::{Fault, refuted};
 use crate::certificate::verify::registers::{mismatched, read_of, write_of};
 use crate::evidence::{Assumption, Branch};
 use crate::history::{OpId, Value};
+use crate::locks::LockRules;
 use crate::model::Model;
 use rustc_hash::FxHashSet;
 
@@ -27,11 +28,12 @@ pub(in crate::certificate::verify) fn check(case: &Case<'_>, branches: &[Branch]
     require_registers(case)?;
 
     let sources = Sources::new(case, &named);
+    let locks = &LockRules::new(case.history);
     let mut subtrees = vec![(branches, 0)];
     while let Some((branches, depth)) = subtrees.pop() {
         let Some(first) = branches.first() else { return refuted("it has no case") };
         let given = &first.given[..depth];
-        let facts = Facts { case, sources: sources.assuming(case.history, given), given };
+        let facts = Facts { case, sources: sources.assuming(case.history, given), locks, given };
 
         if branches.len() == 1 && first.given.len() == depth {
             facts.cycle(&first.edges, &first.lemmas)?;

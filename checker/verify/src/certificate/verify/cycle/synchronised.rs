@@ -2,8 +2,7 @@
 //!
 //! **The total order** of synchronisation operations extends program order and real time. Of two holds of a lock that
 //! exclude each other, the one whose acquire comes first has ended before the other's acquire; if it never ends, it cannot
-//! come first. A hold ends with the first release of its process after its acquire: that is the next one in program
-//! order, provided the process has no `info` release of the lock, which could have come sooner.
+//! come first. Both rules need a hold whose [end](crate::locks::LockRules::end_of) is certain, and that cannot lapse before.
 //!
 //! **Happens-before** is built from it as each model says. Since the orders used here are forced, they are in every total
 //! order that the definition may choose.
@@ -18,7 +17,7 @@ use super::{Facts, links, unjustified};
 use crate::certificate::verify::fault::{Fault, refuted};
 use crate::evidence::{Edge, Why, rules};
 use crate::history::Function::{Acquire, Release, Sync};
-use crate::history::{Function, OpId, Outcome};
+use crate::history::{Function, OpId};
 use crate::model::Model;
 use rustc_hash::FxHashSet;
 
@@ -99,13 +98,13 @@ impl Scene<'_> {
                 Some((&acquire, way)) => {
                     way.last() == Some(&to)
                         && self.excludes(acquire, to)
-                        && self.end_of(acquire) == Some(Some(from))
+                        && self.end_of(acquire, to) == Some(Some(from))
                         && self.order_way(acquire, way)
                 }
                 None => false,
             },
             rules::UNRELEASED => {
-                because.is_empty() && self.excludes(to, from) && self.end_of(to) == Some(None)
+                because.is_empty() && self.excludes(to, from) && self.end_of(to, from) == Some(None)
             }
             rules::ASSUMED => facts.assumes(from, to, because),
             rules::GUARDED => match *because {
@@ -141,25 +140,29 @@ impl Scene<'_> {
         links(from, way).all(|(a, b)| self.ordered(a, b))
     }
 
-    /// Two acquires of one lock whose holds exclude each other.
+    /// Two granted acquires of one lock whose holds exclude each other.
     fn excludes(&self, a: OpId, b: OpId) -> bool {
         let history = self.facts.case.history;
         let both_shared = history.shared(a) && history.shared(b);
         let excluded = !both_shared || history.process(a) == history.process(b);
-        a != b && self.is(a, Acquire) && self.is(b, Acquire) && self.same_lock(a, b) && excluded
+        let is_granted = |op: OpId| self.is(op, Acquire) && !history.was_refused(op);
+        a != b && is_granted(a) && is_granted(b) && self.same_lock(a, b) && excluded
     }
 
-    /// The release that ends the hold of an acquire. `Some(None)` if the hold never ends, `None` if that is not certain.
-    fn end_of(&self, acquire: OpId) -> Option<Option<OpId>> {
-        let history = self.facts.case.history;
-        let own = history.program_order(history.process(acquire)).iter().copied();
-        let mut releases = own.filter(|&op| {
-            self.is(op, Release) && self.same_lock(op, acquire) && history.outcome(op) != Outcome::Fail
-        });
-        if releases.clone().any(|release| history.outcome(release) == Outcome::Info) {
-            return None;
-        }
-        Some(releases.find(|&release| self.facts.program(acquire, release)))
+    /// The release that ends the hold of an acquire before a rival. `Some(None)` if the hold never ends, `None` if that is not certain.
+    fn end_of(&self, acquire: OpId, rival: OpId) -> Option<Option<OpId>> {
+        let locks = self.facts.locks;
+        locks.end_of(acquire).filter(|_| locks.lasts(acquire, rival))
+    }
+
+    /// Whether the first of two synchronisation operations, which are in this order, happens before the second.
+    fn hands_over(&self, a: OpId, b: OpId) -> bool {
+        let (model, locks) = (self.facts.case.model, self.facts.locks);
+        let through_lock = self.is(a, Release) && self.is(b, Acquire) && self.same_lock(a, b);
+        let through_syncs = model == Model::Release && self.is(a, Sync) && self.is(b, Sync);
+        (model == Model::Weak || through_lock || through_syncs)
+            && locks.is_effective(a, b)
+            && locks.is_effective(b, b)
     }
 
     /// entry: the release is after `a`, the acquire before `b`, both of the guard of their key, in this order.
@@ -169,8 +172,7 @@ impl Scene<'_> {
         let of_guard = |op| history.micro(op).lock().is_some() && history.micro(op).lock() == guard;
         facts.case.model == Model::Entry
             && facts.same_key(a, b)
-            && self.is(release, Release)
-            && self.is(acquire, Acquire)
+            && self.hands_over(release, acquire)
             && of_guard(release)
             && of_guard(acquire)
             && facts.program(a, release)
@@ -183,13 +185,14 @@ impl Scene<'_> {
         let facts = self.facts;
         let program = facts.program(a, b);
         match facts.case.model {
-            Model::Weak => program && (facts.is_sync(a) || facts.is_sync(b)) || self.ordered(a, b),
+            Model::Weak => {
+                program && (facts.is_sync(a) || facts.is_sync(b))
+                    || self.ordered(a, b) && self.hands_over(a, b)
+            }
             Model::Release => {
                 let acquires = self.is(a, Acquire) || self.is(a, Sync);
                 let releases = self.is(b, Release) || self.is(b, Sync);
-                let through_lock = self.is(a, Release) && self.is(b, Acquire) && self.same_lock(a, b);
-                let through_syncs = self.is(a, Sync) && self.is(b, Sync);
-                program && (acquires || releases) || (through_lock || through_syncs) && self.ordered(a, b)
+                program && (acquires || releases) || self.ordered(a, b) && self.hands_over(a, b)
             }
             _ => self.guarded.contains(&(a, b)),
         }
@@ -213,16 +216,7 @@ impl Scene<'_> {
     fn derived_sync_step(&self, edge: &Edge) -> bool {
         let Edge { from, to, .. } = *edge;
         let derived = matches!(edge.why, Why::Derived { .. }) && self.syncs(from, to);
-        derived
-            && match self.facts.case.model {
-                Model::Weak => true,
-                Model::Release => {
-                    let through_lock =
-                        self.is(from, Release) && self.is(to, Acquire) && self.same_lock(from, to);
-                    through_lock || self.is(from, Sync) && self.is(to, Sync)
-                }
-                _ => false,
-            }
+        derived && self.facts.case.model != Model::Entry && self.hands_over(from, to)
     }
 
     /// The first edge is reads-from, or from a read of the initial state; the rest leads back by happens-before, or is one

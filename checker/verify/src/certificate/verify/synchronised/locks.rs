@@ -3,15 +3,15 @@
 use crate::certificate::verify::Case;
 use crate::certificate::verify::fault::{Fault, refuted};
 use crate::certificate::verify::orders::ABSENT;
-use crate::history::{Function, LockId, OpId, Outcome, ProcessId};
-use rustc_hash::FxHashMap;
+use crate::history::{OpId, Outcome};
+use crate::locks::{LockRules, is_call};
 
 /// Checks that the order has every `ok` synchronisation operation once, and any `info` ones. It must extend program order and
-/// real time. No process may acquire a lock that it already holds, or while the hold of another process excludes it. O(n).
-pub(super) fn check(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
+/// real time, and follow the rules of locks. Returns the operations that take part in happens-before. O(n log n).
+pub(super) fn check(case: &Case<'_>, order: &[OpId]) -> Result<Vec<OpId>, Fault> {
     let history = case.history;
     let places = case.orders.places(order)?;
-    let takes_part = |op: OpId| history.function(op).is_sync() && history.outcome(op) != Outcome::Fail;
+    let takes_part = |op: OpId| is_call(history, op);
     if let Some(op) = order.iter().find(|&&op| !takes_part(op)) {
         return refuted(format!("operation {op} has no place in the order of synchronisation"));
     }
@@ -21,19 +21,10 @@ pub(super) fn check(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
     }
     case.orders.extends_program_order(&places)?;
     extends_real_time(case, order)?;
-    let mut holds: FxHashMap<LockId, Holds> = FxHashMap::default();
-    for &op in order {
-        let lock = history.micro(op).lock().expect("a synchronisation operation names one");
-        let holds = holds.entry(lock).or_default();
-        match history.function(op) {
-            Function::Acquire if !holds.acquire(history.process(op), history.shared(op)) => {
-                return refuted(format!("operation {op} acquires a lock while it is held"));
-            }
-            Function::Release => holds.release(history.process(op)),
-            _ => {}
-        }
+    match LockRules::new(history).replay(order) {
+        Ok(effective) => Ok(effective),
+        Err((op, rule)) => refuted(format!("operation {op} {rule}")),
     }
-    Ok(())
 }
 
 /// One pass is enough: if any earlier operation in the order started after this one ended, so did the one that started last.
@@ -50,32 +41,4 @@ fn extends_real_time(case: &Case<'_>, order: &[OpId]) -> Result<(), Fault> {
         }
     }
     Ok(())
-}
-
-/// The holders of a lock.
-#[derive(Default)]
-struct Holds {
-    exclusive: Option<ProcessId>,
-    shared: rustc_hash::FxHashSet<ProcessId>,
-}
-
-impl Holds {
-    /// Takes the lock, and returns whether that is possible.
-    fn acquire(&mut self, process: ProcessId, shared: bool) -> bool {
-        if self.exclusive.is_some() {
-            return false;
-        }
-        if shared {
-            return self.shared.insert(process);
-        }
-        self.exclusive = Some(process);
-        self.shared.is_empty()
-    }
-
-    fn release(&mut self, process: ProcessId) {
-        if self.exclusive == Some(process) {
-            self.exclusive = None;
-        }
-        self.shared.remove(&process);
-    }
 }
