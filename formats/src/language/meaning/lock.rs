@@ -20,7 +20,7 @@ impl Words<'_> {
         let Some(value) = self.parts.value else { return Ok(Value::NULL) };
         match event.tape().token(value) {
             Token::Nil => Ok(Value::NULL),
-            Token::Text(..) => Ok(self.intern(value, builder)),
+            _ if event.tape().text(event.bytes, value).is_some() => Ok(self.intern(value, builder)),
             Token::Int(_) if self.spec == Some("semaphore") => Ok(Value::NULL),
             Token::Int(_) if self.spec == Some("mutex") => Ok(self.intern(value, builder)),
             Token::Int(_) => {
@@ -67,7 +67,8 @@ impl Words<'_> {
     /// How many permits an acquire or release is about, if it says so.
     pub(super) fn permits(&self) -> Result<Option<i64>, Fault> {
         let tape = self.event.tape();
-        let value = self.parts.value.filter(|_| self.spec == Some("semaphore"));
+        let is_name = |value: Node| tape.text(self.event.bytes, value).is_some();
+        let value = self.parts.value.filter(|&value| self.spec == Some("semaphore") && !is_name(value));
         match self.event.node(Name::Permits).or(value).map(|permits| tape.token(permits)) {
             Some(Token::Int(permits)) if permits > 0 => Ok(Some(permits).filter(|&permits| permits != 1)),
             None | Some(Token::Nil | Token::Text(..)) => Ok(None),
