@@ -51,7 +51,10 @@ pub use crate::problem::contains::Lattice;
 #[doc(hidden)]
 pub use crate::problem::crashes::{Crashed, crashed};
 #[doc(hidden)]
-pub use crate::problem::holds::{HoldEnd, Holds};
+pub use crate::problem::{
+    held_locks::HeldLocks,
+    holds::{HoldEnd, Holds},
+};
 pub use calls::{check_calls, check_calls_after};
 #[doc(hidden)]
 pub use calls::{check_recording, confirm_by_step, doubt_partition, judge_recording};

@@ -32,6 +32,7 @@ pub(crate) mod eras;
 pub(crate) mod error;
 pub(crate) mod fit;
 pub(crate) mod groups;
+pub(crate) mod held_locks;
 pub(crate) mod hints;
 pub(crate) mod holds;
 pub(crate) mod ignored;

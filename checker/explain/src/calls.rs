@@ -179,8 +179,8 @@ pub fn in_own_words(recording: &Recording<'_>, history: &History, mut told: Expl
     let is_misnamed =
         |op: &OpId| history.function(*op) == Function::Read && !spec.observes(&calls[op.index()].op, None);
     let Some(&wrong) = told.guilty.first().filter(|_| told.operations.iter().any(is_misnamed)) else {
-        let marks = |&op: &OpId| (op, vec![("call".into(), call_text(&calls[op.index()], LONG))]);
-        told.ids = told.operations.iter().map(marks).collect();
+        let marks = |&op: &OpId| Some((op, vec![("call".into(), call_text(calls.get(op.index())?, LONG))]));
+        told.ids = told.operations.iter().filter_map(marks).collect();
         return told;
     };
 

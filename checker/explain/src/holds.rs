@@ -25,7 +25,8 @@ pub fn holds<'a>(
     let mut open = HashMap::new();
 
     for (place, &op) in program.iter().enumerate() {
-        if !history.function(op).is_sync() || !took_effect(op) {
+        let is_refused = history.function(op) == Function::Acquire && history.was_refused(op);
+        if !history.function(op).is_sync() || is_refused || !took_effect(op) {
             continue;
         }
         let lock = history.micro(op).lock();

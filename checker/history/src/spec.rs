@@ -90,11 +90,11 @@ pub use priority_queue::{Priority, PriorityQueue, PriorityQueueOp, PriorityQueue
 pub use queue::{Queue, QueueOp, QueueRet};
 #[doc(hidden)]
 pub use register::{Register, RegisterOp, RegisterRet};
-#[doc(hidden)]
-pub use registers::RegisterName;
 pub use registers::one_writer::NotOneWriter;
 #[doc(hidden)]
 pub use registers::one_writer::one_writer;
+#[doc(hidden)]
+pub use registers::{LockDetails, RegisterName};
 pub use registers::{RegisterCall, RegisterCalls, TransactionStep};
 #[doc(hidden)]
 pub use semaphore::{Semaphore, SemaphoreOp};

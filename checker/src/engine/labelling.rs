@@ -13,6 +13,8 @@ pub enum Labelling {
     Proper,
     /// These two operations on one key, one of them a write, are not ordered.
     Race(OpId, OpId),
+    /// The same, although both run under one lock: a hold has lapsed, or a call has timed out. No client is to blame.
+    Unpublished(OpId, OpId),
 }
 
 #[cfg(test)]

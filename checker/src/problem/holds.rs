@@ -129,22 +129,15 @@ impl Holds {
     /// Whether the hold of a granted acquire lasts until its [end](Self::end), if it comes before another operation.
     #[must_use]
     pub fn lasts(&self, history: &History, acquire: OpId, later: OpId) -> bool {
-        let is_confirmed = |release: OpId| {
-            !self.may_lapse_before(history, acquire, release)
-                || history.answer(release) == Some(true)
-                    && self.place(history, release).1.timed_out_acquires == 0
-        };
-        !self.may_lapse_before(history, acquire, later)
-            || self.paired_release(history, acquire).is_some_and(is_confirmed)
+        let is_in_time = |release: OpId| !self.may_lapse_before(history, acquire, release);
+        is_in_time(later) || self.paired_release(history, acquire).is_some_and(is_in_time)
     }
 
     /// Whether a release hands over the writes before it, if it comes before another operation. A late one does not.
     #[must_use]
     pub fn publishes(&self, history: &History, release: OpId, later: OpId) -> bool {
-        match LockReply::of(history, release) {
-            LockReply::Refused => return false,
-            LockReply::Granted => return true,
-            LockReply::Returned | LockReply::Unknown => {}
+        if LockReply::of(history, release) == LockReply::Refused {
+            return false;
         }
 
         let (user, place) = self.place(history, release);

@@ -4,11 +4,11 @@
 //! - An acquire is refused only while a hold excludes it. A release is refused only if its process has no hold.
 //! - A fence exceeds all earlier ones of its lock, but a shared hold may repeat the last one while another hold is open.
 //! - A hold may *lapse* from the end of its lease, or from a crash of its process. A release after that counts as refused.
-//! - Any other release needs a hold, unless it has no answer and does not directly follow a granted acquire.
+//! - Any other release needs a hold, unless it does not directly follow a granted acquire.
 //! - A refused call and a lapse take no part in happens-before.
 //!
 //! An order does not list lapses. A hold that can lapse does so directly before the first call that needs that, or before its own
-//! release if that has no answer. An earlier lapse would allow nothing more.
+//! release. An earlier lapse would allow nothing more.
 
 mod ends;
 
@@ -117,6 +117,8 @@ impl<'a> LockRules<'a> {
             time.map_or(is_listed_before, |time| (history.start(op), !is_listed_before) < (time, true))
         };
 
+        // The time of the crash is all that limits the hold of an acquire that may arrive late.
+        let release = release.filter(|_| time.is_none() || history.outcome(acquire) == Outcome::Ok);
         let is_cut = history.is_hit(crash.kind.crash()?, acquire)
             && is_before(acquire)
             && !release.is_some_and(is_before);
@@ -206,20 +208,17 @@ impl<'a> LockRules<'a> {
 
     fn release(&self, lock: &mut Lock, op: OpId, horizon: i64) -> Stepped {
         let (history, process) = (self.history, self.history.process(op));
-        let answer = history.answer(op).filter(|_| history.outcome(op) == Outcome::Ok);
-        if let Some(&hold) = lock.holds.get(&process).filter(|_| answer != Some(true)) {
+        if let Some(&hold) = lock.holds.get(&process) {
             self.lapse(lock, hold, horizon);
         }
 
-        match (lock.holds.remove(&process), answer) {
-            (Some(_), Some(false)) => Err("is refused the release of a lock that it holds"),
-            (Some(_), _) => Ok(true),
-            (None, Some(false)) => Ok(false),
-            (None, None) if history.outcome(op) == Outcome::Info || lock.lapsed.contains(&process) => {
-                Ok(false)
-            }
-            (None, None) if !self.paired.contains(&op) => Ok(true),
-            (None, _) => Err("releases a lock that it does not hold"),
+        match (lock.holds.remove(&process), history.was_refused(op)) {
+            (Some(_), true) => Err("is refused the release of a lock that it holds"),
+            (Some(_), false) => Ok(true),
+            (None, true) => Ok(false),
+            _ if history.outcome(op) == Outcome::Info || lock.lapsed.contains(&process) => Ok(false),
+            _ if self.paired.contains(&op) => Err("releases a lock that it does not hold"),
+            _ => Ok(true),
         }
     }
 

@@ -49,7 +49,6 @@ pub(crate) fn guesses_for_lock(history: &History, call: OpId, about: &[OpId]) ->
             acquires.map(|other| Because::Fence { other }).collect()
         }
         (Function::Release, Some(false)) => acquires.map(|acquire| Because::StillHeld { acquire }).collect(),
-        (Function::Release, Some(true)) => vec![Because::NotHeld],
         _ => Vec::new(),
     };
     guesses.into_iter().map(|because| Reason { operation: call, because }).collect()

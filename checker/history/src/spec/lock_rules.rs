@@ -8,10 +8,8 @@ use crate::history::{History, OpId, Outcome};
 pub enum LockReply {
     /// It timed out, so it may have happened at any later time, with any result.
     Unknown,
-    /// It returned without a yes or a no.
+    /// It returned, with `"ok":true` or without an answer.
     Returned,
-    /// `"ok":true`.
-    Granted,
     /// `"ok":false`.
     Refused,
 }
@@ -24,17 +22,13 @@ impl LockReply {
     }
 
     pub(super) fn of_answer(answer: Option<bool>) -> Self {
-        match answer {
-            None => Self::Returned,
-            Some(true) => Self::Granted,
-            Some(false) => Self::Refused,
-        }
+        if answer == Some(false) { Self::Refused } else { Self::Returned }
     }
 
     /// Whether the call certainly returned, and was not refused.
     #[must_use]
     pub fn is_success(self) -> bool {
-        matches!(self, Self::Returned | Self::Granted)
+        self == Self::Returned
     }
 }
 

@@ -165,6 +165,18 @@ pub struct RegisterCalls {
     /// Each call, if the calls are transactions. Then `calls` is empty. A missing value is 0.
     #[doc(hidden)]
     pub transactions: Vec<Vec<TransactionStep<u32, u32>>>,
+    /// For each call, unless it is empty.
+    #[doc(hidden)]
+    pub lock_details: Vec<LockDetails>,
+}
+
+/// What an acquire or a release has beside its lock.
+#[derive(Clone, Copy, Default, Debug)]
+#[doc(hidden)]
+pub struct LockDetails {
+    pub answer: Option<bool>,
+    pub fence: Option<i64>,
+    pub until: Option<i64>,
 }
 
 /// The name of a key or a value in messages. No two keys have the same name, and no two values do.
@@ -203,7 +215,14 @@ impl RegisterCalls {
         });
         let calls = calls.collect();
         let (values, value_kinds) = values.names();
-        Self { calls, keys: keys.names().0, values, value_kinds, transactions: Vec::new() }
+        Self {
+            calls,
+            keys: keys.names().0,
+            values,
+            value_kinds,
+            transactions: Vec::new(),
+            lock_details: Vec::new(),
+        }
     }
 
     /// Numbers the keys and the values of transactions. Registers hold nothing at first, and lists are empty.
@@ -236,7 +255,14 @@ impl RegisterCalls {
         };
         let transactions = calls.into_iter().map(|call| call.into_iter().map(&mut step).collect()).collect();
         let (values, value_kinds) = values.names();
-        Self { calls: Vec::new(), keys: keys.names().0, values, value_kinds, transactions }
+        Self {
+            calls: Vec::new(),
+            keys: keys.names().0,
+            values,
+            value_kinds,
+            transactions,
+            lock_details: Vec::new(),
+        }
     }
 
     /// How many calls there are.

@@ -278,10 +278,15 @@ fn contradiction(cause: Option<String>, declared: &str) -> CallError {
 
 /// The total order of a witness, if it has every call that returned.
 fn order_of(witness: &Witness, Recording { calls, .. }: &Recording<'_>) -> Option<Vec<OpId>> {
+    // The ends of leases are no calls.
+    let calls_of =
+        |order: &[OpId]| Vec::from_iter(order.iter().copied().filter(|op| op.index() < calls.len()));
     let mut order = match witness {
-        Witness::View(view) | Witness::Recovered { view, .. } => view.clone(),
+        Witness::View(view) | Witness::Recovered { view, .. } => calls_of(view),
         Witness::Views(views) | Witness::Stale { views, .. } => {
-            merge(&Vec::from_iter(views.iter().map(|view| view.order.clone())), |op| calls[op.index()].start)
+            merge(&Vec::from_iter(views.iter().map(|view| calls_of(&view.order))), |op| {
+                calls[op.index()].start
+            })
         }
         Witness::Transactions(witnessed) => witnessed.0.commit_order.iter().copied().map(OpId).collect(),
         _ => return None,

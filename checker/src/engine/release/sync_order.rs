@@ -28,6 +28,7 @@
 mod arbitration;
 mod attempt;
 mod build;
+mod confirm;
 mod constraints;
 mod explain;
 mod forced;
@@ -44,9 +45,8 @@ pub(crate) use labelled::labelled;
 use crate::engine::finding::Finding;
 use crate::engine::reads_from::{Found, Question};
 use crate::engine::scope::Scope;
-use crate::engine::solver;
 use crate::limits::{Meter, Stop};
-use crate::problem::reads_from::{Kind, LockCalls, LockNeeds, Moments, NONE, Parts, Registers};
+use crate::problem::reads_from::{Kind, LockCalls, Moments, NONE, Parts, Registers};
 use arbitration::{Arbitration, readers};
 use constraints::Constraints;
 use explain::{Contradiction, explain};
@@ -56,9 +56,6 @@ use tribunal_base::csr::Csr;
 
 /// When a round finds at most one new order per this many known ones, an order is built and tried.
 const LITTLE: usize = 8;
-
-/// The work of the solver on operations that are only suspected of a violation.
-const CONFIRMATION: u64 = 1 << 26;
 
 /// Clocks with so many counters in all take hundreds of megabytes.
 const MANY_COUNTERS: usize = 1 << 25;
@@ -91,24 +88,13 @@ pub(super) fn decide(Question { table, scope, registers, meter }: Question<'_>) 
     let scope = Scope { evidence: scope.evidence || !calls.is_plain, ..scope };
     let (readers, syncs) = (&readers(registers), &Syncs::new(scope, calls));
     let may_schedule = !scope.history.is_timed() && registers.len() > table.budgets.few_operations;
-    match (Saturation { scope, registers, readers, syncs, moments, likely, meter })
-        .decide(tried, may_schedule)?
-    {
+    let saturation = Saturation { scope, registers, readers, syncs, moments, likely, meter };
+    match saturation.decide(tried, may_schedule)? {
         Some(Finding { evidence: Err(refutation), .. }) if !calls.is_plain => {
-            confirm(scope, registers, &registers.nodes_of(refutation.named()), meter)
+            saturation.confirm(&registers.nodes_of(refutation.named()), meter)
         }
         finding => Ok(finding),
     }
-}
-
-/// The orders above pair each acquire with the next release of its process. But a call that timed out may have come later or never,
-/// and a hold may have lapsed. So the solver must confirm a violation. It gets the suspects and all that their holds need.
-fn confirm(scope: Scope<'_>, registers: &Registers, suspects: &[u32], meter: &Meter) -> Found {
-    let locks = LockNeeds::new(scope.history, registers).of(suspects.iter().copied());
-    let nodes = registers.with_their_sources([suspects, &locks].concat());
-
-    let part = Parts::new(registers, registers.sources.all()).take(&nodes);
-    Ok(Some(solver::decide(scope, &part, meter)?).filter(|finding| finding.evidence.is_err()))
 }
 
 struct Saturation<'a> {
@@ -159,14 +145,6 @@ impl Saturation<'_> {
             |edge: &Edge| Edge { from: nodes[edge.from as usize], to: nodes[edge.to as usize], ..*edge };
         Saturation { registers, readers, syncs, ..*self }
             .derive(|edges| self.repair(None, &edges.iter().map(original).collect::<Vec<_>>()))
-    }
-
-    /// A violation of some nodes, if the solver finds one soon.
-    fn confirm_briefly(&self, suspects: &[u32]) -> Found {
-        match confirm(self.scope, self.registers, suspects, &self.meter.with_work(CONFIRMATION)) {
-            Err(Stop::Budget | Stop::Memory) => Ok(None),
-            found => found,
-        }
     }
 
     /// All nodes but the writes of unknown outcome in the middle of a process, and what read from them.

@@ -254,7 +254,7 @@ impl Encoding<'_> {
         Some(is_open)
     }
 
-    /// For a release without an answer: literals that each say that the last hold of its process has lapsed before it.
+    /// For a release that returned: literals that each say that the last hold of its process has lapsed before it.
     fn lapses_before(&mut self, release: u32) -> Result<Vec<Lit>, Stop> {
         let call = self.locks.calls.of(release);
         let mut literals = Vec::new();

@@ -1,14 +1,16 @@
 //! Typed calls as a history of registers, for the models that are about registers alone.
 //!
 //! The specification says which register each call reads or writes. The history keeps the calls in their order, so an operation's
-//! id is its call's index. Keys and values are numbered before they get names, so those that differ by `Eq` also differ in the
+//! id is its call's index. The ends of leases follow them. Keys and values are numbered before they get names, so those that differ by `Eq` also differ in the
 //! history.
 
 use super::recording::{CallFeatures, Recording, with_recording};
 use super::{Call, CallCrash, CallError};
 use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
 use crate::model::Model;
-use crate::spec::{RegisterCall, RegisterCalls, RegisterName, SequentialSpec, SpecKind, TransactionStep};
+use crate::spec::{
+    LockDetails, RegisterCall, RegisterCalls, RegisterName, SequentialSpec, SpecKind, TransactionStep,
+};
 
 /// The calls as a history of registers, as a register model sees it. Operation ids are indices of the calls.
 ///
@@ -80,7 +82,16 @@ pub(super) fn history_of(recording: &Recording<'_>, registers: &RegisterCalls) -
         if call.function == Function::Cas && call.answer.is_none() && call.outcome == Outcome::Ok {
             return Err(CallError::NoAnswer { call: index });
         }
-        builder.push(&Operation { micros: &micros, ..call })?;
+        let LockDetails { answer, fence, until } =
+            registers.lock_details.get(index).copied().unwrap_or_default();
+        let op = builder.push(&Operation { micros: &micros, answer: call.answer.or(answer), ..call })?;
+        if let Some(fence) = fence {
+            let fence = builder.int(fence);
+            builder.set_returned(op, fence);
+        }
+        if let Some(until) = until {
+            builder.set_until(op, until);
+        }
     }
 
     names.guard_namesakes(&mut builder, &registers.calls);

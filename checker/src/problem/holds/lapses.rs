@@ -80,8 +80,10 @@ fn of_crashes(history: &History, calls: &[OpId]) -> Vec<(OpId, i64)> {
                 next_return = Some(call);
             } else if may_hold(history, call) {
                 let is_open = |event: &&&Event| {
+                    // An acquire that timed out may arrive after that release.
+                    let may_be_delayed = history.outcome(call) == Outcome::Info && time(event).is_some();
                     began_before(call, event)
-                        && next_return.is_none_or(|release| !began_before(release, event))
+                        && (may_be_delayed || next_return.is_none_or(|release| !began_before(release, event)))
                 };
                 let first = own().filter(is_open).map(|event| time(event).unwrap_or(i64::MIN)).min();
                 found.extend(first.map(|from| (call, from)));

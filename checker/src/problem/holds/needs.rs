@@ -2,14 +2,15 @@
 //!
 //! | call | needs |
 //! | --- | --- |
-//! | an acquire | whatever may end its hold: releases, and the end of its lease |
-//! | a release that says that it succeeded, or that may be late | the acquires whose hold it may belong to |
-//! | a refused acquire, or a shared one that repeats a fence | the acquires that may hold the lock at that time |
+//! | a granted acquire | whatever may end its hold: releases, and the end of its lease |
+//! | a release that may be late, or that follows an acquire | the acquires whose hold it may belong to |
+//! | a refused acquire, or a shared one that repeats a fence | the acquires that may hold the lock at that time, and what may end their holds |
 //!
 //! # Why that is sound
-//! Restrict the order of the whole history to the part. Each hold of the part then begins and ends where it did. So a granted acquire
-//! and a refused release find no more holds than they did, and the calls that depend on a hold find theirs. A release without its
-//! acquire is always allowed, and was not late, so it hands over no more than it did. Fewer fences still grow.
+//! Restrict the order of the whole history to the part, and leave out each acquire that timed out and has lost its release. Each
+//! hold of the part then begins and ends where it did. So a granted acquire and a refused release find no more holds than they did,
+//! and the calls that depend on a hold find theirs. A release without its acquire is always allowed, and was not late, so it hands
+//! over no more than it did. Fewer fences still grow.
 
 use super::{Holds, lock_of};
 use crate::history::{Function, History, LockId, NEVER, OpId};
@@ -33,11 +34,9 @@ pub(crate) enum List {
     /// Of one process on one lock, by the number of that pair.
     SpareReleases(usize),
     TimedOutAcquires(usize),
-    /// The last one is first.
-    ReleasesBackwards(usize),
     /// Of all processes, by their ends.
     Granted(Option<LockId>),
-    /// Of all processes, by their starts.
+    /// Of all processes, by their starts. The first one of each process brings the releases that may end their holds.
     TimedOut(Option<LockId>),
 }
 
@@ -47,7 +46,8 @@ pub(super) type Rivals = FxHashMap<Option<LockId>, Acquires>;
 #[derive(Default, Debug)]
 pub(super) struct Acquires {
     granted: Vec<OpId>,
-    timed_out: Vec<OpId>,
+    /// Each with the start of the acquire that brings it.
+    timed_out: Vec<(i64, OpId)>,
     /// For each granted one, of it and those before it: the latest start of an exclusive one, and the latest end of a hold.
     exclusive_start: Vec<i64>,
     hold_end: Vec<i64>,
@@ -65,15 +65,8 @@ impl Holds {
 
         let mut needs = match (history.function(op), LockReply::of(history, op)) {
             (Function::Acquire, LockReply::Refused) => self.holders_beside(history, op),
-            (Function::Acquire, LockReply::Unknown) => {
-                let (user, place) = self.place(history, op);
-                vec![
-                    Need::First(place.spare_releases, List::SpareReleases(place.user)),
-                    Need::First(user.releases.len() - place.releases, List::ReleasesBackwards(place.user)),
-                ]
-            }
-            (Function::Acquire, _) => self.needs_of_hold(history, op),
             (_, LockReply::Refused | LockReply::Unknown) => Vec::new(),
+            (Function::Acquire, _) => self.needs_of_hold(history, op),
             _ => self.needs_of_release(history, op),
         };
         needs.extend(self.expiry(op).map(Need::One));
@@ -87,9 +80,8 @@ impl Holds {
         match list {
             List::SpareReleases(user) => users[user].spare_releases[at],
             List::TimedOutAcquires(user) => users[user].timed_out_acquires[at],
-            List::ReleasesBackwards(user) => users[user].releases[users[user].releases.len() - 1 - at],
             List::Granted(lock) => self.rivals(history)[&lock].granted[at],
-            List::TimedOut(lock) => self.rivals(history)[&lock].timed_out[at],
+            List::TimedOut(lock) => self.rivals(history)[&lock].timed_out[at].1,
         }
     }
 
@@ -146,18 +138,14 @@ impl Holds {
 
     fn needs_of_release(&self, history: &History, release: OpId) -> Vec<Need> {
         let (user, place) = self.place(history, release);
-        let is_granted = history.answer(release) == Some(true);
         let may_be_late =
             place.last_acquire.is_some_and(|acquire| self.may_lapse_before(history, acquire, release));
-        let mut needs =
-            Vec::from_iter(place.last_acquire.filter(|_| is_granted || may_be_late).map(Need::One));
+        let mut needs = Vec::from_iter(place.last_acquire.filter(|_| may_be_late).map(Need::One));
 
         let is_first = |acquire| self.place(history, acquire).1.releases == place.releases;
         let is_paired = |acquire| self.paired_release(history, acquire) == Some(release);
         let has_own_hold = !may_be_late && place.last_acquire.is_some_and(is_paired);
-        if !has_own_hold
-            && (is_granted || place.last_acquire.is_some_and(is_first) || user.first_lapse.is_some())
-        {
+        if !has_own_hold && (place.last_acquire.is_some_and(is_first) || user.first_lapse.is_some()) {
             needs.push(Need::First(place.timed_out_acquires, List::TimedOutAcquires(place.user)));
         }
         needs
@@ -176,7 +164,7 @@ impl Holds {
             .max(acquires.hold_end.partition_point(|&hold_end| hold_end < start));
         let last = acquires.start.partition_point(|&other| other <= end).max(first);
 
-        let timed_out = acquires.timed_out.partition_point(|&other| history.start(other) <= end);
+        let timed_out = acquires.timed_out.partition_point(|&(start, _)| start <= end);
         let mut needs = vec![Need::First(timed_out, List::TimedOut(lock))];
         if last - first > MOST_RIVALS {
             needs.push(Need::First(last, List::Granted(lock)));
@@ -200,8 +188,14 @@ impl Holds {
                 let acquires = rivals.entry(lock_of(history, call)).or_default();
                 match LockReply::of(history, call) {
                     LockReply::Refused => {}
-                    LockReply::Unknown => acquires.timed_out.push(call),
-                    LockReply::Returned | LockReply::Granted => acquires.granted.push(call),
+                    LockReply::Unknown => {
+                        let (user, place) = self.place(history, call);
+                        let ends =
+                            [&user.spare_releases[..place.spare_releases], &user.releases[place.releases..]];
+                        let ends = ends.into_iter().filter(|_| place.timed_out_acquires == 0).flatten();
+                        acquires.timed_out.extend(ends.chain([&call]).map(|&op| (history.start(call), op)));
+                    }
+                    LockReply::Returned => acquires.granted.push(call),
                 }
             }
             rivals.values_mut().for_each(|acquires| self.index(history, acquires));
@@ -211,7 +205,7 @@ impl Holds {
 
     fn index(&self, history: &History, acquires: &mut Acquires) {
         crate::sort::by_key(&mut acquires.granted, |acquire| history.end(acquire));
-        crate::sort::by_key(&mut acquires.timed_out, |acquire| history.start(acquire));
+        crate::sort::by_key(&mut acquires.timed_out, |(start, _)| start);
 
         let (mut exclusive_start, mut hold_end, mut fences) = (i64::MIN, i64::MIN, FxHashSet::default());
         for &acquire in &acquires.granted {

@@ -101,7 +101,7 @@ impl<'a> LockCalls<'a> {
         self.calls.push(call);
         self.has_features |=
             call.reply == LockReply::Refused || self.fence(node).is_some() || self.lapse(node).is_some();
-        self.is_plain &= call.reply.is_success() && !(call.is_unpaired && call.reply == LockReply::Granted);
+        self.is_plain &= call.reply.is_success();
     }
 
     #[inline]

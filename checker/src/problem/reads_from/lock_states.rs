@@ -1,6 +1,6 @@
 //! Who holds which lock, along an order of the synchronisation operations. The [rules](crate::spec::lock_rules) are those of `mutex`.
 //!
-//! The models add one case: a release that does not follow an acquire, and has no answer, is a signal. It needs no hold.
+//! The models add one case: a release that does not follow an acquire, and is not refused, is a signal. It needs no hold.
 //!
 //! An order does not list the lapses of holds. A hold lapses directly before the first call that gains by it, if no later call had
 //! ended before the hold could lapse. No other choice allows more: until then the hold can explain refusals, and is in nobody's way.
@@ -135,7 +135,6 @@ impl<'a> LockStates<'a> {
         if call.may_hold() {
             while self.obstacle(node).is_some_and(|hold| self.lapse(hold, horizon)) {}
         } else if call.function == Function::Release
-            && call.reply != LockReply::Granted
             && let Some(hold) = self.own_hold(node)
         {
             self.lapse(hold, horizon);

@@ -25,14 +25,8 @@ impl LockRules<'_> {
     /// Whether the hold of a granted acquire cannot have lapsed by the time of a later call.
     #[must_use]
     pub fn lasts(&self, acquire: OpId, later: OpId) -> bool {
-        let found_it = |release: OpId| {
-            let is_only_hold =
-                !self.around(release).before.iter().any(|&op| self.is_timed_out(op, Function::Acquire));
-            !self.may_lapse_before(acquire, release)
-                || self.history.answer(release) == Some(true) && is_only_hold
-        };
-        !self.may_lapse_before(acquire, later)
-            || self.sure_end(acquire, &self.around(acquire)).is_some_and(found_it)
+        let is_in_time = |call: OpId| !self.may_lapse_before(acquire, call);
+        is_in_time(later) || self.sure_end(acquire, &self.around(acquire)).is_some_and(is_in_time)
     }
 
     /// Whether a call takes part in happens-before, if it happened, and was not after `later`.
@@ -41,8 +35,7 @@ impl LockRules<'_> {
         if history.was_refused(call) {
             return false;
         }
-        let is_confirmed = history.outcome(call) == Outcome::Ok && history.answer(call) == Some(true);
-        if self.lapses.is_empty() || !self.is(call, Function::Release) || is_confirmed {
+        if self.lapses.is_empty() || !self.is(call, Function::Release) {
             return true;
         }
 
@@ -164,18 +157,16 @@ impl LockRules<'_> {
     fn needs_of_release(&self, release: OpId, members: &[OpId]) -> Vec<OpId> {
         let Around { before, .. } = self.around(release);
         let last = before.iter().copied().rfind(|&op| self.is_granted(op));
-        let is_confirmed = self.history.answer(release) == Some(true);
         let may_be_late = |acquire: OpId| self.may_lapse_before(acquire, release);
 
-        let mut needs = Vec::from_iter(last.filter(|&last| is_confirmed || may_be_late(last)));
+        let mut needs = Vec::from_iter(last.filter(|&last| may_be_late(last)));
         if last.is_some_and(|last| {
             !may_be_late(last) && self.sure_end(last, &self.around(last)) == Some(release)
         }) {
             return needs;
         }
 
-        let needs_hold = is_confirmed
-            || self.paired.contains(&release) && last.is_some_and(|last| members.contains(&last));
+        let needs_hold = self.paired.contains(&release) && last.is_some_and(|last| members.contains(&last));
         let timed_out = before.iter().copied().filter(|&op| self.is_timed_out(op, Function::Acquire));
         needs.extend(timed_out.filter(|&acquire| needs_hold || may_be_late(acquire)));
         needs

@@ -160,9 +160,14 @@ impl HistoryBuilder {
             return Ok(drains);
         }
         let acked = self.acked();
+        let mut latest = self.marks.times.clone();
+        for place in 1..latest.len() {
+            latest[place] = latest[place].max(latest[place - 1]);
+        }
+
         for op in leases {
             let until = self.until_of.get(&op).copied().unwrap_or_default();
-            let until = self.instant(op, until)?;
+            let until = self.instant(op, until, &latest)?;
             if self.function(op) == Function::Call {
                 // Its data type compares it with the times of operations.
                 self.until_of.insert(op, until.unwrap_or(i64::MAX));
@@ -289,15 +294,15 @@ impl HistoryBuilder {
         acked
     }
 
-    /// The instant of a moment, or `None` if it is after everything recorded.
-    fn instant(&self, op: OpId, until: i64) -> Result<Option<i64>, HistoryError> {
+    /// The instant of a moment, or `None` if it is after everything recorded. `latest` has the greatest time up to each event.
+    fn instant(&self, op: OpId, until: i64, latest: &[i64]) -> Result<Option<i64>, HistoryError> {
         let has_clock = !self.marks.times.is_empty();
         match self.marks.is_list() && !self.marks.by_time {
             false => Ok(Some(until)),
             true if !has_clock => Err(HistoryError::NoClock { op, line: self.lines.get(op) }),
             true => {
-                let place = self.marks.times.iter().position(|&time| time >= until);
-                Ok(place.and_then(|place| i64::try_from(place).ok()))
+                let place = latest.partition_point(|&time| time < until);
+                Ok(i64::try_from(place).ok().filter(|_| place < latest.len()))
             }
         }
     }

@@ -42,7 +42,7 @@ pub(super) fn attempt(
                 Witness::Omitted
             };
             let labelling =
-                scope.evidence.then(|| labelled::label(registers, timeline, meter)).transpose()?;
+                scope.evidence.then(|| labelled::label(scope, registers, timeline, meter)).transpose()?;
             return Ok(Ok(Finding { labelling, ..Finding::holds(witness) }));
         }
         Ok(_) => {}

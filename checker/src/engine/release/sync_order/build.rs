@@ -6,7 +6,7 @@
 //! | this call | draws on |
 //! | --- | --- |
 //! | an acquire that finds a hold | its release, else its lapse, else a release that timed out |
-//! | a refused acquire that finds none | an acquire whose hold can end before the next one must begin |
+//! | a refused acquire that finds none | an acquire whose hold [can end](holders) before the next one must begin |
 //! | a release that needs a hold | an acquire of its process that timed out |
 //!
 //! A call that timed out is placed only if another one needs it. A refusal changes nothing, so it is placed as soon as it fits.
@@ -15,6 +15,7 @@
 //!
 //! Complexity: O(e log s) for e edges among s operations, except that every change of a lock visits its open calls.
 
+mod holders;
 mod queue;
 mod timetable;
 
@@ -28,9 +29,6 @@ use crate::spec::lock_rules::{LockMode, LockReply};
 use queue::{AT_ONCE, Queue};
 use std::collections::VecDeque;
 use timetable::{Agenda, Timetable};
-
-/// A refusal looks at so many of the last acquires that timed out, and at so many of the next granted ones.
-const NEARBY: usize = 64;
 
 /// The calls that wait for each other, and the acquires that they depend on.
 #[derive(Debug)]
@@ -60,6 +58,7 @@ pub(super) fn order(
         locks: vec![OpenCalls::default(); scope.history.lock_count()],
         spare_releases: vec![VecDeque::new(); if calls.is_plain { 0 } else { calls.users }],
         by_deadline: times.by_deadline(),
+        by_user: times.by_user(),
         grants: times.grants(),
         fences: times.fences(),
     };
@@ -102,6 +101,7 @@ struct Builder<'a> {
     /// By user. The oldest comes first, because it hands over the least.
     spare_releases: Vec<VecDeque<u32>>,
     by_deadline: Agenda,
+    by_user: Agenda,
     grants: Agenda,
     fences: Agenda,
 }
@@ -185,6 +185,7 @@ impl Builder<'_> {
     }
 
     fn grant(&mut self, acquire: u32, call: LockCall) -> bool {
+        self.grant_shorter_holds(acquire, call);
         if !self.grant_smaller_fences(acquire, call.lock) || !self.clear_way(acquire) {
             return false;
         }
@@ -202,6 +203,24 @@ impl Builder<'_> {
             at += 1;
         }
         self.place(acquire)
+    }
+
+    /// Lets the acquires go first that cannot wait for the end of this hold, and whose own holds can end in time. Their leases have
+    /// run out before their responses arrived.
+    fn grant_shorter_holds(&mut self, acquire: u32, call: LockCall) {
+        if self.calls.fence(acquire).is_some() {
+            return;
+        }
+
+        let (times, mut at) = (self.times, 0);
+        while let Some(&other) = self.locks[call.lock as usize].grants.get(at) {
+            let must_lead =
+                times.due(other) < times.first_end(acquire) && times.first_end(other) <= times.due(acquire);
+            if self.is_open(other) && must_lead && self.calls.of(other).mode.excludes(call.mode) {
+                self.grant(other, self.calls.of(other));
+            }
+            at += 1;
+        }
     }
 
     fn grant_smaller_fences(&mut self, acquire: u32, lock: u32) -> bool {
@@ -237,21 +256,15 @@ impl Builder<'_> {
             return self.release(release, self.calls.of(release));
         }
 
-        // Such a release must find the hold, unless that has lapsed.
-        let pending = self
-            .pending_return(hold)
-            .map(|release| self.calls.of(release))
-            .filter(|release| release.reply.is_success());
-        if pending.is_some_and(|release| release.reply == LockReply::Granted) {
-            return false;
-        }
-
         let horizon = self.horizon();
         if self.states.lapse(hold, horizon) {
             self.notice_change(call.lock);
             return true;
         }
-        pending.is_none_or(|release| release.is_unpaired)
+
+        // The first release after an acquire must find its hold.
+        let pending = self.pending_return(hold).map(|release| self.calls.of(release));
+        pending.is_none_or(|release| release.is_unpaired || !release.reply.is_success())
             && self.spare_releases[call.user as usize].pop_front().is_some_and(|release| self.place(release))
     }
 
@@ -283,65 +296,6 @@ impl Builder<'_> {
         };
         let Some(&acquire) = spares.iter().rfind(is_own) else { return false };
         self.clear_way(acquire) && self.place(acquire) && self.place(release)
-    }
-
-    /// Grants an acquire early, so that a refusal finds its hold. The refusal is then placed with it.
-    fn find_holder(&mut self, refusal: u32, call: LockCall) -> bool {
-        let open = &self.locks[call.lock as usize];
-        let granted = open.grants.iter().filter(|&&acquire| self.is_open(acquire));
-        let spare = open
-            .spare_acquires
-            .iter()
-            .rev()
-            .take(NEARBY)
-            .filter(|&&acquire| self.stage(acquire) == Stage::Spare);
-
-        // Of those that timed out, the one whose release is due first is of the least use later.
-        let urgency = |acquire: u32| match self.calls.of(acquire).reply {
-            LockReply::Unknown => {
-                (1, self.pending_return(acquire).map_or(NEVER, |release| self.times.due(release)))
-            }
-            _ => (0, self.times.due(acquire)),
-        };
-        let explains = |&acquire: &u32| {
-            let other = self.calls.of(acquire);
-            other.mode.excludes(call.mode) || other.user == call.user
-        };
-
-        for acquire in crate::sort::sorted(granted.chain(spare).copied().filter(explains), urgency) {
-            if self.has_room(acquire) {
-                self.grant(acquire, self.calls.of(acquire));
-            }
-            if self.stage(refusal) == Stage::Placed {
-                return true;
-            }
-        }
-        false
-    }
-
-    /// Whether the hold of an acquire can end before any acquire is due that it excludes.
-    fn has_room(&mut self, acquire: u32) -> bool {
-        let call = self.calls.of(acquire);
-        let lapse = self.calls.lapse(acquire).unwrap_or(NEVER);
-        let first_end = match self.pending_return(acquire) {
-            _ if call.is_grant() => self.times.first_end(acquire),
-            Some(_) if self.times.is_confirmed(acquire) => self.times.first_end(acquire),
-            _ if !self.spare_releases[call.user as usize].is_empty() => i64::MIN,
-            None if self.times.next_return(acquire).is_some() => lapse,
-            _ => self.times.first_end(acquire),
-        };
-
-        let Self { calls, times, stages, grants, .. } = self;
-        let is_placed = |node: u32| stages[calls.rank(node)] == Stage::Placed;
-        let sooner = grants
-            .rest(call.lock, is_placed)
-            .iter()
-            .take(NEARBY)
-            .take_while(|&&other| times.due(other) < first_end);
-        !sooner.copied().filter(|&other| other != acquire && !is_placed(other)).any(|other| {
-            let other = calls.of(other);
-            other.mode.excludes(call.mode) || other.user == call.user
-        })
     }
 
     /// The next release of an acquire's process that returned, unless it is placed.

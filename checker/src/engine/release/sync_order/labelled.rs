@@ -6,7 +6,10 @@ use crate::engine::reads_from::saturation::ancestors::Ancestors;
 use crate::engine::scope::Scope;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
+use crate::model::Model;
+use crate::problem::held_locks::HeldLocks;
 use crate::problem::reads_from::{Kind, LockCalls, Moments, Registers, Step, Timeline};
+use std::cell::OnceCell;
 
 /// Whether a history is properly labelled by this order of its synchronisation operations. `None` if that depends on whether
 /// some writes of unknown outcome happened.
@@ -22,7 +25,8 @@ pub(crate) fn labelled(
     let likely = Moments::new(scope.history, registers).order();
     let order = registers.nodes_in_order(sync_order);
     let effective = LockCalls::new(scope.history, registers).effective(&order);
-    let labelling = label(registers, &handovers::timeline(scope, registers, &likely, &effective), meter)?;
+    let labelling =
+        label(scope, registers, &handovers::timeline(scope, registers, &likely, &effective), meter)?;
     Ok(Some(labelling)
         .filter(|&labelling| labelling != Labelling::Proper || registers.sources.optional.is_empty()))
 }
@@ -33,8 +37,21 @@ pub(crate) fn labelled(
 ///
 /// # Errors
 /// The limit that was reached.
-pub(super) fn label(registers: &Registers, timeline: &Timeline, meter: &Meter) -> Result<Labelling, Stop> {
-    let mut ancestors = Ancestors::new(timeline);
+pub(super) fn label(
+    scope: Scope<'_>,
+    registers: &Registers,
+    timeline: &Timeline,
+    meter: &Meter,
+) -> Result<Labelling, Stop> {
+    let (history, held) = (scope.history, OnceCell::new());
+    let is_under_one_lock = |a: OpId, b: OpId| {
+        let guard = || history.guard_or_default(history.micro(a).key()?);
+        let mut locks = held.get_or_init(|| HeldLocks::of(history)).between(a, b);
+        history.process(a) == history.process(b)
+            || locks.any(|lock| scope.model != Model::Entry || Some(lock) == guard())
+    };
+
+    let (mut ancestors, mut unpublished) = (Ancestors::new(timeline), None);
     // By key: the last write, if there is one, and the reads since then.
     let mut recent: Vec<Vec<u32>> = vec![Vec::new(); registers.keys];
 
@@ -62,7 +79,10 @@ pub(super) fn label(registers: &Registers, timeline: &Timeline, meter: &Meter) -
         };
         if let Some(racing) = racing {
             let (a, b) = (registers.op(timeline.step(racing).node), registers.op(step.node));
-            return Ok(Labelling::Race(a.min(b), a.max(b)));
+            if !is_under_one_lock(a, b) {
+                return Ok(Labelling::Race(a.min(b), a.max(b)));
+            }
+            unpublished.get_or_insert(Labelling::Unpublished(a.min(b), a.max(b)));
         }
 
         if step.kind.writes() {
@@ -70,5 +90,5 @@ pub(super) fn label(registers: &Registers, timeline: &Timeline, meter: &Meter) -
         }
         recent.push(place);
     }
-    Ok(Labelling::Proper)
+    Ok(unpublished.unwrap_or(Labelling::Proper))
 }

@@ -53,6 +53,7 @@ impl Saturation<'_> {
         let forced = graph(scope, registers, syncs, edges);
         let vertices = if scope.history.is_timed() { 2 * syncs.nodes.len() } else { syncs.nodes.len() };
         let (mut best, mut since) = (usize::MAX, 0);
+        let mut confirmations = 0..PATIENCE;
         while since < PATIENCE {
             let (order, conflicts) = if let Some(tried) = tried.take() {
                 tried
@@ -86,7 +87,15 @@ impl Saturation<'_> {
                 let found: Vec<_> = pairs.iter().map(|&(a, b)| self.links(&order, &place, a, b)).collect();
                 let links: Vec<Link> = found.iter().flatten().flatten().copied().collect();
                 if !clauses.add(self.clause(&links)) && found.iter().all(Option::is_some) {
-                    return Ok(Some(Finding::suspects(registers.ops(&self.nodes(&pairs, &links)))));
+                    let suspects = self.nodes(&pairs, &links);
+                    if syncs.calls.is_plain {
+                        return Ok(Some(Finding::suspects(registers.ops(&suspects))));
+                    }
+                    if confirmations.next().is_some()
+                        && let found @ Some(_) = self.confirm_briefly(&suspects)?
+                    {
+                        return Ok(found);
+                    }
                 }
             }
         }

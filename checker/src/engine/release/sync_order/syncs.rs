@@ -180,8 +180,7 @@ impl Pairs {
                 let is_late = last
                     .and_then(|last| calls.lapse(last))
                     .is_some_and(|from| from <= start || !calls.history.is_timed());
-                pairs.is_silent[rank] =
-                    call.reply == LockReply::Refused || is_late && call.reply != LockReply::Granted;
+                pairs.is_silent[rank] = call.reply == LockReply::Refused || is_late;
 
                 if !pairs.is_silent[rank]
                     && let Some(held) = open.take()

@@ -109,9 +109,7 @@ impl Verifier<'_> {
 
         match history.function(op) {
             Function::Acquire if self.model.is_synchronised() && has_own_result => self.happened(op),
-            Function::Release if self.model.is_synchronised() => {
-                self.happened(op) && history.answer(op).is_some()
-            }
+            Function::Release if self.model.is_synchronised() => self.happened(op) && history.was_refused(op),
             Function::Acquire if self.model.is_synchronised() || is_plain_lock => {
                 self.happened(op) && self.may_overlap_a_hold(op)
             }

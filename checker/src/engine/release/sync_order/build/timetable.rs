@@ -64,28 +64,21 @@ impl<'a> Timetable<'a> {
         }
     }
 
-    /// The first time at which the hold of an acquire can end by a later release, or by itself.
-    pub(super) fn first_end(&self, acquire: u32) -> i64 {
+    /// The start of a call.
+    pub(super) fn start(&self, node: u32) -> i64 {
         let history = self.calls.history;
-        let start = |node: u32| {
-            if history.is_timed() {
-                history.start(self.calls.registers.op(node))
-            } else {
-                self.moments.of(node)
-            }
-        };
-        let lapse = self.calls.lapse(acquire).filter(|_| !self.is_confirmed(acquire));
-        self.next_release(acquire, 0).map(start).into_iter().chain(lapse).min().unwrap_or(NEVER)
+        if history.is_timed() { history.start(self.calls.registers.op(node)) } else { self.moments.of(node) }
+    }
+
+    /// The first time at which the hold of a granted acquire can end by a later release, or by itself.
+    pub(super) fn first_end(&self, acquire: u32) -> i64 {
+        let release = self.next_release(acquire, 0).map(|release| self.start(release));
+        release.into_iter().chain(self.calls.lapse(acquire)).min().unwrap_or(NEVER)
     }
 
     /// The next release of an acquire's process that returned.
     pub(super) fn next_return(&self, acquire: u32) -> Option<u32> {
         self.next_release(acquire, 1)
-    }
-
-    /// Whether that release says that it found the hold.
-    pub(super) fn is_confirmed(&self, acquire: u32) -> bool {
-        self.next_return(acquire).is_some_and(|release| self.calls.of(release).reply == LockReply::Granted)
     }
 
     fn next_release(&self, acquire: u32, which: usize) -> Option<u32> {
@@ -96,6 +89,11 @@ impl<'a> Timetable<'a> {
     pub(super) fn by_deadline(&self) -> Agenda {
         let returned = self.featured().filter(|&node| self.calls.of(node).reply != LockReply::Unknown);
         Agenda::new(1, &sort::sorted(returned, |node| self.calls.deadline(node)), |_| 0)
+    }
+
+    /// The calls of each user, in program order.
+    pub(super) fn by_user(&self) -> Agenda {
+        Agenda::new(self.calls.users, &Vec::from_iter(self.featured()), |node| self.calls.of(node).user)
     }
 
     /// The granted acquires of each lock, by their turns.

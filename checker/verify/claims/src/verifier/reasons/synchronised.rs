@@ -9,17 +9,12 @@ impl Scene<'_> {
     pub(super) fn breaks_rule_of_locks(&self, because: &Because) -> Option<bool> {
         let (history, op) = (self.history, self.op);
         let rules = LockRules::new(history);
-        let is_own = |&other: &OpId| history.process(other) == history.process(op);
 
         Some(match *because {
             Because::NobodyHeld => {
                 self.is(op, Function::Acquire)
                     && self.was_refused(op)
                     && rules.possible_holders(op).is_empty()
-            }
-            Because::NotHeld => {
-                let is_confirmed = self.is(op, Function::Release) && history.answer(op) == Some(true);
-                is_confirmed && !rules.possible_holders(op).iter().any(is_own)
             }
             Because::StillHeld { acquire } => {
                 let is_open =
