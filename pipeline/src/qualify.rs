@@ -6,6 +6,7 @@ pub(crate) mod assumptions;
 pub mod coverage;
 pub(crate) mod guards;
 pub(crate) mod lost_order;
+pub(crate) mod races;
 pub(crate) mod reads;
 pub(crate) mod stream;
 pub mod substance;

@@ -4,7 +4,7 @@ use crate::explain::{signs, unsupported};
 use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::tested::{self, Obligations};
 use crate::qualify::written_values::WrittenValues;
-use crate::qualify::{coverage, guards, reads};
+use crate::qualify::{coverage, guards, races, reads};
 use crate::{caught, clock_error};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
@@ -31,6 +31,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         // In a profile, a model of locks may be among the strongest without anybody asking for it.
         if outcome.standing.is_none() || required.contains(&outcome.model) {
             outcome.notes.extend(guards::unchecked_locks(history, outcome.model));
+            outcome.notes.extend(races::warning(history, outcome.model, outcome.labelling));
         }
     }
 

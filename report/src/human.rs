@@ -152,7 +152,9 @@ fn told_note(note: &Note, look: &Look) -> String {
 /// goes without saying.
 pub(crate) fn labels(outcome: &Outcome, history: &History) -> Option<String> {
     let (model, labelling) = (outcome.model, outcome.labelling?);
-    if !has_locks(history) || outcome.vacuous {
+    let is_warning =
+        |note: &Note| matches!(note.warning_kind(), Some(WarningKind::DataRace | WarningKind::WrongLock));
+    if !has_locks(history) || outcome.vacuous || outcome.notes.iter().any(is_warning) {
         return None;
     }
 
@@ -163,6 +165,10 @@ pub(crate) fn labels(outcome: &Outcome, history: &History) -> Option<String> {
         Labelling::Race(a, b) => {
             let (a, b) = (words(history, a), words(history, b));
             format!("data race: under {model}, no synchronisation orders {a} and {b}")
+        }
+        Labelling::Unpublished(a, b) => {
+            let (a, b) = (words(history, a), words(history, b));
+            format!("because of a lease, a crash or a timeout, no lock has to order {a} and {b}")
         }
     })
 }

@@ -68,7 +68,7 @@ pub enum ProblemKind {
     AboveBound,
     /// 2: a bound on anomalies cannot be measured.
     Unmeasured,
-    /// 4: warnings are denied, and there is one whose kind is not allowed.
+    /// 4: there is a warning that is denied, by default or by an option, and its kind is not allowed.
     DeniedWarning,
 }
 
@@ -92,7 +92,7 @@ impl ProblemKind {
             Self::ViolatedPair => "a guarantee holds alone, but is violated together with monotonic-reads",
             Self::AboveBound => "a history exceeds a bound of --at-most",
             Self::Unmeasured => "a bound of --at-most cannot be measured",
-            Self::DeniedWarning => "--deny-warnings refuses a pass with a warning",
+            Self::DeniedWarning => "a pass has a warning that is denied",
         }
     }
 }

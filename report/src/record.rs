@@ -412,7 +412,7 @@ impl Record {
             hardly_tested: outcome.hardly_tested,
             properly_labelled: outcome.labelling.map(|labelling| labelling == Labelling::Proper),
             race: match outcome.labelling {
-                Some(Labelling::Race(a, b)) => Some([a.0, b.0]),
+                Some(Labelling::Race(a, b) | Labelling::Unpublished(a, b)) => Some([a.0, b.0]),
                 _ => None,
             },
             labelling_text: None,

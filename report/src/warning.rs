@@ -66,6 +66,13 @@ kinds! {
     UncheckedLocks = "unchecked-locks",
         "A model of locks had no lock to check, or a key that is always used under a lock has no guard.",
         "Record the acquires and releases, or name the key's guard.";
+    WrongLock = "wrong-lock",
+        "A key is used under another lock than its guard, where entry consistency allows any stale value. The pass is \
+         inconclusive, also without `--deny-warnings`.",
+        "Take the key's guard in the client, or correct the guards.";
+    DataRace = "data-race",
+        "No synchronisation orders two operations on a key, one of them a write, so the model allows stale reads of it.",
+        "Use the key only under its lock, or allow the warning if the race is intended.";
     SpecDeclaration = "spec-declaration",
         "The step of a Rust spec contradicts its partition or reads, or has not confirmed a pass of its registers.",
         "Correct or remove the declaration that the warning names. Allow it if the spec's state \
@@ -121,6 +128,13 @@ kinds! {
 }
 
 impl WarningKind {
+    /// Whether it makes a pass inconclusive unless it is allowed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn fails_by_default(self) -> bool {
+        self == Self::WrongLock
+    }
+
     /// Whether it may leave a pass as worthless as a vacuous one. `--quiet` hides neither.
     pub(crate) fn is_grave(self) -> bool {
         matches!(self, Self::Untested | Self::FewSuccesses | Self::SkewedClocks | Self::LowerBound)

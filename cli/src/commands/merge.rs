@@ -9,8 +9,8 @@ use crate::console::{Console, Output};
 use crate::inputs;
 use crate::job_warnings::{Denied, undecided};
 use crate::report::{
-    Carried, Exit, Joiner, Look, Piece, ProblemKind, ProfileView, Record, Renderer, ReportFormat, Severity,
-    Tally, WarningKind, add_answers,
+    Carried, Exit, Joiner, Look, Piece, Problem, ProblemKind, ProfileView, Record, Renderer, ReportFormat,
+    Severity, Tally, WarningKind, add_answers,
 };
 use clap::Args;
 use parts::{Merged, Part};
@@ -147,7 +147,12 @@ fn policy_for(results: &[(Record, String)], policy: &WarningPolicy, rules: &[Rul
     let mut own = policy.for_history(&first.history, rules);
 
     for (record, _) in results {
-        own.denies |= record.problems.iter().any(|problem| problem.kind == ProblemKind::DeniedWarning);
+        let by_default = Vec::from_iter(
+            record.warnings.iter().filter_map(|warning| WarningPolicy::default().problem(warning.name)),
+        );
+        let is_by_option =
+            |problem: &Problem| problem.kind == ProblemKind::DeniedWarning && !by_default.contains(problem);
+        own.denies |= record.problems.iter().any(is_by_option);
         own.allowed
             .extend(record.warnings.iter().filter(|warning| warning.allowed).map(|warning| warning.name));
     }

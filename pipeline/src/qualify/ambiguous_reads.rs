@@ -37,8 +37,7 @@ pub(crate) struct AmbiguousReads {
 impl AmbiguousReads {
     /// Whether a model has nothing but values to tell which write a read saw.
     pub(crate) fn matter(history: &History, model: Model) -> bool {
-        #[cfg(feature = "formats")]
-        if tribunal_formats::notation::is_figure(history) {
+        if crate::times::is_figure(history) {
             return false;
         }
 

@@ -1,9 +1,11 @@
 //! What a pass says about locks. Entry consistency orders a key only through its guard, so if locks are taken
 //! and none guards a key, a pass says nothing about them.
 
+use super::races;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::advice::{Message, Setting, say};
-use tribunal_checker::history::{Function, History, KeyId, LockId, Outcome, ProcessId};
+use tribunal_checker::engine::HeldLocks;
+use tribunal_checker::history::{Function, History, KeyId, LockId, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_report::{Kind, Note, WarningKind, count};
 
@@ -66,9 +68,8 @@ fn keys(history: &History) -> impl Iterator<Item = KeyId> {
 }
 
 fn taken(history: &History) -> BTreeSet<LockId> {
-    let acquires = history
-        .ops()
-        .filter(|&op| history.function(op) == Function::Acquire && history.outcome(op) != Outcome::Fail);
+    let may_hold = |&op: &OpId| history.outcome(op) != Outcome::Fail && !history.was_refused(op);
+    let acquires = history.ops().filter(|&op| history.function(op) == Function::Acquire).filter(may_hold);
     acquires.filter_map(|op| history.micro(op).lock()).collect()
 }
 
@@ -78,12 +79,13 @@ fn is_guarded(history: &History, key: KeyId, taken: &BTreeSet<LockId>) -> bool {
 
 /// The names of keys, each with the lock that was most often the last one taken when the key was used.
 pub(super) fn suggest(history: &History) -> Vec<(String, String)> {
+    let held = HeldLocks::of(history);
     let mut uses: BTreeMap<KeyId, BTreeMap<LockId, usize>> = BTreeMap::new();
-    for_each_use(history, &mut |key, held| {
-        if let Some(&lock) = held.last() {
+    for (op, key, _) in races::uses(history) {
+        if let Some(&(lock, _)) = held.at(op).last() {
             *uses.entry(key).or_default().entry(lock).or_default() += 1;
         }
-    });
+    }
 
     let guards = uses.into_iter().filter_map(|(key, locks)| {
         let (lock, _) = locks.into_iter().max_by_key(|&(_, count)| count)?;
@@ -127,30 +129,20 @@ fn always_locked_without_guard(history: &History) -> Vec<(String, String)> {
     let taken = taken(history);
     let is_guarded = Vec::from_iter(keys(history).map(|key| is_guarded(history, key, &taken)));
 
-    let mut common: BTreeMap<KeyId, Vec<LockId>> = BTreeMap::new();
-    for_each_use(history, &mut |key, held| {
-        if !is_guarded[key.index()] {
-            common.entry(key).or_insert_with(|| held.to_vec()).retain(|lock| held.contains(lock));
-        }
-    });
-    common.into_iter().filter_map(|(key, locks)| Some(names(history, key, *locks.last()?))).collect()
-}
-
-/// Visits each use of a key, with the locks that its process held in the order in which it took them.
-fn for_each_use(history: &History, visit: &mut dyn FnMut(KeyId, &[LockId])) {
-    for process in (0..history.process_count()).map(ProcessId::from_index) {
-        let done = history.program_order(process).iter().filter(|&&op| history.outcome(op) != Outcome::Fail);
-
-        let mut held: Vec<LockId> = Vec::new();
-        for step in done.flat_map(|&op| history.micros(op)) {
-            match (step.function, step.lock(), step.key()) {
-                (Function::Acquire, Some(lock), _) => held.push(lock),
-                (Function::Release, Some(lock), _) => held.retain(|&other| other != lock),
-                (_, _, Some(key)) => visit(key, &held),
-                _ => {}
-            }
-        }
+    if is_guarded.iter().all(|&is_guarded| is_guarded) {
+        return Vec::new();
     }
+
+    let held = HeldLocks::of(history);
+    let mut common: BTreeMap<KeyId, Vec<LockId>> = BTreeMap::new();
+    for (op, key, _) in races::uses(history).filter(|(_, key, _)| !is_guarded[key.index()]) {
+        let locks = || held.at(op).iter().map(|&(lock, _)| lock);
+        common
+            .entry(key)
+            .or_insert_with(|| locks().collect())
+            .retain(|&lock| locks().any(|other| other == lock));
+    }
+    common.into_iter().filter_map(|(key, locks)| Some(names(history, key, *locks.last()?))).collect()
 }
 
 fn names(history: &History, key: KeyId, lock: LockId) -> (String, String) {

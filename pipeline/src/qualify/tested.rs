@@ -44,8 +44,7 @@ pub(crate) fn applies(history: &History, spec: SpecKind) -> bool {
         Bank, Barrier, Custom, Echo, GrowingIds, Ids, Latch, Mutex, ReentrantMutex, RwLock, Semaphore,
     };
 
-    #[cfg(feature = "formats")]
-    if tribunal_formats::notation::is_figure(history) {
+    if crate::times::is_figure(history) {
         return false;
     }
 

@@ -6,7 +6,8 @@
 use super::access::{Access, Role};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
-use tribunal_checker::history::{History, KeyId};
+use tribunal_checker::engine;
+use tribunal_checker::history::{Function, History, KeyId};
 use tribunal_checker::model::Model;
 
 /// Its ends are positions among the accesses. A lone acquire or release is both of its ends, and excludes nothing.
@@ -21,6 +22,8 @@ pub(super) struct Holds<'a> {
     accesses: &'a [Access],
     /// For each lock, by position.
     by_lock: FxHashMap<u32, Vec<Hold>>,
+    /// Only where holds may lapse: then a release may come too late to publish anything.
+    ends: Option<engine::Holds>,
 }
 
 impl<'a> Holds<'a> {
@@ -50,7 +53,9 @@ impl<'a> Holds<'a> {
                 _ => holds.push(Hold { acquire: at, release: at }),
             }
         }
-        Self { history, accesses, by_lock }
+        let may_lapse = history.has(Function::Expire) || history.crashes().next().is_some();
+        let ends = if may_lapse { Some(engine::Holds::new(history, &|_| true)) } else { None };
+        Self { history, accesses, by_lock, ends }
     }
 
     /// Pairs of a release and an access that comes after it. `reads_from` has pairs of a write and a read.
@@ -125,7 +130,9 @@ impl<'a> Holds<'a> {
     }
 
     fn is_release(&self, position: u32) -> bool {
-        matches!(self.at(position).role, Role::Release | Role::Sync)
+        let &Access { role, op, .. } = self.at(position);
+        let is_in_time = || self.ends.as_ref().is_none_or(|ends| ends.publishes(self.history, op, op));
+        role == Role::Sync || role == Role::Release && is_in_time()
     }
 
     fn is_exclusive(&self, hold: Hold) -> bool {
