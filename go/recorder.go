@@ -29,8 +29,10 @@ type Recorder struct {
 	// The named structs that were recorded: see encoder.
 	structs sync.Map
 
-	lock      sync.Mutex
-	calls     []*Call
+	lock  sync.Mutex
+	calls []*Call
+	// The lines of the crashes, by the number of calls before them.
+	crashes   map[int]string
 	processes int
 	sessions  map[string]*Client
 	err       error
@@ -77,7 +79,8 @@ func (r *Recorder) write(w io.Writer, header string, hasChosenType bool) (int64,
 	lines := bytes.NewBufferString(header)
 	openCalls := 0
 	r.lock.Lock()
-	for _, call := range r.calls {
+	for index, call := range r.calls {
+		lines.WriteString(r.crashes[index])
 		if !call.isEnded {
 			openCalls++
 		}
@@ -98,6 +101,7 @@ func (r *Recorder) write(w io.Writer, header string, hasChosenType bool) (int64,
 		}
 		lines.WriteString("}\n")
 	}
+	lines.WriteString(r.crashes[len(r.calls)])
 
 	if openCalls > 0 {
 		lines.WriteString(annotation("open_calls", strconv.Itoa(openCalls)))
@@ -210,6 +214,27 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 	return call
 }
 
+// Crash records that the client has crashed. The locks that it holds may then pass to others, which publishes none of its writes.
+// End its call first, if it has one.
+func (c *Client) Crash() {
+	r := c.recorder
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if c.last == nil {
+		return
+	}
+
+	line := fmt.Sprintf(`{"event":"crash","process":%s,"time":%d}`+"\n", c.last.process, now())
+	if r.crashes == nil {
+		r.crashes = map[int]string{}
+	}
+	r.crashes[len(r.calls)] += line
+	if r.Stream != nil {
+		_, err := io.WriteString(r.Stream, line)
+		r.keep(err)
+	}
+}
+
 // nextProcess returns the process of the client's next call. The caller has the lock.
 func (c *Client) nextProcess() string {
 	if c.name != "" {
@@ -313,6 +338,8 @@ func (c *Call) finish(end int64, field string, result any, err error) {
 //
 //	client.Call("acquire", nil, tribunal.Members{"lock": "L", "mode": "shared"})
 //	call.Returns(tribunal.Members{"result": value, "version": revision}, err)
+//
+// The end of a lease is a time.Time, as in Members{"until": time.Now().Add(ttl)}.
 type Members map[string]any
 
 // members are fields of an operation in JSON, each with a comma in front.
@@ -334,6 +361,10 @@ func (m *members) add(name string, value any) {
 			m.add(name, value)
 		}
 		return
+	}
+
+	if until, ok := value.(time.Time); ok && name == "until" {
+		value = int64(until.Sub(epoch))
 	}
 
 	text, err := m.encoder.encode(reflect.ValueOf(value), 0)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	tribunal "example.com/tribunal/go"
 )
@@ -360,6 +361,38 @@ func TestMembers(t *testing.T) {
 		recorder.Client().Call("acquire", nil, tribunal.Members{"lock": "M"}).Returns(tribunal.Members{"fence": 7}, nil)
 		if verdict := verdicts(t, &recorder); verdict != want {
 			t.Errorf("%s: %s\n%s", mode, verdict, text(t, &recorder))
+		}
+	}
+}
+
+func TestLocks(t *testing.T) {
+	needProgram(t)
+	for how, want := range map[string]string{"lease": "consistent", "crash": "consistent", "long lease": "violated", "old fence": "violated"} {
+		var stream bytes.Buffer
+		recorder := tribunal.Recorder{Stream: &stream}
+		ann, bob := recorder.Session("ann"), recorder.Session("bob")
+		until, fence := time.Now().Add(time.Hour), 8
+		if how == "lease" || how == "old fence" {
+			until = time.Now()
+		}
+		if how == "old fence" {
+			fence = 7
+		}
+
+		ann.Call("acquire", nil, "L", tribunal.Members{"until": until}).Returns(tribunal.Members{"fence": 7}, nil)
+		ann.Call("write", "x", 1).Done(nil)
+		ann.Call("read", "x").Returns(1, nil)
+		bob.Call("acquire", nil, "L").Returns(false, nil)
+		if how == "crash" {
+			ann.Crash()
+		}
+		bob.Call("acquire", nil, "L").Returns(tribunal.Members{"fence": fence}, nil)
+		bob.Call("read", "x").Returns(nil, nil)
+
+		for _, history := range []io.WriterTo{&recorder, bytes.NewReader(stream.Bytes())} {
+			if verdict := verdicts(t, history, "--model=release"); verdict != want {
+				t.Errorf("%s: %s\n%s", how, verdict, text(t, &recorder))
+			}
 		}
 	}
 }

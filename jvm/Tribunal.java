@@ -10,6 +10,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -274,6 +275,7 @@ public final class Tribunal {
      */
     public static final class Recorder {
         private final Queue<Call> calls;
+        private final Queue<String> crashes;
         private final AtomicInteger processes;
         private final Map<String, Client> sessions;
         private final Class<?>[] fails;
@@ -286,6 +288,7 @@ public final class Tribunal {
          */
         public Recorder(Class<?>... fails) {
             this.calls = new ConcurrentLinkedQueue<>();
+            this.crashes = new ConcurrentLinkedQueue<>();
             this.processes = new AtomicInteger();
             this.sessions = new ConcurrentHashMap<>();
             this.fails = fails.clone();
@@ -294,6 +297,7 @@ public final class Tribunal {
 
         private Recorder(Recorder whole, Client client) {
             this.calls = whole.calls;
+            this.crashes = whole.crashes;
             this.processes = whole.processes;
             this.sessions = whole.sessions;
             this.fails = whole.fails;
@@ -366,6 +370,18 @@ public final class Tribunal {
         }
 
         /**
+         * Records that this client has crashed. The locks that it holds may then pass to others, which publishes none of its
+         * writes.
+         */
+        public void crash() {
+            String process = client.get().lastProcess;
+            if (process != null) {
+                long time = System.nanoTime() - ORIGIN;
+                crashes.add("{\"event\":\"crash\",\"process\":" + process + ",\"time\":" + time + "}\n");
+            }
+        }
+
+        /**
          * Writes what was recorded so far to a file, for {@code tribunal check}. A call that has not ended is
          * of unknown outcome, and gets the warning {@code open-calls}.
          */
@@ -378,6 +394,9 @@ public final class Tribunal {
                     Line line = call.line();
                     out.write(line.text);
                     openCalls += line.isOpen ? 1 : 0;
+                }
+                for (String crash : crashes) {
+                    out.write(crash);
                 }
 
                 if (openCalls > 0) {
@@ -474,6 +493,11 @@ public final class Tribunal {
             return this;
         }
 
+        /** Gives the call a lease, which may end this long after its start. */
+        public Call lease(Duration length) {
+            return with("until", start + length.toNanos());
+        }
+
         /** The call took effect. */
         public void ok() {
             end("ok");
@@ -531,6 +555,8 @@ public final class Tribunal {
         private boolean isBusy;
         /** In JSON. None before the first call, and none after a call of unknown outcome: that call may still take effect. */
         private String process;
+        /** The process of its last call, whatever the outcome was. */
+        private volatile String lastProcess;
 
         Client(String name) {
             this.name = name;
@@ -546,6 +572,7 @@ public final class Tribunal {
             if (process == null) {
                 process = name != null ? name : Integer.toString(processes.getAndIncrement());
             }
+            lastProcess = process;
             return process;
         }
 

@@ -7,6 +7,7 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,6 +51,7 @@ class TribunalTest {
         tests.put("only a session keeps its order across a timeout", TribunalTest::session);
         tests.put("a name is one process", TribunalTest::sessionNames);
         tests.put("a refused call had no effect", TribunalTest::refused);
+        tests.put("a lock may be refused, and end with its lease or its holder", TribunalTest::locks);
         tests.put("a pass prints its warnings", TribunalTest::warnings);
         tests.put("a call may end in another thread", TribunalTest::asynchronous);
         tests.put("a client does one thing at a time", TribunalTest::oneThing);
@@ -75,6 +77,31 @@ class TribunalTest {
             missingProgram();
             System.out.println("ok: a missing program is told");
         }
+    }
+
+    static void locks() throws Exception {
+        equal(Verdict.CONSISTENT, takeOver(Duration.ZERO, false, 8));
+        equal(Verdict.CONSISTENT, takeOver(Duration.ofHours(1), true, 8));
+        equal(Verdict.VIOLATED, takeOver(Duration.ofHours(1), false, 8));
+        equal(Verdict.VIOLATED, takeOver(Duration.ZERO, false, 7));
+    }
+
+    /** Bob is refused a lock, and then gets it although Ann has not released it. */
+    static Verdict takeOver(Duration lease, boolean crashes, int fence) {
+        var recorder = new Recorder();
+        Recorder ann = recorder.session("ann");
+        Recorder bob = recorder.session("bob");
+
+        ann.start("acquire", null, "L").lease(lease).with("fence", 7).ok();
+        ann.run("write", "x", 1, () -> {});
+        ann.call("read", "x", () -> 1);
+        bob.call("acquire", null, "L", () -> false);
+        if (crashes) {
+            ann.crash();
+        }
+        bob.start("acquire", null, "L").with("fence", fence).ok();
+        bob.call("read", "x", () -> null);
+        return Tribunal.result(recorder, "--model", "release").verdict();
     }
 
     static void warnings() throws Exception {

@@ -328,3 +328,28 @@ def end(call, line):
     if line.get("outcome") == "fail":
         call.fail()
     call.__exit__(None, None, None)
+
+
+@pytest.mark.parametrize(
+    ("until", "crashes", "fence", "verdict"),
+    [(0, False, 8, "consistent"), (999, True, 8, "consistent"), (999, False, 8, "violated"), (0, False, 7, "violated")],
+)
+def test_a_lock_may_be_refused_and_end_with_its_lease_or_its_holder(until, crashes, fence, verdict):
+    recorder = tribunal.Recorder(clock=iter(range(999)).__next__)
+    ann, bob = recorder.session("ann"), recorder.session("bob")
+    with ann.call("acquire", lock="L", until=until) as call:
+        call.returns(7)
+    with ann.call("write", "x", 1):
+        pass
+    with ann.call("read", "x") as call:
+        call.returns(1)
+    with bob.call("acquire", lock="L") as call:
+        call.answers(False)
+    if crashes:
+        ann.crash()
+    with bob.call("acquire", lock="L") as call:
+        call.returns(fence)
+    with bob.call("read", "x") as call:
+        call.returns(None)
+
+    assert recorder.check("release").verdict == verdict

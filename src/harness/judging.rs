@@ -11,7 +11,7 @@ use super::{SavedSpec, message};
 use crate::announce::warn;
 use crate::checker::advice::Audience;
 use crate::checker::engine::{Recording, require_synchronisation};
-use crate::report::{Note, ProblemKind};
+use crate::report::{Note, ProblemKind, WarningKind};
 use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
 use tribunal_checker::history::units::Length;
 use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
@@ -105,6 +105,7 @@ impl Trial {
         pipeline.witnesses_up_to = Some(usize::MAX);
         pipeline.settle = Length::Ticks(self.settle);
         pipeline.reader.guards.clone_from(&self.guards);
+        pipeline.warnings.allowed.clone_from(&self.allowed);
         recording.has_sparse_versions = self.sparse_versions;
 
         let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) =
@@ -114,6 +115,7 @@ impl Trial {
         }
 
         let mut outcome = outcomes.swap_remove(0);
+        self.refuse_doubted(&outcome)?;
         let verdict = match &mut outcome.answer {
             Answer::Consistent(witness) => Verdict::Consistent(std::mem::replace(witness, Witness::Omitted)),
             // Only an empty history is inapplicable.
@@ -146,6 +148,18 @@ impl Trial {
             }
         };
         Ok((verdict, outcome, telling))
+    }
+
+    /// Refuses a pass with a warning that makes it inconclusive.
+    fn refuse_doubted(&self, outcome: &Outcome) -> Result<(), Failure> {
+        let fails = |note: &&Note| {
+            note.warning_kind().is_some_and(WarningKind::fails_by_default) && !self.allows(note)
+        };
+        let Some(doubt) = outcome.notes.iter().find(fails) else { return Ok(()) };
+
+        let doubt = doubt.addressed_to(Audience::Library).labelled();
+        let message = format!("the history is {}, but that proves too little\n\n  {doubt}\n", outcome.model);
+        Err(Failure::Vacuous { message })
     }
 
     /// Checks a history, and prints its warnings. If the check fails, saves the history and panics.

@@ -36,6 +36,11 @@ type Members = Map<String, Value>;
 /// An operation or a result of any type.
 pub(crate) trait Json {
     fn json(&self) -> serde_json::Result<Value>;
+
+    /// Whether its fields mean what they mean in the native format. It may then use a reserved name.
+    fn is_native(&self) -> bool {
+        false
+    }
 }
 
 impl<T: Serialize> Json for T {
@@ -147,7 +152,7 @@ fn op_members(op: &dyn Json, versions: bool) -> Result<Members, String> {
     match value("an operation", op)? {
         Value::Object(members)
             if members.get("f").is_some_and(Value::is_string)
-                && !members.keys().any(|name| is_taken(name, versions)) =>
+                && (op.is_native() || !members.keys().any(|name| is_taken(name, versions))) =>
         {
             Ok(members)
         }
@@ -212,6 +217,7 @@ pub(super) fn ret(
 ) -> Result<(), String> {
     let op = match line.get("op") {
         Some(op) => as_a_whole(op.clone()),
+        None if line.contains_key("until") => op.as_object().cloned().unwrap_or_default(),
         None => op_members(op, versions)?,
     };
     let ret = |name| !is_taken(name, versions) || name == "ret";

@@ -4,7 +4,7 @@ use super::context::Annotation;
 use super::statistics::Census;
 use crate::checker::engine::Recording;
 use crate::checker::limits::Stop;
-use crate::{History, Model, Outcome, Unknown};
+use crate::{History, Model, OpId, Outcome, Unknown};
 use std::fmt::Write as _;
 use tribunal_explain::{Explanation, call_text};
 use tribunal_report::{Look, Note, WarningKind, draw, draw_proof, who, wrap};
@@ -42,7 +42,7 @@ pub(super) fn violation(
         _ = writeln!(message, "  {}", others_do_not_matter(others));
     }
 
-    let shown: Vec<usize> = explanation.operations.iter().map(|op| op.index()).collect();
+    let shown: Vec<usize> = calls_in(explanation, recording).map(|op| op.index()).collect();
     around(&mut message, recording, annotations, &shown);
     message
 }
@@ -101,9 +101,14 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
     message
 }
 
+/// The shown operations without the ends of leases.
+fn calls_in<'a>(explanation: &'a Explanation, recording: &Recording<'_>) -> impl Iterator<Item = &'a OpId> {
+    explanation.operations.iter().filter(|op| op.index() < recording.calls.len())
+}
+
 /// Lists the shown calls with their times, and what the wrong ones should have returned. Ends with an empty line.
 fn list(message: &mut String, recording: &Recording<'_>, history: &History, explanation: &Explanation) {
-    for op in &explanation.operations {
+    for op in calls_in(explanation, recording) {
         let call = &recording.calls[op.index()];
         let (who, start) = (who(history, *op), recording.time(call.start));
         let end =

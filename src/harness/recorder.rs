@@ -311,6 +311,12 @@ impl<S: SequentialSpec> Client<S> {
         ret
     }
 
+    /// Records that only this client crashed, between two calls. The locks that it holds may pass to others, which publishes
+    /// none of its writes. It may come back, and keeps its number.
+    pub fn crash(&mut self) {
+        self.shared.crashed(self.shared.clock.next(), Some(self.process), Some(&self.who()));
+    }
+
     /// The number of this client's process. It changes after a call of unknown outcome, which ends a process, and
     /// changes back with the next call if it was a [crash](Recorder::crash) that ended it. That of a session never changes.
     #[must_use]
@@ -404,8 +410,8 @@ impl<S: SequentialSpec> Pending<'_, S> {
     /// Records that only this call's process crashed, during the call. The effect of the call is unknown, and the process may
     /// come back. The client continues and keeps its number.
     pub fn crash(mut self) {
-        let (stamp, process) = (self.client.shared.clock.next(), self.client.process);
-        self.client.shared.crashed(stamp, Some(process), Some(&self.client.who()));
+        let process = self.client.process;
+        self.client.crash();
         self.answer(Outcome::Info, None, None);
         self.client.given_up = None;
         self.client.process = process;

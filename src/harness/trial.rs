@@ -44,7 +44,7 @@ pub struct Trial {
     /// set either, there is no report, and histories go to the system's directory for temporary files.
     pub report_dir: Option<PathBuf>,
     pub(super) guards: BTreeMap<String, String>,
-    allowed: Vec<WarningKind>,
+    pub(super) allowed: Vec<WarningKind>,
 }
 
 /// A history that passed.

@@ -169,6 +169,7 @@ impl<'a> Explanation<'a> {
     }
 
     /// The few operations that matter, in the order of the input. For typed calls, `calls[id.index()]` is the call.
+    /// Only the end of a [lease](crate::spec::MemoryOp::until) has an id beyond the calls.
     #[must_use]
     pub fn operations(&self) -> &'a [OpId] {
         &self.0.operations

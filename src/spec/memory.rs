@@ -3,7 +3,7 @@
 use super::registers::Held;
 use super::{RegisterCall, RegisterCalls, field, part, wants_code};
 use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
+use crate::checker::spec::{BuiltInType, LockDetails};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
@@ -69,13 +69,14 @@ pub enum MemoryOp<K, V> {
         #[serde(deserialize_with = "field::read")]
         value: Option<V>,
     },
-    /// Takes a lock, alone or shared with others. Record an attempt that did not get it as
-    /// [failed](crate::record::Pending::fail).
+    /// Takes a lock, alone or shared with others. With [`until`](Self::until), the hold has a lease.
     Acquire {
         #[serde(deserialize_with = "field::read")]
         lock: K,
         #[serde(rename = "mode", default, with = "mode")]
         shared: bool,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        until: Option<i64>,
     },
     /// Frees a lock that was taken in either way.
     Release {
@@ -97,12 +98,23 @@ impl<K, V> MemoryOp<K, V> {
 
     /// An exclusive acquire.
     pub fn acquire(lock: impl Into<K>) -> Self {
-        Self::Acquire { lock: lock.into(), shared: false }
+        Self::Acquire { lock: lock.into(), shared: false, until: None }
     }
 
     /// A shared acquire, as by a reader of a read-write lock.
     pub fn acquire_shared(lock: impl Into<K>) -> Self {
-        Self::Acquire { lock: lock.into(), shared: true }
+        Self::Acquire { lock: lock.into(), shared: true, until: None }
+    }
+
+    /// Gives an acquire a lease, which may end from this time on the [recorder's clock](crate::record::Clock).
+    /// A hold that ends in this way publishes none of its writes.
+    ///
+    /// # Panics
+    /// If the operation is no acquire.
+    #[must_use]
+    pub fn until(self, time: i64) -> Self {
+        let Self::Acquire { lock, shared, .. } = self else { panic!("only an acquire can have a lease") };
+        Self::Acquire { lock, shared, until: Some(time) }
     }
 
     /// A release.
@@ -121,7 +133,16 @@ pub enum MemoryRet<V> {
         #[serde(deserialize_with = "field::read")]
         value: Option<V>,
     },
-    /// The result of a write, an acquire or a release.
+    /// An acquire found the lock held, or a release found no hold. Record any other refusal as
+    /// [failed](crate::record::Pending::fail).
+    #[serde(with = "refusal")]
+    Refused,
+    /// An acquire got the lock with a fencing token.
+    Fenced {
+        /// It must exceed the earlier tokens of the lock.
+        fence: i64,
+    },
+    /// The result of a write, and of an acquire or a release that succeeded.
     #[serde(with = "no_fields")]
     Done,
 }
@@ -157,7 +178,7 @@ where
             MemoryOp::Read { key } => result = MemoryRet::read(state.get(key).cloned()),
             MemoryOp::Write { key, value: Some(value) } => _ = after.insert(key.clone(), value.clone()),
             MemoryOp::Write { key, value: None } => _ = after.remove(key),
-            MemoryOp::Acquire { .. } | MemoryOp::Release { .. } => {}
+            MemoryOp::Acquire { .. } | MemoryOp::Release { .. } => result = ret.cloned().unwrap_or(result),
         }
         next.extend(ret.is_none_or(|ret| *ret == result).then_some(after));
     }
@@ -178,25 +199,45 @@ where
     }
 
     fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
-        match (matches!(op, MemoryOp::Read { .. }), ret) {
-            (true, MemoryRet::Done) => Some("`MemoryRet::Read`"),
-            (false, MemoryRet::Read { .. }) => Some("`MemoryRet::Done`"),
-            _ => None,
+        use MemoryRet::{Done, Fenced, Read, Refused};
+
+        match (op, ret) {
+            (MemoryOp::Read { .. }, Read { .. })
+            | (MemoryOp::Write { .. }, Done)
+            | (MemoryOp::Acquire { .. }, Done | Refused | Fenced { .. })
+            | (MemoryOp::Release { .. }, Done | Refused) => None,
+            (MemoryOp::Read { .. }, _) => Some("`MemoryRet::Read`"),
+            (MemoryOp::Write { .. }, _) => Some("`MemoryRet::Done`"),
+            (MemoryOp::Acquire { .. }, _) => Some("`MemoryRet::Done`, `Refused` or `Fenced`"),
+            (MemoryOp::Release { .. }, _) => Some("`MemoryRet::Done` or `Refused`"),
         }
     }
 
     fn registers(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<RegisterCalls> {
+        let lock_details = calls.iter().map(|&(op, ret)| lock_details(op, ret)).collect();
         let calls = calls.iter().map(|&(op, ret)| match (op, ret) {
             (MemoryOp::Read { key }, Some(MemoryRet::Read { value })) => {
                 RegisterCall::Read { key, value: Some(Held(value)) }
             }
             (MemoryOp::Read { key }, _) => RegisterCall::Read { key, value: None },
             (MemoryOp::Write { key, value }, _) => RegisterCall::Write { key, value: Held(value) },
-            (MemoryOp::Acquire { lock, shared }, _) => RegisterCall::Acquire { key: lock, shared: *shared },
+            (MemoryOp::Acquire { lock, shared, .. }, _) => {
+                RegisterCall::Acquire { key: lock, shared: *shared }
+            }
             (MemoryOp::Release { lock }, _) => RegisterCall::Release { key: lock },
         });
-        Some(with_separate_locks(RegisterCalls::new(Held(&None), calls)))
+        Some(with_separate_locks(RegisterCalls { lock_details, ..RegisterCalls::new(Held(&None), calls) }))
     }
+}
+
+fn lock_details<K, V>(op: &MemoryOp<K, V>, ret: Option<&MemoryRet<V>>) -> LockDetails {
+    let until = if let MemoryOp::Acquire { until, .. } = op { *until } else { None };
+    let (answer, fence) = match ret {
+        Some(MemoryRet::Refused) => (Some(false), None),
+        Some(MemoryRet::Fenced { fence }) => (None, Some(*fence)),
+        _ => (None, None),
+    };
+    LockDetails { answer, fence, until }
 }
 
 /// Gives the locks numbers of their own. Otherwise lock 0 would guard key 0, which it does not in a file.
@@ -218,24 +259,28 @@ impl<K: Debug, V: Debug> Debug for MemoryOp<K, V> {
         match (self, wants_code(f)) {
             (Self::Read { key }, true) => write!(f, "Read {{ key: {key:?} }}"),
             (Self::Write { key, value }, true) => write!(f, "Write {{ key: {key:?}, value: {value:?} }}"),
-            (Self::Acquire { lock, shared }, true) => {
-                write!(f, "Acquire {{ lock: {lock:?}, shared: {shared} }}")
+            (Self::Acquire { lock, shared, until }, true) => {
+                write!(f, "Acquire {{ lock: {lock:?}, shared: {shared}, until: {until:?} }}")
             }
             (Self::Release { lock }, true) => write!(f, "Release {{ lock: {lock:?} }}"),
             (Self::Read { key }, false) => write!(f, "read {key:?}"),
             (Self::Write { key, value }, false) => write!(f, "write {key:?} {:?}", Held(value)),
-            (Self::Acquire { lock, shared: false }, false) => write!(f, "acquire {lock:?}"),
-            (Self::Acquire { lock, shared: true }, false) => write!(f, "acquire_shared {lock:?}"),
+            (Self::Acquire { lock, shared, until }, false) => {
+                write!(f, "{} {lock:?}", if *shared { "acquire_shared" } else { "acquire" })?;
+                until.map_or(Ok(()), |until| write!(f, " until {until}"))
+            }
             (Self::Release { lock }, false) => write!(f, "release {lock:?}"),
         }
     }
 }
 
 impl<V: Debug> Debug for MemoryRet<V> {
-    /// Short, for messages: what was read, or `()`.
+    /// Short, for messages: what was read, what a lock said, or `()`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Read { value } => Held(value).fmt(f),
+            Self::Refused => f.write_str("refused"),
+            Self::Fenced { fence } => write!(f, "fence {fence}"),
             Self::Done => f.write_str("()"),
         }
     }
@@ -258,6 +303,25 @@ mod mode {
 
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
         Ok(Mode::deserialize(deserializer)? == Mode::Shared)
+    }
+}
+
+/// `"ok":false` of the native format.
+mod refusal {
+    use serde::de::Error;
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    #[derive(Serialize, Deserialize)]
+    struct Answer {
+        ok: bool,
+    }
+
+    pub(super) fn serialize<S: Serializer>(serializer: S) -> Result<S::Ok, S::Error> {
+        Answer { ok: false }.serialize(serializer)
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<(), D::Error> {
+        if Answer::deserialize(deserializer)?.ok { Err(Error::custom("it is no refusal")) } else { Ok(()) }
     }
 }
 

@@ -115,9 +115,7 @@ class Recorder(HistorySource):
 
     def annotate(self, text: str) -> None:
         """Record a remark, such as a fault that is injected."""
-        remark = {"event": "annotation", "time": self._clock(), "text": text}
-        self._remarks.append(remark)
-        self._write(remark)
+        self._add_event({"event": "annotation", "time": self._clock(), "text": text})
 
     def history(self) -> History:
         """The history so far. A call that has not ended has an unknown outcome, and gets a warning."""
@@ -144,6 +142,10 @@ class Recorder(HistorySource):
             self._stream.close()
             self._stream = None
 
+    def _add_event(self, event: dict[str, Any]) -> None:
+        self._remarks.append(event)
+        self._write(event)
+
     def _process(self) -> int:
         with self._lock:
             self._processes += 1
@@ -168,6 +170,7 @@ class Client:
         self._recorder = recorder
         self._name = name
         self._process: Union[int, str, None] = name
+        self._last_process: Union[int, str, None] = None
         self._is_busy = False
         self._lock = threading.Lock()
         self._latest: Optional[int] = None
@@ -183,6 +186,11 @@ class Client:
         if value is not _NOTHING:
             operation["value"] = _as_it_is(value)
         return Call(self._recorder, self, operation)
+
+    def crash(self) -> None:
+        """Record that this client has crashed. Its locks may then pass to others, which publishes none of its writes."""
+        if self._last_process is not None:
+            self._recorder._add_event({"event": "crash", "process": self._last_process, "time": self._now()})
 
     def _now(self) -> int:
         """Read the clock. A history orders a client's calls by their times, so these must not go back."""
@@ -203,6 +211,7 @@ class Client:
                 raise RuntimeError(f"a client does one thing at a time: take another one with {how}")
 
             self._is_busy = True
+            self._last_process = self._process
             return self._process
 
     def _end(self, is_known: bool) -> None:
@@ -234,7 +243,7 @@ class Call:
         return value
 
     def answers(self, yes: bool) -> bool:
-        """Record whether a ``cas`` matched, or an element was there, and return that answer."""
+        """Record whether a ``cas`` matched, an element was there or a lock was granted, and return that answer."""
         self._operation["ok"] = yes
         return yes
 

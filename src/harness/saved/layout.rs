@@ -61,6 +61,7 @@ impl Layout {
         let (Ok(op), Ok(ret)) = (call.op.json(), ret.json()) else { return true };
         match self.0 {
             Some(Queue | Stack | PriorityQueue | RankedQueue) => op.get("value").is_none() || ret.is_null(),
+            Some(Registers) if op.get("lock").is_some() => ret.get("value").is_none(),
             Some(Registers) => {
                 ret.get("value").is_some() == (op["f"] == "read")
                     && ret.get("ok").is_some() == (op["f"] == "cas")
@@ -167,5 +168,9 @@ impl Json for LaidOut<'_> {
     fn json(&self) -> serde_json::Result<Value> {
         let json = self.json.json()?;
         Ok(if self.is_result { self.result(json) } else { self.operation(json) })
+    }
+
+    fn is_native(&self) -> bool {
+        self.layout.0 == Some(BuiltInType::Registers)
     }
 }
