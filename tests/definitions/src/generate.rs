@@ -2,6 +2,7 @@
 //!
 //! The operations happen in a hidden order, so many histories are correct. Some results are falsified, so many are not.
 
+mod locks;
 mod machines;
 mod medium;
 mod mixed_keys;
@@ -11,6 +12,7 @@ mod replicas;
 mod times;
 mod transactions;
 
+pub use locks::{Locking, locked};
 pub use machines::{critical_sections, pipelined, session, skewed};
 pub use medium::{Shape, simulate, simulate_from};
 pub use mixed_keys::{mixed_keys, padded};

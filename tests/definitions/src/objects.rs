@@ -298,7 +298,7 @@ fn priority(value: &Value) -> i64 {
 
 /// A lock knows its holders: how often each holds it, whether shared, with which lease, and whether it got a fence. `late` lists
 /// the processes whose leases have ended.
-fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
+pub(crate) fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
     let (me, own) = (&op.process, &held["by"][&op.process]);
     let others = held["by"].as_object().into_iter().flatten().filter(|(process, _)| *process != me);
     let others: Vec<&Value> = others.map(|(_, hold)| hold).collect();
@@ -311,7 +311,7 @@ fn lock(spec: &str, op: &Op, held: &Value, number: usize) -> Vec<Value> {
             after["by"].as_object_mut().expect("holders").remove(me);
         }
         // A process whose lease has ended may not know that yet, and gets the answer "no".
-        let is_late = times == 0 && said.is_none() && list(&held["late"]).contains(&json!(me));
+        let is_late = times == 0 && list(&held["late"]).contains(&json!(me));
         return match (said, times) {
             (Some(false), _) => unless(times > 0, held.clone()),
             (_, 0) => unless(!is_late && op.is_answered(), held.clone()),

@@ -74,8 +74,10 @@ pub struct Op {
 /// A crash, which cuts off all running operations.
 #[derive(Clone, Debug)]
 pub struct Crash {
-    /// The time of the crash.
+    /// The time of the crash. Without times, this is the position of the line.
     pub time: i64,
+    /// The position of its line.
+    pub line: i64,
     /// The process that crashed, or `None` for all processes.
     pub process: Option<String>,
 }
@@ -158,9 +160,10 @@ impl History {
             Value::String(_) => Versions::Sparse,
             _ => Versions::None,
         };
-        let crash = |line: &&Value| line["event"] == "crash";
-        let crashes = lines.iter().filter(crash).map(|line| Crash {
-            time: line["time"].as_i64().expect("a time"),
+        let crashes = (0..).zip(&lines).filter(|(_, line)| line["event"] == "crash");
+        let crashes = crashes.map(|(place, line)| Crash {
+            time: line["time"].as_i64().unwrap_or(place),
+            line: place,
             process: line.get("process").map(Value::to_string),
         });
         let ops = lines.iter().enumerate().filter(|(_, line)| line.get("f").is_some());

@@ -79,7 +79,9 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
 /// A value that may expire is removed by an extra operation that finds it.
 fn with_ends(history: &History) -> History {
     let mut whole = history.clone();
-    for (number, op) in history.ops.iter().enumerate().filter(|(_, op)| op.until.is_some()) {
+    for (number, op) in
+        history.ops.iter().enumerate().filter(|(_, op)| op.until.is_some() && op.f != "acquire")
+    {
         whole.ops.push(Op {
             process: format!("the end of {number}"),
             f: "cas".into(),

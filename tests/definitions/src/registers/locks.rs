@@ -1,16 +1,18 @@
 //! The models in which locks and barriers determine what is visible: weak, release and entry.
 
-use super::{Run, Set, closed, permutations};
-use crate::record::{History, Machines, Outcome};
+mod orders;
 
-/// An operation that happened: an access, or a synchronisation.
+use super::{Run, Set, closed, permutations};
+use crate::record::{History, Machines, NEVER};
+
+/// An operation that happened: an access, or a synchronisation that took effect.
 struct Thing<'a> {
     process: &'a str,
     place: (i64, i64, usize),
+    is_answered: bool,
     key: &'a str,
     /// `acquire`, `release`, `sync`; nothing for accesses.
     f: &'a str,
-    shared: bool,
 }
 
 /// One order of all synchronisations.
@@ -22,43 +24,42 @@ struct Order<'a> {
 
 /// Whether some order of the synchronisations explains the reads.
 pub(super) fn explain(history: &History, run: &Run, model: &str) -> bool {
-    let synchronises = |&op: &usize| ["acquire", "release", "sync"].contains(&history.ops[op].f.as_str());
-    let syncs: Vec<usize> = (0..history.ops.len()).filter(synchronises).collect();
-    let doubtful: Vec<usize> =
-        syncs.iter().copied().filter(|&op| history.ops[op].outcome == Outcome::Info).collect();
-    (0..1_u32 << doubtful.len()).any(|choice| {
-        let place = |op| doubtful.iter().position(|&other| other == op);
-        let happened = |&op: &usize| place(op).is_none_or(|at| choice >> at & 1 == 1);
+    orders::possible(history).iter().any(|order| {
         let accesses = run.accesses.iter().map(|access| Thing {
             process: &access.process,
             place: access.place,
+            is_answered: access.place.1 != NEVER,
             key: &access.key,
             f: "",
-            shared: false,
         });
-        let syncs = syncs.iter().copied().filter(happened).map(|number| {
+        let syncs = order.iter().map(|&number| {
             let op = &history.ops[number];
             Thing {
                 process: &op.process,
                 place: (op.start, op.awaited_until(), number),
+                is_answered: op.is_answered(),
                 key: &op.key,
                 f: &op.f,
-                shared: op.shared,
             }
         });
         let things: Vec<Thing<'_>> = accesses.chain(syncs).collect();
         let syncs: Vec<usize> = (run.accesses.len()..things.len()).collect();
-        permutations(&syncs).iter().any(|syncs| {
-            let order = Order { things: &things, syncs, machines: history.machines };
-            order.is_possible() && order.explains(run, &order.happens_before(history, model))
-        })
+        let order = Order { things: &things, syncs: &syncs, machines: history.machines };
+        order.explains(run, &order.happens_before(history, model))
     })
 }
 
 impl Order<'_> {
     fn program(&self, a: usize, b: usize) -> bool {
         let (a, b) = (&self.things[a], &self.things[b]);
-        a.process == b.process && a.place < b.place && self.machines.has_waited(a.place.1, b.place.0)
+        let place = |thing: &Thing<'_>| match thing.place {
+            (start, NEVER, line) => (start, start, line),
+            place => place,
+        };
+        a.is_answered
+            && a.process == b.process
+            && place(a) < place(b)
+            && self.machines.has_waited(a.place.1, b.place.0)
     }
 
     fn is(&self, thing: usize, f: &str) -> bool {
@@ -69,32 +70,6 @@ impl Order<'_> {
     fn has(&self, a: usize, b: usize) -> bool {
         let place = |thing: usize| self.syncs.iter().position(|&other| other == thing);
         place(a).zip(place(b)).is_some_and(|(a, b)| a < b)
-    }
-
-    /// Whether it respects the order of each process and real time, and no process takes a lock that is already held.
-    fn is_possible(&self) -> bool {
-        let must = |a: usize, b: usize| {
-            self.program(a, b) || self.machines.latest(self.things[a].place.1) < self.things[b].place.0
-        };
-        let mut holds: Vec<usize> = Vec::new();
-        self.syncs.iter().enumerate().all(|(at, &sync)| {
-            let this = &self.things[sync];
-            let is_own = |&hold: &usize| {
-                self.things[hold].key == this.key && self.things[hold].process == this.process
-            };
-            // Shared holds may overlap.
-            let beside = |hold: &usize| {
-                self.things[*hold].key != this.key
-                    || !is_own(hold) && self.things[*hold].shared && this.shared
-            };
-            let is_free = this.f != "acquire" || holds.iter().all(beside);
-            match this.f {
-                "acquire" => holds.push(sync),
-                "release" => holds.retain(|hold| !is_own(hold)),
-                _ => {}
-            }
-            is_free && !self.syncs[at..].iter().any(|&later| must(later, sync))
-        })
     }
 
     /// For each operation, the set of operations that happen before it.

@@ -92,7 +92,7 @@ fn checked(text: &str, model: &str) -> String {
 }
 
 /// Compares the verdicts on many histories, and reports each kind of difference with the shortest history that shows it.
-fn compare(models: &[&str], cases: u64, make: &(dyn Fn(u64) -> Vec<(String, String)> + Sync)) {
+pub(crate) fn compare(models: &[&str], cases: u64, make: &(dyn Fn(u64) -> Vec<(String, String)> + Sync)) {
     let differences = Differences::default();
     let verdicts = Mutex::new(BTreeMap::<String, usize>::new());
     (0..cases).into_par_iter().for_each(|seed| {
@@ -185,17 +185,17 @@ fn what_was_wrong_once_is_right() {
                 assert_eq!(checked(text, model), expected, "{model}\n{text}");
             }
         }
-        assert_eq!(other_doors(text), Vec::<String>::new(), "{text}");
+        assert_eq!(other_doors(text, MODELS), Vec::<String>::new(), "{text}");
     }
 }
 
 /// The other outputs of the program for a history that contradict the verdict of `check`.
-fn other_doors(text: &str) -> Vec<String> {
+pub(crate) fn other_doors(text: &str, models: &[&str]) -> Vec<String> {
     let read = read_bytes(text.as_bytes(), "case", &ReadOptions::new()).expect("it is JSON");
     let Ok(history) = &read[0].history else { return Vec::new() };
     let mut wrong = Vec::new();
     let mut verdicts = BTreeMap::new();
-    for name in MODELS {
+    for name in models {
         let model = Model::from_name(name).expect("a model");
         let Ok(judgement) = check(history, model, &Options::default()) else { continue };
         let (spec, options) = (judgement.spec, VerifyOptions::default());
@@ -252,7 +252,9 @@ fn every_command(specs: &[&str]) {
     (0..cases(12, 200) / 4).into_par_iter().for_each(|seed| {
         for (at, spec) in specs.iter().enumerate() {
             let text = history(&mut Random(seed << 8 | at as u64), spec);
-            other_doors(&text).into_iter().for_each(|what| differences.add(format!("{spec}, {what}"), &text));
+            other_doors(&text, MODELS)
+                .into_iter()
+                .for_each(|what| differences.add(format!("{spec}, {what}"), &text));
         }
     });
     differences.tell(|_, text| text.to_owned());

@@ -61,7 +61,7 @@ fn text(spec: &str, lines: &[Value]) -> String {
 }
 
 /// The JSON that a command prints about a history.
-fn objects(command: &str, text: &str) -> Vec<Value> {
+pub(crate) fn objects(command: &str, text: &str) -> Vec<Value> {
     let command = format!("{command} --threads 1 --format jsonl -");
     let (_, printed) = run(&Vec::from_iter(command.split(' ')), text);
     printed.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
@@ -73,9 +73,12 @@ fn ids(value: &Value) -> BTreeSet<usize> {
 }
 
 /// What is wrong with the evidence of a violation.
-fn faults(text: &str, model: &str, result: &Value) -> Vec<&'static str> {
-    let (shown, lines) = (ids(&result["explanation"]["operations"]), Vec::from_iter(text.lines()));
-    let alone = shown.iter().fold(lines[0].to_owned(), |text, op| text + "\n" + lines[op + 1]);
+pub(crate) fn faults(text: &str, model: &str, result: &Value) -> Vec<&'static str> {
+    let shown = ids(&result["explanation"]["operations"]);
+    let mut operations = 0..;
+    let is_kept =
+        |line: &&str| !line.contains("\"f\"") || operations.next().is_some_and(|op| shown.contains(&op));
+    let alone = Vec::from_iter(text.lines().filter(is_kept)).join("\n");
     let defined = (shown.len() <= ENUMERATED).then(|| satisfies(&History::read(&alone), model)).flatten();
     let is_consistent = defined.unwrap_or_else(|| run(&["check", "-q", "-m", model, "-"], &alone).0 != 1);
 

@@ -4,6 +4,7 @@
 
 use crate::agree::{LEVELS, MODELS};
 use crate::doors::run;
+use crate::locks;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -215,8 +216,15 @@ fn types_that_know_their_callers() {
 
 #[test]
 fn registers_under_locks() {
-    let models = ["weak", "release", "entry"];
-    compare(&["register"], &models, cases(16, 40), satisfies, |random, _| critical_sections(random));
+    compare(&["register"], locks::MODELS, cases(16, 40), satisfies, |random, _| critical_sections(random));
+}
+
+#[test]
+fn registers_under_real_locks() {
+    compare(&["register"], locks::MODELS, 2 * cases(16, 80), satisfies, |random, _| {
+        let mut runs = std::iter::repeat_with(|| locks::short(random));
+        runs.find(|text| text.contains("start")).expect("most have times")
+    });
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod doors;
 mod faults;
 mod hard;
 mod implied;
+mod locks;
 mod machines;
 mod medium;
 mod medium_logs;

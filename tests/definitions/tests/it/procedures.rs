@@ -76,7 +76,7 @@ const KNOWN_SOURCES: &[(&str, &str)] = &[
 ];
 
 /// The verdict, and the procedures that were used for it.
-fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTreeSet<&'static str>) {
+pub(crate) fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTreeSet<&'static str>) {
     let read = read_bytes(text.as_bytes(), "case", &ReadOptions::new()).expect("it is JSON");
     let Ok(recorded) = &read[0].history else { return ("refused".into(), BTreeSet::new()) };
     let procedures = Procedures::without(without.iter().map(|&name| name.into()).collect());
