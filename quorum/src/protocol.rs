@@ -76,7 +76,7 @@ pub enum Protocol {
 pub struct Rules {
     /// The protocol.
     pub protocol: Protocol,
-    /// Where some replicas are witnesses: how many replicas with data every write quorum must hold.
+    /// How many replicas with data every quorum must hold that acknowledges a write.
     pub data_copies: u64,
 }
 
@@ -119,8 +119,9 @@ pub fn judge(system: &QuorumSystem, rules: &Rules, limits: &Limits) -> Result<Ju
         Protocol::ByzantineOpaque { faults } => byzantine::opaque(system, *faults, limits)?,
         Protocol::Sloppy => vec![register::sloppy(system)],
     };
-    if system.replicas().iter().any(|replica| !replica.data) {
-        checks.push(durability(system, rules.data_copies, limits));
+    // Otherwise any quorum has enough copies.
+    if rules.data_copies > 1 || has_witness(system) {
+        checks.push(durability(system, rules, limits));
     }
     Ok(Judgement::of(checks))
 }
@@ -145,28 +146,65 @@ pub(crate) fn meeting_check(
     }
 }
 
-/// Witnesses vote but store nothing. So every write quorum must contain enough replicas that store data.
-fn durability(system: &QuorumSystem, copies: u64, limits: &Limits) -> Check {
-    let rule = format!("every write quorum holds {copies} or more replicas with data");
-    let prevents = "acknowledged writes that no replica stores";
-    match fewest_data_copies(system, limits) {
-        Err(stopped) => Check::new("durability", &rule, prevents, Err(stopped)),
-        Ok((least, quorum)) => Check {
-            witness: (least < copies).then(|| Witness::new(["write"], vec![quorum], false)),
-            fix: if least < copies {
-                vec!["give more replicas data = true, or raise the write quorum".to_owned()]
-            } else {
-                Vec::new()
-            },
-            note: Some(format!("a write quorum may hold as few as {least} replicas with data")),
-            ..Check::new("durability", &rule, prevents, Ok(least >= copies))
-        },
-    }
+fn has_witness(system: &QuorumSystem) -> bool {
+    system.replicas().iter().any(|replica| !replica.data)
 }
 
-fn fewest_data_copies(system: &QuorumSystem, limits: &Limits) -> Result<(u64, ReplicaSet), Stopped> {
-    let mut diagram = Diagram::over(&[system.writes()], *limits);
-    let root = diagram.add(system.writes())?;
+/// Every quorum that acknowledges a write must contain enough replicas that store data. Witnesses only vote.
+fn durability(system: &QuorumSystem, rules: &Rules, limits: &Limits) -> Check {
+    let copies = rules.data_copies;
+    let rule = format!("every write quorum holds {copies} or more replicas with data");
+    let prevents = if copies > 1 {
+        format!("acknowledged writes that fewer than {copies} replicas store")
+    } else {
+        "acknowledged writes that no replica stores".to_owned()
+    };
+
+    let (role, least, quorum) = match weakest_quorum(system, &rules.protocol, limits) {
+        Ok(weakest) => weakest,
+        Err(stopped) => return Check::new("durability", &rule, &prevents, Err(stopped)),
+    };
+    let mut check = Check::new("durability", &rule, &prevents, Ok(least >= copies));
+    let replicas = if least == 1 { "replica" } else { "replicas" };
+    check.note = Some(format!("a {role} quorum may hold as few as {least} {replicas} with data"));
+    if least < copies {
+        let more_data = if has_witness(system) { "give more replicas data = true, or " } else { "" };
+        check.fix = vec![format!("{more_data}raise the {role} quorum")];
+        check.witness = Some(Witness::new([role], vec![quorum], false));
+    }
+    check
+}
+
+/// Of the quorums that acknowledge writes, the one with the fewest copies: its role, these copies, and its members.
+fn weakest_quorum(
+    system: &QuorumSystem,
+    protocol: &Protocol,
+    limits: &Limits,
+) -> Result<(&'static str, u64, ReplicaSet), Stopped> {
+    let other = match protocol {
+        Protocol::FastPaxos { fast } => Some(("fast", fast)),
+        // The old members commit entries until the change begins.
+        Protocol::Raft { change } if *change != MembershipChange::None => Some(("previous", system.reads())),
+        _ => None,
+    };
+
+    let (least, quorum) = fewest_data_copies(system, system.writes(), limits)?;
+    if let Some((role, quorums)) = other {
+        let (fewer, quorum) = fewest_data_copies(system, quorums, limits)?;
+        if fewer < least {
+            return Ok((role, fewer, quorum));
+        }
+    }
+    Ok(("write", least, quorum))
+}
+
+fn fewest_data_copies(
+    system: &QuorumSystem,
+    quorums: &Formula,
+    limits: &Limits,
+) -> Result<(u64, ReplicaSet), Stopped> {
+    let mut diagram = Diagram::over(&[quorums], *limits);
+    let root = diagram.add(quorums)?;
     let prices: Vec<u64> = system.replicas().iter().map(|replica| u64::from(replica.data)).collect();
     // The path exists, since a system has a quorum; witnesses cost nothing on it.
     diagram.cone(root).cheapest(Goal::Quorum, &prices).ok_or(Stopped::TooLarge)

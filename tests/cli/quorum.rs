@@ -56,6 +56,20 @@ fn a_violated_inequality_comes_with_disjoint_quorums_and_the_least_mend() {
 }
 
 #[test]
+fn flags_override_a_field_wherever_the_file_has_it() {
+    assert_eq!(human(&["-", "-n", "5"], "quorum = { n = 3, r = 2, w = 2 }").0, 1);
+    let weighted = "nodes = { a = { votes = 5 }, b = {}, c = {} }\nquorum = { r = 2, w = 2 }";
+    assert_eq!(human(&["-", "--votes", "1,1,1"], weighted).0, 0);
+}
+
+#[test]
+fn a_misspelt_data_centre_is_refused_at_any_level() {
+    let (code, text) =
+        human(&["-"], "cassandra = { replication.eu = 3, write = 'ALL', read = { cl = 'ONE', dc = 'ue' } }");
+    assert!(code == 2 && text.contains("cassandra.read.dc"), "{text}");
+}
+
+#[test]
 fn weights_that_break_the_inequality_but_no_quorums_are_safe() {
     let (code, result) = json(&["--votes", "2,2,2", "-r", "3", "-w", "3"], "");
     assert_eq!(code, 0);

@@ -91,6 +91,7 @@ pub(super) fn requirements(
             return Err(QuorumError::new(fields.at(requirement), problem, mend));
         }
     }
+    fields.refuse_idle_default("resilience", ["read_resilience", "write_resilience"])?;
     let both = fields.count("resilience")?;
     Ok(Requirements {
         read_resilience: fields.count("read_resilience")?.or(both),

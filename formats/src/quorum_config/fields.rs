@@ -39,6 +39,19 @@ impl<'a> Fields<'a> {
         }
     }
 
+    /// Refuses a default if both fields that it stands for are given.
+    pub(super) fn refuse_idle_default(
+        &self,
+        default: &str,
+        [one, other]: [&str; 2],
+    ) -> Result<(), QuorumError> {
+        if [default, one, other].iter().all(|key| self.get(key).is_some()) {
+            let problem = format!("{one} and {other} replace it");
+            return Err(QuorumError::new(self.at(default), problem, "leave out one of the three"));
+        }
+        Ok(())
+    }
+
     /// All fields in the order of the file.
     pub(super) fn entries(&self) -> impl Iterator<Item = (&'a str, &'a Value)> + use<'a> {
         let entries: &[(String, Value)] = if let Value::Table(entries) = self.value { entries } else { &[] };

@@ -21,6 +21,10 @@ pub(super) fn decode(top: &Fields<'_>) -> Result<Nodes, QuorumError> {
         None => None,
     };
     if let Some(votes) = votes {
+        if has_own_votes(top) {
+            let mend = "keep either quorum.votes or the votes under nodes";
+            return Err(QuorumError::new("quorum.votes", "the votes are given twice", mend));
+        }
         let replicas =
             nodes.replicas.get_or_insert_with(|| Replica::numbered(votes.len().min(MAX_REPLICAS + 1)));
         if replicas.len() != votes.len() {
@@ -32,12 +36,23 @@ pub(super) fn decode(top: &Fields<'_>) -> Result<Nodes, QuorumError> {
     Ok(nodes)
 }
 
+fn has_own_votes(top: &Fields<'_>) -> bool {
+    matches!(top.get("nodes"), Some(Value::Table(nodes)) if nodes.iter().any(|(_, node)| node.get("votes").is_some()))
+}
+
 fn declared(top: &Fields<'_>) -> Result<Nodes, QuorumError> {
     let quorum_n = match top.table("quorum")? {
         Some(quorum) => quorum.count("n")?,
         None => None,
     };
     if let Some(n) = top.count("n")?.or(quorum_n) {
+        if let Some(other) = quorum_n.filter(|&other| other != n) {
+            return Err(QuorumError::new(
+                "quorum.n",
+                format!("{other} replicas, but n is {n}"),
+                "keep one of them",
+            ));
+        }
         if top.get("nodes").is_some() {
             return Err(QuorumError::new("n", "the replicas are declared twice", "keep either n or nodes"));
         }
@@ -76,6 +91,7 @@ fn table(nodes: &Fields<'_>) -> Result<Nodes, QuorumError> {
         replica.data = own.flag("data")?.unwrap_or(true);
         replica.fail_p = own.probability("fail_p")?;
         replica.latency_ms = own.number("latency_ms")?;
+        own.refuse_idle_default("capacity", ["read_capacity", "write_capacity"])?;
         let capacity = own.number("capacity")?.unwrap_or(1.0);
         replica.read_capacity = own.number("read_capacity")?.unwrap_or(capacity);
         replica.write_capacity = own.number("write_capacity")?.unwrap_or(capacity);

@@ -46,7 +46,10 @@ pub(super) fn decode(top: &Fields<'_>, nodes: Nodes) -> Result<(QuorumSystem, Ru
         }
         [false, false, true] => shape(&quorum, nodes)?.1,
         [false, false, false] => match members(&rule_fields, &nodes)? {
-            Some(system) => system,
+            Some(system) => {
+                uses(&quorum, "a cluster of old and new members", &["votes"])?;
+                system
+            }
             None => {
                 return Err(QuorumError::new("quorum", "no quorums are described", format!("write {FORMS}")));
             }

@@ -123,6 +123,10 @@ fn sets(
 ) -> Result<Vec<tribunal_quorum::ReplicaSet>, QuorumError> {
     let expected = "a list of lists of names, such as [[\"a\"], [\"b\", \"c\"]]";
     let Value::List(items) = value else { return Err(rules.wrong("fail_prone", expected)) };
+    // No set would leave nothing to check, not even that quorums meet.
+    if items.is_empty() {
+        return Err(rules.wrong("fail_prone", "at least one set, or byzantine = 0"));
+    }
     items
         .iter()
         .map(|item| {

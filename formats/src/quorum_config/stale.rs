@@ -22,6 +22,7 @@ pub struct Staleness {
 
 const FIELDS: &[&str] =
     &["versions", "writes_per_read", "write", "ack", "read", "response", "times_ms", "trials", "seed"];
+const OF_SIMULATION: [&str; 3] = ["times_ms", "trials", "seed"];
 
 /// The question in the section. Without a section, the closed form is computed for systems whose equal-vote quorums may miss each
 /// other.
@@ -50,7 +51,13 @@ pub(super) fn decode(top: &Fields<'_>, system: &QuorumSystem) -> Result<Option<S
     let delays = ["write", "ack", "read", "response"].map(|key| delay(&fields, key));
     let [write, ack, read, response] = delays;
     let wars = match (write?, ack?, read?, response?) {
-        (None, None, None, None) => None,
+        (None, None, None, None) => {
+            if let Some(key) = OF_SIMULATION.into_iter().find(|key| fields.get(key).is_some()) {
+                let mend = "give the delays write, ack, read and response (--delay), or leave it out";
+                return Err(QuorumError::new(fields.at(key), "nothing is simulated without delays", mend));
+            }
+            None
+        }
         (Some(write), Some(ack), Some(read), Some(response)) => {
             let trials = u32::try_from(fields.whole("trials")?.unwrap_or(100_000)).unwrap_or(u32::MAX);
             let seed = fields.whole("seed")?.unwrap_or(0);

@@ -206,6 +206,27 @@ fn fields_that_nothing_reads_are_refused() {
         ),
         ("n = 3\n[quorum]\nr = 2\nw = 2\nwrites = \"n1\"".to_owned(), "quorum.writes: a system of votes"),
         ("[nodes]\na = { votes = 2 }\nb = {}\n[quorum]\nreads = \"a + b\"".to_owned(), "votes: they count"),
+        (format!("[quorum]\nwrites = \"a\"\n[rules]\n{change}"), "quorum.writes: a cluster"),
+        ("n = 3\nquorum = { n = 5, r = 2, w = 2 }".to_owned(), "quorum.n: 5 replicas"),
+        (
+            "nodes.a.votes = 2\nquorum = { votes = [1], r = 1, w = 1 }".to_owned(),
+            "quorum.votes: the votes are",
+        ),
+        (
+            "nodes.a = { capacity = 1, read_capacity = 2, write_capacity = 3 }\nquorum = { r = 1, w = 1 }"
+                .to_owned(),
+            "nodes.a.capacity: ",
+        ),
+        (
+            "etcd.members = 3\nrequire = { resilience = 2, read_resilience = 1, write_resilience = 1 }"
+                .to_owned(),
+            "require.resilience: ",
+        ),
+        ("n = 3\nquorum = { r = 1, w = 1 }\nrules.fail_prone = []".to_owned(), "rules.fail_prone: "),
+        (
+            "n = 3\nquorum = { r = 1, w = 1 }\nstaleness.times_ms = [5]".to_owned(),
+            "staleness.times_ms: nothing",
+        ),
     ] {
         assert!(error(&text).starts_with(error_of), "{text}\n{}", error(&text));
     }

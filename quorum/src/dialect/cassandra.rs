@@ -210,6 +210,13 @@ pub(super) fn judge(
         let mend = "it is a level of writes only; read at QUORUM, or at ALL";
         return Err(QuorumError::new(format!("{}.read.cl", settings.section()), problem, mend));
     }
+    // Only a local level uses its data centre, but any other may have a misspelt one.
+    for (side, level) in [("write", &settings.write), ("read", &settings.read)] {
+        let is_listed = |name: &String| settings.replication.iter().any(|(centre, _)| centre == name);
+        if !level.centre.as_ref().is_none_or(is_listed) && !settings.has_default_factor() {
+            centre(settings, side, level)?;
+        }
+    }
     let write = formula(settings, "write", &settings.write)?;
     let read = formula(settings, "read", &settings.read)?;
     let has_table = settings.replication.len() <= MOST_CENTRES && !settings.has_default_factor();

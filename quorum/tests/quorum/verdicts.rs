@@ -153,10 +153,9 @@ proptest! {
         let rules = Rules { protocol: Protocol::Register, data_copies: copies };
         let judgement = judge(&system, &rules, &Limits::default()).unwrap();
         let check = judgement.checks.iter().find(|check| check.id == "durability");
-        prop_assert_eq!(check.is_some(), without & ((1 << n) - 1) != 0);
-        if let Some(check) = check {
-            prop_assert_eq!(check.exact, Ok(u64::from(fewest.unwrap()) >= copies));
-        }
+        prop_assert_eq!(check.is_some(), copies > 1 || without & ((1 << n) - 1) != 0);
+        let holds = check.map_or(Ok(true), |check| check.exact);
+        prop_assert_eq!(holds, Ok(u64::from(fewest.unwrap()) >= copies));
     }
 
     #[test]

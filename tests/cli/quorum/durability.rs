@@ -103,3 +103,24 @@ fn zookeeper_names_the_setting_that_a_lost_disk_needs() {
     let (_, text) = human(&["-"], "[zookeeper]\nservers = 3");
     assert!(text.contains("survives 1 lost disk") && text.contains("db.autocreate=false"), "{text}");
 }
+
+#[test]
+fn data_copies_count_in_every_quorum_that_acknowledges_a_write() {
+    let change = "rules = { old = ['a'], new = ['a', 'b'], change = 'single-server', data_copies = COPIES }";
+    for (configuration, least) in [
+        ("n = 4\nquorum = { r = 2, w = 3 }\nrules.data_copies = COPIES", 3),
+        (
+            "nodes = { a = {}, b = {}, c = { data = false } }\nquorum = { r = 2, w = 2 }\nrules.data_copies = COPIES",
+            1,
+        ),
+        ("n = 5\nquorum = { r = 5, w = 4, fast = 3 }\nrules.data_copies = COPIES", 3),
+        (change, 1),
+    ] {
+        let check = |copies: u32| human(&["-"], &configuration.replace("COPIES", &copies.to_string()));
+        assert_eq!(check(least).0, 0, "{configuration}");
+
+        let (code, text) = check(least + 1);
+        assert!(code == 1 && text.contains(&format!("as few as {least} ")), "{text}");
+        assert!(!text.contains("no replica stores"), "{text}");
+    }
+}

@@ -14,6 +14,8 @@ pub(super) fn read(args: &QuorumArgs, stdin: &mut dyn Read) -> Result<Value, Quo
         Some(path) => read_file(path, stdin)?,
         None => Value::table(),
     };
+    forget_overridden(&mut value, args);
+
     let whole = |number: u64| Value::Integer(number.into());
     let text = |text: &str| Value::Text(text.to_owned());
     for (path, flag) in [
@@ -59,6 +61,20 @@ pub(super) fn read(args: &QuorumArgs, stdin: &mut dyn Read) -> Result<Value, Quo
         value.set(&["require", name], wanted);
     }
     Ok(value)
+}
+
+/// A file may have the number of replicas, and their votes, in other places than those that the flags set.
+fn forget_overridden(file: &mut Value, args: &QuorumArgs) {
+    if args.n.is_some() && file.get("quorum").is_some_and(|quorum| quorum.get("n").is_some()) {
+        file.set(&["quorum", "n"], Value::Null);
+    }
+    if !args.votes.is_empty()
+        && let Some(Value::Table(nodes)) = file.get("nodes").cloned()
+    {
+        for (name, _) in nodes.iter().filter(|(_, node)| node.get("votes").is_some()) {
+            file.set(&["nodes", name, "votes"], Value::Null);
+        }
+    }
 }
 
 /// Reads the value of `-r` or `-w`.
