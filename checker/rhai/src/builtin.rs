@@ -6,7 +6,7 @@ use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::{Definition, Parameter};
 
 /// Types with named calls. Their files have the steps. The calls and examples come from the built-in type.
-static NAMED: LazyLock<[(SpecKind, String); 12]> = LazyLock::new(|| {
+static NAMED: LazyLock<[(SpecKind, String); 13]> = LazyLock::new(|| {
     [
         (SpecKind::VersionedRegister, include_str!("builtin/versioned-register.rhai")),
         (SpecKind::TaggedRegister, include_str!("builtin/tagged-register.rhai")),
@@ -20,6 +20,7 @@ static NAMED: LazyLock<[(SpecKind, String); 12]> = LazyLock::new(|| {
         (SpecKind::Hash, include_str!("builtin/hash.rhai")),
         (SpecKind::Barrier, include_str!("builtin/barrier.rhai")),
         (SpecKind::Latch, include_str!("builtin/latch.rhai")),
+        (SpecKind::Heap, include_str!("builtin/heap.rhai")),
     ]
     .map(|(kind, steps)| {
         let normal =

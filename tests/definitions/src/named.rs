@@ -48,6 +48,7 @@ pub fn outcomes(history: &History, held: &Value, op: &Op) -> Outcomes {
         "ordered-map" => stores::ordered_map(held, f, &line["key"], argument),
         "hash" => stores::hash(held, f, argument),
         "ordered-set" => containers::ordered_set(held, f, argument),
+        "heap" => containers::heap(held, f, argument),
         "deque" => containers::deque(held, f, argument, given["capacity"].as_u64()),
         "work-queue" => containers::work_queue(held, f, argument),
         "message-group" => containers::message_group(held, f, argument),

@@ -42,6 +42,7 @@ macro_rules! kinds {
             RwLock = "rw-lock", rw_lock;
             Barrier = "barrier", barrier;
             Latch = "latch", latch;
+            Heap = "heap", heap;
     } };
 }
 pub(super) use kinds;

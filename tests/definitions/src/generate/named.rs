@@ -21,6 +21,7 @@ pub(super) fn calls(spec: &str) -> String {
         "hash" => "hget:k hexists:k hset:[kv set:[kv hsetnx:[kv hdel:k hincrby:[kn hgetall hkeys hlen del",
         "ordered-set" => "add:k add:k add:k remove:k contains:k first last poll-first poll-last scan:[bbnb count:[bbb is-empty delete-range:[bbb",
         "rw-lock" => "read-lock read-lock upgradable-lock lock:m read-unlock write-unlock unlock:m upgrade upgrade downgrade",
+        "heap" => "insert:v insert:v poll-greatest peek-greatest",
         "barrier" => "await",
         _ => "count-down count-down:n count-up:n await await count",
     }
@@ -56,6 +57,7 @@ pub(super) fn initial(spec: &str) -> Value {
         "map" => json!([null, 1]),
         "ordered-map" | "hash" => json!([null, { "a": 1, "c": 2 }]),
         "ordered-set" => json!([null, ["ab", "c"]]),
+        "heap" => json!([null, [2, 1, 2]]),
         "barrier" | "latch" => json!([1, 2, 2, 3]),
         _ => json!([null]),
     }

@@ -80,6 +80,21 @@ pub(super) fn message_group(held: &Value, f: &str, argument: &Value) -> Outcomes
     vec![(Value::Null, json!(items))]
 }
 
+/// Its values are integers, or else strings.
+pub(super) fn heap(held: &Value, f: &str, argument: &Value) -> Outcomes {
+    let mut items = list(held);
+    items.sort_by_key(|item| (item.as_i64(), item.to_string()));
+    let answer = match f {
+        "insert" => {
+            items.push(argument.clone());
+            Value::Null
+        }
+        "poll-greatest" => json!(items.pop()),
+        _ => json!(items.last()),
+    };
+    vec![(answer, json!(items))]
+}
+
 /// Its elements are texts.
 pub(super) fn ordered_set(held: &Value, f: &str, argument: &Value) -> Outcomes {
     let mut items = list(held);

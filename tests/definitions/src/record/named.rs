@@ -17,6 +17,7 @@ pub const NAMED: &[&str] = &[
     "rw-lock",
     "barrier",
     "latch",
+    "heap",
 ];
 
 pub(crate) fn is_among(word: &str, words: &str) -> bool {
@@ -28,7 +29,7 @@ pub(crate) fn is_among(word: &str, words: &str) -> bool {
 pub fn looks(spec: &str, f: &str) -> bool {
     is_among(
         f,
-        "read get contains scan keys count size is-empty first last peek-front peek-back to-list hget hexists hgetall hkeys hlen",
+        "read get contains scan keys count size is-empty first last peek-front peek-back peek-greatest to-list hget hexists hgetall hkeys hlen",
     ) || (spec, f) == ("latch", "await")
 }
 

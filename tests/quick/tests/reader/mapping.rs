@@ -151,8 +151,8 @@ fn a_bad_mapping_is_an_error_with_its_line() {
         ("ignore = [3]", "string"),
         ("rules = [{ when = { f = \"read\" }, take = { key = \"id\" } }]", "columns"),
         ("rules = [{ when = { f = \"inc\" }, fields = { amount_of = \"a\" } }]", "amount_of"),
-        ("rules = [{ when = { key = \"a\" }, spec = \"heap\" }]", "heap"),
-        ("spec = \"heap\"", "heap"),
+        ("rules = [{ when = { key = \"a\" }, spec = \"trie\" }]", "trie"),
+        ("spec = \"trie\"", "trie"),
         ("keyed = ", "tribunal.toml"),
     ] {
         let ran = run(&lines(&[WROTE]), &format!("# ours\n[read]\n{entry}\n"), &["check"]);

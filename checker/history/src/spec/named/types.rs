@@ -3,6 +3,7 @@
 pub(in crate::spec) mod barrier;
 pub(in crate::spec) mod deque;
 pub(in crate::spec) mod hash;
+pub(in crate::spec) mod heap;
 pub(in crate::spec) mod latch;
 pub(in crate::spec) mod map;
 pub(in crate::spec) mod message_group;
