@@ -14,11 +14,9 @@ use crate::json::object;
 
 use crate::names::Member;
 use crate::native::Cell;
-use crate::research::{chronos, polylin, violin};
+use crate::research::{chronos, fptlin, polylin, violin};
 use crate::scan::Stop;
-use crate::{
-    etcd_log, etcd_report, fptlin, logs, notation, objects, porcupine, schedule, sheet, table, usage,
-};
+use crate::{etcd_log, etcd_report, logs, notation, objects, porcupine, schedule, sheet, table, usage};
 use memchr::memmem;
 
 /// How much of the input is looked at.

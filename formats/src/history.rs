@@ -2,7 +2,6 @@
 
 pub(crate) mod etcd_log;
 pub(crate) mod etcd_report;
-pub(crate) mod fptlin;
 pub(crate) mod jepsen;
 pub(crate) mod kv;
 pub(crate) mod logs;

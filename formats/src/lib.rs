@@ -49,8 +49,7 @@ mod value;
 mod write;
 
 use history::{
-    etcd_log, etcd_report, fptlin, jepsen, kv, logs, native, objects, porcupine, protocol, schedule, sheet,
-    table,
+    etcd_log, etcd_report, jepsen, kv, logs, native, objects, porcupine, protocol, schedule, sheet, table,
 };
 use history::{of_run, research, sections, unused};
 use language::{

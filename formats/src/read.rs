@@ -19,11 +19,11 @@ use crate::format::{Format, ReadOptions};
 use crate::input::{Input, is_gap};
 use crate::language::hints;
 use crate::recording::{Mode, OrderNeeds, Parsed, Recording, Sink, Source};
-use crate::research::{chronos, polylin, violin};
+use crate::research::{chronos, fptlin, polylin, violin};
 use crate::sections;
 use crate::{
-    columnar, detect, etcd_log, fptlin, jepsen, kv, logs, native, notation, objects, porcupine, protocol,
-    schedule, sheet, table, usage,
+    columnar, detect, etcd_log, jepsen, kv, logs, native, notation, objects, porcupine, protocol, schedule,
+    sheet, table, usage,
 };
 
 use std::fs::File;

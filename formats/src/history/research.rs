@@ -2,6 +2,8 @@
 //! field names.
 
 pub(crate) mod chronos;
+pub(crate) mod fptlin;
+mod one_object;
 pub(crate) mod polylin;
 pub(crate) mod violin;
 
