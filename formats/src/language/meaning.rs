@@ -158,6 +158,12 @@ impl Words<'_> {
         let (event, function) = (self.event, self.verb.function());
         let mut spelled = Spelled { delete: self.verb == Verb::Delete, ..Spelled::plain(function) };
         let value = self.value(function, is_call)?;
+        // Such an insert is a transaction too, but its events have no steps.
+        if let Some(value) = value.filter(|&value| self.is_exclusive(value)) {
+            spelled.function = Function::Txn;
+            self.exclusive(value, is_call, builder, micros)?;
+            return Ok(spelled);
+        }
         if called.map_or_else(|| self.is_transaction(value), |(function, _)| function == Function::Txn) {
             spelled.function = Function::Txn;
             self.steps(value, is_call, builder, micros)?;
@@ -229,12 +235,6 @@ impl Words<'_> {
                     spelled.returned = self.echoed(result, sent, builder);
                 }
             }
-            (Function::Insert, Some(value))
-                if self.is_exclusive(value) && self.spec != Some("priority-queue") =>
-            {
-                spelled.function = Function::Txn;
-                self.exclusive(value, is_call, builder, micros)?;
-            }
             (Function::Transfer, Some(value)) => {
                 let mut transfer = event.tape().datum(event.bytes, value);
                 if let Datum::Map(fields) = &mut transfer {
@@ -297,7 +297,7 @@ impl Words<'_> {
         }
     }
 
-    /// Whether a value is `[key [id nil]]` or `[key [nil id]]`, perhaps without the key. This is an insert into one of two
+    /// Whether it inserts `[key [id nil]]` or `[key [nil id]]`, perhaps without the key. This is an insert into one of two
     /// tables, and only one of the inserts may succeed.
     fn is_exclusive(&self, value: Node) -> bool {
         let tape = self.event.tape();
