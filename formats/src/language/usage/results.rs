@@ -28,7 +28,10 @@ pub(super) fn move_old_values(rows: &mut [Record], ops: &[Op], initial: &[Datum]
             continue;
         };
         let call = &rows[op.call];
-        if call.verb().is_some_and(|verb| may_return(verb) && verb != Verb::Is(Function::Cas)) {
+        // A cas may repeat its pair.
+        let may_be_old =
+            |verb| verb != Verb::Is(Function::Cas) || rows[at].get(Member::Value) == Some(&Datum::Null);
+        if call.verb().is_some_and(|verb| may_return(verb) && may_be_old(verb)) {
             by_name.entry(call.recorded().unwrap_or_default().into()).or_default().push((op, at));
         }
     }

@@ -7,7 +7,7 @@ use crate::error::ReadError;
 use crate::json::Token;
 use crate::{ledger, names, stamps, usage, words};
 use std::ops::Range;
-use tribunal_history::history::{Datum, Function, OpId, OperationLevel};
+use tribunal_history::history::{Datum, Function, OpId, OperationLevel, Outcome};
 
 impl Draft<'_> {
     /// Replica, hint and unknown members.
@@ -117,6 +117,8 @@ impl Draft<'_> {
             return function.is_sync();
         }
         match (function, row.get(Field::Result)) {
+            // It may have found nothing.
+            (Function::Cas, Token::Null) => !row.has(Field::Ok) && self.builder.outcome(op) == Outcome::Ok,
             (_, Token::Null) | (Function::Inc | Function::Echo | Function::Txn | Function::Call, _) => false,
             (Function::Acquire, Token::Int(_)) => false,
             (function, _) => !function.returns_value(),

@@ -9,6 +9,7 @@
 //! | of `get-and-set` or `putIfAbsent`, also if all are null or repeat the argument | old values |
 //! | of `del` or `setnx`, or include a flag that nobody stored | flags |
 //! | are few stored flags, or the store holds only flags | either, so the other reading is checked |
+//! | of a cas, and are all stored flags or null | either, too |
 
 use super::super::functions::{gives_back, plain};
 use super::{may, means, ok, yes_or_no};
@@ -152,7 +153,7 @@ pub(crate) struct Results<'r> {
 pub(crate) struct Choice {
     pub(crate) are_old: bool,
     /// Set if the opposite fits too.
-    doubt: Option<Risk>,
+    pub(super) doubt: Option<Risk>,
 }
 
 impl Choice {
@@ -328,7 +329,7 @@ impl<'r> Results<'r> {
             Promise::OldValue if self.verb == Verb::PutIfAbsent && self.has_refusals => Choice::NOT_OLD,
             Promise::OldValue => Choice::OLD.doubted(Risk::Explains),
             _ if self.are_in_value || self.has_refusals => Choice::NOT_OLD,
-            _ if self.verb == Verb::Is(Function::Cas) => Choice::NOT_OLD.doubted(Risk::Explains),
+            _ if self.verb == Verb::Is(Function::Cas) => Choice::NOT_OLD.doubted(Risk::MayAccuse),
             Promise::Either if self.verb == Verb::Delete && !self.is_beside_void => {
                 Choice::NOT_OLD.doubted(Risk::MayHide)
             }
@@ -357,10 +358,12 @@ impl<'r> Results<'r> {
 
         let stores_flags = stored.all(|value| flag(value).is_some());
         if !stores_flags && !are_few(flags) {
-            return Choice::NOT_OLD;
+            // A cas that fails leaves the value as it is, so it may find the same few values for long.
+            return Choice::NOT_OLD.doubted_if(is_cas, Risk::MayAccuse);
         }
         if is_cas && has_booleans && self.promise != Promise::Either {
-            return Choice::NOT_OLD.doubted_if(sorted.has_null, Risk::Explains);
+            // Many old values do not pass for flags by chance.
+            return Choice::NOT_OLD.doubted(if are_few(flags) { Risk::Both } else { Risk::MayAccuse });
         }
         // A function that says yes or no has no use for a third result.
         if sorted.has_null {

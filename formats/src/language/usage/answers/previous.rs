@@ -47,22 +47,26 @@ fn are_in_value(responses: &[Response<'_>]) -> bool {
 }
 
 /// The assumption about updates that lack the old value, where none has a null: an empty cell or an omitted
-/// field may say that nothing was there. `returns_old_values` means that the others have shown what they
-/// return. `is_none` is what the mapping says about absent results.
+/// field may say that nothing was there. `update` has the results of the others. `is_none` is what the mapping says about absent results.
 pub(super) fn of_absent(
     name: &str,
     responses: &[Response<'_>],
     functions: &Functions<'_>,
-    (returns_old_values, is_none): (bool, Option<bool>),
+    (update, is_none): (Option<&Update<'_>>, Option<bool>),
 ) -> Option<Assumption> {
     let member = if are_in_value(responses) { Member::Value } else { Member::Result };
     let &(_, first, verb) =
         responses.iter().find(|(_, row, _)| row.get(member).or(row.get(Member::Ok)).is_none())?;
-    let is_promised = || verb == Verb::Is(Function::Write) && old_values::is_null_a_result(name, verb);
-    if verb == Verb::Is(Function::Cas)
-        || !(returns_old_values || is_promised())
-        || responses.iter().any(|(_, row, _)| row.get(member) == Some(&Datum::Null))
-    {
+    let returns_old_values = update.is_some_and(Update::returns_old_values);
+    // A cas without a result counts as a match, which can also be a false violation.
+    let risk = match verb {
+        Verb::Is(Function::Cas) if returns_old_values => Risk::Both,
+        Verb::Is(Function::Cas) if update?.choice.doubt.is_some() => Risk::MayAccuse,
+        Verb::Is(Function::Write) if old_values::is_null_a_result(name, verb) => Risk::MayHide,
+        _ if returns_old_values => Risk::MayHide,
+        _ => return None,
+    };
+    if responses.iter().any(|(_, row, _)| row.get(member) == Some(&Datum::Null)) {
         return None;
     }
 
@@ -85,7 +89,7 @@ pub(super) fn of_absent(
                 Mapping { absent_is_none: Some(false), ..Mapping::default() },
             );
             let assumption = Assumption::about(AssumptionKind::PreviousValue, subject, first.line, taken);
-            Some(assumption.or(Hint::rule("nothing was there", rule), Risk::MayHide).by_default())
+            Some(assumption.or(Hint::rule("nothing was there", rule), risk).by_default())
         }
         _ => Some(Assumption::of_rules(AssumptionKind::PreviousValue, [rule])),
     }
@@ -115,12 +119,20 @@ impl<'r> Update<'r> {
         let &(.., verb) = responses.first()?;
         let are_in_value = are_in_value(responses);
 
+        // The response of a cas repeats a pair or leaves it out, which is no result. Beside results, null is one too.
+        let has_results = responses.iter().any(|&(call, row, verb)| reply(call, row, verb).is_some());
+        let is_result = |row: &Record| {
+            verb != Verb::Is(Function::Cas) || has_results && row.get(Member::Value) == Some(&Datum::Null)
+        };
+
         let mut replies = Vec::new();
         let mut all = Vec::new();
         for &(call, row, verb) in responses {
-            // The response of a cas repeats a pair, which is no result.
-            let is_any_value = are_in_value && verb != Verb::Is(Function::Cas);
-            let said = if is_any_value { row.field(Member::Value) } else { reply(call, row, verb) };
+            let said = if are_in_value && is_result(row) {
+                row.field(Member::Value)
+            } else {
+                reply(call, row, verb)
+            };
             if let Some(said) = said {
                 let is_echo = call.some(Member::Value) == Some(&said.value);
                 all.push(Returned { value: &said.value, is_echo, weight: row.weight });

@@ -110,12 +110,8 @@ pub(in crate::language::usage) fn of_results(
     // Under a header, an absent result was not recorded.
     let is_none = source.options.mapping.absent_is_none.or(if has_header { Some(false) } else { None });
     for (name, responses) in &open {
-        assumptions.extend(previous::of_absent(
-            name,
-            responses,
-            &functions,
-            (returning.contains(name), is_none),
-        ));
+        let update = updates.iter().find(|update| update.name == *name);
+        assumptions.extend(previous::of_absent(name, responses, &functions, (update, is_none)));
     }
     let of_update = |update: &Update<'_>| update.assumptions(&functions, &stored, has_header);
     assumptions.extend(updates.iter().flat_map(of_update));
