@@ -1,6 +1,7 @@
 //! The history of another reading.
 
 mod rebuilt;
+mod runs;
 mod siblings;
 mod violations;
 mod warnings;
@@ -58,12 +59,19 @@ impl Alternative {
             Method::Like(other) => history.ordered_like(other)?,
             Method::Detached(ops) => rebuilt::with_detached(history, ops)?.history.ok()?,
             Method::Reversed(ties) => rebuilt::with_reversed(history, ties)?.history.ok()?,
-            Method::Unit | Method::DataType { functions: [], is_reversed: false, .. } => history.clone(),
+            Method::Unit | Method::Runs(_) | Method::DataType { functions: [], is_reversed: false, .. } => {
+                history.clone()
+            }
             &Method::DataType { spec, functions, is_reversed } => {
                 rebuilt::as_type(history, spec, functions, is_reversed)?.history.ok()?
             }
         };
         Some(other.with_machines_of(history).with_time_unit(self.hint.mapping.units.start))
+    }
+
+    /// The parts of the history that this reading has [made](Self::read), if they are to be checked one by one.
+    pub fn runs(&self, history: &History) -> Option<Vec<History>> {
+        if let Method::Runs(firsts) = &self.method { Some(runs::split(history, firsts)) } else { None }
     }
 
     /// For the role of an unused field: what it makes of a part of the history, whose operations are

@@ -86,6 +86,8 @@ pub(crate) enum Method {
     Reversed(Vec<Vec<OpId>>),
     /// These operations, in their order, get processes of their own.
     Detached(Vec<OpId>),
+    /// Another run begins with the operation at each of these places.
+    Runs(Vec<usize>),
     /// The times have the unit of the entries.
     Unit,
     /// The functions are those of another data type, which has these names for them, and may have the reverse order.
@@ -244,6 +246,8 @@ pub(crate) struct Assumptions {
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
     /// `None` if the recorder is known to use the standard words as they are defined.
     pub(crate) spelling: Option<Spelling>,
+    /// Neither a header nor the user's mapping says that the records are one run.
+    pub(crate) may_have_runs: bool,
     /// Kept only if they are [needed](Self::needs_records).
     pub(crate) records: OnceLock<Box<dyn Replay>>,
 }
@@ -302,6 +306,7 @@ impl Assumptions {
             examples: known.examples.clone(),
             functions: known.functions.clone(),
             spelling: known.spelling.clone(),
+            may_have_runs: known.may_have_runs,
             records: OnceLock::new(),
         };
         history.with_doubts(Arc::new(all))

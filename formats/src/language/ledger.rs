@@ -147,6 +147,7 @@ pub(crate) struct Ledger {
     pub(crate) process_field: Option<Box<str>>,
     /// Its recorder may mean something else by a failure, or spell nothing as a value.
     pub(crate) may_misuse_words: bool,
+    pub(crate) lacks_header: bool,
     pub(crate) has_standard_names: bool,
     /// Lines of writes have `"ok":true`, so that field is about success.
     pub(crate) writes_say_ok: bool,

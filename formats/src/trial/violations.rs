@@ -1,6 +1,7 @@
-//! Readings that contradict the words of a recording. A violation stands, but names one that would remove it.
+//! Readings that only a violation calls for. Most contradict the words of a recording, so the violation stands, but names one that
+//! would remove it.
 
-use super::rebuilt;
+use super::{rebuilt, runs};
 use crate::absent;
 use crate::assumption::Refusals;
 use crate::assumption::{Assumption, AssumptionKind, Assumptions, Change, Method, Spelling};
@@ -15,11 +16,13 @@ use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 impl Assumption {
     /// Those that are worth making only about a history that is violated.
     pub fn of_violation(history: &History) -> Vec<Self> {
-        let Some(Assumptions { spelling: Some(spelling), functions, .. }) = Assumptions::of(history) else {
+        let Some(Assumptions { spelling, functions, may_have_runs, .. }) = Assumptions::of(history) else {
             return Vec::new();
         };
-        of_refusals(history, &spelling.refusals)
-            .into_iter()
+        let runs = if *may_have_runs { runs::assumptions(history) } else { Vec::new() };
+        let Some(spelling) = spelling else { return runs };
+        runs.into_iter()
+            .chain(of_refusals(history, &spelling.refusals))
             .chain(of_sentinel(history, spelling, functions))
             .chain(of_silent_swaps(history, spelling))
             .collect()

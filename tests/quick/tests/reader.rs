@@ -10,6 +10,7 @@ mod names;
 mod one_object;
 mod orders;
 mod retries;
+mod several_runs;
 mod signs;
 mod simulated;
 mod swaps;

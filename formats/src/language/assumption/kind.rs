@@ -34,7 +34,7 @@ kinds! {
     Layout:
         "arguments, results or balances inside objects and pairs; Go's zeros; numbers that come back as strings or floats",
         "the plain values",
-        "under a header, the result as recorded";
+        "under a header, the result as recorded; without invocations, Jepsen's pairs have keys";
     ResultWord:
         "a word or a number in place of a result",
         "1 and 0, `applied`, `swapped` and `acquired` are yes or no. `\"nil\"`, `EmptyException` and `{}` are \
@@ -85,6 +85,10 @@ kinds! {
         "a response without an invocation",
         "the log begins in mid-run, so the first value read from a key may be its initial one",
         "only the invocation is missing";
+    SeveralRuns:
+        "times that pause for long or start again, in a violated history without a header",
+        "one run",
+        "[several runs](#several-runs-in-one-file), each on a new store";
     TimeUnit:
         "times without a unit, beside a duration",
         "the plainest unit",

@@ -45,6 +45,7 @@ impl Ledger {
         let mut attached = Assumptions {
             list: std::mem::take(&mut self.assumptions),
             functions: mapping.functions.clone(),
+            may_have_runs: self.lacks_header && !source.options.mapping.is_complete,
             ..Assumptions::default()
         };
         attached.functions.retain(|name, _| !source.options.mapping.functions.contains_key(name));
@@ -85,7 +86,8 @@ impl Ledger {
             parsed.notes.push(format!("{names} could be a part of the key, and was not used"));
         }
 
-        if !attached.list.is_empty() || !attached.unused.is_empty() || attached.spelling.is_some() {
+        let has_doubts_of_violation = attached.spelling.is_some() || attached.may_have_runs;
+        if !attached.list.is_empty() || !attached.unused.is_empty() || has_doubts_of_violation {
             parsed.history = parsed.history.map(|history| history.with_doubts(Arc::new(attached)));
         }
         parsed

@@ -187,7 +187,10 @@ impl Inquiry<'_> {
         let found = if history.is_empty() {
             Ok(Some(Finding::Vacuous))
         } else {
-            caught(|| (self.judge)(&history, spec))
+            caught(|| match other.runs(&history) {
+                Some(runs) => self.judge_runs(&runs, spec),
+                None => (self.judge)(&history, spec),
+            })
         };
         let Ok(Some(found)) = found else { return Trial::Undecided };
 
@@ -209,6 +212,19 @@ impl Inquiry<'_> {
         } else {
             Trial::Same
         }
+    }
+
+    /// Runs are violated if one of them is.
+    fn judge_runs(&self, runs: &[History], spec: Option<SpecKind>) -> Option<Finding> {
+        let mut found = Some(Finding::Holds);
+        for run in runs {
+            match (self.judge)(run, spec) {
+                Some(Finding::Violated) => return Some(Finding::Violated),
+                Some(_) => {}
+                None => found = None,
+            }
+        }
+        found
     }
 
     fn read(&self, checked: Checked<'_>, other: &Alternative) -> Option<History> {

@@ -47,7 +47,11 @@ fn no_disguise_convicts_a_correct_run() {
         let text = disguises::apply(run, &mut rng).text();
         let report = Check::new(rng.choice(MODELS).unwrap()).bytes(&text);
         assert_ne!(report.exit_code(), 1, "seed {seed}\n{report}{text}");
-        reached.extend(kinds(&read(&text, &ReadOptions::new())));
+        let recording = read(&text, &ReadOptions::new());
+        reached.extend(kinds(&recording));
+        let of_runs =
+            recording.history.iter().flat_map(Assumption::of_violation).map(|assumption| assumption.kind);
+        reached.extend(of_runs.filter(|&kind| kind == AssumptionKind::SeveralRuns));
     }
     assert_eq!(Vec::from_iter(reached), AssumptionKind::ALL);
 }

@@ -92,6 +92,7 @@ impl Draft<'_> {
 
         // Whoever writes a header or a Jepsen test knows what the standard words mean.
         self.ledger.may_misuse_words = !(has_header || self.source.is_jepsen() && self.has_events());
+        self.ledger.lacks_header = !has_header;
         self.ledger.has_standard_names = self.has_standard_names(mapping);
         self.ledger.writes_say_ok =
             [Function::Write, Function::Put].iter().any(|write| self.confirmed.contains_key(write));

@@ -30,6 +30,10 @@ pub(super) fn apply(mut run: Run, rng: &mut Rng) -> Run {
         two_lines(&mut run);
         return run;
     }
+    if alone == 2 {
+        after_another_run(&mut run, rng);
+        return run;
+    }
 
     for group in GROUPS {
         if rng.u8(..3) == 0 {
@@ -37,6 +41,15 @@ pub(super) fn apply(mut run: Run, rng: &mut Rng) -> Run {
         }
     }
     run
+}
+
+/// The file begins with a correct run on another store.
+fn after_another_run(run: &mut Run, rng: &mut Rng) {
+    for record in &mut run.records {
+        [record.fields["start"], record.fields["end"]] =
+            record.take_interval().map(|time| json!(time + 900_000));
+    }
+    run.records.splice(..0, Run::new(None, rng).records);
 }
 
 fn failed_read(run: &mut Run, rng: &mut Rng) {
