@@ -11,9 +11,14 @@ mod map;
 
 pub(crate) use lex::{Atom, Lexer, closing, decimal, ends_atom, run};
 
+use crate::identifiers::keep_spelling;
+use crate::json::is_unusual_float;
+use crate::mapping::Mapping;
 use crate::scan::{DEPTH, Stop};
+use std::cell::LazyCell;
 use std::io::{self, Write};
 use tribunal_history::history::Datum;
+use tribunal_history::spec::named::value::member;
 
 impl Lexer<'_> {
     /// Reads the next form; `depth` collections are open around it.
@@ -48,25 +53,53 @@ impl Lexer<'_> {
                 }
             }
             b')' | b']' | b'}' => Err(Stop::Bad(self.at, "a value")),
-            _ => match self.atom()? {
-                Atom::Nil => Ok(Datum::Null),
-                Atom::Bool(bool) => Ok(Datum::Bool(bool)),
-                Atom::Int(int) => Ok(Datum::Int(int)),
-                Atom::Name(start, end) => crate::scan::utf8(&self.bytes[start..end], start).map(Datum::text),
-                Atom::Other(datum) => Ok(datum),
-            },
+            _ => self.scalar(),
         }
+    }
+
+    fn scalar(&mut self) -> Result<Datum, Stop> {
+        let start = self.at;
+        Ok(match self.atom()? {
+            Atom::Nil => Datum::Null,
+            Atom::Bool(bool) => Datum::Bool(bool),
+            Atom::Int(int) => Datum::Int(int),
+            Atom::Name(start, end) => Datum::text(crate::scan::utf8(&self.bytes[start..end], start)?),
+            Atom::Other(Datum::Float(_)) if self.keeps_spelling && is_unusual_float(self.numeral(start)) => {
+                Datum::text(self.numeral(start))
+            }
+            Atom::Other(datum) => datum,
+        })
+    }
+
+    /// Reads the value of a field of a record, in which [names](crate::identifiers) keep their spelling.
+    ///
+    /// # Errors
+    /// As [`Lexer::datum`].
+    pub(crate) fn field(&mut self, name: &str, mapping: &Mapping) -> Result<Datum, Stop> {
+        let mut again = Self { keeps_spelling: true, ..self.clone() };
+        let mut value = self.datum(1)?;
+        keep_spelling(name, &mut value, mapping, || again.datum(1).ok());
+        Ok(value)
     }
 
     /// Reads a form that is a whole record. A namespace before it is ignored, as the scanners of events do.
     ///
     /// # Errors
     /// As [`Lexer::datum`].
-    pub(crate) fn record(&mut self) -> Result<Datum, Stop> {
+    pub(crate) fn record(&mut self, mapping: &Mapping) -> Result<Datum, Stop> {
         if self.form()? == b'#' && self.ahead(1)? == b':' {
             self.tag()?;
         }
-        self.datum(0)
+        let mut again = Self { keeps_spelling: true, ..self.clone() };
+        let mut record = self.datum(0)?;
+
+        let spelled = LazyCell::new(move || again.datum(0).ok());
+        if let Datum::Map(fields) = &mut record {
+            for (name, value) in fields {
+                keep_spelling(name, value, mapping, || member(spelled.as_ref()?, name).cloned());
+            }
+        }
+        Ok(record)
     }
 
     /// The items of the collection that opens here.

@@ -87,6 +87,25 @@ impl<'a> Token<'a> {
         })
     }
 
+    /// The same as a name, which keeps its spelling.
+    pub(crate) fn as_name(self) -> Self {
+        match self {
+            Self::Raw(raw) if is_unusual_float(raw) => Self::Text(raw),
+            token => token,
+        }
+    }
+
+    /// Like [`datum`](Self::datum), for a name or a collection of them.
+    pub(crate) fn spelled(self) -> Result<Datum, Fault> {
+        match self {
+            Self::Raw(raw) => {
+                Scanner::new(raw).token()?;
+                parse(&mut Scanner::new(raw), true)
+            }
+            token => token.datum(),
+        }
+    }
+
     /// The string, if it is one.
     pub(crate) fn text(self) -> Result<Option<Cow<'a, str>>, Fault> {
         match self {
@@ -155,18 +174,32 @@ impl<'a> Elements<'a> {
 pub(crate) fn datum(raw: &str) -> Result<Datum, Fault> {
     // The scanner limits the nesting, so recursion is safe after it.
     Scanner::new(raw).token()?;
-    parse(&mut Scanner::new(raw))
+    parse(&mut Scanner::new(raw), false)
+}
+
+/// Whether a text is a float in any but its plain spelling, such as `1.10` or `1e3`, or with more digits than a float keeps.
+/// No two plain spellings are the same float.
+pub(crate) fn is_unusual_float(text: &str) -> bool {
+    /// A float keeps this many digits and a point.
+    const EXACT: usize = 16;
+
+    let digits = text.strip_prefix('-').unwrap_or(text);
+    if !digits.starts_with(|first: char| first.is_ascii_digit()) || !digits.contains(['.', 'e', 'E']) {
+        return false;
+    }
+    let has_spare_zero = digits.ends_with('0') && !digits.ends_with(".0");
+    has_spare_zero || digits.len() > EXACT || digits.contains(['e', 'E'])
 }
 
 /// The next value, which a scanner has already skipped once.
-fn parse(scanner: &mut Scanner<'_>) -> Result<Datum, Fault> {
+fn parse(scanner: &mut Scanner<'_>, keeps_spelling: bool) -> Result<Datum, Fault> {
     let (open, at) = (scanner.peek(), scanner.at());
     match open {
         Some(b'[') => {
             let mut items = Vec::new();
             scanner.take(b'[');
             while !scanner.take(b']') {
-                items.push(parse(scanner)?);
+                items.push(parse(scanner, keeps_spelling)?);
                 scanner.take(b',');
             }
             Ok(Datum::List(items))
@@ -176,12 +209,16 @@ fn parse(scanner: &mut Scanner<'_>) -> Result<Datum, Fault> {
             scanner.take(b'{');
             while !scanner.take(b'}') {
                 let name = member_name(scanner.name()?)?;
-                pairs.push((name.into(), parse(scanner)?));
+                pairs.push((name.into(), parse(scanner, keeps_spelling)?));
                 scanner.take(b',');
             }
             Ok(Datum::map(pairs))
         }
-        _ => scalar(scanner.token()?).map_err(|fault| Fault { at, ..fault }),
+        _ => {
+            let token = scanner.token()?;
+            scalar(if keeps_spelling { token.as_name() } else { token })
+                .map_err(|fault| Fault { at, ..fault })
+        }
     }
 }
 

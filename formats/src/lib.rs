@@ -53,7 +53,8 @@ use history::{
 };
 use history::{of_run, research, sections, unused};
 use language::{
-    absent, assumption, clock, keyed, ledger, meaning, numerals, order, roles, stamps, usage, words,
+    absent, assumption, clock, identifiers, keyed, ledger, meaning, numerals, order, roles, stamps, usage,
+    words,
 };
 
 #[doc(hidden)]

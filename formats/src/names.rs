@@ -143,6 +143,11 @@ impl Member {
         matches!(self, Self::Value | Self::Result | Self::Old | Self::New)
     }
 
+    /// True for the members that say who did something, or to what.
+    pub(crate) fn holds_name(self) -> bool {
+        matches!(self, Self::Process | Self::Key | Self::Lock | Self::Replica | Self::Id)
+    }
+
     /// True for members that calls and answers have in lists of events.
     pub(crate) fn is_of_event(self) -> bool {
         use Member::{

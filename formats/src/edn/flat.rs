@@ -117,12 +117,13 @@ impl Lexer<'_> {
 
     /// Any other atom.
     fn rare(&mut self, tape: &mut Tape) -> Result<(), Stop> {
+        let start = self.at;
         match self.atom()? {
             Atom::Nil => tape.push(Token::Nil),
             Atom::Bool(bool) => tape.push(Token::Bool(bool)),
             Atom::Int(int) => tape.push(Token::Int(int)),
             Atom::Name(start, end) => tape.push_text(start, end),
-            Atom::Other(datum) => tape.push_other(datum),
+            Atom::Other(datum) => tape.push_spelled(datum, self.numeral(start)),
         }
         Ok(())
     }

@@ -13,6 +13,8 @@ pub(crate) struct Lexer<'a> {
     pub(crate) at: usize,
     /// No input follows `bytes`, so an atom may end at their end.
     pub(crate) whole: bool,
+    /// Unusual floats are read as strings.
+    pub(super) keeps_spelling: bool,
 }
 
 /// A number, symbol, keyword or character, as it is written.
@@ -48,7 +50,7 @@ const DELIMITER: [bool; 256] = {
 impl<'a> Lexer<'a> {
     /// At the beginning of `bytes`.
     pub(crate) fn new(bytes: &'a [u8], whole: bool) -> Self {
-        Self { bytes, at: 0, whole }
+        Self { bytes, at: 0, whole, keeps_spelling: false }
     }
 
     /// Skips blanks, commas and comments. Returns the next byte, if there is one.
@@ -131,6 +133,12 @@ impl<'a> Lexer<'a> {
                 _ => Err(Stop::Bad(start, A_VALUE)),
             },
         }
+    }
+
+    /// The text of the number that was just read from `start`, without the mark of a decimal.
+    pub(super) fn numeral(&self, start: usize) -> &'a str {
+        let text = std::str::from_utf8(&self.bytes[start..self.at]).unwrap_or_default();
+        text.trim_start_matches('+').trim_end_matches('M')
     }
 
     /// Reads the name of the keyword that begins here, and returns its position.

@@ -31,7 +31,7 @@ pub(crate) use answer::{Beside, record_drained};
 use crate::event::{Event, Name};
 use crate::names::{self, Verb};
 use crate::scan::{Kind, Node, Tape, Token};
-use steps::step_kind;
+use steps::{StepKind, step_kind};
 use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function, HistoryBuilder, KeyId, Micro, Value};
 
@@ -130,9 +130,14 @@ pub(crate) fn is_step(name: &str) -> bool {
     step_kind(name.as_bytes()).is_some()
 }
 
+/// Whether it is that of one that names a key, and not a condition.
+pub(crate) fn is_step_on_key(name: &str) -> bool {
+    step_kind(name.as_bytes()).is_some_and(|kind| !matches!(kind, StepKind::Scan | StepKind::Count))
+}
+
 /// Whether it is that of one that changes nothing.
 pub(crate) fn is_reading_step(name: &str) -> bool {
-    step_kind(name.as_bytes()).is_some_and(steps::StepKind::only_reads)
+    step_kind(name.as_bytes()).is_some_and(StepKind::only_reads)
 }
 
 impl Words<'_> {
@@ -300,6 +305,10 @@ impl Words<'_> {
     /// Whether it inserts `[key [id nil]]` or `[key [nil id]]`, perhaps without the key. This is an insert into one of two
     /// tables, and only one of the inserts may succeed.
     fn is_exclusive(&self, value: Node) -> bool {
+        if self.verb != Verb::Is(Function::Insert) || self.spec == Some("priority-queue") {
+            return false;
+        }
+
         let tape = self.event.tape();
         let pair = |node: Node| {
             let mut items = tape.items(node);
@@ -321,7 +330,7 @@ impl Words<'_> {
         match (self.parts.key.or_else(|| self.event.node(Name::Key)), called) {
             (None, Some(called)) => called,
             (node, _) => {
-                let name = node.map_or(Value::NULL, |node| self.intern(node, builder));
+                let name = node.map_or(Value::NULL, |node| self.name(node, builder));
                 builder.key(name)
             }
         }
@@ -352,6 +361,11 @@ impl Words<'_> {
             Some(_) if less => Err(Fault::new(Name::Value, "the amount to take away, an integer")),
             Some((value, _)) => Ok(self.intern(value, builder)),
         }
+    }
+
+    /// A key or a lock.
+    fn name(&self, node: Node, builder: &mut HistoryBuilder) -> Value {
+        self.event.tape().intern_name(self.event.bytes, node, builder)
     }
 
     fn intern(&self, node: Node, builder: &mut HistoryBuilder) -> Value {

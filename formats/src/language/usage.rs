@@ -137,12 +137,13 @@ impl Usage {
         offset: u64,
         text: &str,
         cells: &[Cell<'_>],
+        mapping: &Mapping,
     ) -> Result<Record, Fault> {
         let cells = cells.iter().filter(|cell| !matches!(cell.value, Token::Absent));
         let mut said = self.layouts.members(cells.clone().map(|cell| cell.name));
         for (said, cell) in said.iter_mut().zip(cells) {
             said.at = cell.at;
-            said.value = cell.value.datum().map_err(|fault| Fault { at: fault.at + cell.at, ..fault })?;
+            said.value = cell.datum(mapping)?;
         }
         Ok(Record::new(line, offset, text, said))
     }

@@ -19,7 +19,7 @@ pub(crate) fn flat(token: Json<'_>, text: &str, tape: &mut Tape) -> Result<(), F
         }
         Json::Raw(raw) => {
             let Some(mut elements) = token.array() else {
-                tape.push_other(datum(raw)?);
+                tape.push_spelled(datum(raw)?, raw);
                 return Ok(());
             };
             let node = tape.next();

@@ -3,6 +3,7 @@
 //! A collection is a token that knows where its content ends, followed by its content. Values that are rare in histories (maps,
 //! floats, texts with escapes, …) are stored as data next to the tape.
 
+use crate::json::is_unusual_float;
 use tribunal_history::history::{Datum, HistoryBuilder, KeyId, Value};
 
 /// What a collection is.
@@ -44,6 +45,8 @@ pub(crate) struct Node(u32);
 pub(crate) struct Tape {
     tokens: Vec<Token>,
     others: Vec<Datum>,
+    /// The unusual floats among these, by their rows, as they were written. One of them may be a name.
+    spellings: Vec<(u32, Box<str>)>,
 }
 
 impl Tape {
@@ -53,6 +56,7 @@ impl Tape {
         self.tokens.clear();
         if !self.others.is_empty() {
             self.others.clear();
+            self.spellings.clear();
         }
     }
 
@@ -90,6 +94,42 @@ impl Tape {
             }
         };
         self.push(token);
+    }
+
+    /// Like [`push_other`](Self::push_other), with the text of the value.
+    pub(crate) fn push_spelled(&mut self, datum: Datum, text: &str) {
+        if matches!(datum, Datum::Float(_)) && is_unusual_float(text) {
+            self.spellings.push((index(self.others.len()), text.into()));
+        }
+        self.push_other(datum);
+    }
+
+    /// How a node was written, if it is an unusual float.
+    fn spelling(&self, node: Node) -> Option<&str> {
+        let Token::Other(row) = self.token(node) else { return None };
+        let at = self.spellings.binary_search_by_key(&row, |spelling| spelling.0).ok()?;
+        Some(&self.spellings[at].1)
+    }
+
+    /// Like [`datum`](Self::datum), for a key or another [name](crate::identifiers).
+    pub(crate) fn name(&self, bytes: &[u8], node: Node) -> Datum {
+        match (self.token(node), self.spelling(node)) {
+            (_, Some(spelling)) => Datum::text(spelling),
+            (Token::List(Kind::List | Kind::Tuple, _), _) => {
+                Datum::List(self.items(node).map(|item| self.name(bytes, item)).collect())
+            }
+            _ => self.datum(bytes, node),
+        }
+    }
+
+    /// Like [`intern`](Self::intern), for a name.
+    #[inline]
+    pub(crate) fn intern_name(&self, bytes: &[u8], node: Node, builder: &mut HistoryBuilder) -> Value {
+        if self.spellings.is_empty() {
+            self.intern(bytes, node, builder)
+        } else {
+            builder.datum(&self.name(bytes, node))
+        }
     }
 
     /// Ends the collection that began at `node`. Its content is everything after that node.

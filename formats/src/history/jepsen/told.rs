@@ -6,6 +6,7 @@ use crate::edn::Lexer;
 use crate::event::{Event, Name};
 use crate::format::Format;
 use crate::json::object;
+use crate::mapping::Mapping;
 use crate::scan::Stop;
 use tribunal_history::history::Datum;
 
@@ -15,9 +16,10 @@ type Said = (String, Datum, usize);
 impl Mapper<'_> {
     /// Holds an event.
     pub(super) fn tell(&mut self, event: &Event<'_>) {
+        let mapping = &self.source.options.mapping;
         let said = match self.source.format {
-            Format::JepsenEdn | Format::Kv => in_edn(event.bytes).ok(),
-            Format::JepsenJson => in_json(event.bytes),
+            Format::JepsenEdn | Format::Kv => in_edn(event.bytes, mapping).ok(),
+            Format::JepsenJson => in_json(event.bytes, mapping),
             _ => None,
         };
         let said = said.unwrap_or_else(|| in_log(event));
@@ -29,23 +31,24 @@ impl Mapper<'_> {
 }
 
 /// All members of a map in EDN.
-fn in_edn(bytes: &[u8]) -> Result<Vec<Said>, Stop> {
+fn in_edn(bytes: &[u8], mapping: &Mapping) -> Result<Vec<Said>, Stop> {
     let (mut said, mut lexer) = (Vec::new(), Lexer::new(bytes, true));
     lexer.at = 1;
     while lexer.form()? != b'}' {
         let name = lexer.datum(1)?;
         lexer.form()?;
         let at = lexer.at;
-        let name = if let Datum::Text(name) = name { name.into() } else { name.to_string() };
-        said.push((name, lexer.datum(1)?, at));
+        let name: String = if let Datum::Text(name) = name { name.into() } else { name.to_string() };
+        let value = lexer.field(&name, mapping)?;
+        said.push((name, value, at));
     }
     Ok(said)
 }
 
 /// All members of an object.
-fn in_json(bytes: &[u8]) -> Option<Vec<Said>> {
+fn in_json(bytes: &[u8], mapping: &Mapping) -> Option<Vec<Said>> {
     let cells = object::members(std::str::from_utf8(bytes).ok()?).ok()?;
-    cells.into_iter().map(|cell| Some((cell.name.to_owned(), cell.value.datum().ok()?, cell.at))).collect()
+    cells.into_iter().map(|cell| Some((cell.name.to_owned(), cell.datum(mapping).ok()?, cell.at))).collect()
 }
 
 /// The members on a log line: the fields, and perhaps an error after them.

@@ -74,7 +74,7 @@ pub(super) fn records(
     let is_json = matches!(input.peek(AHEAD)?.trim_ascii_start(), [] | [b'{' | b'[', ..]);
     let scanned = match source.format {
         Format::JepsenEdn => {
-            objects::edn::each(input, source.name, &mut |line, text, map| scan.map(line, text, map))
+            objects::edn::each(input, source.name, mapping, &mut |line, text, map| scan.map(line, text, map))
         }
         Format::JepsenLog => scan.lines(input),
         _ if is_json && !(source.options.has_pattern() && source.format == Format::Table) => {
@@ -170,8 +170,7 @@ impl Scan<'_> {
         let mut fields = Vec::with_capacity(cells.len());
         // A data frame has NaN in a gap.
         for cell in cells.iter().filter(|cell| cell.value != Token::Raw("NaN") || cell.name == "value") {
-            let value = cell.value.datum().map_err(|fault| Fault { at: fault.at + cell.at, ..fault })?;
-            fields.push((cell.name, value));
+            fields.push((cell.name, cell.datum(&self.source.options.mapping)?));
         }
         Ok(self.fields(line, text.as_bytes(), fields))
     }

@@ -24,11 +24,9 @@ pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Pro
         Token::Text(name) => builder.process_text(name),
         Token::Raw(raw) if raw.starts_with(['"', '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9']) => {
             // Some programs write every number as a float.
-            match raw.split_once('.').filter(|(_, zeros)| zeros.bytes().all(|zero| zero == b'0')) {
-                Some((whole, _)) if whole.parse::<i64>().is_ok() => {
-                    builder.process_int(whole.parse().unwrap_or_default())
-                }
-                _ => {
+            match raw.strip_suffix(".0").and_then(|whole| whole.parse().ok()) {
+                Some(number) => builder.process_int(number),
+                None => {
                     let name = row.value(Field::Process, builder)?;
                     builder.process(name)
                 }

@@ -331,7 +331,15 @@ impl<'a> Row<'a> {
     pub(super) fn value(&self, field: Field, builder: &mut HistoryBuilder) -> Result<Value, ReadError> {
         match self.on_tape(field) {
             Some((scanned, node)) => Ok(scanned.event.tape().intern(scanned.event.bytes, node, builder)),
-            None => self.get(field).value(builder).map_err(|fault| self.fault(field, fault)),
+            None => {
+                let value = match self.get(field) {
+                    name @ Token::Raw(_) if field.holds_name() => {
+                        name.spelled().map(|name| builder.datum(&name))
+                    }
+                    token => token.value(builder),
+                };
+                value.map_err(|fault| self.fault(field, fault))
+            }
         }
     }
 

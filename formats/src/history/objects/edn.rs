@@ -9,6 +9,7 @@ use crate::error::{ErrorKind, ReadError};
 use crate::input::{Input, LIMIT};
 use crate::jepsen::fault;
 use crate::json::Scanner;
+use crate::mapping::Mapping;
 use crate::names::Member;
 use crate::native::{Cell, Rows};
 use crate::recording::{Sink, Source};
@@ -48,7 +49,7 @@ pub(crate) fn are_operations(head: &[u8]) -> bool {
 /// If the input cannot be read.
 pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
     let mut rows = Rows::new(source, "");
-    let error = match operations(input, source.name, &mut rows) {
+    let error = match operations(input, source, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
         read => read.err(),
     };
@@ -64,6 +65,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
 pub(crate) fn each(
     input: &mut Input<'_>,
     file: &str,
+    mapping: &Mapping,
     take: &mut dyn FnMut(u64, &[u8], Datum) -> bool,
 ) -> Result<(), ReadError> {
     let mut goes_on = true;
@@ -76,7 +78,7 @@ pub(crate) fn each(
             None => Ok(at),
             // The list around the maps.
             Some(b'[' | b']' | b'(' | b')') => Ok(at + 1),
-            Some(_) => lexer.record().map(|map| {
+            Some(_) => lexer.record(mapping).map(|map| {
                 goes_on = take(input.locate(at).line, &input.bytes()[at..], map);
                 lexer.at
             }),
@@ -97,10 +99,11 @@ pub(crate) fn each(
 /// A member: its name, its value in JSON, and its position in the map.
 type Entry = (String, String, usize);
 
-fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<(), ReadError> {
+fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -> Result<(), ReadError> {
+    let (file, mapping) = (source.name, &source.options.mapping);
     let (mut whole, mut entries) = (false, Vec::new());
     loop {
-        let (start, end) = match next(input.bytes(), whole, &mut entries) {
+        let (start, end) = match next(input.bytes(), whole, mapping, &mut entries) {
             Ok(Some(place)) => place,
             Ok(None) => return Ok(()),
             Err(Stop::Incomplete) if !whole => {
@@ -143,7 +146,12 @@ fn operations(input: &mut Input<'_>, file: &str, rows: &mut Rows<'_>) -> Result<
 }
 
 /// Reads the next map into `entries` and returns its position. A bracket of a list around all maps has a position but no entries.
-fn next(bytes: &[u8], whole: bool, entries: &mut Vec<Entry>) -> Result<Option<(usize, usize)>, Stop> {
+fn next(
+    bytes: &[u8],
+    whole: bool,
+    mapping: &Mapping,
+    entries: &mut Vec<Entry>,
+) -> Result<Option<(usize, usize)>, Stop> {
     entries.clear();
     let mut lexer = Lexer::new(bytes, whole);
     let start = loop {
@@ -179,6 +187,7 @@ fn next(bytes: &[u8], whole: bool, entries: &mut Vec<Entry>) -> Result<Option<(u
             return Err(Stop::Bad(lexer.at, "a value behind each name"));
         }
         let at = lexer.at - start;
-        entries.push((name, lexer.datum(1)?.to_string(), at));
+        let value = lexer.field(&name, mapping)?;
+        entries.push((name, value.to_string(), at));
     }
 }

@@ -5,12 +5,13 @@ use crate::json::{self, Token};
 use std::borrow::Cow;
 use tribunal_history::history::Datum;
 
-/// A name: a text as it is, anything else as JSON.
+/// A name: a text or a fraction as it is, anything else as JSON.
 #[inline]
 pub(super) fn name(token: Token<'_>) -> Option<Cow<'_, str>> {
     match token {
         Token::Absent | Token::Null => None,
         Token::Text(text) => Some(text.into()),
+        Token::Raw(raw) if json::is_unusual_float(raw) && integral(raw).is_none() => Some(raw.into()),
         _ => token.text().ok().flatten().or_else(|| value(token).map(Cow::Owned)),
     }
 }

@@ -127,7 +127,7 @@ impl Words<'_> {
         if function.is_sync() {
             let called = builder.micro(call, 0);
             let lock = match self.parts.key {
-                Some(key) => Some(self.intern(key, builder)),
+                Some(key) => Some(self.name(key, builder)),
                 None if nothing => None,
                 None => Some(self.intern(self.parts.value.unwrap_or_default(), builder)),
             };

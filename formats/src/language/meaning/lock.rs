@@ -15,7 +15,7 @@ impl Words<'_> {
         let (event, function) = (self.event, self.verb.function());
         let named = event.node(Name::Lock).or_else(|| event.node(Name::Key));
         if let Some(name) = self.parts.key.or(named) {
-            return Ok(self.intern(name, builder));
+            return Ok(self.name(name, builder));
         }
         let Some(value) = self.parts.value else { return Ok(Value::NULL) };
         match event.tape().token(value) {

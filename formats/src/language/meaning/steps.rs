@@ -78,7 +78,7 @@ impl Words<'_> {
                 StepKind::Delete => (Function::Write, self.inner_key(key, builder)),
                 StepKind::Scan => (Function::Read, self.look("scan", &tape.datum(bytes, key), builder)),
                 StepKind::Count => (Function::Read, self.look("count", &tape.datum(bytes, key), builder)),
-                StepKind::Cursor => (Function::Read, self.look("cursor", &tape.datum(bytes, key), builder)),
+                StepKind::Cursor => (Function::Read, self.look("cursor", &tape.name(bytes, key), builder)),
             };
             let value = match value {
                 None if kind == StepKind::Delete => Value::NULL,
@@ -121,7 +121,7 @@ impl Words<'_> {
         tape.items(steps).filter_map(move |step| {
             let mut parts = tape.items(step);
             let kind = step_kind(tape.text(bytes, parts.next()?)?).filter(|kind| !kind.only_reads())?;
-            let key = tape.datum(bytes, parts.next()?);
+            let key = tape.name(bytes, parts.next()?);
             let value = parts.next().map_or(Datum::Null, |value| tape.datum(bytes, value));
             Some(Update { kind, key, value })
         })
@@ -172,7 +172,7 @@ impl Words<'_> {
             Some(pair) => (pair, value),
             None => tape.pair(value).map(|[pair, tables]| (pair, tables)).ok_or_else(wrong)?,
         };
-        let pair = tape.datum(bytes, pair);
+        let pair = tape.name(bytes, pair);
         let rows = self.look("scan", &pair, builder);
         let none = if is_call { Value::ABSENT } else { builder.datum(&Datum::Map(Vec::new())) };
         micros.push(Micro::new(Function::Read, rows, none));
@@ -189,9 +189,9 @@ impl Words<'_> {
     /// A key inside a transaction; where the history is keyed, `[outer key]`.
     fn inner_key(&self, key: Node, builder: &mut HistoryBuilder) -> KeyId {
         let name = match self.parts.key {
-            None => self.intern(key, builder),
+            None => self.name(key, builder),
             Some(outer) => {
-                let both = [outer, key].map(|node| self.event.tape().datum(self.event.bytes, node));
+                let both = [outer, key].map(|node| self.event.tape().name(self.event.bytes, node));
                 builder.datum(&Datum::List(both.into()))
             }
         };

@@ -53,7 +53,7 @@ pub(super) fn restore(
     }
     if format == Format::Table {
         for field in rows.iter_mut().flat_map(|row| &mut row.fields) {
-            python_literal(&field.value).into_iter().for_each(|value| field.value = value);
+            python_literal(field).into_iter().for_each(|value| field.value = value);
         }
     }
 
@@ -86,6 +86,8 @@ fn exact_fields(rows: &[Record], format: Format) -> FxHashSet<Name> {
     let is_exact = |field: &&Field| match (&field.value, format) {
         // In a column of addresses, `1e3` is not `1000`.
         (Datum::Text(text), Format::Table) => is_address(text),
+        // The keys `1` and `1.0` differ.
+        (Datum::Int(_), Format::Table) => matches!(field.member, Some(Member::Key | Member::Lock)),
         // In JSON, `1` and `1.0` differ. But a frame has one type for a column.
         (value, _) => format != Format::Table && matches!(value, Datum::Int(_)),
     };
@@ -222,7 +224,13 @@ fn missing_cells(rows: &mut [Record], has_zeros: bool, spec: Option<&str>) {
 }
 
 /// The list or object that a string spells as Python prints it.
-fn python_literal(value: &Datum) -> Option<Datum> {
-    let Datum::Text(text) = value else { return None };
-    json::datum(&python::as_json(text)?).ok()
+fn python_literal(field: &Field) -> Option<Datum> {
+    let Datum::Text(text) = &field.value else { return None };
+    let text = python::as_json(text)?;
+    let value = if field.member.is_some_and(Member::holds_name) {
+        Token::Raw(&text).spelled()
+    } else {
+        json::datum(&text)
+    };
+    value.ok()
 }

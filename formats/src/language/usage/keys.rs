@@ -3,6 +3,7 @@
 use super::{Record, token};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, ReadError, shorten};
+use crate::json::is_unusual_float;
 use crate::keyed::{Evidence, evidence};
 use crate::mapping::{Hint, Mapping};
 use crate::meaning::{is_step, takes_steps};
@@ -134,6 +135,7 @@ pub(super) fn split(row: &mut Record, file: &str) -> Result<(), ReadError> {
                 return Ok(());
             }
             ([key, Datum::List(steps)], _) if function == Some(Function::Txn) || is_steps(&items[1]) => {
+                let key = &as_recorded(key, row);
                 let steps = steps.iter().map(|step| within(key, step)).collect();
                 row.set(Member::Value, Datum::List(steps));
                 return Ok(());
@@ -147,9 +149,20 @@ pub(super) fn split(row: &mut Record, file: &str) -> Result<(), ReadError> {
         },
         _ => return without_pair(row, file),
     };
-    row.set(Member::Key, key);
+    row.set(Member::Key, as_recorded(&key, row));
     row.set(Member::Value, value);
     Ok(())
+}
+
+/// The key of a pair as a [name](crate::identifiers). Its record was made before anything showed that the value has a key.
+fn as_recorded(key: &Datum, row: &Record) -> Datum {
+    let &Datum::Float(float) = key else { return key.clone() };
+    let pair = row.field(Member::Value).and_then(|field| row.text.get(field.at..)).unwrap_or_default();
+    let mut words = pair.split(|c: char| !c.is_ascii_digit() && !"+-.eE".contains(c));
+    match words.find(|word| word.contains(|c: char| c.is_ascii_digit())) {
+        Some(text) if text.parse() == Ok(float) && is_unusual_float(text) => Datum::text(text),
+        _ => key.clone(),
+    }
 }
 
 /// A step whose key is made one of the outer key's.

@@ -119,7 +119,9 @@ impl File<'_, '_> {
                 objects::each_of_list(input, name, &mut |line, text| self.object(line, text))
             }
             Format::JepsenEdn | Format::Kv => {
-                objects::edn::each(input, name, &mut |line, _, map| self.converted(line, &map.to_string()))
+                objects::edn::each(input, name, &self.records.options.mapping, &mut |line, _, map| {
+                    self.converted(line, &map.to_string())
+                })
             }
             Format::Table => table::scan(
                 input,

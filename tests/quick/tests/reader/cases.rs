@@ -29,6 +29,7 @@ files! {
     a_lock_belongs_to_its_client_in_a_list_of_events,
     a_log_without_clients_has_only_its_times,
     a_map_keeps_the_namespaces_of_its_keys,
+    a_name_is_never_rounded,
     a_pass_that_could_not_fail_is_no_pass,
     a_result_has_one_meaning_in_a_history,
     a_result_with_two_meanings_is_questioned,

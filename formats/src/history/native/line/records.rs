@@ -48,7 +48,7 @@ impl Draft<'_> {
         }
 
         let Some(usage) = self.records.as_mut().or(self.alone.as_mut()) else { return };
-        match (usage.record(line, offset, text, cells), &mut self.records) {
+        match (usage.record(line, offset, text, cells, &self.source.options.mapping), &mut self.records) {
             (Err(fault), _) => self.reject(fault.error(self.source.name, line, 0, text)),
             (Ok(record), Some(records)) => records.add_example(record, cells, &self.source.options.mapping),
             (Ok(mut record), None) => match usage::map_alone(

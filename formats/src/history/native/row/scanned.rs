@@ -45,8 +45,9 @@ impl<'a> Scanned<'a> {
         })
     }
 
-    fn datum(&self, node: Node) -> Datum {
-        self.event.tape().datum(self.event.bytes, node)
+    fn value_of(&self, field: Field, node: Node) -> Datum {
+        let (tape, bytes) = (self.event.tape(), self.event.bytes);
+        if field.holds_name() { tape.name(bytes, node) } else { tape.datum(bytes, node) }
     }
 }
 
@@ -73,7 +74,7 @@ impl<'a> Row<'a> {
         for (field, node) in scanned.fields() {
             match scanned.scalar(node) {
                 Some(token) => row.supply(field, token),
-                None => _ = writeln!(json, "{}", scanned.datum(node)),
+                None => _ = writeln!(json, "{}", scanned.value_of(field, node)),
             }
         }
         if !json.is_empty() {
@@ -95,7 +96,7 @@ impl<'a> Row<'a> {
     /// The value of a field as data; null if it is not there.
     pub(in crate::history::native) fn datum(&self, field: Field) -> Datum {
         match self.on_tape(field) {
-            Some((scanned, node)) => scanned.datum(node),
+            Some((scanned, node)) => scanned.value_of(field, node),
             None => self.get(field).datum().unwrap_or(Datum::Null),
         }
     }

@@ -4,6 +4,7 @@
 //! [sample](crate::usage::sample) counts only if each piece of data has ended up in the role that was
 //! guessed.
 
+use crate::identifiers::is_name;
 use crate::json::{Token, object};
 use crate::mapping::{DURATION, ERROR, Mapping, Test, is_within, last_part};
 use crate::names::Member;
@@ -41,6 +42,8 @@ struct NestedField {
     /// Where its own name begins in the path.
     name_start: usize,
     role: Role,
+    /// A number in it keeps its spelling.
+    is_name: bool,
     /// The fields of its objects may be data.
     is_entered: bool,
     /// It holds results, or is inside a field that does.
@@ -58,6 +61,7 @@ impl FieldRoles {
             path: name.into(),
             name_start: 0,
             role,
+            is_name: is_name(name, mapping),
             is_entered,
             is_of_results,
             inner: Vec::new(),
@@ -77,6 +81,11 @@ impl FieldRoles {
     #[inline]
     pub(super) fn role(&self, field: usize) -> Role {
         self.0[field].role
+    }
+
+    #[inline]
+    pub(super) fn is_name(&self, field: usize) -> bool {
+        self.0[field].is_name
     }
 
     #[inline]
@@ -130,6 +139,7 @@ impl FieldRoles {
         let field = NestedField {
             name_start: path.len() - name.len(),
             role: if is_tested { Role::Word } else { Role::of(&path, member, mapping) },
+            is_name: is_name(&path, mapping),
             is_entered: !is_tested && has_data_inside(&path, member, mapping),
             is_of_results: outer.is_of_results || member == Some(Member::Result),
             inner: Vec::new(),

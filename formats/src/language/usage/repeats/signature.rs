@@ -186,6 +186,7 @@ impl Signer {
             return self.add_object(start, roles, inner, text);
         }
 
+        let own = &if roles.is_name(inner) { Cell { value: own.value.as_name(), ..*own } } else { *own };
         let role = roles.role(inner);
         let sort = role.sort(own.value).or_else(|| role.pair(own.value, &mut self.signature));
         if let Some(sort) = sort

@@ -147,7 +147,7 @@ pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize
     for (line, text) in (1..).zip(lines.lines()) {
         let cells = members(text).unwrap();
         if usage.add_repeat((line, 0), text, &cells).is_none() {
-            let record = usage.record(line, 0, text, &cells).unwrap();
+            let record = usage.record(line, 0, text, &cells, &options.mapping).unwrap();
             usage.add_example(record, &cells, &options.mapping);
         }
     }

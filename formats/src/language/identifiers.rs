@@ -1,0 +1,90 @@
+//! Keys, clients, locks and ids are names, also where they look like numbers. `1.1` and `1.10` are one value, but two names.
+//!
+//! A name stays a number only in the one [plain spelling](crate::json::is_unusual_float) of that number. Otherwise it is the string that was
+//! recorded. Records get their names here, and lines that are read one by one get them from their tape or their row.
+
+use super::meaning::is_step_on_key;
+use super::words::fields::{Word, word};
+use super::words::may_be_key;
+use crate::mapping::{Mapping, REQUEST, TXN, is_below, last_part};
+use crate::names::{self, Member};
+use tribunal_history::history::Datum;
+
+/// Gives the names in a field of a record their recorded spelling. `spelled` reads the same field again, with strings for all
+/// unusual floats.
+#[inline]
+pub(crate) fn keep_spelling(
+    field: &str,
+    value: &mut Datum,
+    mapping: &Mapping,
+    spelled: impl FnOnce() -> Option<Datum>,
+) {
+    let may_have_name = match value {
+        Datum::Float(_) => is_name(field, mapping),
+        _ => has_float(value),
+    };
+    if may_have_name && let Some(spelled) = spelled().filter(|spelled| spelled != value) {
+        copy_names(field, value, spelled, mapping);
+    }
+}
+
+/// Whether the field at a path holds a name, or may become a part of one.
+pub(crate) fn is_name(path: &str, mapping: &Mapping) -> bool {
+    if let Some(place) = mapping.places().find(|place| place.paths.iter().any(|own| **own == *path)) {
+        return place.member.map_or([TXN, REQUEST].contains(&&*place.role), Member::holds_name);
+    }
+    if mapping.places().flat_map(|place| &place.paths).any(|inner| is_below(inner, path)) {
+        return false;
+    }
+
+    // The fields of a stored object are data. But one with a `key` may turn out to hold the arguments.
+    let name = last_part(path);
+    if path
+        .split_once('.')
+        .is_some_and(|(outer, _)| mapping.member_of(outer).is_some_and(Member::holds_values))
+    {
+        return name == Member::Key.name();
+    }
+    match Member::called(name) {
+        Some(member) => member.holds_name(),
+        None => {
+            name == TXN || names::is_request_id(name) || may_be_key(name) || word(name) == Some(Word::Object)
+        }
+    }
+}
+
+/// The parsers limit the depth of a value.
+fn has_float(value: &Datum) -> bool {
+    match value {
+        Datum::Float(_) => true,
+        Datum::List(items) => items.iter().any(has_float),
+        Datum::Map(fields) => fields.iter().any(|(_, value)| has_float(value)),
+        _ => false,
+    }
+}
+
+fn copy_names(path: &str, value: &mut Datum, spelled: Datum, mapping: &Mapping) {
+    if is_name(path, mapping) {
+        *value = spelled;
+        return;
+    }
+
+    match (value, spelled) {
+        (Datum::List(items), Datum::List(mut spelled)) => {
+            if matches!(&items[..], [Datum::Text(step), _] | [Datum::Text(step), _, _] if is_step_on_key(step))
+            {
+                items[1] = spelled.swap_remove(1);
+                return;
+            }
+            for (at, (item, spelled)) in items.iter_mut().zip(spelled).enumerate() {
+                copy_names(&format!("{path}.{at}"), item, spelled, mapping);
+            }
+        }
+        (Datum::Map(fields), Datum::Map(spelled)) => {
+            for ((name, value), (_, spelled)) in fields.iter_mut().zip(spelled) {
+                copy_names(&format!("{path}.{name}"), value, spelled, mapping);
+            }
+        }
+        _ => {}
+    }
+}
