@@ -36,6 +36,8 @@ pub(crate) enum Cause {
     UnknownFunction,
     /// The field for the type of an event has another word.
     UnknownType,
+    /// An event has a field of a whole operation.
+    WholeEvent,
     /// The records do not fit an entry of the mapping.
     Entry,
     /// An operation has the id of an earlier one.
@@ -63,6 +65,13 @@ impl ReadError {
         let lacks_end = matches!(error, HistoryError::NoEnd { .. });
         let error = Self::from(FormatError::history(file, line, error));
         if lacks_end { error.cause(Cause::Lacks("end")) } else { error }
+    }
+
+    /// Whether it is the error that a response gets if it has its own start, and no invocation.
+    pub(crate) fn may_be_of_whole_response(&self) -> bool {
+        let lacks_invocation = |error: &HistoryError| matches!(error, HistoryError::NoCall { .. });
+        self.is(Cause::WholeEvent)
+            || matches!(&self.kind, ErrorKind::History(error) if lacks_invocation(error))
     }
 
     pub fn io(file: &str, line: u64, error: &io::Error) -> Self {

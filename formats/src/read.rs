@@ -158,9 +158,12 @@ fn needs_second_reading(parsed: &Parsed, is_asked: bool, options: &ReadOptions) 
     // The runner writes only standard words, and inference must not overrule an outcome because of its reason.
     let is_exact = parsed.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);
 
+    // Responses that are whole operations become those in the records, whatever the data type.
+    let may_be_whole = parsed.history.as_ref().is_err_and(ReadError::may_be_of_whole_response);
+
     is_by_line
         && !is_exact
-        && (options.is_mapped || !options.takes_any_call())
+        && (options.is_mapped || !options.takes_any_call() || may_be_whole)
         && (is_asked || usage::could_tell_more(parsed.history.as_ref().map_err(|error| &error.kind)))
 }
 

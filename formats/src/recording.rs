@@ -105,6 +105,12 @@ impl Parsed {
                 false
             }
             (Err(error), Err(_)) if error.is(Cause::SeveralRuns) => false,
+            // The records were taken for whole operations, which the first reading does not try.
+            (Err(error), Err(first))
+                if first.may_be_of_whole_response() && !error.may_be_of_whole_response() =>
+            {
+                false
+            }
             // The error has entries for a mapping.
             (Err(error), Err(_)) if error.has_hints() && matches!(error.kind, ErrorKind::History(_)) => false,
             // The first reading stopped at a word, before it came to the broken syntax.

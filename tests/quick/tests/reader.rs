@@ -3,6 +3,7 @@
 mod assumptions;
 mod bad_input;
 mod cases;
+mod completions;
 mod folders;
 mod layouts;
 mod mapping;

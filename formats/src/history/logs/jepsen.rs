@@ -95,6 +95,8 @@ pub(super) struct Reader {
     pub(super) picture: HistoryBuilder,
     /// Calls without an answer, with the time at which they were made.
     calls: BTreeMap<i64, (i64, Event)>,
+    /// The time of each client's last completion.
+    completed: BTreeMap<i64, i64>,
     /// The group that each client named last.
     groups: BTreeMap<i64, Group>,
     /// The number of events so far: the clock.
@@ -168,7 +170,9 @@ impl Reader {
         };
 
         let call = self.calls.remove(&process);
-        let start = call.as_ref().map_or(self.now, |call| call.0);
+        // Without an invocation, it may have begun as soon as its client was free.
+        let free_since = self.completed.insert(process, self.now).unwrap_or(0).min(self.now);
+        let start = call.as_ref().map_or(free_since, |call| call.0);
         if let Some((_, call)) = &call {
             event.seeks |= call.seeks;
             if event.group == Datum::Null {

@@ -279,13 +279,15 @@ impl Record {
     /// Takes the client, the outcome and the times of a whole operation. One that is not `ok` may lack an end, and then ends at its
     /// start.
     pub(super) fn frame(&mut self, function: &str, unit: &mut Unit) -> Expected<Frame> {
+        // The time of a response is the end of its operation.
+        let end = if self.has("type") && !self.has("end") && self.has("time") { "time" } else { "end" };
         let stated = self.outcome()?;
         self.has_only_error = stated.is_none() && self.lacks_answer(function);
-        let has_ended = self.has("end") && !self.has_only_error;
+        let has_ended = self.has(end) && !self.has_only_error;
         let outcome = stated.unwrap_or(if has_ended { Outcome::Ok } else { Outcome::Info });
 
         let start = self.time("start", unit)?.ok_or("a \"start\"")?;
-        let end = match (self.time("end", unit)?, outcome) {
+        let end = match (self.time(end, unit)?, outcome) {
             (Some(end), _) if end < start => return Err("an \"end\" that is not before its \"start\"".into()),
             (Some(end), _) => end,
             (None, Outcome::Ok) => return Err("an \"end\", or the type info".into()),

@@ -5,6 +5,7 @@ use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::{ErrorKind, ReadError, shorten};
 use crate::json::is_unusual_float;
 use crate::keyed::{Evidence, evidence};
+use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
 use crate::meaning::{is_step, takes_steps};
 use crate::names::{Member, Verb};
@@ -47,7 +48,9 @@ pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assum
         let reads = |row: &&Record| row.verb().is_some_and(|verb| verb.function().returns_value());
         return Ok(calls.find(reads).is_some_and(|row| shown(row) == Evidence::Keyed).then_some(keyed));
     }
-    let has_calls = calls.peek().is_some();
+    if calls.peek().is_none() {
+        return Ok(None);
+    }
     match calls.by_ref().map(shown).find(|&shown| shown != Evidence::Either) {
         Some(Evidence::Plain) => match calls.find(|row| shown(row) == Evidence::Keyed) {
             Some(row) => {
@@ -62,11 +65,23 @@ pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assum
             }
             None => Ok(None),
         },
-        None if has_calls => {
-            Ok(Some(keyed.noted("every value is a pair: read as [key value] of independent keys")))
-        }
-        shown => Ok(shown.and(Some(keyed))),
+        None => Ok(Some(keyed.noted("every value is a pair: read as [key value] of independent keys"))),
+        Some(_) => Ok(Some(keyed)),
     }
+}
+
+/// The doubt about pairs in a history without invocations, which would show whether they have keys.
+pub(super) fn doubt(rows: &[Record]) -> Option<Assumption> {
+    let operations = || rows.iter().filter(|row| row.function().is_some());
+    let line = operations().next()?.line;
+    if operations().any(|row| row.event() == Some(None) || shown(row) == Evidence::Plain) {
+        return None;
+    }
+
+    let hint = |case, keyed| Hint::new(case, Mapping { keyed: Some(keyed), ..Mapping::default() });
+    let assumption =
+        Assumption::about(AssumptionKind::Layout, "a pair", line, hint("it is one value", false));
+    Some(assumption.or(hint("it is a key and its value", true), Risk::MayAccuse).by_default())
 }
 
 fn shown(row: &Record) -> Evidence {

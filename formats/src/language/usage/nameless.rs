@@ -5,8 +5,8 @@ use tribunal_history::history::Function;
 /// The calls without a process.
 #[derive(Default, Debug)]
 pub(crate) struct Nameless {
-    /// How many there were.
-    calls: i64,
+    /// How many were made up.
+    processes: i64,
     /// The calls without an answer, with their functions.
     unanswered: Vec<(i64, Function)>,
     /// An event has named its process, so all events must.
@@ -14,15 +14,18 @@ pub(crate) struct Nameless {
 }
 
 impl Nameless {
-    /// The process of the next event. The event is a call, or the answer to the last unanswered call of that function. A history
-    /// of transactions may record only their ends, which then belong to the last process.
+    /// The process of the next event. The event is a call, or the answer to the last unanswered call of that function. An answer
+    /// without such a call has a process of its own too.
     pub(crate) fn process(&mut self, is_call: bool, function: Function) -> i64 {
-        if is_call {
-            self.calls += 1;
-            self.unanswered.push((self.calls - 1, function));
-            return self.calls - 1;
+        let place = self.unanswered.iter().rposition(|&(_, called)| !is_call && called == function);
+        if let Some(place) = place {
+            return self.unanswered.remove(place).0;
         }
-        let place = self.unanswered.iter().rposition(|&(_, called)| called == function);
-        place.map_or(self.calls - 1, |place| self.unanswered.remove(place).0)
+
+        self.processes += 1;
+        if is_call {
+            self.unanswered.push((self.processes - 1, function));
+        }
+        self.processes - 1
     }
 }

@@ -1,8 +1,9 @@
 //! Histories that are cut out of longer ones, as people quote them: answers without their calls, and values from before.
 
-use super::{Op, Record};
+use super::{Op, Record, keys, responses};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
+use crate::error::{ErrorKind, ReadError};
 use crate::language::count;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
@@ -12,37 +13,8 @@ use tribunal_base::sort::Sort;
 use tribunal_history::advice::{Message, Setting, say};
 use tribunal_history::history::{Datum, Function, HistoryBuilder, Outcome};
 
-/// Makes operations of a list of responses alone. When each began is not known, so they have no times.
-pub(super) fn without_invocations(rows: &mut Vec<Record>, notes: &mut Vec<String>) {
-    let mut processes = BTreeSet::new();
-    let mut responses = rows.iter().filter(|row| row.event().is_some() && row.function().is_some());
-    // With one response for each process, the invocations may stand before the first line.
-    if rows.iter().any(|row| row.event() == Some(None) || super::keys::has_steps(row))
-        || responses.all(|row| processes.insert(row.get(Member::Process)))
-    {
-        return;
-    }
-
-    rows.retain(|row| {
-        row.event().is_none() || row.verb().is_some() || row.event() != Some(Some(Outcome::Info))
-    });
-    for row in rows.iter_mut().filter(|row| row.event().is_some()) {
-        let outcome = row.outcome().unwrap_or(Outcome::Info);
-        [Member::Type, Member::Time, Member::Index].into_iter().for_each(|member| row.leave_out(member));
-        if outcome != Outcome::Ok {
-            row.set_outcome(outcome.name());
-        }
-    }
-    notes.push("there are only responses: each is an operation whose start is not known".into());
-}
-
 /// The places of the responses that are the first events of their clients.
 pub(super) fn orphans(rows: &[Record]) -> Vec<usize> {
-    // A history of transactions may record only their ends.
-    if rows.iter().all(|row| row.event() != Some(None)) && rows.iter().any(super::keys::has_steps) {
-        return Vec::new();
-    }
-
     let (mut known, mut orphans) = (BTreeSet::new(), Vec::new());
     for (at, row) in rows.iter().enumerate() {
         let (Some(event), Some(process)) = (row.event(), row.get(Member::Process)) else { continue };
@@ -55,6 +27,17 @@ pub(super) fn orphans(rows: &[Record]) -> Vec<usize> {
         }
     }
     orphans
+}
+
+/// Makes sure that no such response says when it began, because its invocation is going to be made up.
+///
+/// # Errors
+/// If one does.
+pub(super) fn confirm(rows: &[Record], orphans: &[usize], file: &str) -> Result<(), ReadError> {
+    let Some(&at) = orphans.iter().find(|&&at| responses::has_start(&rows[at])) else { return Ok(()) };
+    let found = "a response with a start of its own";
+    let error = ReadError::new(file, rows[at].line, 0, found, "its invocation, as other operations have one");
+    Err(error.kind(ErrorKind::Unexplained).help("a history has operation lines or event lines, never both"))
 }
 
 /// That the calls of such responses began before the log. Stored mappings rely on that, so it holds under `infer = false` too.
@@ -149,7 +132,7 @@ pub(super) fn held(
     let (mut held, mut excused, mut strange) = (BTreeMap::new(), Vec::new(), Vec::new());
     for (end, op) in ends {
         let (call, answer) = (&rows[op.call], &rows[end]);
-        let is_read = call.verb() == Some(Verb::Is(Function::Read));
+        let is_read = call.verb() == Some(Verb::Is(Function::Read)) && !keys::has_steps(answer);
         let is_done = matches!(answer.event(), None | Some(Some(Outcome::Ok)));
         let has_matched = answer.get(Member::Ok) != Some(&Datum::Bool(false));
         let found = if is_read {

@@ -8,8 +8,8 @@ use super::retries::{self, Retries};
 use super::sample::{self, Sample};
 use super::{
     Op, Record, answers, appends, balances, calls, clients, entries, errors, failures, flags, functions,
-    keys, members, named, order, pairs, reshape, results, start, statements, swaps, times, values, vectors,
-    workloads, zeros,
+    keys, members, named, order, pairs, reshape, responses, results, start, statements, swaps, times, values,
+    vectors, workloads, zeros,
 };
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::{Typed, Unit};
@@ -362,12 +362,13 @@ impl Interpretation {
         header: Option<&Header>,
         spec: Option<&str>,
     ) -> Result<(), ReadError> {
-        if self.meanings.mapping().keyed.is_none()
-            && !self.meanings.mapping().is_complete
-            && let Some(keyed) = keys::infer(&self.rows, source)?
-        {
-            self.meanings.list(keyed);
-            self.rows.iter_mut().try_for_each(|row| keys::split(row, source.name))?;
+        if self.meanings.mapping().keyed.is_none() && !self.meanings.mapping().is_complete {
+            if let Some(keyed) = keys::infer(&self.rows, source)? {
+                self.meanings.list(keyed);
+                self.rows.iter_mut().try_for_each(|row| keys::split(row, source.name))?;
+            } else if source.is_jepsen() {
+                keys::doubt(&self.rows).into_iter().for_each(|doubt| self.meanings.list(doubt));
+            }
         }
         let accounts = balances::accounts(&self.rows);
         if !accounts.is_empty() {
@@ -375,8 +376,9 @@ impl Interpretation {
         }
         self.installed = workloads::initial_rows(&mut self.rows);
         let begun_with = workloads::settle(&mut self.rows);
-        start::without_invocations(&mut self.rows, &mut self.notes);
+        responses::without_starts(&mut self.rows, source.is_jepsen(), &mut self.notes);
         let orphans = start::orphans(&self.rows);
+        start::confirm(&self.rows, &orphans, source.name)?;
         if self.meanings.mapping().truncated.is_none()
             && let Some(truncated) = start::assumption(&self.rows, &orphans)
         {

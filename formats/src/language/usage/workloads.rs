@@ -158,29 +158,45 @@ fn drains(rows: &mut Vec<Record>) {
         rows.iter_mut().filter(is_empty).for_each(|row| row.set(Member::Value, Datum::List(Vec::new())));
         return;
     }
+
+    // A response without an invocation began after the previous event of its client, and nothing shows how long after.
     let mut open = BTreeSet::new();
-    for mut row in std::mem::take(rows) {
+    let (mut previous, mut calls) = (BTreeMap::new(), BTreeMap::new());
+    for at in 0..rows.len() {
+        let row = &mut rows[at];
         let process = row.get(Member::Process).cloned();
         let is_drain = row.function() == Some("drain");
         if is_drain {
             row.set(Member::F, Datum::text("dequeue"));
         }
-        match row.event() {
-            Some(None) => drop(open.insert(process)),
-            Some(Some(_)) => {
-                let had_call = open.remove(&process);
-                if is_drain {
-                    if !had_call {
-                        let mut call = row.clone();
-                        call.set(Member::Type, Datum::text("invoke"));
-                        call.leave_out(Member::Value);
-                        rows.push(call);
-                    }
-                    row.set(Member::Value, Datum::Null);
-                }
-            }
-            None => {}
+
+        let Some(event) = row.event() else { continue };
+        let before = previous.insert(process.clone(), at);
+        if event.is_none() {
+            open.insert(process);
+            continue;
         }
-        rows.push(row);
+        let had_call = open.remove(&process);
+        if is_drain {
+            row.set(Member::Value, Datum::Null);
+            if let Some(before) = before.filter(|_| !had_call) {
+                calls.insert(before, invocation_after(&rows[before], &rows[at]));
+            }
+        }
     }
+    for (at, row) in std::mem::take(rows).into_iter().enumerate() {
+        rows.push(row);
+        rows.extend(calls.remove(&at));
+    }
+}
+
+/// The invocation of a response, at the time of an earlier event.
+fn invocation_after(earlier: &Record, response: &Record) -> Record {
+    let mut call = response.clone();
+    call.set(Member::Type, Datum::text("invoke"));
+    call.leave_out(Member::Value);
+    for member in [Member::Time, Member::Index] {
+        earlier.get(member).into_iter().for_each(|value| call.set(member, value.clone()));
+    }
+    call
 }

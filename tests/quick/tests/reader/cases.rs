@@ -35,6 +35,7 @@ files! {
     a_result_with_two_meanings_is_questioned,
     a_retry_that_must_apply_once_is_one_operation,
     a_rule_tests_the_recorded_field,
+    a_start_is_recorded_or_unknown,
     a_vector_clock_may_be_a_list,
     a_violation_that_rests_on_an_unused_field_says_so,
     absent_results_of_other_data_types_are_questioned,

@@ -46,7 +46,7 @@ impl Draft<'_> {
             if row.has(field) {
                 let expected =
                     "no times or outcome on an invocation or a response: its place in the file is its time";
-                return Err(row.wrong(field, expected));
+                return Err(row.wrong(field, expected).cause(Cause::WholeEvent));
             }
         }
         if self.followed.is_some() && self.definition().is_some() {
@@ -56,12 +56,7 @@ impl Draft<'_> {
         }
         let op = match outcome {
             None => self.call(row, time, scratch)?,
-            Some(outcome) => {
-                if self.source.is_jepsen() {
-                    self.call_if_missing(row, time, scratch)?;
-                }
-                self.answer(row, outcome, time, scratch)?
-            }
+            Some(outcome) => self.answer(row, outcome, time, scratch)?,
         };
         self.last = Some((op, outcome.is_some()));
         if self.followed.is_some() {
@@ -110,15 +105,6 @@ impl Draft<'_> {
         self.builder.mark_beside(time, index);
         self.builder.push_event(EventKind::Annotation(text.into()), Some(self.position));
         self.position += 1;
-    }
-
-    /// Jepsen's histories of transactions may record only their ends.
-    fn call_if_missing(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<(), ReadError> {
-        let process = process(row, &mut self.builder)?;
-        if self.builder.in_flight(process).is_none() && verb(row) == Ok(Verb::Is(Function::Txn)) {
-            self.call(row, time, scratch)?;
-        }
-        Ok(())
     }
 
     fn call(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<OpId, ReadError> {

@@ -2,7 +2,8 @@
 
 use super::super::apply::{self, Recorded};
 use super::super::{
-    Op, Record, calls, clients, entries, frames, keys, missing, overlap, pairs, reshape, retries, values,
+    Op, Record, calls, clients, entries, frames, keys, missing, overlap, pairs, reshape, responses, retries,
+    values,
 };
 use super::Interpretation;
 use crate::error::ReadError;
@@ -52,6 +53,7 @@ impl Interpretation {
         if given.overlap {
             overlap::assign_lanes(&mut self.rows, &ops, given.abandoned);
         }
+        self.is_sample &= !responses::with_starts(&mut self.rows, source.is_jepsen());
         self.reshape(source)
     }
 
