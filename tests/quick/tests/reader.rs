@@ -6,6 +6,7 @@ mod cases;
 mod completions;
 mod folders;
 mod layouts;
+mod listed;
 mod mapping;
 mod names;
 mod one_object;
