@@ -16,16 +16,21 @@ use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 impl Assumption {
     /// Those that are worth making only about a history that is violated.
     pub fn of_violation(history: &History) -> Vec<Self> {
-        let Some(Assumptions { spelling, functions, may_have_runs, .. }) = Assumptions::of(history) else {
-            return Vec::new();
+        let runs = Self::of_one_run(history);
+        let Some(Assumptions { spelling: Some(spelling), functions, .. }) = Assumptions::of(history) else {
+            return runs;
         };
-        let runs = if *may_have_runs { runs::assumptions(history) } else { Vec::new() };
-        let Some(spelling) = spelling else { return runs };
         runs.into_iter()
             .chain(of_refusals(history, &spelling.refusals))
             .chain(of_sentinel(history, spelling, functions))
             .chain(of_silent_swaps(history, spelling))
             .collect()
+    }
+
+    /// That a history is one run, where its times suggest several.
+    pub fn of_one_run(history: &History) -> Vec<Self> {
+        let may_have_runs = Assumptions::of(history).is_some_and(|known| known.may_have_runs);
+        if may_have_runs { runs::assumptions(history) } else { Vec::new() }
     }
 }
 

@@ -113,7 +113,13 @@ impl Pipeline {
     ) -> Result<Vec<Note>, Message> {
         let history = case.history;
         let Some(finding) = compare(bound, anomalies, history) else { return Ok(Vec::new()) };
-        let more = if bound.assumes_unit(history) { Assumption::of_epoch(history) } else { None };
+        let mut more = Vec::new();
+        if bound.assumes_unit(history) {
+            more.extend(Assumption::of_epoch(history));
+        }
+        if finding == Finding::Violated {
+            more.extend(Assumption::of_one_run(history));
+        }
 
         let judge = &|history: &History, _| {
             let request = Request { kinds: &[bound.kind()], is_detailed: false, is_brief: false };
@@ -121,7 +127,7 @@ impl Pipeline {
             counted.map_or(Some(Finding::Vacuous), |anomalies| compare(bound, &anomalies, history))
         };
         let inquiry = Inquiry { reader: &self.reader, finding, is_isolation: false, judge };
-        let tried = inquiry.run(Checked { history, spec: Some(SpecKind::Register) }, more.as_slice());
+        let tried = inquiry.run(Checked { history, spec: Some(SpecKind::Register) }, &more);
 
         let claim = Claim {
             history,

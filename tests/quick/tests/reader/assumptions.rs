@@ -49,9 +49,8 @@ fn no_disguise_convicts_a_correct_run() {
         assert_ne!(report.exit_code(), 1, "seed {seed}\n{report}{text}");
         let recording = read(&text, &ReadOptions::new());
         reached.extend(kinds(&recording));
-        let of_runs =
-            recording.history.iter().flat_map(Assumption::of_violation).map(|assumption| assumption.kind);
-        reached.extend(of_runs.filter(|&kind| kind == AssumptionKind::SeveralRuns));
+        let of_runs = recording.history.iter().flat_map(Assumption::of_one_run);
+        reached.extend(of_runs.map(|assumption| assumption.kind));
     }
     assert_eq!(Vec::from_iter(reached), AssumptionKind::ALL);
 }
