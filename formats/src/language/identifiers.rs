@@ -53,6 +53,11 @@ pub(crate) fn is_name(path: &str, mapping: &Mapping) -> bool {
     }
 }
 
+/// Whether a list is a step of a transaction, whose second item is its key.
+pub(crate) fn has_key_of_step(items: &[Datum]) -> bool {
+    matches!(items, [Datum::Text(step), _] | [Datum::Text(step), _, _] if is_step_on_key(step))
+}
+
 /// The parsers limit the depth of a value.
 fn has_float(value: &Datum) -> bool {
     match value {
@@ -71,8 +76,7 @@ fn copy_names(path: &str, value: &mut Datum, spelled: Datum, mapping: &Mapping) 
 
     match (value, spelled) {
         (Datum::List(items), Datum::List(mut spelled)) => {
-            if matches!(&items[..], [Datum::Text(step), _] | [Datum::Text(step), _, _] if is_step_on_key(step))
-            {
+            if has_key_of_step(items) {
                 items[1] = spelled.swap_remove(1);
                 return;
             }

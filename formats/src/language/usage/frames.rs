@@ -13,6 +13,7 @@ use super::results::replace;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::format::Format;
 use crate::header::Header;
+use crate::identifiers::{has_key_of_step, is_name};
 use crate::json::{self, Token, python};
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
@@ -57,19 +58,21 @@ pub(super) fn restore(
         }
     }
 
-    let exact = exact_fields(rows, format);
+    let exact = exact_fields(rows, format, mapping);
     let begins_with_float = initial.iter().any(|value| !Numbers::of(value).floats.is_empty());
     let assumption = if mapping.keeps_floats || begins_with_float {
         None
     } else {
         floats_in_data(rows, &exact, format, header.is_some())
     };
+    let has_exact_keys =
+        assumption.is_some() && rows.iter().filter_map(|row| row.get(Member::Value)).any(has_step_on_integer);
     for field in rows.iter_mut().flat_map(|row| &mut row.fields).filter(|field| !is_time(field)) {
         // A rule may still take a value out of an unused object.
         let is_object = field.member.is_none() && matches!(field.value, Datum::List(_) | Datum::Map(_));
         if is_data(field) || is_object {
             if assumption.is_some() {
-                replace(&mut field.value, &|value| whole(value).map(Datum::Int));
+                restore_integers(&mut field.value, has_exact_keys);
             }
         } else if let Some(int) = whole(&field.value).filter(|_| !exact.contains(&field.name)) {
             field.value = Datum::Int(int);
@@ -81,13 +84,35 @@ pub(super) fn restore(
     assumption
 }
 
+fn has_step_on_integer(value: &Datum) -> bool {
+    let is_on_integer = |step: &Datum| matches!(step, Datum::List(parts) if has_key_of_step(parts) && matches!(parts[1], Datum::Int(_)));
+    matches!(value, Datum::List(steps) if steps.iter().any(is_on_integer))
+}
+
+/// With `has_exact_keys`, the keys `1` and `1.0` of steps differ.
+fn restore_integers(value: &mut Datum, has_exact_keys: bool) {
+    let restore = |value: &mut Datum| replace(value, &|value| whole(value).map(Datum::Int));
+    let Datum::List(items) = value else { return restore(value) };
+    for item in items {
+        match item {
+            Datum::List(step) if has_exact_keys && has_key_of_step(step) => {
+                step[2..].iter_mut().for_each(restore)
+            }
+            _ => restore(item),
+        }
+    }
+}
+
 /// The fields that no data frame has changed.
-fn exact_fields(rows: &[Record], format: Format) -> FxHashSet<Name> {
+fn exact_fields(rows: &[Record], format: Format, mapping: &Mapping) -> FxHashSet<Name> {
     let is_exact = |field: &&Field| match (&field.value, format) {
         // In a column of addresses, `1e3` is not `1000`.
         (Datum::Text(text), Format::Table) => is_address(text),
         // The keys `1` and `1.0` differ.
-        (Datum::Int(_), Format::Table) => matches!(field.member, Some(Member::Key | Member::Lock)),
+        (Datum::Int(_), Format::Table) => match field.member {
+            Some(member) => matches!(member, Member::Key | Member::Lock),
+            None => is_name(&field.name, mapping),
+        },
         // In JSON, `1` and `1.0` differ. But a frame has one type for a column.
         (value, _) => format != Format::Table && matches!(value, Datum::Int(_)),
     };
