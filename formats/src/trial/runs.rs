@@ -76,10 +76,10 @@ fn long_pauses(history: &History) -> Vec<Vec<usize>> {
     }
 
     let (mut pauses, mut busy_until) = (Vec::new(), i64::MIN);
-    for at in 1..history.len() {
+    for (at, &earliest) in earliest_from.iter().enumerate().skip(1) {
         busy_until = busy_until.max(last_seen(history, OpId::from_index(at - 1)));
-        if busy_until < earliest_from[at] {
-            pauses.push((at, busy_until..earliest_from[at]));
+        if busy_until < earliest {
+            pauses.push((at, busy_until..earliest));
         }
     }
     let length = |pause: &Range<i64>| pause.end.saturating_sub(pause.start);

@@ -42,7 +42,8 @@ pub(crate) fn notes(history: &History, model: Model) -> Vec<String> {
                 }
                 (Function::Release, LockReply::Unknown) => (*held, *is_in_doubt) = (None, true),
                 (Function::Release, reply) => {
-                    if held.take().is_none() && !*is_in_doubt && reply != LockReply::Refused {
+                    let was_held = held.take().is_some();
+                    if !was_held && !*is_in_doubt && reply != LockReply::Refused {
                         without.push((op, lock));
                     }
                 }

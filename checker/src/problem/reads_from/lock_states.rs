@@ -91,7 +91,7 @@ impl<'a> LockStates<'a> {
         match (effect, self.calls.of(node).function) {
             (LockEffect::Changes, Function::Acquire) => self.begin_hold(node),
             (LockEffect::Changes, Function::Release) => {
-                self.own_hold(node).into_iter().for_each(|hold| self.end_hold(hold))
+                self.own_hold(node).into_iter().for_each(|hold| self.end_hold(hold));
             }
             _ => {}
         }

@@ -96,7 +96,7 @@ fn restore_integers(value: &mut Datum, has_exact_keys: bool) {
     for item in items {
         match item {
             Datum::List(step) if has_exact_keys && has_key_of_step(step) => {
-                step[2..].iter_mut().for_each(restore)
+                step[2..].iter_mut().for_each(restore);
             }
             _ => restore(item),
         }

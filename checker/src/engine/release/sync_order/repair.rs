@@ -59,7 +59,7 @@ impl Saturation<'_> {
                 tried
             } else {
                 let literal = |wish| self.literal(wish, self.against(wish));
-                let wishes = clauses.settle(vertices, &forced, &syncs.nodes, literal, meter)?;
+                let wishes = clauses.settle(vertices, &forced, syncs.nodes, literal, meter)?;
                 let order = match build::order(scope, syncs, moments, edges, &wishes, meter)? {
                     Ok(order) => order,
                     Err(Deadlock(suspects)) if wishes.is_empty() && !syncs.calls.is_plain => {
