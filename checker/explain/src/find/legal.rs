@@ -151,6 +151,12 @@ impl Guesses<'_> {
                 .into_iter()
                 .collect(),
             Function::Inc => self.sums(),
+            // Waiting would not correct a fence.
+            Function::Acquire
+                if self.subject.model.is_synchronised() && history.returned(wrong).is_known() =>
+            {
+                Vec::new()
+            }
             Function::Acquire if !is_refused => vec![Alteration::Waits],
             Function::Enqueue if self.subject.spec != SpecKind::BoundedQueue => Vec::new(),
             Function::Add | Function::Remove | Function::Contains if history.answer(wrong).is_none() => {

@@ -87,7 +87,7 @@ fn told(history: &History, op: OpId, wrote: &str) -> String {
         Function::Acquire if answer == Some(false) => format!("did not get {}", of("lock")),
         Function::Acquire if !returned.is_empty() => format!("acquired {} with fence {returned}", of("lock")),
         Function::Acquire => format!("acquired {}", of("lock")),
-        Function::Release if answer == Some(false) => format!("did not hold {} to release", of("lock")),
+        Function::Release if answer == Some(false) => format!("could not release {}", of("lock")),
         Function::Release => format!("released {}", of("lock")),
         Function::Expire => format!("lost {}, because its lease ended", of("lock")),
         Function::Generate => format!("got {first}"),
