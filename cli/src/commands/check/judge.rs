@@ -273,6 +273,4 @@ impl Judge {
 }
 
 #[cfg(test)]
-mod false_violations;
-#[cfg(test)]
 mod tests;

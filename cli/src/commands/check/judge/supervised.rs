@@ -103,7 +103,7 @@ impl Supervisor for Supervised<'_> {
             unknown.reason = stop;
         }
         #[cfg(test)]
-        super::false_violations::inject(name, task.history, &mut judgement);
+        super::tests::false_violations::inject(name, task.history, &mut judgement);
         Ok(judgement)
     }
 

@@ -1,5 +1,7 @@
 //! An error in one history does not stop the others.
 
+pub(super) mod false_violations;
+
 use super::evidence::file_name;
 
 /// A fault, for a history whose name asks for it.

@@ -13,7 +13,7 @@ use tribunal_checker::verdict::Verdict;
 const BUG: &str = "bug in tribunal";
 
 /// Makes a history whose name asks for it violate linearizability, with the evidence of a complete search.
-pub(super) fn inject(name: &str, history: &History, judgement: &mut Judgement) {
+pub(in crate::commands::check::judge) fn inject(name: &str, history: &History, judgement: &mut Judgement) {
     if name.contains("misjudged") && judgement.model == Model::Linearizable {
         judgement.verdict = Verdict::Violated(Refutation::core(history.ops().collect(), true));
     }
