@@ -332,7 +332,12 @@ def end(call, line):
 
 @pytest.mark.parametrize(
     ("until", "crashes", "fence", "verdict"),
-    [(0, False, 8, "consistent"), (999, True, 8, "consistent"), (999, False, 8, "violated"), (0, False, 7, "violated")],
+    [
+        (0, False, 8, "consistent"),
+        (999, True, 8, "consistent"),
+        (999, False, 8, "violated"),
+        (0, False, 7, "violated"),
+    ],
 )
 def test_a_lock_may_be_refused_and_end_with_its_lease_or_its_holder(until, crashes, fence, verdict):
     recorder = tribunal.Recorder(clock=iter(range(999)).__next__)
