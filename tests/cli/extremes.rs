@@ -56,6 +56,37 @@ fn no_data_type_overflows() {
 }
 
 #[test]
+fn ids_grow_by_size_whatever_kind_of_number_they_are() {
+    let ascending =
+        ["-99999999999999999999", "-9223372036854775807", "-1", "0.5", "1", "9223372036854775807"];
+    for (first, second) in (0..ascending.len()).flat_map(|a| (0..ascending.len()).map(move |b| (a, b))) {
+        let line = |at: usize, start: u8| {
+            format!(
+                r#"{{"process":0,"f":"generate","value":{},"start":{start},"end":{start}}}"#,
+                ascending[at]
+            )
+        };
+        let mut histories = vec![
+            [r#"{"tribunal":1,"spec":"growing-ids"}"#.into(), line(first, 1), line(second, 3)].join("\n"),
+        ];
+        if let Ok(initial) = ascending[first].parse::<i8>() {
+            histories.push(format!(
+                "{{\"tribunal\":1,\"spec\":\"growing-ids\",\"initial\":{initial}}}\n{}",
+                line(second, 3)
+            ));
+        }
+
+        for history in histories {
+            let ran = run_in(
+                folder(&[("ids.jsonl", &history)]).path(),
+                &["check", "-m", "linearizable,sequential", "ids.jsonl"],
+            );
+            assert_eq!(ran.code == 1, first >= second, "{history}\n{}{}", ran.out, ran.err);
+        }
+    }
+}
+
+#[test]
 fn the_greatest_indices_and_times_get_a_verdict() {
     let indices = "{:index 9223372036854775806 :process 0 :type :invoke :f :write :value 1}
         {:index 9223372036854775807 :process 0 :type :ok :f :write :value 1}

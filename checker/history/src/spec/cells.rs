@@ -204,6 +204,8 @@ fn places(history: &History, object: Object, by: fn(Datum) -> Datum) -> FxHashMa
     let of_object = |micro: &MicroOp| micro.key().map(Object::Key) == Some(object);
     let first = history.ops().filter_map(|op| history.micros(op).next().filter(of_object));
     let mut values: Vec<Value> = first.map(|micro| micro.value).filter(|value| value.is_known()).collect();
+    // The last identifier that a header names may not be one that was given out.
+    values.extend(Some(object.initial(history)).filter(|initial| initial.as_small_int().is_some()));
     values.sort_by_rank();
     values.dedup();
     let mut sorted: Vec<(Datum, Value)> =

@@ -43,8 +43,6 @@ fn initial(_: &History, value: Value) -> Option<Table> {
 fn step(cells: &Cells, table: &Table, _: &CellsOp, ret: Option<&CellsRet>, next: &mut Vec<Table>) {
     let is_greater = |last: Value, value: Value| match (last.as_small_int(), value.as_small_int()) {
         (Some(last), Some(value)) => last < value,
-        // The header's last identifier is a number, and may not be one that was given out.
-        (Some(_), None) => true,
         _ => cells.place(last) < cells.place(value),
     };
     next.extend(match ret {
