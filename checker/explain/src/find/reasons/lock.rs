@@ -21,11 +21,15 @@ pub(super) fn of_mutex(ops: &Object<'_>) -> Option<Because> {
         let held = mine(ops.possible(Function::Acquire)) > mine(ops.certain(Function::Release));
         return (!held).then_some(Because::NotHeld);
     }
-    // A hold is not certain if its lease may have ended.
+    // A hold is not certain if its lease may have ended, or a release of its client may have come in between.
     let may_be_over = |hold: OpId, when: OpId| {
         let until = history.until(hold);
         let ends = |&end: &OpId| history.micro(end).value.as_small_int() == until;
-        until.is_some() && ops.with(Function::Expire).filter(ends).any(|end| !ops.before(when, end))
+        let is_own =
+            |&release: &OpId| history.client(release) == history.client(hold) && !ops.before(release, hold);
+
+        let expiries = ops.with(Function::Expire).filter(|_| until.is_some()).filter(ends);
+        expiries.chain(ops.with(Function::Release).filter(is_own)).any(|end| !ops.before(when, end))
     };
     // Each was acquired before the other was released.
     let end = release_of(ops, stuck);
