@@ -107,9 +107,12 @@ fn is_integer(history: &History, value: Value) -> bool {
     !is_other && matches!(values.get(value), Some(Datum::Int(_)))
 }
 
-/// The calls of the history's data type, by their names. The order of a set would change with quotes.
+/// The calls of the history's data type, by their names. The order of a set or a heap would change with quotes.
 fn calls_of(history: &History) -> FxHashMap<Value, &'static Call> {
-    let kind = history.declared_spec().and_then(SpecKind::named).filter(|&kind| kind != SpecKind::OrderedSet);
+    let kind = history
+        .declared_spec()
+        .and_then(SpecKind::named)
+        .filter(|kind| ![SpecKind::OrderedSet, SpecKind::Heap].contains(kind));
     let calls = kind.and_then(SpecKind::definition).into_iter().flat_map(Definition::calls);
     calls.filter_map(|call| Some((history.values().find(&Datum::text(call.name))?, call))).collect()
 }

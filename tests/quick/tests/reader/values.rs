@@ -26,7 +26,12 @@ impl Tally {
             return;
         }
         let pool = rng.choice(POOLS.iter().filter(|pool| form.can_spell(pool)).collect::<Vec<_>>());
-        let text = form.text(run, is_typed, pool.expect("a pool"));
+        let pool = pool.expect("a pool");
+        // In these types, 4 and "4" are one value.
+        if [SpecKind::OrderedSet, SpecKind::Heap].contains(&run.kind) && pool.contains(&r#""4""#) {
+            return;
+        }
+        let text = form.text(run, is_typed, pool);
 
         // Any other warning would hide the absence of these.
         let of_reader = [WarningKind::Assumption, WarningKind::UnusedInput];
