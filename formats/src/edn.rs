@@ -11,14 +11,10 @@ mod map;
 
 pub(crate) use lex::{Atom, Lexer, closing, decimal, ends_atom, run};
 
-use crate::identifiers::keep_spelling;
 use crate::json::is_unusual_float;
-use crate::mapping::Mapping;
 use crate::scan::{DEPTH, Stop};
-use std::cell::LazyCell;
 use std::io::{self, Write};
 use tribunal_history::history::Datum;
-use tribunal_history::spec::named::value::member;
 
 impl Lexer<'_> {
     /// Reads the next form; `depth` collections are open around it.
@@ -71,35 +67,9 @@ impl Lexer<'_> {
         })
     }
 
-    /// Reads the value of a field of a record, in which [names](crate::identifiers) keep their spelling.
-    ///
-    /// # Errors
-    /// As [`Lexer::datum`].
-    pub(crate) fn field(&mut self, name: &str, mapping: &Mapping) -> Result<Datum, Stop> {
-        let mut again = Self { keeps_spelling: true, ..self.clone() };
-        let mut value = self.datum(1)?;
-        keep_spelling(name, &mut value, mapping, || again.datum(1).ok());
-        Ok(value)
-    }
-
-    /// Reads a form that is a whole record. A namespace before it is ignored, as the scanners of events do.
-    ///
-    /// # Errors
-    /// As [`Lexer::datum`].
-    pub(crate) fn record(&mut self, mapping: &Mapping) -> Result<Datum, Stop> {
-        if self.form()? == b'#' && self.ahead(1)? == b':' {
-            self.tag()?;
-        }
-        let mut again = Self { keeps_spelling: true, ..self.clone() };
-        let mut record = self.datum(0)?;
-
-        let spelled = LazyCell::new(move || again.datum(0).ok());
-        if let Datum::Map(fields) = &mut record {
-            for (name, value) in fields {
-                keep_spelling(name, value, mapping, || member(spelled.as_ref()?, name).cloned());
-            }
-        }
-        Ok(record)
+    /// A lexer at the same place that reads unusual floats as strings.
+    pub(crate) fn keeping_spelling(&self) -> Self {
+        Self { keeps_spelling: true, ..self.clone() }
     }
 
     /// The items of the collection that opens here.

@@ -1,9 +1,6 @@
 //! The fields of a record, whether it is a JSON object or a row of a table.
 
-use super::{Fault, Token};
-use crate::identifiers::keep_spelling;
-use crate::mapping::Mapping;
-use tribunal_history::history::Datum;
+use super::Token;
 
 /// A member of an operation that does not come as a line of JSON.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -14,18 +11,6 @@ pub(crate) struct Cell<'a> {
     pub(crate) value: Token<'a>,
     /// The position of the value in the text of the row.
     pub(crate) at: usize,
-}
-
-impl Cell<'_> {
-    /// Its value, in which [names](crate::identifiers) keep their spelling.
-    ///
-    /// # Errors
-    /// If a number or an escape is out of range. The position is that in the row.
-    pub(crate) fn datum(&self, mapping: &Mapping) -> Result<Datum, Fault> {
-        let mut value = self.value.datum().map_err(|fault| Fault { at: fault.at + self.at, ..fault })?;
-        keep_spelling(self.name, &mut value, mapping, || self.value.spelled().ok());
-        Ok(value)
-    }
 }
 
 /// The value that a cell holds. Databases write `NULL` or `\N` where there is none, spreadsheets `TRUE`.

@@ -6,19 +6,64 @@
 use super::meaning::is_step_on_key;
 use super::words::fields::{Word, word};
 use super::words::may_be_key;
+use crate::edn::Lexer;
+use crate::json::{Cell, Fault};
 use crate::mapping::{Mapping, REQUEST, TXN, is_below, last_part};
 use crate::names::{self, Member};
+use crate::scan::Stop;
+use std::cell::LazyCell;
 use tribunal_history::history::Datum;
+use tribunal_history::spec::named::value::member;
+
+impl Cell<'_> {
+    /// Its value, in which names keep their spelling.
+    ///
+    /// # Errors
+    /// If a number or an escape is out of range. The position is that in the row.
+    pub(crate) fn datum(&self, mapping: &Mapping) -> Result<Datum, Fault> {
+        let mut value = self.value.datum().map_err(|fault| Fault { at: fault.at + self.at, ..fault })?;
+        keep_spelling(self.name, &mut value, mapping, || self.value.spelled().ok());
+        Ok(value)
+    }
+}
+
+impl Lexer<'_> {
+    /// Reads the value of a field of a record, in which names keep their spelling.
+    ///
+    /// # Errors
+    /// As [`Lexer::datum`].
+    pub(crate) fn field(&mut self, name: &str, mapping: &Mapping) -> Result<Datum, Stop> {
+        let mut again = self.keeping_spelling();
+        let mut value = self.datum(1)?;
+        keep_spelling(name, &mut value, mapping, || again.datum(1).ok());
+        Ok(value)
+    }
+
+    /// Reads a form that is a whole record. A namespace before it is ignored, as the scanners of events do.
+    ///
+    /// # Errors
+    /// As [`Lexer::datum`].
+    pub(crate) fn record(&mut self, mapping: &Mapping) -> Result<Datum, Stop> {
+        if self.form()? == b'#' && self.ahead(1)? == b':' {
+            self.tag()?;
+        }
+        let mut again = self.keeping_spelling();
+        let mut record = self.datum(0)?;
+
+        let spelled = LazyCell::new(move || again.datum(0).ok());
+        if let Datum::Map(fields) = &mut record {
+            for (name, value) in fields {
+                keep_spelling(name, value, mapping, || member(spelled.as_ref()?, name).cloned());
+            }
+        }
+        Ok(record)
+    }
+}
 
 /// Gives the names in a field of a record their recorded spelling. `spelled` reads the same field again, with strings for all
 /// unusual floats.
 #[inline]
-pub(crate) fn keep_spelling(
-    field: &str,
-    value: &mut Datum,
-    mapping: &Mapping,
-    spelled: impl FnOnce() -> Option<Datum>,
-) {
+fn keep_spelling(field: &str, value: &mut Datum, mapping: &Mapping, spelled: impl FnOnce() -> Option<Datum>) {
     let may_have_name = match value {
         Datum::Float(_) => is_name(field, mapping),
         _ => has_float(value),
