@@ -7,7 +7,6 @@ mod facts;
 mod telling;
 
 use crate::decide::is_by_steps;
-use crate::explain::Violation;
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::qualify::guards;
 use crate::qualify::substance::proves_nothing;
@@ -15,6 +14,7 @@ use crate::read::{DataType, Reader};
 use crate::report::HistoryReport;
 use crate::supervisor::{Guard, Supervisor, Task};
 use crate::verify::why_steps_refute;
+use crate::violation::Violation;
 use crate::{caught, error};
 use rustc_hash::FxHashMap;
 use std::any::Any;

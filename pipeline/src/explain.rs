@@ -9,6 +9,7 @@ use crate::caught;
 use crate::clocked::clocked;
 use crate::decide::{is_by_steps, unreported};
 use crate::pipeline::{Case, Detail, Pipeline};
+use crate::violation::Violation;
 use std::borrow::Cow;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::certificate::{Certificate, Refutation};
@@ -25,16 +26,6 @@ use tribunal_report::{Answer, Note, Outcome};
 
 const OUT_OF_STEPS: &str = "shrinking ran out of steps, so there may be a smaller counterexample; \
                             `tribunal shrink` searches for longer";
-
-/// A refutation, with the check that found it.
-pub struct Violation<'a> {
-    /// The history as the engine got it.
-    pub history: &'a History,
-    pub model: Model,
-    pub spec: SpecKind,
-    pub settle: i64,
-    pub refutation: &'a Refutation,
-}
 
 /// An explanation, with what else its search came to.
 struct Explained {

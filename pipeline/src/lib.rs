@@ -46,6 +46,7 @@ mod stages;
 mod supervisor;
 mod times;
 mod verify;
+mod violation;
 
 pub use at_most::Bound;
 pub use bounds::settle_ticks;
@@ -58,7 +59,7 @@ pub use decide::unreadable;
 pub use decide::{error, fill, unfinished, unreported};
 #[cfg(feature = "formats")]
 pub use explain::attach_lines;
-pub use explain::{Violation, signs};
+pub use explain::signs;
 pub use pairing::Unpaired;
 pub use pipeline::{Case, Detail, Pipeline, Question, Rule, WarningPolicy};
 pub use qualify::stream::StreamCoverage;
@@ -68,6 +69,7 @@ pub use report::{HistoryReport, INLINE, carried_by_default};
 pub use supervisor::{Guard, Supervisor, Task};
 pub use tribunal_report::Kind;
 pub use verify::{contradicted, verified, verified_calls};
+pub use violation::Violation;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

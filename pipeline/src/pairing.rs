@@ -6,10 +6,10 @@
 
 use crate::caught;
 use crate::clocked::clocked;
-use crate::explain::Violation;
 use crate::pipeline::{Case, Pipeline};
 use crate::supervisor::{Task, allowance_for};
 use crate::verify::objection;
+use crate::violation::Violation;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Meter, Purpose};

@@ -1,6 +1,6 @@
 //! Who sets the limits of the stages, and watches over them.
 
-use crate::explain::Violation;
+use crate::violation::Violation;
 use std::any::Any;
 use std::sync::Arc;
 use std::time::Duration;

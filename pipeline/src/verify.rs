@@ -7,8 +7,8 @@
 //! budget runs out, the violation stands.
 
 use crate::caught;
-use crate::explain::Violation;
 use crate::supervisor::Supervisor;
+use crate::violation::Violation;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::certificate::{Certificate, Refutation};
 use tribunal_checker::engine::{Judgement, Recording};

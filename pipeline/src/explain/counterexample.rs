@@ -1,6 +1,6 @@
 //! Gives the certificate and `shrink` the counterexample of the report. A history may have many, and the engine stops at any one.
 
-use super::Violation;
+use crate::violation::Violation;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::Options;
 use tribunal_checker::history::{History, OpId};

@@ -5,10 +5,10 @@
 //! most of its anomalies are found among neighbouring transactions. The budget counts operations. Keys may be
 //! hard, so their checks also count steps: a note may take about as many as the key that failed.
 
-use super::Violation;
 use crate::clocked::clocked;
 use crate::pipeline::{Case, Detail, Pipeline};
 use crate::verify::objection_to_part;
+use crate::violation::Violation;
 use std::collections::BTreeMap;
 use tribunal_checker::certificate::Refutation;
 use tribunal_checker::certificate::verify::VerifyOptions;
