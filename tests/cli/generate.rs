@@ -68,3 +68,13 @@ fn transactions_whose_values_repeat_are_judged() {
         );
     }
 }
+
+#[test]
+fn a_history_with_locks_passes_its_model() {
+    let folder = folder(&[]);
+    for model in ["weak", "release", "entry"] {
+        run_in(folder.path(), &["generate", "-n", "400", "-k", "4", "-m", model, "-o", "a.jsonl"]);
+        let ran = run_in(folder.path(), &["check", "-m", model, "a.jsonl"]);
+        assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+    }
+}

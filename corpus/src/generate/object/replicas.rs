@@ -94,8 +94,9 @@ impl Object for Replicas {
         {
             return Some(row);
         }
+        let keeps_to_guards = self.critical.as_ref().is_some_and(Critical::keeps_to_guards);
         let key = match self.critical.as_ref().and_then(|critical| critical.favourite(client)) {
-            Some(key) if random.chance(0.75) => key,
+            Some(key) if keeps_to_guards || random.chance(0.75) => key,
             _ => u32::try_from(random.index(self.keys)).expect("checked with the options"),
         };
         let is_final = left <= self.final_reads;

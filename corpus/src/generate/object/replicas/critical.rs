@@ -87,6 +87,11 @@ impl Critical {
         self.inside[client as usize].map(|(lock, _)| lock)
     }
 
+    /// Whether a critical section uses no other key. Under entry consistency, that would make a pass inconclusive.
+    pub(super) fn keeps_to_guards(&self) -> bool {
+        self.model == Model::Entry
+    }
+
     pub(super) fn apply(&mut self, row: &Row, event: Event, store: &mut Store) -> Effect {
         let client = event.client as usize;
         let key = (self.model == Model::Entry).then_some(row.object);
