@@ -28,8 +28,10 @@ pub(crate) fn apply(error: Length, history: History) -> History {
         error => error.ticks(&history),
     };
 
+    // Another reading of the unit replaces the error of the first, even by none.
+    let replaces = ticks > 0 || history.is_unit_assumed();
     let history = if error.assumes_unit(&history) { history.with_assumed_unit() } else { history };
-    if ticks > 0 { history.with_clock_error(ticks) } else { history }
+    if replaces { history.with_clock_error(ticks) } else { history }
 }
 
 /// Why a model cannot take the clock error of a history.

@@ -15,7 +15,7 @@ use super::profile::{AtHand, ProfileStyle, ProfileView};
 use super::record::{Carried, Kind, Named, Record};
 use super::{Exit, Outcome, ReportFormat, Role, Tally, Totals, github, human, json, markdown, profile};
 #[cfg(feature = "verdict")]
-use super::{Look, Upshot, junit};
+use super::{Look, Upshot, WarningKind, junit};
 use abridged::Abridger;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
@@ -190,11 +190,12 @@ impl Record {
     }
 }
 
-/// Whether a result is reported in spite of `--quiet`.
+/// Whether a result is reported in spite of `--quiet`. With few successes, a pass is worth little more than a
+/// vacuous one.
 fn needs_attention(record: &Record) -> bool {
     record.verdict() != (Kind::Consistent, false)
         || !record.problems.is_empty()
-        || record.open_warnings().any(|warning| warning.name.is_grave())
+        || record.open_warnings().any(|warning| warning.name == WarningKind::FewSuccesses)
 }
 
 /// The worst verdict of a history, with the history's name, if the verdict is serious.

@@ -31,15 +31,13 @@ pub enum Note {
     UnreadWrites(usize),
     /// This many operations should have a result, but none was recorded.
     MissingResults(usize),
-    /// Some reads have no result, and the model is violated if that means that nothing was there.
-    AbsentResults(String),
     /// Each process has one operation, and no times order them.
     NoOrder,
     /// An excerpt has no update that its reads could contradict.
     NoUpdates,
     /// The clock error is longer than the recording, so real time was not tested.
     LongClockError,
-    /// The clock error is a duration, and the recording does not name the unit of its times.
+    /// A length of time is a duration, and the recording does not name the unit of its times.
     AssumedTimeUnit,
     /// Clients have several calls in flight, and the order of their other calls was tested only in part.
     Lanes,
@@ -140,7 +138,6 @@ impl Note {
         match advised.released {
             Self::Unused(_) => Self::advised(Self::Unused, message),
             Self::Info(_) => Self::info(message),
-            Self::AbsentResults(_) => Self::advised(Self::AbsentResults, message),
             Self::Warning(kind, _) => Self::warn(kind, message),
             _ => self.clone(),
         }
@@ -160,11 +157,9 @@ impl Note {
             Self::Warning(kind, _) => *kind,
             Self::Unused(_) => WarningKind::UnusedInput,
             Self::Excused(_) => WarningKind::Excerpt,
-            Self::AbsentResults(_) => WarningKind::AbsentResults,
             Self::NoOrder | Self::NoUpdates => WarningKind::Vacuous,
             Self::SplitClients(_) => WarningKind::SplitClients,
-            Self::LongClockError => WarningKind::LongClockError,
-            Self::AssumedTimeUnit => WarningKind::AssumedTimeUnit,
+            Self::LongClockError => WarningKind::Untested,
             Self::Lanes | Self::ClockErrorWithinProcess => WarningKind::PartialOrder,
             Self::CoarseClock => WarningKind::CoarseClock,
             Self::NoOverlap => WarningKind::NoOverlap,
@@ -173,6 +168,7 @@ impl Note {
             Self::IncompleteRun(_) => WarningKind::IncompleteRun,
             Self::AllowedAnomalies(_) => WarningKind::AllowedAnomalies,
             Self::Observed(_)
+            | Self::AssumedTimeUnit
             | Self::MissingResults(_)
             | Self::OnlyInitialBalances
             | Self::Unguarded(_)
@@ -228,7 +224,6 @@ impl Note {
         match self {
             Self::Advised(advised) => advised.message.clone(),
             Self::Unused(text)
-            | Self::AbsentResults(text)
             | Self::Mistake(_, text)
             | Self::Warning(_, text)
             | Self::UnmetExpectation(text)
@@ -263,6 +258,7 @@ impl Note {
             }
             Self::LongClockError => {
                 Message::new("the clock error is longer than the recording, so real time was not tested")
+                    .help("check its unit, or record for longer")
             }
             Self::AssumedTimeUnit => {
                 Message::new("the times have no unit, so one was assumed to convert a duration")

@@ -18,6 +18,7 @@ use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 use tribunal_history::advice::{Phrase, Remedy};
+use tribunal_history::history::units::SECOND;
 use tribunal_history::history::{Datum, EventOrder, History, OpId, Outcome};
 use tribunal_history::spec::SpecKind;
 
@@ -149,13 +150,25 @@ impl Assumption {
         Assumptions::of(history).map_or(&[], |assumptions| &assumptions.list)
     }
 
-    /// For a check with a length of time: the unit of times that seem to count from 1970.
-    pub fn of_epoch(history: &History) -> Option<Self> {
-        let is_assumed = history.ticks_per_second().is_none() && history.likely_ticks_per_second().is_some();
-        let unit =
-            history.epoch_unit().filter(|&unit| is_assumed && unit > 1 && history.has_long_operations())?;
-        let assumption = Self::about(AssumptionKind::TimeUnit, "a time without a unit", 0, Hint::unit(unit));
-        Some(assumption.or_by(Method::Unit, Hint::unit(1), Risk::MayAccuse))
+    /// For a check with a duration: the unit of times that state none.
+    pub fn of_unit(history: &History) -> Option<Self> {
+        if history.ticks_per_second().is_some() || !history.is_timed() || history.counts_events() {
+            return None;
+        }
+        let assuming =
+            |unit| Self::about(AssumptionKind::TimeUnit, "a time without a unit", 0, Hint::unit(unit));
+
+        if history.likely_ticks_per_second().is_some_and(|ticks| ticks != SECOND) {
+            let unit = history.epoch_unit().filter(|_| history.has_long_operations())?;
+            return Some(assuming(unit).or_by(Method::Unit, Hint::unit(1), Risk::MayAccuse));
+        }
+
+        // In a longer unit a duration has fewer ticks, and excuses less.
+        let mut assumption = assuming(1);
+        for unit in history.longer_units() {
+            assumption = assumption.or_by(Method::Unit, Hint::unit(unit), Risk::MayHide);
+        }
+        Some(assumption).filter(|assumption| !assumption.others.is_empty())
     }
 
     /// The reading that was taken, as the end of a sentence that begins with "if".

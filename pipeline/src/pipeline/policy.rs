@@ -25,7 +25,7 @@ impl WarningPolicy {
 
     /// The problem that a warning of this kind causes.
     pub fn problem(&self, kind: WarningKind) -> Option<Problem> {
-        if !(self.denies || kind.fails_by_default()) || self.allowed.contains(&kind) {
+        if !(self.denies || kind.is_doubt()) || self.allowed.contains(&kind) {
             return None;
         }
         let allow = Setting::allow(kind.name(), &format!("{kind:?}"));

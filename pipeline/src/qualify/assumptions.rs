@@ -53,9 +53,6 @@ impl Pipeline {
             }
             _ => return Ok(()),
         };
-        if finding != Finding::Violated && Assumption::all(history).is_empty() {
-            return Ok(());
-        }
 
         // Another reading may have another clock, so lengths of time count as they were given.
         let given = self.models(case.name).into_iter().find(|model| model.in_ticks(history) == outcome.model);
@@ -64,7 +61,10 @@ impl Pipeline {
         let mut more = Vec::new();
         let mut lengths = [model.delta(), Some(self.settle), self.reader.clock_error].into_iter().flatten();
         if lengths.any(|length| length.assumes_unit(history)) {
-            more.extend(Assumption::of_epoch(history));
+            more.extend(Assumption::of_unit(history));
+        }
+        if finding != Finding::Violated && more.is_empty() && Assumption::all(history).is_empty() {
+            return Ok(());
         }
         if finding == Finding::Violated {
             more.extend(Assumption::of_violation(history));
@@ -115,7 +115,7 @@ impl Pipeline {
         let Some(finding) = compare(bound, anomalies, history) else { return Ok(Vec::new()) };
         let mut more = Vec::new();
         if bound.assumes_unit(history) {
-            more.extend(Assumption::of_epoch(history));
+            more.extend(Assumption::of_unit(history));
         }
         if finding == Finding::Violated {
             more.extend(Assumption::of_one_run(history));

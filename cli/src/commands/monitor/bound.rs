@@ -1,7 +1,7 @@
 //! When the lines of a history are forgotten, and which verdicts hold without them.
 
 use super::claim::{is_read_alike, only_history};
-use crate::report::{Answer, Kind, Note, Outcome, count};
+use crate::report::{Answer, Kind, Note, Outcome, WarningKind, count};
 use tribunal_checker::advice::Message;
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
@@ -117,5 +117,5 @@ pub(super) fn absent_results(
     if reader.is_strict || !absent.has_standard_names {
         return Err(Answer::Unknown { reason: Stop::Forgotten.reason(), progress: message.to_string() });
     }
-    Ok(Some(Note::advised(Note::AbsentResults, message)))
+    Ok(Some(Note::warn(WarningKind::Assumption, message)))
 }

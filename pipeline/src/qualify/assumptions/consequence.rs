@@ -123,7 +123,7 @@ impl Claim<'_> {
         if !self.is_bound && (self.is_strict || trial.differs() && !other.is_against_default()) {
             return Err(Question { message, line: *line });
         }
-        Ok(Some(Note::advised(Note::AbsentResults, message)))
+        Ok(Some(Note::warn(WarningKind::Assumption, message)))
     }
 
     /// The note that names the data types which hold. For a map or an mv-register it is an error, because the functions may then

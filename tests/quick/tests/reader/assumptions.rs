@@ -22,7 +22,7 @@ fn seeds() -> impl Iterator<Item = (u64, Rng)> {
 
 /// Only the warnings about a reading count, because any other would hide their absence.
 fn denying(check: Check) -> Check {
-    let of_reader = [WarningKind::Assumption, WarningKind::AbsentResults];
+    let of_reader = [WarningKind::Assumption];
     WarningKind::ALL
         .iter()
         .filter(|kind| !of_reader.contains(kind))

@@ -154,6 +154,14 @@ impl History {
         of_epoch(first, first).filter(|&unit| self.length() <= DAY / unit)
     }
 
+    /// The units above a nanosecond in which whole times may be: that of their epoch, or else each in which
+    /// they span at most a day.
+    pub fn longer_units(&self) -> impl Iterator<Item = i64> {
+        let (epoch, length, is_whole) = (self.epoch_unit(), self.length(), self.ticks_per_unit() == 1);
+        let fits = move |&unit: &i64| is_whole && epoch.map_or(length <= DAY / unit, |epoch| epoch == unit);
+        UNITS[1..].iter().map(|unit| unit.1).filter(fits)
+    }
+
     /// The name of the unit in which its times are written, if a second has this many ticks.
     pub fn unit_name(&self, ticks_per_second: i64) -> &'static str {
         name(self.ticks_per_unit().saturating_mul(SECOND) / ticks_per_second)
