@@ -120,7 +120,13 @@ impl Check {
         self
     }
 
-    /// Makes the exit code 4 in place of 0 if there is a warning. Later releases may add warnings.
+    /// Makes the exit code 4 also for the warnings that are only advice. Later releases may add warnings.
+    pub fn deny_warnings(mut self) -> Self {
+        self.pipeline.warnings.denies = true;
+        self
+    }
+
+    /// Accepts one kind of warning. The report still shows it.
     ///
     /// # Examples
     /// The only write was refused, so a store that stores nothing would pass:
@@ -131,16 +137,10 @@ impl Check {
     /// let log = r#"{"process":1,"f":"write","value":7,"outcome":"fail"}
     /// {"process":1,"f":"read","value":null}"#;
     ///
-    /// let check = Check::new(Model::Causal).deny_warnings();
+    /// let check = Check::new(Model::Causal);
     /// assert_eq!(check.bytes(log).exit_code(), 4);
     /// check.allow(WarningKind::Untested).bytes(log).assert_ok();
     /// ```
-    pub fn deny_warnings(mut self) -> Self {
-        self.pipeline.warnings.denies = true;
-        self
-    }
-
-    /// Exempts one kind from [`deny_warnings`](Self::deny_warnings). The report still shows it.
     pub fn allow(mut self, kind: WarningKind) -> Self {
         self.pipeline.warnings.allowed.push(kind);
         self

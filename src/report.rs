@@ -63,7 +63,7 @@ impl Report {
     /// | 1 | a history violates a model |
     /// | 2 | an input cannot be read or checked |
     /// | 3 | a verdict is unknown |
-    /// | 4 | no result could have been wrong, or a warning is [denied](crate::Check::deny_warnings) |
+    /// | 4 | a pass is [in doubt](WarningKind::is_doubt), or its advice is [denied](crate::Check::deny_warnings) |
     /// | 0 | none of these |
     #[must_use]
     pub fn exit_code(&self) -> u8 {

@@ -94,7 +94,7 @@ pub(crate) struct ReadArgs {
     #[arg(long, hide = true, value_name = "TOML", value_parser = mapping::of_text, conflicts_with = "mapping")]
     pub(crate) mapping_text: Option<Arc<Mapping>>,
 
-    /// Fail on unused input instead of warning
+    /// Refuse all unused input, also where it cannot change the verdict
     ///
     /// This covers unused fields, absent results, skipped files, unmet `expect:` lines, and histories in which no result could be wrong.
     #[arg(long)]
@@ -169,13 +169,13 @@ impl ReadArgs {
 // Which warnings fail a job.
 #[derive(Args, Clone, Default, Debug)]
 pub(crate) struct WarningArgs {
-    /// Exit with 4 instead of 0 if there is a warning
+    /// Exit with 4 also for the warnings that are only advice
     ///
-    /// Later releases may add warnings.
+    /// A warning that is a doubt always makes a pass inconclusive. Later releases may add warnings.
     #[arg(long)]
     deny_warnings: bool,
 
-    /// Exempt the warnings of this name from --deny-warnings
+    /// Accept the warnings of this name
     ///
     /// Each warning begins with its name in brackets. You can repeat this option.
     #[arg(long, value_name = "NAME", value_delimiter = ',', hide_short_help = true)]

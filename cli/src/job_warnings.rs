@@ -1,8 +1,10 @@
 //! Warnings about a whole job, which belong to none of its histories.
 
 use crate::report::{Answer, Carried, Note, Outcome, Piece, Renderer, ReportFormat, Tally, Warning};
+use std::collections::BTreeMap;
 use tribunal_checker::model::Model;
-use tribunal_pipeline::{HistoryReport, WarningPolicy};
+use tribunal_pipeline::{HistoryReport, WarningPolicy, shared_file};
+use tribunal_report::WarningKind;
 
 /// The name of the result that has them.
 const NAME: &str = "(job)";
@@ -13,6 +15,25 @@ pub(crate) fn undecided(warnings: &[Warning], policy: &WarningPolicy) -> Vec<Str
     let open =
         warnings.iter().filter(|warning| !is_allowed(warning) && policy.problem(warning.name).is_none());
     open.map(Warning::to_string).collect()
+}
+
+/// The files with several histories, each with whether all of those are idle.
+#[derive(Default)]
+pub(crate) struct SharedFiles(BTreeMap<String, bool>);
+
+impl SharedFiles {
+    pub(crate) fn add(&mut self, history: &str, tally: &Tally) {
+        if let Some(file) = shared_file(history) {
+            *self.0.entry(file.to_owned()).or_insert(true) &= tally.is_idle();
+        }
+    }
+
+    /// A warning for each file that would be inconclusive alone, unless the `job` says that already.
+    pub(crate) fn warnings(&self, job: &Tally) -> Vec<Warning> {
+        let idle = self.0.iter().filter(|&(_, &is_idle)| is_idle && !job.is_idle());
+        let messages = idle.map(|(file, _)| format!("{file}: none of its histories could have failed"));
+        messages.map(|message| Warning::new(WarningKind::Untested, message)).collect()
+    }
 }
 
 /// The denied warnings of a job, as one more result.

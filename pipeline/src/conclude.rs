@@ -7,11 +7,14 @@ pub mod conclusion;
 
 use crate::pipeline::{Pipeline, Question, WarningPolicy};
 use crate::report::HistoryReport;
+use crate::times::is_figure;
+use std::path::Path;
 use tribunal_checker::advice::{Message, Phrase, Setting, say};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_explain::notation::grouped;
-use tribunal_report::{Answer, Kind, Note, Outcome, Problem, ProblemKind, Record, Tally, WarningKind, count};
+use tribunal_report::{Answer, Kind, Note, Outcome, Problem, ProblemKind, Record, Relevance, Tally};
+use tribunal_report::{VACUOUS, WarningKind, count};
 
 /// A pass warns unless one in this many operations succeeded.
 const SUCCESS_ONE_IN: usize = 10;
@@ -39,9 +42,22 @@ impl Pipeline {
             }
         };
         let name = outcomes.first().map_or("", |outcome| &outcome.history);
-        let warnings = self.warnings.for_history(name, &self.rules);
-        let requirements =
-            Requirements { models, operations: self.require_ops, is_strict: self.reader.is_strict, warnings };
+        let mut warnings = self.warnings.for_history(name, &self.rules);
+        // The author of a figure sees which models it tests, so one of them is enough.
+        if !warnings.denies
+            && history.as_ref().is_some_and(is_figure)
+            && outcomes.iter().any(|outcome| outcome.standing.is_none() && outcome.is_telling())
+        {
+            warnings.allowed.push(WarningKind::Vacuous);
+        }
+
+        let requirements = Requirements {
+            models,
+            operations: self.require_ops,
+            is_strict: self.reader.is_strict,
+            is_whole_file: false,
+            warnings,
+        };
         let mut problems = self.problems_of_run(recorded, &mut outcomes);
         problems.extend(self.problems_of_bounds(&outcomes, history.as_ref()));
 
@@ -62,15 +78,21 @@ impl Pipeline {
         self.conclude(self.unchecked(name, answer), None)
     }
 
-    /// People stop a long run by hand, and check what it has recorded. So only for the run itself is that a problem.
+    /// People stop a long run by hand, and check what it has recorded. They can then allow its warning.
     fn problems_of_run(&self, recorded: Vec<Problem>, outcomes: &mut [Outcome]) -> Vec<Problem> {
         let mut problems = self.run_problems.clone();
+        if self.needs_some_model && violates_all_main_models(outcomes) {
+            let message = "the store violates every main model that the run has tested";
+            problems.push(Problem::new(ProblemKind::RunFailed, message));
+        }
 
         for problem in recorded.into_iter().filter(|problem| !self.run_problems.contains(problem)) {
             if problem.kind == ProblemKind::RunIncomplete {
                 let note = Note::IncompleteRun(problem.message);
-                for outcome in outcomes.iter_mut().filter(|outcome| !outcome.notes.contains(&note)) {
-                    outcome.notes.push(note.clone());
+                for outcome in outcomes.iter_mut().filter(|outcome| outcome.answer.kind() != Kind::Violated) {
+                    if !outcome.notes.contains(&note) {
+                        outcome.notes.push(note.clone());
+                    }
                 }
             } else {
                 problems.push(problem);
@@ -119,6 +141,19 @@ impl Pipeline {
     }
 }
 
+/// Whether a profile has violated a model that it leads with, and none of those holds or may hold.
+fn violates_all_main_models(outcomes: &[Outcome]) -> bool {
+    let is_main = |outcome: &&Outcome| outcome.relevance == Some(Relevance::Main) && outcome.is_telling();
+    let mut main = outcomes.iter().filter(is_main).peekable();
+    main.peek().is_some() && main.all(|outcome| outcome.answer.kind() == Kind::Violated)
+}
+
+/// The file of a history that is named `PATH#NAME`, and so may be one of many.
+pub fn shared_file(history: &str) -> Option<&str> {
+    let (file, _) = history.rsplit_once('#')?;
+    Some(file).filter(|_| !Path::new(history).exists())
+}
+
 /// Some names stand for an isolation level where the history has transactions.
 fn meant(model: Model, history: Option<&History>) -> Model {
     history.map_or(model, |history| crate::bounds::meant(model, history))
@@ -132,6 +167,8 @@ pub struct Requirements {
     pub operations: usize,
     /// A history must have a result that could have been wrong, even if others do.
     pub is_strict: bool,
+    /// The history is known to be the only one of its file, whatever its name suggests.
+    pub is_whole_file: bool,
     pub warnings: WarningPolicy,
 }
 
@@ -149,13 +186,15 @@ impl Requirements {
         }
 
         problems.extend(self.too_few(records));
-        problems.extend(self.vacuous(records));
+        let refusal = self.vacuous(records);
 
+        Self::warn_of_vacuous_profile(records);
         for record in &mut *records {
             self.warn_of_few_successes(record);
             record.list_warnings(&self.warnings.allowed);
         }
-        problems.extend(self.deny_warnings(records));
+        problems.extend(self.deny_warnings(records, refusal.is_some()));
+        problems.extend(refusal);
 
         if !problems.is_empty() {
             self.representatives(records).into_iter().for_each(|at| add(&mut records[at], &problems));
@@ -205,35 +244,62 @@ impl Requirements {
         }
     }
 
-    /// Fails the required results whose warnings are denied. Returns the problems that the others cause for their history.
-    fn deny_warnings(&self, records: &mut [Record]) -> Vec<Problem> {
+    /// Nearly every profile has some vacuous verdict, so only all of them together count.
+    fn warn_of_vacuous_profile(records: &mut [Record]) {
+        let is_idle =
+            |record: &Record| record.is_optional && !record.is_telling() && record.verdict != Kind::Error;
+        let is_listed = |record: &Record| {
+            record.notes.iter().any(|note| note.warning_kind() == Some(WarningKind::Vacuous))
+        };
+        if records.iter().all(is_idle) && !records.iter().any(is_listed) {
+            let checked = records.iter().position(|record| record.vacuous).unwrap_or(0);
+            let warning = Note::Warning(WarningKind::Vacuous, VACUOUS.into());
+            records.iter_mut().skip(checked).take(1).for_each(|record| record.notes.push(warning.clone()));
+        }
+    }
+
+    /// Fails the required results whose warnings are not accepted. Returns the problems that the others
+    /// cause for their history.
+    fn deny_warnings(&self, records: &mut [Record], is_refused_as_vacuous: bool) -> Vec<Problem> {
+        let has_required = records.iter().any(|record| !record.is_optional);
+        let is_one_of_many =
+            !self.is_whole_file && records.first().is_some_and(|first| shared_file(&first.history).is_some());
+
         let mut of_history = Vec::new();
         for record in records.iter_mut().filter(|record| record.verdict != Kind::Error) {
-            let denied = Vec::from_iter(
-                record.warnings.iter().filter_map(|warning| self.warnings.problem(warning.name)),
-            );
+            let problem = |kind: WarningKind| {
+                let problem = self.warnings.problem(kind)?;
+                match kind {
+                    _ if self.warnings.denies => Some(problem),
+                    // The job does not rest on that model.
+                    _ if record.is_optional && has_required => None,
+                    // The tally of its file decides.
+                    _ if kind.is_lack_of_test() && is_one_of_many => None,
+                    WarningKind::Vacuous if is_refused_as_vacuous => None,
+                    WarningKind::Vacuous => Some(record.problem_if_vacuous()),
+                    _ => Some(problem),
+                }
+            };
+            let denied = Vec::from_iter(record.warnings.iter().filter_map(|warning| problem(warning.name)));
+
             if record.is_optional {
                 of_history.extend(denied);
             } else if record.verdict != Kind::Violated || record.known.is_some() {
                 add(record, &denied);
             }
         }
-
-        // Nearly every profile has some vacuous verdict, so only all of them together count.
-        if records
-            .iter()
-            .all(|record| record.is_optional && !record.is_telling() && record.verdict != Kind::Error)
-        {
-            of_history.extend(self.warnings.problem(WarningKind::Vacuous));
-        }
         of_history
     }
 
     fn vacuous(&self, records: &[Record]) -> Option<Problem> {
-        let tally = self.is_strict.then(|| Tally::of(records, self.models.as_deref()))?;
+        let counts = |record: &&Record| !record.is_optional || self.models.as_deref() == Some(&[]);
+        let is_vacuous = !records.iter().filter(counts).any(Record::is_telling)
+            && records.iter().all(|record| record.verdict != Kind::Error);
+        if !self.is_strict || !is_vacuous {
+            return None;
+        }
         let message = Setting::STRICT + " refuses a history in which no result could have been wrong";
-        (!tally.any_operation && tally.totals.errors == 0)
-            .then(|| Problem::new(ProblemKind::Vacuous, message))
+        Some(Problem::new(ProblemKind::Vacuous, message))
     }
 
     /// The places of the results that stand for a whole history: the required ones, or else the best of a profile.

@@ -52,7 +52,7 @@ pub use at_most::Bound;
 pub use bounds::settle_ticks;
 pub use calls::CallFacts;
 pub use clocked::{as_checked, clocked};
-pub use conclude::{Requirements, conclusion};
+pub use conclude::{Requirements, conclusion, shared_file};
 pub use concurrency::{Concurrency, TimedCall};
 #[cfg(feature = "formats")]
 pub use decide::unreadable;

@@ -43,9 +43,14 @@ impl Pipeline {
         let by_kind = bounds.chunk_by(|one, next| one.kind() == next.kind());
         let warnings =
             Vec::from_iter(by_kind.flat_map(|bounds| self.safeguards(bounds, anomalies, outcomes, case)));
-        for outcome in outcomes.iter_mut().filter(|outcome| outcome.anomalies.is_some()) {
+        for outcome in outcomes.iter_mut().filter(|outcome| self.answers_for_bounds(outcome, case)) {
             warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
         }
+    }
+
+    /// Whether a result gets the warnings about bounds. In a profile, those of a required model fail the job.
+    fn answers_for_bounds(&self, outcome: &Outcome, case: Case<'_>) -> bool {
+        outcome.anomalies.is_some() || outcome.standing.is_some() && self.asks_for(case.name, outcome.model)
     }
 
     /// Warns of bounds that rest on an assumption. If one is exceeded only for that reason, its kind has no count.
@@ -58,8 +63,9 @@ impl Pipeline {
             let questioned = self.question_bound(bound, anomalies, case);
 
             for outcome in &mut *outcomes {
+                let is_warned = self.answers_for_bounds(outcome, case);
                 match (&questioned, &mut outcome.anomalies) {
-                    (Ok(warnings), Some(_)) => {
+                    (Ok(warnings), _) if is_warned => {
                         warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
                     }
                     (Err(question), Some(anomalies)) => {
@@ -68,7 +74,7 @@ impl Pipeline {
                         **anomalies = only(std::mem::take(anomalies), &others);
                         anomalies.leave_unmeasured(bound.kind(), question);
                     }
-                    (_, None) => {}
+                    _ => {}
                 }
             }
         }

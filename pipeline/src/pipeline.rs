@@ -12,7 +12,7 @@ use std::sync::Arc;
 use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_checker::history::units::Length;
-use tribunal_checker::model::Model;
+use tribunal_checker::model::{Model, implied};
 use tribunal_explain::make::JUSTIFIED;
 use tribunal_report::{Look, Problem, WarningKind};
 
@@ -41,6 +41,8 @@ pub struct Pipeline {
     pub rules: Vec<Rule>,
     /// Why the run that has just recorded the histories is no pass.
     pub run_problems: Vec<Problem>,
+    /// A profile fails if none of its main models holds.
+    pub needs_some_model: bool,
     /// The options that verdicts depend on, as they were typed. A bug report repeats them.
     pub typed_options: Vec<String>,
 }
@@ -64,6 +66,7 @@ impl Pipeline {
             warnings: WarningPolicy::default(),
             rules: Vec::new(),
             run_problems: Vec::new(),
+            needs_some_model: false,
             typed_options: Vec::new(),
         }
     }
@@ -172,6 +175,14 @@ pub struct Rule {
     pub tolerates_unknown: bool,
     pub denies_warnings: Option<bool>,
     pub allowed: Vec<WarningKind>,
+}
+
+impl Rule {
+    /// Whether a history that it misses is checked for less, where the others are checked by these models.
+    pub fn adds_requirement(&self, usual: &[Model]) -> bool {
+        let is_covered = |model| usual.iter().any(|&stronger| implied(stronger, |_| false).contains(model));
+        !self.models.iter().all(is_covered) || !self.at_most.is_empty() || self.denies_warnings == Some(true)
+    }
 }
 
 impl fmt::Debug for Rule {

@@ -107,7 +107,7 @@ impl Pipeline {
                         Answer::Inapplicable { reason: "unclear reading", message: message.clone() };
                     outcome.standing = Some(Standing::default());
                     outcome.staleness = None;
-                    outcome.notes = vec![Note::advised(Note::Unused, message.clone())];
+                    outcome.notes = vec![Note::info(message.clone())];
                 }
                 for outcome in outcomes.iter_mut().filter(|outcome| outcome.is_telling()) {
                     *outcome = self.decide(case, outcome.model);

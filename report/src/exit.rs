@@ -17,7 +17,7 @@ pub enum Exit {
     BadInput = 2,
     /// A verdict is `unknown`; a certificate could not be verified.
     Unknown = 3,
-    /// No result in any history could have been wrong, one history had fewer operations than required, or a warning is denied.
+    /// A pass is in doubt, proves too little, or has advice that an option denies.
     Empty = 4,
 }
 
@@ -47,7 +47,7 @@ pub struct Tally {
     pub fails: bool,
     /// A required model does not apply.
     unfit: bool,
-    /// In a history something could have been wrong.
+    /// Some history has tested all that it had to.
     pub any_operation: bool,
     /// A history had fewer operations than required.
     too_few: bool,
@@ -75,9 +75,13 @@ impl Tally {
     pub fn of(records: &[Record], required: Option<&[String]>) -> Self {
         let mut tally = Self { totals: Totals::of(records.iter().map(Record::verdict)), ..Self::default() };
 
+        let mut lacks_test = false;
         for record in records {
             let is_required = required.is_none_or(|required| required.contains(&record.model));
-            tally.any_operation |= (is_required || required == Some(&[])) && record.is_telling();
+            if is_required || required == Some(&[]) {
+                tally.any_operation |= record.is_telling() || record.is_accepted_as_vacuous();
+                lacks_test |= record.lacks_test();
+            }
             tally.interrupted |= record.is_interrupted();
             if record.is_left_open {
                 tally.left_open += 1;
@@ -98,6 +102,7 @@ impl Tally {
             }
             tally.totals.overrule(record);
         }
+        tally.any_operation &= !lacks_test;
         tally
     }
 
@@ -124,6 +129,11 @@ impl Tally {
     /// The exit code. With `unknown_passes`, an unknown verdict is no failure.
     pub fn exit(&self, unknown_passes: bool) -> Exit {
         self.failure(unknown_passes).map_or(Exit::Good, |(exit, _)| exit)
+    }
+
+    /// Whether its only fault is that nothing could have been wrong.
+    pub fn is_idle(&self) -> bool {
+        self.exit(false) == Exit::Empty && self.problem.is_none()
     }
 
     /// The exit code, if only the verdicts counted.
@@ -197,7 +207,9 @@ impl Tally {
 impl Totals {
     /// A consistent result with a problem is no pass, so it must not be counted as consistent.
     fn overrule(&mut self, record: &Record) {
-        let Some(exit) = record.problems.iter().map(|problem| Exit::of(problem.kind)).min() else { return };
+        let of_problems = record.problems.iter().map(|problem| Exit::of(problem.kind));
+        let is_untested = record.lacks_test() && !record.vacuous && !record.is_optional;
+        let Some(exit) = of_problems.min().or(is_untested.then_some(Exit::Empty)) else { return };
         match record.verdict() {
             (Kind::Consistent, true) => self.vacuous -= 1,
             (Kind::Consistent, false) => self.consistent -= 1,

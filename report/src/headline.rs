@@ -28,10 +28,12 @@ impl Headline {
         let required = records.iter().filter(|record| !record.is_optional);
         let required = Vec::from_iter(required.map(|record| record.model.clone()));
         let is_telling = tally.any_operation || Tally::of(records, Some(&required)).any_operation;
+        let has_untested = records.iter().any(|record| !record.is_optional && record.lacks_test());
 
-        let headline = |record| {
+        let headline = |record: &Record| {
             let mut own = Tally::of(std::slice::from_ref(record), Some(&required));
-            own.any_operation = is_telling;
+            // A model that was tested does not answer for one that was not.
+            own.any_operation = is_telling || has_untested && !record.lacks_test() && !record.is_optional;
             Self::of(record, own.exit(unknown_passes), own.exit_of_verdicts(unknown_passes))
         };
         records.iter().map(headline).collect()
@@ -47,7 +49,7 @@ impl Headline {
             _ if !overrules => remedy_of_limit(record).filter(|_| exit == Exit::Unknown),
             Some(problem) => remedy_of_problem(problem.kind, record),
             None => {
-                reasons.push(why_nothing_was_tested(record));
+                reasons.push(record.problem_if_vacuous().message);
                 remedy_of_problem(ProblemKind::Vacuous, record)
             }
         };
@@ -153,13 +155,6 @@ pub(crate) fn order(records: &[Record], headlines: &[Headline]) -> Vec<usize> {
 /// The place of the result that decides the exit code. There must be a result.
 pub(crate) fn lead(records: &[Record], headlines: &[Headline]) -> usize {
     order(records, headlines)[0]
-}
-
-fn why_nothing_was_tested(record: &Record) -> String {
-    if !record.has_nothing_to_check() {
-        return "no result could have been wrong".into();
-    }
-    format!("{}: {}", Upshot::Empty, record.summary.as_deref().unwrap_or("no result was recorded"))
 }
 
 // The library shows these too, so they name no option of the program.

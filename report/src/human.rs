@@ -138,7 +138,11 @@ fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
             told.push(note);
         }
     }
-    told.iter().map(|note| told_note(note, look)).collect()
+
+    // A doubt is the cause of the headline above it.
+    let (doubts, others): (Vec<_>, Vec<_>) =
+        told.iter().partition(|note| note.warning_kind().is_some_and(WarningKind::is_doubt));
+    doubts.into_iter().chain(others).map(|note| told_note(note, look)).collect()
 }
 
 fn told_note(note: &Note, look: &Look) -> String {

@@ -68,7 +68,7 @@ pub enum ProblemKind {
     AboveBound,
     /// 2: a bound on anomalies cannot be measured.
     Unmeasured,
-    /// 4: there is a warning that is denied, by default or by an option, and its kind is not allowed.
+    /// 4: there is a doubt, or advice that an option denies, and its kind is not allowed.
     DeniedWarning,
 }
 
@@ -88,11 +88,11 @@ impl ProblemKind {
             Self::RunIncomplete => "the run is incomplete",
             Self::RunInconclusive => "the run tested too little",
             Self::TooFewOperations => "a history has fewer operations than --require-ops",
-            Self::Vacuous => "a history has no result to check, which --strict refuses",
+            Self::Vacuous => "a history has no result that could have been wrong",
             Self::ViolatedPair => "a guarantee holds alone, but is violated together with monotonic-reads",
             Self::AboveBound => "a history exceeds a bound of --at-most",
             Self::Unmeasured => "a bound of --at-most cannot be measured",
-            Self::DeniedWarning => "a pass has a warning that is denied",
+            Self::DeniedWarning => "a warning is not allowed",
         }
     }
 }

@@ -2,7 +2,8 @@
 //! read from the results of another.
 
 pub use super::outcome::Kind;
-use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, Reads, VACUOUS, Warning, WarningKind};
+use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, ProblemKind, Reads, Upshot, VACUOUS};
+use super::{Warning, WarningKind};
 use crate::relevance::{ProfileFeatures, Relevance};
 use crate::stored;
 use serde::{Deserialize, Serialize};
@@ -280,6 +281,27 @@ impl Record {
     /// The warnings that the user has not accepted.
     pub(crate) fn open_warnings(&self) -> impl Iterator<Item = &Warning> {
         self.warnings.iter().filter(|warning| !warning.allowed)
+    }
+
+    /// Whether it has a warning that nothing was tested, which the user has not accepted.
+    pub(crate) fn lacks_test(&self) -> bool {
+        self.verdict != Kind::Violated && self.open_warnings().any(|warning| warning.name.is_lack_of_test())
+    }
+
+    /// Whether it is vacuous, and the user has accepted that. An empty history never makes a job pass.
+    pub(crate) fn is_accepted_as_vacuous(&self) -> bool {
+        let is_accepted = |warning: &Warning| warning.name == WarningKind::Vacuous && warning.allowed;
+        self.vacuous && self.warnings.iter().any(is_accepted)
+    }
+
+    /// Why it is no pass if it could not have been wrong.
+    pub fn problem_if_vacuous(&self) -> Problem {
+        let message = if self.has_nothing_to_check() {
+            format!("{}: {}", Upshot::Empty, self.summary.as_deref().unwrap_or("no result was recorded"))
+        } else {
+            "no result could have been wrong".into()
+        };
+        Problem::new(ProblemKind::Vacuous, message)
     }
 
     /// The picture of a result that was read. A file may hold anything, so it is cleaned.

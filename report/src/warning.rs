@@ -105,9 +105,6 @@ kinds! {
             "A key is used under another lock than its guard, where entry consistency allows any stale \
              value.",
             "Take the key's guard in the client, or correct the guards.";
-        Unnamed = "unnamed",
-            "`merge` has found a warning of another release, whose name it does not know.",
-            "Run all jobs with one release.";
     }
     advice {
         FewSuccesses = "few-successes",
@@ -146,6 +143,10 @@ kinds! {
         Excerpt = "excerpt",
             "Some results depend on operations outside the excerpt.",
             "Check the whole history.";
+        Unnamed = "unnamed",
+            "`merge` has found a warning of another release, whose name it does not know. It fails \
+             if that release has denied it.",
+            "Run all jobs with one release.";
     }
 }
 
@@ -155,6 +156,15 @@ const MERGED: [(&str, WarningKind); 3] = [
     ("assumed-time-unit", WarningKind::Assumption),
     ("long-clock-error", WarningKind::Untested),
 ];
+
+impl WarningKind {
+    /// Whether it says that no result could have failed. Another history of the same file makes up for that.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_lack_of_test(self) -> bool {
+        matches!(self, Self::Untested | Self::Vacuous)
+    }
+}
 
 impl fmt::Display for WarningKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

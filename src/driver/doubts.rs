@@ -10,6 +10,8 @@ pub(super) struct Doubts {
     /// Why the last one could not.
     untested: Option<Note>,
     of_spec: Option<Note>,
+    /// The first doubt of any other kind.
+    other: Option<Note>,
 }
 
 impl Doubts {
@@ -25,6 +27,13 @@ impl Doubts {
             None => self.is_tested = true,
         }
         self.of_spec = self.of_spec.take().or_else(|| find(WarningKind::SpecDeclaration));
+
+        let is_other = |kind: WarningKind| {
+            kind.is_doubt() && !kind.is_lack_of_test() && kind != WarningKind::SpecDeclaration
+        };
+        if self.other.is_none() {
+            self.other = outcome.notes.iter().find(|note| note.warning_kind().is_some_and(is_other)).cloned();
+        }
     }
 
     /// Takes in a declaration that refuses a run which the step accepts.
@@ -41,6 +50,6 @@ impl Doubts {
     }
 
     pub(super) fn warnings(self) -> impl Iterator<Item = Note> {
-        self.untested.filter(|_| !self.is_tested).into_iter().chain(self.of_spec)
+        self.untested.filter(|_| !self.is_tested).into_iter().chain(self.of_spec).chain(self.other)
     }
 }

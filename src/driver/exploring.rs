@@ -61,11 +61,8 @@ pub(super) fn test(
         Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud };
     test.run()?;
 
-    if is_loud {
-        let warnings = test.checker.doubts.take().warnings();
-        warnings.filter(|warning| !trial.allows(warning)).for_each(|warning| announce(&warning.labelled()));
-    }
-    Ok(())
+    let doubts = Vec::from_iter(test.checker.doubts.take().warnings());
+    trial.refuse_doubts(*model, doubts.iter()).map_err(|failure| report::add(failure, &report::seed(seed)))
 }
 
 impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {

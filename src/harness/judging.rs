@@ -10,7 +10,7 @@ use super::trial::{Failure, Passed, Place, Trial};
 use super::{SavedSpec, message};
 use crate::announce::warn;
 use crate::checker::advice::Audience;
-use crate::checker::engine::{Recording, require_synchronisation};
+use crate::checker::engine::Recording;
 use crate::report::{Note, ProblemKind, WarningKind};
 use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
 use tribunal_checker::history::units::Length;
@@ -79,6 +79,12 @@ impl Trial {
                 return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
             }
 
+            // Whoever asks for no telling call accepts a history that tests nothing.
+            let is_waived = |note: &&Note| {
+                self.require.telling == 0 && note.warning_kind().is_some_and(WarningKind::is_lack_of_test)
+            };
+            self.refuse_doubts(model, outcome.notes.iter().filter(|note| !is_waived(note)))?;
+
             let notes = outcome.notes.iter().map(Note::labelled).collect();
             Ok((Passed { verdict, census, notes }, outcome.notes))
         })
@@ -87,7 +93,7 @@ impl Trial {
     /// Checks one run of a driver, which need not prove anything by itself.
     pub(crate) fn examine_run(&self, mut recording: Recording<'_>, model: Model) -> Result<Outcome, Finding> {
         let (_, outcome, _) = self.verdict(&mut recording, &Context::default(), model, 1)?;
-        match outcome.problems.first() {
+        match outcome.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
             Some(pair) => Err(Failure::Violated { message: pair.message.clone() }.into()),
             None => Ok(outcome),
         }
@@ -110,12 +116,11 @@ impl Trial {
 
         let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) =
             report(pipeline, recording, context, enough_telling, &self.limits);
-        if let Some(error) = error.or_else(|| require_synchronisation(history.as_ref()?, model).err()) {
+        if let Some(error) = error {
             return Err(Failure::Malformed(error).into());
         }
 
         let mut outcome = outcomes.swap_remove(0);
-        self.refuse_doubted(&outcome)?;
         let verdict = match &mut outcome.answer {
             Answer::Consistent(witness) => Verdict::Consistent(std::mem::replace(witness, Witness::Omitted)),
             // Only an empty history is inapplicable.
@@ -150,15 +155,22 @@ impl Trial {
         Ok((verdict, outcome, telling))
     }
 
-    /// Refuses a pass with a warning that makes it inconclusive.
-    fn refuse_doubted(&self, outcome: &Outcome) -> Result<(), Failure> {
-        let fails = |note: &&Note| {
-            note.warning_kind().is_some_and(WarningKind::is_doubt) && !self.allows(note)
-        };
-        let Some(doubt) = outcome.notes.iter().find(fails) else { return Ok(()) };
+    /// Refuses a pass if one of its notes is a doubt that is not allowed.
+    pub(crate) fn refuse_doubts<'a>(
+        &self,
+        model: Model,
+        mut notes: impl Iterator<Item = &'a Note>,
+    ) -> Result<(), Failure> {
+        let open = notes.find_map(|note| {
+            let kind = note.warning_kind().filter(|kind| kind.is_doubt() && !self.allows(note))?;
+            Some((kind, note.addressed_to(Audience::Library).labelled()))
+        });
+        let Some((kind, doubt)) = open else { return Ok(()) };
 
-        let doubt = doubt.addressed_to(Audience::Library).labelled();
-        let message = format!("the history is {}, but that proves too little\n\n  {doubt}\n", outcome.model);
+        let message = format!(
+            "the history is {model}, but that proves too little\n\n  {doubt}\n  If you expect that, add \
+             `Trial::allow(WarningKind::{kind:?})`.\n"
+        );
         Err(Failure::Vacuous { message })
     }
 

@@ -76,7 +76,7 @@ pub enum Failure {
         /// The limit, and what to do.
         message: String,
     },
-    /// The history satisfies the model, but proves too little.
+    /// The history satisfies the model, but proves too little, or the pass is in doubt.
     #[error("{message}")]
     Vacuous {
         /// What it lacks.

@@ -19,7 +19,7 @@ use super::Failure;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, WarningArgs, model_parser};
 use crate::batch::{Folders, Reading, Work, in_order};
 use crate::console::{Console, Output, file};
-use crate::job_warnings::{Denied, undecided};
+use crate::job_warnings::{Denied, SharedFiles, undecided};
 use crate::progress::Progress;
 use crate::report::{Exit, Look, Piece, Problem, ReportFormat, Tally, Warning, WarningKind};
 use crate::shard::{self, Closing, Shard};
@@ -133,6 +133,10 @@ pub(crate) struct TrialArgs {
     /// Why the run that has just recorded the history is no pass.
     #[arg(skip)]
     run_problems: Vec<Problem>,
+
+    /// This program has just recorded the history.
+    #[arg(skip)]
+    is_of_run: bool,
 }
 
 // How results are shown, and where.
@@ -229,11 +233,21 @@ impl TrialArgs {
     pub(super) fn of_recorded(
         unknown: UnknownArg,
         require_ops: usize,
+        warnings: WarningArgs,
         limits: LimitArgs,
         results: ResultArgs,
         run_problems: Vec<Problem>,
     ) -> Self {
-        Self { unknown, require_ops, limits, results, run_problems, ..Self::default() }
+        Self {
+            unknown,
+            require_ops,
+            warnings,
+            limits,
+            results,
+            run_problems,
+            is_of_run: true,
+            ..Self::default()
+        }
     }
 }
 
@@ -337,6 +351,7 @@ pub(super) fn try_all(
         warnings: args.warnings.policy(),
         rules: std::mem::take(&mut console.rules),
         run_problems: args.run_problems,
+        needs_some_model: args.is_of_run,
         typed_options: args.given.0,
         ..Pipeline::new(question)
     };
@@ -375,6 +390,7 @@ pub(super) fn try_all(
     let mut report = Report {
         reports,
         tally: Tally::default(),
+        files: SharedFiles::default(),
         progress,
         closing,
         histories: 0,
@@ -386,7 +402,14 @@ pub(super) fn try_all(
     let written = report.write(reading, &work, &mut output).and_then(|()| {
         report.judge_again(&judge, rounds, threads, &mut output)?;
         report.tally.interrupted |= judge.watchdog.interrupted();
-        warnings = job_warnings(&judge, &folders);
+        warnings = job_warnings(&judge, &folders, &mut unnamed);
+        // A shard has only some histories of a file, so `merge` decides.
+        if report.closing.is_none() {
+            warnings.extend(report.files.warnings(&report.tally));
+        }
+        for warning in &mut warnings {
+            warning.allowed = judge.pipeline.warnings.allowed.contains(&warning.name);
+        }
         unnamed.extend(report.checkpoint.as_ref().and_then(Checkpoint::remark));
         if report.tally.fails
             && let Some(unwritten) = &judge.unwritten
@@ -420,23 +443,26 @@ pub(super) fn try_all(
     Ok(tally.conclude(unknown_passes, is_printed, &mut |warning| console.warn(warning)))
 }
 
-/// The warnings about the folders of a job, once all their histories are checked.
-fn job_warnings(judge: &Judge, folders: &Folders) -> Vec<Warning> {
+/// The warnings about the folders of a job, once all their histories are checked. What cannot hide a
+/// violation is added to the `remarks`.
+fn job_warnings(judge: &Judge, folders: &Folders, remarks: &mut Vec<String>) -> Vec<Warning> {
     let folders = folders.lock().unwrap_or_else(PoisonError::into_inner);
-    let skipped = folders.iter().flat_map(|folder| folder.remarks());
+    let skipped = folders.iter().flat_map(|folder| folder.skipped_histories());
     let mut warnings = Vec::from_iter(skipped.map(|remark| Warning::new(WarningKind::SkippedFiles, remark)));
 
     // Whoever names single files does not expect every entry to apply.
-    if !folders.is_empty() && !judge.watchdog.interrupted() {
-        for rule in judge.unmatched_rules() {
-            let message =
-                format!("the [[history]] entry {:?} matches no history, so it had no effect", rule.pattern);
-            warnings.push(Warning::new(WarningKind::UnmatchedEntry, message));
-        }
+    if folders.is_empty() || judge.watchdog.interrupted() {
+        return warnings;
     }
-
-    for warning in &mut warnings {
-        warning.allowed = judge.pipeline.warnings.allowed.contains(&warning.name);
+    let (Question::Models(usual) | Question::Profile { required: usual, .. }) = &judge.pipeline.question;
+    for rule in judge.unmatched_rules() {
+        let message =
+            format!("the [[history]] entry {:?} matches no history, so it had no effect", rule.pattern);
+        if rule.adds_requirement(usual) {
+            warnings.push(Warning::new(WarningKind::UnmatchedEntry, message));
+        } else {
+            remarks.push(message);
+        }
     }
     warnings
 }
@@ -445,6 +471,7 @@ fn job_warnings(judge: &Judge, folders: &Folders) -> Vec<Warning> {
 struct Report {
     reports: Reports,
     tally: Tally,
+    files: SharedFiles,
     progress: Progress,
     /// For a shard: the closing object that is written at the end.
     closing: Option<Closing>,
@@ -503,6 +530,7 @@ impl Report {
                 judged.results.iter_mut().for_each(|piece| closing.mark(piece));
             }
             self.tally.add(&judged.tally);
+            self.files.add(&judged.name, &judged.tally);
             texts += &self.reports.add(judged.results);
             files.extend(judged.files);
         }

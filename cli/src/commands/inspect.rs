@@ -130,7 +130,7 @@ fn read(
             found.extend(join.inspect(&name)?);
         }
         Input::End(folder) => {
-            folder.remarks().iter().for_each(|remark| console.warn(remark));
+            folder.skipped_histories().iter().for_each(|remark| console.warn(remark));
             folder.fault().map_or(Ok(()), Err)?;
         }
     }

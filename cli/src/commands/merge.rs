@@ -7,7 +7,7 @@ use super::Failure;
 use crate::args::{OutputArgs, UnknownArg, WarningArgs};
 use crate::console::{Console, Output};
 use crate::inputs;
-use crate::job_warnings::{Denied, undecided};
+use crate::job_warnings::{Denied, SharedFiles, undecided};
 use crate::report::{
     Carried, Exit, Joiner, Look, Piece, Problem, ProblemKind, ProfileView, Record, Renderer, ReportFormat,
     Severity, Tally, WarningKind, add_answers,
@@ -62,7 +62,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
         let text = console.read_text(path)?;
         parts.extend(Part::read(&name, &text).map_err(Failure::Usage)?);
     }
-    let Merged { mut histories, complaints, unknown, require_ops, required, denies_warnings, warnings } =
+    let Merged { mut histories, complaints, unknown, require_ops, required, denies_warnings, mut warnings } =
         parts::merge(parts);
     drop(progress);
     let unknown_passes = args.unknown.or(unknown) == Some(UnknownArg::Warn);
@@ -81,16 +81,23 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
         profiles: ProfileView::Brief,
     };
     let (mut joiner, mut tally) = (Joiner::new(renderer), Tally::default());
+    let mut files = SharedFiles::default();
     for results in &mut histories {
         let warnings = policy_for(results, &policy, &rules);
-        let requirements = Requirements { models: required.clone(), operations, is_strict: false, warnings };
+        // Only its own job could tell `PATH#NAME` from a path with that sign.
+        let is_whole_file = results.iter().any(|(record, _)| other_problems(record) != record.problems);
+        let requirements =
+            Requirements { models: required.clone(), operations, is_strict: false, is_whole_file, warnings };
 
-        tally.add(&conclude(results, &requirements, args.require_ops.is_some(), unknown_passes));
+        let own = conclude(results, &requirements, args.require_ops.is_some(), unknown_passes);
+        tally.add(&own);
+        files.add(&results[0].0.history, &own);
         for piece in render(results, &renderer) {
             output.print(&joiner.piece(piece))?;
         }
     }
 
+    warnings.extend(files.warnings(&tally));
     let model = histories.first().and_then(|results| results[0].0.model.parse().ok());
     let model = model.unwrap_or(Model::Linearizable);
 
@@ -159,6 +166,13 @@ fn policy_for(results: &[(Record, String)], policy: &WarningPolicy, rules: &[Rul
     own
 }
 
+/// The problems of a result that the policy on warnings has not caused.
+fn other_problems(record: &Record) -> Vec<Problem> {
+    let of_vacuous = record.problem_if_vacuous();
+    let is_other = |problem: &&Problem| problem.kind != ProblemKind::DeniedWarning && **problem != of_vacuous;
+    record.problems.iter().filter(is_other).cloned().collect()
+}
+
 /// Holds the stored results of a history to the requirements. With `has_own_minimum`, the jobs' `--require-ops` no longer counts.
 fn conclude(
     results: &mut [(Record, String)],
@@ -175,7 +189,7 @@ fn conclude(
     }
 
     for record in &mut records {
-        record.problems.retain(|problem| problem.kind != ProblemKind::DeniedWarning);
+        record.problems = other_problems(record);
 
         if has_own_minimum {
             record.problems.retain(|problem| problem.kind != ProblemKind::TooFewOperations);

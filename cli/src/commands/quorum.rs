@@ -18,6 +18,7 @@ use crate::report::{Exit, Look, ReportFormat, quorum as report, quorum_page, siz
 use crate::units;
 
 mod flags;
+mod zones;
 
 // What shells offer.
 const PROTOCOLS: &[&str] = &[
@@ -179,7 +180,7 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     drop(progress);
 
     let outcome = outcome.map_err(usage)?;
-    if let Some(warning) = misspelt_zone(&outcome) {
+    if let Some(warning) = zones::compare_spellings(&config, &outcome, request)? {
         console.warn(&warning);
     }
 
@@ -221,18 +222,6 @@ fn format_of_file(output: &OutputArgs, console: &mut Console<'_>) -> QuorumForma
             QuorumFormat::Human
         }
     }
-}
-
-/// A warning about two zones whose names differ only in case, spaces or punctuation. A system seems to survive more with them.
-fn misspelt_zone(outcome: &report::Outcome) -> Option<String> {
-    let mut spellings = std::collections::HashMap::new();
-    outcome.system.replicas().iter().filter_map(|replica| replica.zone.as_deref()).find_map(|zone| {
-        let letters: String =
-            zone.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
-        let first = *spellings.entry(letters).or_insert(zone);
-        (first != zone)
-            .then(|| format!("{first:?} and {zone:?} count as two zones; if they are one, spell them alike"))
-    })
 }
 
 /// A replica's votes.

@@ -114,7 +114,7 @@ fn conclude(
 ) -> Result<Exit, Failure> {
     let problems = conclusion::problems(summary, &args.models);
     if summary.counts.total() > 0 && summary.is_history_whole {
-        conclusion::record(&problems, path, console);
+        conclusion::close(&problems, path, console);
     }
 
     let has_results = summary.counts.ok + summary.counts.impossible > 0;
@@ -163,7 +163,8 @@ fn check(
     } else {
         Question::of_models(&args.models)
     };
-    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results, problems);
+    let RunArgs { unknown, require_ops, warnings, limits, results, .. } = args;
+    let trial = TrialArgs::of_recorded(unknown, require_ops, warnings, limits, results, problems);
     try_all(&[history.into()], question, trial, console)
 }
 

@@ -1,17 +1,19 @@
 //! A folder that stands for the histories in it, and what its files turn out to be.
 //!
-//! A file that is named directly must be a history, and so must a file of JSON Lines. Other files and subfolders are ignored and
-//! mentioned once, unless the folder has no history at all. Under `--strict` it is an error to skip what may be a history.
+//! A file that is named directly must be a history, and so must a file of JSON Lines. Other files and
+//! subfolders are ignored. Those that may hold a history get a warning, which `--strict` makes an error.
 
 use super::FolderArgs;
-use super::listing::{Files, Listing, extension, may_be_history};
+use super::listing::{Files, Listing, extension, is_named_as_history, may_be_history};
+use std::collections::BTreeSet;
 use std::io;
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tribunal_checker::advice::{Setting, say};
 use tribunal_formats::ErrorKind;
-use tribunal_formats::FormatError;
-use tribunal_formats::readouts::{ReadError, Readout};
+use tribunal_formats::readouts::{self, ReadError, Readout};
+use tribunal_formats::{FormatError, ReadOptions};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;
@@ -33,8 +35,31 @@ struct Seen {
     history: bool,
     /// Files that are not histories, each with advice if there is any.
     others: Vec<(PathBuf, Option<String>)>,
-    /// Files without operations.
-    empty: Vec<PathBuf>,
+    /// Those of the files that are histories.
+    extensions: BTreeSet<String>,
+}
+
+impl Seen {
+    /// Whether a file in no known format is likely to be a history all the same.
+    fn suspects(&self, file: &Path) -> bool {
+        is_named_as_history(file) || may_be_history(file) && self.extensions.contains(&extension(file))
+    }
+
+    /// Whether a folder that was not read has a history at any depth.
+    fn would_find_history(&self, folder: &Path) -> bool {
+        let listing = Listing::of(folder, &[], true);
+        let is_history = |(file, _): &(PathBuf, _)| self.suspects(file) || has_known_format(file);
+        listing.error.is_some() || !listing.reports.is_empty() || listing.files.iter().any(is_history)
+    }
+}
+
+fn has_known_format(file: &Path) -> bool {
+    // Reading a pipe could wait for ever.
+    if !file.is_file() {
+        return false;
+    }
+    let read = readouts::of_path(file, &ReadOptions::new(), &mut |_| ControlFlow::Break(()));
+    !read.is_err_and(|error| error.kind == ErrorKind::UnknownFormat)
 }
 
 impl Folder {
@@ -43,7 +68,7 @@ impl Folder {
         let mut listing = Listing::of(path, written, args.recursive);
         let files = std::mem::take(&mut listing.files);
         let others = listing.others.drain(..).map(|path| (path, None)).collect();
-        let seen = Seen { history: !listing.reports.is_empty(), others, empty: Vec::new() };
+        let seen = Seen { history: !listing.reports.is_empty(), others, extensions: BTreeSet::new() };
         (Self { path: path.into(), listing, seen: Mutex::new(seen), is_strict: args.is_strict }, files)
     }
 
@@ -61,9 +86,10 @@ impl Folder {
         self.path.to_string_lossy().into_owned()
     }
 
-    /// Takes a history of one of the files. An empty one must not pass unnoticed among the others.
+    /// Takes a history of one of the files.
     pub(crate) fn admit(&self, file: &Path, recording: &mut Readout) {
         self.has_history();
+        self.seen().extensions.insert(extension(file));
         recording.notes.extend(self.note(file).map(Into::into));
 
         let is_whole_file = recording.name == file.to_string_lossy();
@@ -73,8 +99,6 @@ impl Folder {
             let expected = say("a history in each file").aside(Setting::STRICT);
             let error = ReadError::new(&recording.name, 0, 0, "no operations", expected);
             recording.history = Err(error.kind(ErrorKind::Content));
-        } else if is_whole_file && is_empty {
-            self.seen().empty.push(file.into());
         }
     }
 
@@ -115,12 +139,8 @@ impl Folder {
         let seen = self.seen();
         let error = |why: String| ReadError::io(&self.name(), 0, &io::Error::other(why));
         if self.listing.error.is_some() || seen.history {
-            return self
-                .listing
-                .error
-                .clone()
-                .or_else(|| self.subfolders().filter(|_| self.is_strict))
-                .map(error);
+            let skipped = if self.is_strict { self.subfolders(&seen) } else { None };
+            return self.listing.error.clone().or(skipped).map(error);
         }
         let found = match &seen.others[..] {
             [] => "the folder holds no files".to_owned(),
@@ -140,28 +160,33 @@ impl Folder {
         Some(error([Some(found), inner, help].into_iter().flatten().collect::<Vec<_>>().join("; ")))
     }
 
-    /// Remarks that name the ignored files and subfolders, if other files are histories.
-    pub(crate) fn remarks(&self) -> Vec<String> {
+    /// Sentences that name the ignored files and subfolders which may hold histories, if others were read.
+    pub(crate) fn skipped_histories(&self) -> Vec<String> {
         let seen = self.seen();
-        let files = match seen.others.len() {
-            0 => None,
-            1 => Some("a file that is no history was ignored"),
-            _ => Some("files that are no histories were ignored"),
-        };
+        if !seen.history {
+            return Vec::new();
+        }
+
+        let mut sentences = Vec::new();
         let files =
-            files.map(|what| format!("{what}: {}", self.list(seen.others.iter().map(|other| &other.0))));
-        let empty =
-            (!seen.empty.is_empty()).then(|| format!("files without operations: {}", self.list(&seen.empty)));
-        let folders = self.subfolders().filter(|_| !self.is_strict);
-        let remarks = files.into_iter().chain(empty).chain(folders).filter(|_| seen.history);
-        remarks.map(|remark| format!("{}: {remark}", self.name())).collect()
+            Vec::from_iter(seen.others.iter().map(|other| &other.0).filter(|file| seen.suspects(file)));
+        if !files.is_empty() {
+            sentences.push(format!("files in no known format were not checked: {}", self.list(files)));
+        }
+        if !self.is_strict {
+            sentences.extend(self.subfolders(&seen));
+        }
+        sentences.iter().map(|sentence| format!("{}: {sentence}", self.name())).collect()
     }
 
-    /// A remark about the subfolders that were not read.
-    fn subfolders(&self) -> Option<String> {
-        let skipped = &self.listing.skipped;
-        (!skipped.is_empty())
-            .then(|| format!("subfolders are read only with --recursive: {}", self.list(skipped)))
+    /// A sentence about the subfolders with histories that were not read.
+    fn subfolders(&self, seen: &Seen) -> Option<String> {
+        let skipped =
+            Vec::from_iter(self.listing.skipped.iter().filter(|path| seen.would_find_history(path)));
+        if skipped.is_empty() {
+            return None;
+        }
+        Some(format!("subfolders are read only with --recursive: {}", self.list(skipped)))
     }
 
     /// The first few of these paths, from this folder on.

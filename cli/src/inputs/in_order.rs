@@ -94,6 +94,8 @@ fn items(
 fn remarks(inputs: &[Input]) -> Vec<String> {
     inputs
         .iter()
-        .flat_map(|input| if let Input::End(folder) = input { folder.remarks() } else { Vec::new() })
+        .flat_map(
+            |input| if let Input::End(folder) = input { folder.skipped_histories() } else { Vec::new() },
+        )
         .collect()
 }

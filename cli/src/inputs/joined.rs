@@ -74,7 +74,7 @@ impl Joined {
         sink: &mut dyn FnMut(Readout) -> ControlFlow<()>,
     ) -> Result<(), ReadError> {
         let mut pass_on = |mut recording: Readout| {
-            let skipped = self.folders.iter().flat_map(|folder| folder.remarks());
+            let skipped = self.folders.iter().flat_map(|folder| folder.skipped_histories());
             recording.notes.extend(skipped.map(|remark| Notice::Warning(remark.into())));
             sink(recording)
         };

@@ -40,6 +40,11 @@ pub(super) fn may_be_history(file: &Path) -> bool {
     HISTORIES.contains(&&*extension(file))
 }
 
+/// The same without the extensions that notes, settings and the logs of servers have too.
+pub(super) fn is_named_as_history(file: &Path) -> bool {
+    may_be_history(file) && !matches!(&*extension(file), "json" | "log" | "txt")
+}
+
 /// A path names its history in results and decides its shard, so it must be the same on every system.
 fn with_slashes(path: PathBuf) -> PathBuf {
     match path.to_str() {

@@ -25,12 +25,19 @@ impl WarningPolicy {
 
     /// The problem that a warning of this kind causes.
     pub fn problem(&self, kind: WarningKind) -> Option<Problem> {
-        if !(self.denies || kind.is_doubt()) || self.allowed.contains(&kind) {
+        if self.allowed.contains(&kind) {
             return None;
         }
+        let cause = if kind.is_doubt() {
+            format!("the warning `{kind}` leaves a pass in doubt")
+        } else if self.denies {
+            format!("the warning `{kind}` is denied")
+        } else {
+            return None;
+        };
+
         let allow = Setting::allow(kind.name(), &format!("{kind:?}"));
-        let message = Message::new(format!("the warning `{kind}` is denied"))
-            .help(say("if you expect it, add ") + allow);
+        let message = Message::new(cause).help(say("if you expect it, add ") + allow);
         Some(Problem::new(ProblemKind::DeniedWarning, message))
     }
 }

@@ -2,11 +2,16 @@
 //! and none guards a key, a pass says nothing about them.
 
 use super::races;
+use crate::clocked::clocked;
+use crate::supervisor::{Task, allowance_for};
+use crate::times::is_figure;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::engine::HeldLocks;
 use tribunal_checker::history::{Function, History, KeyId, LockId, OpId, Outcome};
+use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
+use tribunal_checker::verdict::Verdict;
 use tribunal_report::{Kind, Note, WarningKind, count};
 
 /// A suggestion names at most this many keys.
@@ -101,6 +106,10 @@ pub(crate) fn unchecked_locks(history: &History, model: Model) -> Option<Note> {
     }
     let mut done = history.ops().filter(|&op| history.outcome(op) != Outcome::Fail);
     if !done.any(|op| history.function(op).is_sync()) {
+        // The author of a figure sees that.
+        if is_figure(history) {
+            return None;
+        }
         let message = format!(
             "the history has no lock, so {model} orders no operations of different clients; record the \
              acquires and releases"
@@ -113,6 +122,9 @@ pub(crate) fn unchecked_locks(history: &History, model: Model) -> Option<Note> {
 
     let left_out = always_locked_without_guard(history);
     let (key, lock) = left_out.first()?;
+    if holds_with_guards(history, &left_out) {
+        return None;
+    }
     let others = match left_out.len() - 1 {
         0 => String::new(),
         more => format!(" and of {}", count(more, "other such key")),
@@ -122,6 +134,16 @@ pub(crate) fn unchecked_locks(history: &History, model: Model) -> Option<Note> {
          pass"
     ));
     Some(Note::warn(WarningKind::UncheckedLocks, message.help(say("name its guard with ") + Setting::GUARDS)))
+}
+
+/// Whether a short check finds entry consistency also with these further guards.
+fn holds_with_guards(history: &History, guards: &[(String, String)]) -> bool {
+    let guarded = history.clone().with_guards(&guards.iter().cloned().collect());
+    let history = &*clocked(&guarded, Model::Entry, 0);
+    let task = Task { history, model: Model::Entry, spec: None, settle: 0, purpose: Purpose::VERDICT };
+
+    let judgement = allowance_for(history.len()).during(|| task.run(Limits::default()));
+    judgement.is_ok_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_)))
 }
 
 /// The names of the keys without a guard that are used only while one lock is held, each with that lock.

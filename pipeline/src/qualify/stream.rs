@@ -134,7 +134,7 @@ impl StreamCoverage {
 
             if let (Some(search), Some(spec)) = (&self.search, pass.spec)
                 && tested::applies(history, spec)
-                && let Some(link) = search.missing_link(history, None)
+                && let Some(link) = search.missing_link(history)
             {
                 pass.hardly_tested = true;
                 pass.notes.push(tested::warning(pass.model.to_string(), &link));

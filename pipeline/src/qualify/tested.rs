@@ -12,7 +12,8 @@
 //!
 //! # Complexity
 //! An order among some operations also holds among all. So the search looks at a window that grows from a few operations, and the
-//! first such read ends it. A full window keeps only its beginning, which bounds the memory for files and streams alike. O(n).
+//! first such read ends it. A full window keeps only its beginning, which bounds the memory. If that finds nothing in a
+//! file, a second search takes all operations. O(n).
 
 mod access;
 mod latest;
@@ -27,6 +28,7 @@ use crate::overlap;
 use access::{Access, Classifier, Role};
 use latest::LatestUpdates;
 use links::Links;
+use order::Found;
 use tribunal_checker::advice::{Message, Phrase};
 use tribunal_checker::history::{Function, History, OpId, ProcessId};
 use tribunal_checker::model::clocks::{self, HappenedBefore};
@@ -37,6 +39,19 @@ use tribunal_report::{Note, WarningKind};
 const FIRST_WINDOW: usize = 1 << 7;
 const FULL_WINDOW: usize = 1 << 17;
 const GROWTH: usize = 4;
+
+/// How far a search goes.
+#[derive(Clone, Copy)]
+struct Effort {
+    first_window: usize,
+    /// All sweeps of one window together visit at most this many accesses.
+    visits: usize,
+}
+
+impl Effort {
+    const SAMPLE: Self = Self { first_window: FIRST_WINDOW, visits: 1 << 21 };
+    const WHOLE: Self = Self { first_window: usize::MAX, visits: 1 << 28 };
+}
 
 /// Whether the rule applies to a history of this type: registers, counters and collections, but no figure, whose author sees what it tests.
 pub(crate) fn applies(history: &History, spec: SpecKind) -> bool {
@@ -60,23 +75,25 @@ pub(crate) fn applies(history: &History, spec: SpecKind) -> bool {
 
 /// What a history lacks, if none of its reads has one of these obligations.
 pub(crate) fn missing_link(history: &History, spec: SpecKind, obligations: Obligations) -> Option<String> {
-    let mut search = Search::new(obligations);
-    let is_found = |op| search.add(history, op, Some(spec));
-
-    let is_tested = if obligations.model.is_synchronised() {
-        // Pairing an acquire with its release needs all operations between them.
-        let processes = (0..history.process_count()).map(ProcessId::from_index);
-        processes.flat_map(|process| history.program_order(process)).copied().any(is_found)
-    } else {
-        history.ops().any(is_found)
-    };
-    if is_tested {
+    let mut search = Search::new(obligations, Effort::SAMPLE);
+    if search.add_all(history, spec) {
         return None;
     }
 
     let with_lanes = overlap::across_lanes(history, obligations.model);
     let clocks = clocks::counted(with_lanes.as_ref().unwrap_or(history), obligations.model);
-    search.missing_link(history, clocks.and_then(Result::ok).as_ref())
+    let clocks = clocks.and_then(Result::ok);
+    let mut found = search.find(history, clocks.as_ref());
+
+    // The warning fails a job, so a sample is not enough for it.
+    if found == Found::UntestedSample && search.links.missing(history, obligations).is_none() {
+        search = Search::new(obligations, Effort::WHOLE);
+        if search.add_all(history, spec) {
+            return None;
+        }
+        found = search.find(history, clocks.as_ref());
+    }
+    search.describe(history, found)
 }
 
 /// The warning about a model or a bound that no read has tested.
@@ -87,6 +104,7 @@ pub(crate) fn warning(subject: impl Into<Phrase>, link: &str) -> Note {
 /// The search for one read that tests a model.
 pub(crate) struct Search {
     obligations: Obligations,
+    effort: Effort,
     classifier: Classifier,
     latest: LatestUpdates,
     links: Links,
@@ -100,21 +118,35 @@ pub(crate) struct Search {
 }
 
 impl Search {
-    pub(crate) fn new(obligations: Obligations) -> Self {
+    fn new(obligations: Obligations, effort: Effort) -> Self {
         Self {
             obligations,
+            effort,
             classifier: Classifier::new(obligations.model),
             latest: LatestUpdates::default(),
             links: Links::default(),
             window: Vec::new(),
-            due: FIRST_WINDOW,
+            due: effort.first_window,
             is_partial: false,
             is_of_stream: false,
         }
     }
 
     pub(crate) fn of_stream(obligations: Obligations) -> Self {
-        Self { is_of_stream: true, ..Self::new(obligations) }
+        Self { is_of_stream: true, ..Self::new(obligations, Effort::SAMPLE) }
+    }
+
+    /// Takes the operations of a whole history, until the model is known to be tested. Returns whether it is.
+    fn add_all(&mut self, history: &History, spec: SpecKind) -> bool {
+        let is_synchronised = self.obligations.model.is_synchronised();
+        let is_found = |op| self.add(history, op, Some(spec));
+        if !is_synchronised {
+            return history.ops().any(is_found);
+        }
+
+        // Pairing an acquire with its release needs all operations between them.
+        let processes = (0..history.process_count()).map(ProcessId::from_index);
+        processes.flat_map(|process| history.program_order(process)).copied().any(is_found)
     }
 
     /// Takes a complete operation. Returns whether the model is now known to be tested.
@@ -131,7 +163,7 @@ impl Search {
         if self.window.len() < self.due {
             return false;
         }
-        if order::find(history, self, None) == order::Found::Tested {
+        if order::find(history, self, None) == Found::Tested {
             return true;
         }
 
@@ -154,16 +186,24 @@ impl Search {
         }
     }
 
-    /// After the last operation: what is missing, unless the model is tested.
-    pub(crate) fn missing_link(&self, history: &History, clocks: Option<&HappenedBefore>) -> Option<String> {
-        let is_exhaustive = match order::find(history, self, clocks) {
-            order::Found::Tested => return None,
-            order::Found::Untested => !self.is_partial,
-            order::Found::UntestedSample => false,
-        };
+    /// After the last operation of a stream: what is missing, unless the model is tested.
+    pub(crate) fn missing_link(&self, history: &History) -> Option<String> {
+        self.describe(history, self.find(history, None))
+    }
 
+    fn find(&self, history: &History, clocks: Option<&HappenedBefore>) -> Found {
+        match order::find(history, self, clocks) {
+            Found::Untested if self.is_partial => Found::UntestedSample,
+            found => found,
+        }
+    }
+
+    fn describe(&self, history: &History, found: Found) -> Option<String> {
+        if found == Found::Tested {
+            return None;
+        }
         Some(self.links.missing(history, self.obligations).unwrap_or_else(|| {
-            let scope = if is_exhaustive { "" } else { ", as far as a large sample shows" };
+            let scope = if found == Found::Untested { "" } else { ", as far as a large sample shows" };
             format!("{}{scope}", self.obligations.missing_order())
         }))
     }

@@ -21,7 +21,7 @@ pub(crate) struct WrittenValues {
 impl WrittenValues {
     pub(crate) fn of(history: &History) -> Self {
         let mut counter = ValueCounter::default();
-        if !history.is_picture() && !history.is_protocol() {
+        if !history.is_picture() && !history.is_protocol() && !crate::times::is_figure(history) {
             history.ops().any(|op| counter.add(history, op));
         }
         counter.counts

@@ -18,7 +18,7 @@ class Answer(NamedTuple):
     word: str
     exit_code: int
     is_idle: bool
-    """Their only fault is that no result could have been wrong. Any other history makes up for that."""
+    """Their only fault is that nothing could have been wrong. Another history of their file makes up for that."""
 
     @classmethod
     def of(cls, result: Mapping[str, Any]) -> Answer:
@@ -26,17 +26,27 @@ class Answer(NamedTuple):
         is_idle = result["answer"] == "inconclusive" and not result.get("problems")
         return cls(result["answer"], result["exit_code"], is_idle)
 
-    def accepts(self, verdicts: Iterable[str]) -> bool:
-        """Return whether the program passes the results, or they are vacuous, which Python lets pass too."""
-        return self.exit_code == 0 or (self.is_idle and "consistent" in verdicts)
-
 
 _NOTHING = Answer("inconclusive", 4, is_idle=True)
 
 
-def together(answers: Iterable[Answer]) -> Answer:
-    """Return the answer of one job with all these results. Of two failures, the lesser exit code decides."""
-    return min(answers, key=_rank, default=_NOTHING)
+def of_history(answers: Iterable[Answer]) -> Answer:
+    """Return the answer of the results of one history. Of two failures, the lesser exit code decides."""
+    return min(answers, key=lambda answer: (answer.exit_code == 0, _rank(answer)), default=_NOTHING)
+
+
+def of_file(histories: Iterable[Answer]) -> Answer:
+    """Return the answer of the histories of one file or table."""
+    return min(histories, key=_rank, default=_NOTHING)
+
+
+def of_job(results: Iterable[Mapping[str, Any]]) -> Answer:
+    """Return the gravest answer that the results of any one file have."""
+    files: dict[str, dict[str, list[Answer]]] = {}
+    for result in results:
+        name = result["history"]
+        files.setdefault(name.rpartition("#")[0] or name, {}).setdefault(name, []).append(Answer.of(result))
+    return of_history(of_file(map(of_history, histories.values())) for histories in files.values())
 
 
 def _rank(answer: Answer) -> tuple[bool, bool, int, bool]:

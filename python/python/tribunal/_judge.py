@@ -102,7 +102,7 @@ def check(
     ``mapping`` says what fields, functions and results mean: the ``[read]`` table of ``tribunal.toml`` as a dict, or a file.
     With ``join``, a folder or a list of paths is one history. ``clock_error`` is how far the clocks of two processes may differ.
     ``at_most`` has bounds on anomalies, such as ``{"stale": "1%"}``. Above one, the result is false.
-    With ``deny_warnings``, a warning makes the result false, unless ``allow`` has its name.
+    A doubt makes the result false, unless ``allow`` has its name. With ``deny_warnings``, advice does too.
     ``no_explain`` gives only the verdict, without verification or the search for a small counterexample.
 
     Other threads keep running, and Ctrl-C ends the check.

@@ -8,7 +8,7 @@ import html
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, Optional, Union, overload
 
-from tribunal._answers import BY_GRAVITY, Answer, Answered, together
+from tribunal._answers import BY_GRAVITY, Answer, Answered, of_job
 from tribunal._errors import HistoryError
 from tribunal._history import History
 
@@ -37,7 +37,7 @@ class Problem(NamedTuple):
 
 
 class Result(Mapping[str, Any], Answered):
-    """The result for one history and one model. It is true if the history satisfies the model, and has no ``problems``.
+    """The result for one history and one model. It is true if the model holds, and the exit code is 0.
 
     As a mapping it has the fields of ``to_dict``, so that ``pandas.DataFrame`` takes a list of results.
 
@@ -111,7 +111,7 @@ class Result(Mapping[str, Any], Answered):
 
     @property
     def problems(self) -> list[Problem]:
-        """What fails the result whatever its verdict: an option such as ``strict`` or ``deny_warnings``, or the recording run."""
+        """What fails the result whatever its verdict: a doubt, an option such as ``strict``, or the recording run."""
         return [Problem(one["kind"], one["message"]) for one in self._record.get("problems", ())]
 
     @property
@@ -176,7 +176,7 @@ class Result(Mapping[str, Any], Answered):
 
     def __bool__(self) -> bool:
         # A profile passes although it violates some models, but their own results are false.
-        return self.verdict == "consistent" and self._answer().accepts([self.verdict])
+        return self.verdict == "consistent" and self.exit_code == 0
 
     def __str__(self) -> str:
         return self.text.rstrip("\n")
@@ -190,7 +190,7 @@ class Result(Mapping[str, Any], Answered):
 
 
 class Results(Sequence[Result], Answered):
-    """The results of several histories and models, in their order. They are true if each of them is."""
+    """The results of several histories and models, in their order. They are true if the job passes."""
 
     def __init__(self, results: Sequence[Result]) -> None:
         self._results = list(results)
@@ -222,10 +222,10 @@ class Results(Sequence[Result], Answered):
         return _frame(_row(result, result.anomalies) for result in self)
 
     def _answer(self) -> Answer:
-        return together(map(Answer.of, self))
+        return of_job(self)
 
     def __bool__(self) -> bool:
-        return bool(self._results) and all(self._results)
+        return self.exit_code == 0 and all(result.verdict in ("consistent", "inapplicable") for result in self)
 
     def __str__(self) -> str:
         # The results of one history share one text.
@@ -246,7 +246,7 @@ class Results(Sequence[Result], Answered):
 
 
 class Profile(Mapping[str, Result], Answered):
-    """The verdict of every model, by name. True if ``tribunal profile`` passes it, or it is vacuous."""
+    """The verdict of every model, by name. True if ``tribunal profile`` passes it."""
 
     def __init__(self, results: Sequence[Result]) -> None:
         self._results = {result.model: result for result in results}
@@ -287,10 +287,10 @@ class Profile(Mapping[str, Result], Answered):
         return [_row(result, anomalies) for result in self.values()]
 
     def _answer(self) -> Answer:
-        return together(map(Answer.of, self.values()))
+        return of_job(self.values())
 
     def __bool__(self) -> bool:
-        return self._answer().accepts(result.verdict for result in self.values())
+        return self.exit_code == 0
 
     def __getitem__(self, model: str) -> Result:
         return self._results[model]
@@ -313,7 +313,7 @@ class Profile(Mapping[str, Result], Answered):
 
 
 class Profiles(Mapping[str, Profile], Answered):
-    """The profile of each history, by its name. They are true if each of them is."""
+    """The profile of each history, by its name. They are true if the job passes."""
 
     def __init__(self, results: Sequence[Result]) -> None:
         histories: dict[str, list[Result]] = {}
@@ -326,10 +326,10 @@ class Profiles(Mapping[str, Profile], Answered):
         return _frame((row for profile in self.values() for row in profile._rows()), _FLAGS)
 
     def _answer(self) -> Answer:
-        return together(profile._answer() for profile in self.values())
+        return of_job(result for profile in self.values() for result in profile.values())
 
     def __bool__(self) -> bool:
-        return bool(self._profiles) and all(self.values())
+        return self.exit_code == 0
 
     def __getitem__(self, history: str) -> Profile:
         return self._profiles[history]

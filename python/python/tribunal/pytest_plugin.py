@@ -260,7 +260,7 @@ def _failure(item: pytest.Item, checked: _Checked) -> BaseException:
 
 
 def _warn(item: pytest.Item, checked: _Checked) -> None:
-    """Put the warnings of a pass into pytest's summary. Only ``deny_warnings`` makes them fail the test."""
+    """Put the advice of a pass into pytest's summary. Only ``deny_warnings`` makes it fail the test."""
     assert checked.result is not None
     file, line, _ = item.location
     with warnings.catch_warnings():

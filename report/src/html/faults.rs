@@ -32,7 +32,7 @@ pub(super) fn of(history: &History, axis: &Axis) -> Vec<(i64, i64, String)> {
         };
         let object: Value = serde_json::from_str(&line).unwrap_or_default();
         // The conclusion of a run is no fault.
-        if history.is_of_run() && object["problem"].is_string() {
+        if history.is_of_run() && (object["problem"].is_string() || object["end_of_run"] == true) {
             continue;
         }
         let function = || line.split(":f :").nth(1)?.split([',', ' ', '}']).next();

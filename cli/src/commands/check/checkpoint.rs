@@ -26,7 +26,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
-use tribunal_pipeline::{Pipeline, Question, Rule, conclusion};
+use tribunal_pipeline::{Question, Rule, conclusion};
 
 /// All the options of a run.
 pub(super) struct Run<'a> {
@@ -46,9 +46,6 @@ struct Line {
     results: Vec<Piece>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     files: Vec<CertificateFile>,
-    /// Its violations have been before the verifier, unless the run has `--no-explain`. Releases up to 0.1.4 lack this.
-    #[serde(default)]
-    is_verified: bool,
 }
 
 /// The results of earlier runs, and the searches of this run.
@@ -66,32 +63,17 @@ impl Earlier {
             self.searches.begin(known);
             return None;
         };
-        let Line { tally, results, files, is_verified, .. } = serde_json::from_str(line).ok()?;
-        let has_unverified_violation = !is_verified && tally.totals.violations() > 0;
-        Some(Judged {
-            results,
-            files,
-            tally,
-            known: Some(known.clone()),
-            open: None,
-            has_unverified_violation,
-        })
+        let Line { history: name, tally, results, files, .. } = serde_json::from_str(line).ok()?;
+        Some(Judged { name, results, files, tally, known: Some(known.clone()), open: None })
     }
 }
 
-/// The name of a history and its fingerprint. The lines that can only change the exit code count too, if there are any.
-pub(super) fn known(name: &str, history: &History, notes: &[Notice], pipeline: &Pipeline) -> Known {
-    let denies_warnings = pipeline.warnings.for_history(name, &pipeline.rules).denies;
-    let expected = if pipeline.reader.is_strict || denies_warnings {
-        tribunal_formats::notation::expectations(history)
-    } else {
-        &[]
-    };
+/// The name of a history and its fingerprint. The lines that can only change the exit code count too.
+pub(super) fn known(name: &str, history: &History, notes: &[Notice]) -> Known {
+    let expected = tribunal_formats::notation::expectations(history);
     let mut lines = conclusion::lines(&conclusion::read(history));
     lines.extend(expected.iter().map(|one| format!("{} {}\n", one.model, one.holds)));
-    if denies_warnings {
-        lines.extend(notes.iter().map(ToString::to_string));
-    }
+    lines.extend(notes.iter().map(ToString::to_string));
 
     let beside = if lines.is_empty() { 0 } else { crate::shard::spread(&lines) };
     (name.to_owned(), history.fingerprint() ^ u128::from(beside))
@@ -120,7 +102,7 @@ const SHARE: u32 = 100;
 const PATIENCE: Duration = Duration::from_secs(5);
 
 impl Checkpoint {
-    /// Opens a new or existing file. Returns its content too, and a warning if the content cannot be used.
+    /// Opens a new or existing file. Returns its content too, and a warning if some of it cannot be used.
     ///
     /// # Errors
     /// If the file is not a checkpoint, because its content would be lost.
@@ -134,7 +116,7 @@ impl Checkpoint {
         every: Duration,
         header: Header,
     ) -> Result<(Self, Earlier, Option<String>), Failure> {
-        let (Content { lines, searches }, warning) = match std::fs::read(path) {
+        let (Content { lines, searches, is_of_other_release }, mut warning) = match std::fs::read(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => (Content::default(), None),
             Err(error) => return Err(Failure::Usage(format!("cannot read {}: {error}", path.display()))),
             Ok(bytes) if bytes.is_empty() => (Content::default(), None),
@@ -150,8 +132,13 @@ impl Checkpoint {
                 }
             },
         };
-        let names = lines.keys().cloned();
-        let searches = Arc::new(Searches::new(searches, names));
+        let searches = Arc::new(if is_of_other_release {
+            let again = "is of another release: its searches resume, and its verdicts were checked again";
+            warning = Some(format!("{} {again}", path.display()));
+            Searches::of_other_release(searches)
+        } else {
+            Searches::new(searches, lines.keys().cloned())
+        });
         let checkpoint = Self {
             path: path.to_owned(),
             header,
@@ -175,7 +162,6 @@ impl Checkpoint {
             tally: judged.tally,
             results: std::mem::take(&mut judged.results),
             files: std::mem::take(&mut judged.files),
-            is_verified: !judged.has_unverified_violation,
         };
         // Results that have no JSON form (a folder whose name is not text) are checked again.
         if let Ok(text) = serde_json::to_string(&line) {

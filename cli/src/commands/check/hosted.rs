@@ -51,6 +51,7 @@ impl Settings {
             models: None,
             operations: trial.require_ops,
             is_strict: trial.read.strict,
+            is_whole_file: false,
             warnings: trial.warnings.policy(),
         };
         Ok((requirements, !trial.at_most.is_empty()))

@@ -142,15 +142,11 @@ impl Judge {
             return None;
         }
         let unread = |fault| (None, self.unread(&name, &fault, &desk));
-        let (mut known, mut unverified) = (None, None);
+        let mut known = None;
         if let (Some(earlier), Ok((history, notes))) = (&self.earlier, &content) {
-            let which = checkpoint::known(&name, history, notes, &self.pipeline);
-            match earlier.of(&which) {
-                Some(saved) if saved.has_unverified_violation && !self.pipeline.trusts_engine => {
-                    unverified = Some(saved);
-                }
-                Some(saved) => return Some(saved),
-                None => {}
+            let which = checkpoint::known(&name, history, notes);
+            if let Some(saved) = earlier.of(&which) {
+                return Some(saved);
             }
             known = Some(which);
         }
@@ -179,9 +175,6 @@ impl Judge {
             }
             Err(fault) => unread(fault),
         };
-        if let Some(saved) = unverified.and_then(|saved| saved.unless_contradicted_by(&outcomes)) {
-            return Some(saved);
-        }
         if waits
             && outcomes.iter().any(is_open)
             // A file that was not read may hold several histories, and those of a shard are counted.
@@ -238,7 +231,8 @@ impl Judge {
         // A result that was reported in a hurry may have a larger core than usual.
         let is_final =
             is_measured && tally.totals.unknown + tally.totals.errors == 0 && self.watchdog.over().is_none();
-        Judged { results, files, tally, known: known.filter(|_| is_final), ..Judged::default() }
+        let name = report.outcomes.first().map(|outcome| outcome.history.clone()).unwrap_or_default();
+        Judged { name, results, files, tally, known: known.filter(|_| is_final), open: None }
     }
 
     /// The results of a history that could not be read or fully checked. They include the answers known by then.

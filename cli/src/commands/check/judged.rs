@@ -1,7 +1,7 @@
 //! The final or partial results of a history.
 
 use crate::console::file;
-use crate::report::{Answer, Kind, Outcome, Piece, Tally};
+use crate::report::{Answer, Outcome, Piece, Tally};
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::path::PathBuf;
@@ -15,6 +15,7 @@ pub(super) type Known = (String, u128);
 /// The results of one history.
 #[derive(Default)]
 pub(super) struct Judged {
+    pub(super) name: String,
     /// Results in their output form.
     pub(super) results: Vec<Piece>,
     pub(super) files: Vec<CertificateFile>,
@@ -23,23 +24,6 @@ pub(super) struct Judged {
     pub(super) known: Option<Known>,
     /// Set if the check hit a limit and will be retried. There are no results yet.
     pub(super) open: Option<Box<Open>>,
-    /// It comes from the checkpoint of a release that reported violations on the engine's word.
-    pub(super) has_unverified_violation: bool,
-}
-
-impl Judged {
-    /// The saved results, unless a new check of their history lacks one of their violations. As for any
-    /// violation, a limit refutes nothing.
-    pub(super) fn unless_contradicted_by(self, outcomes: &[Outcome]) -> Option<Self> {
-        let count = |kind: Kind| outcomes.iter().filter(|outcome| outcome.answer.kind() == kind).count();
-        let (saved, found) = (self.tally.totals.violations(), count(Kind::Violated));
-
-        let has_bug = outcomes.iter().any(|outcome| outcome.answer.is_bug());
-        if has_bug || found + count(Kind::Unknown) < saved {
-            return None;
-        }
-        Some(Self { has_unverified_violation: found < saved, ..self })
-    }
 }
 
 /// A history whose check hit a limit.

@@ -1,6 +1,6 @@
 //! The options of `run`.
 
-use crate::args::{LimitArgs, UnknownArg, model_parser};
+use crate::args::{LimitArgs, UnknownArg, WarningArgs, model_parser};
 use crate::commands::check::ResultArgs;
 use crate::units;
 use clap::Args;
@@ -214,6 +214,9 @@ pub(crate) struct RunArgs {
     /// Exit with 4 if the history has fewer operations than this
     #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true, help_heading = "Limits")]
     pub(super) require_ops: usize,
+
+    #[command(flatten)]
+    pub(super) warnings: WarningArgs,
 
     #[command(flatten)]
     pub(super) limits: LimitArgs,

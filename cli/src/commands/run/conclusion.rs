@@ -55,14 +55,23 @@ pub(super) fn ending(error: Option<&str>, was_interrupted: bool) -> impl Iterato
 
 /// Appends the problems to the history, whose last line must be whole.
 pub(super) fn record(problems: &[Problem], history: &Path, console: &mut Console<'_>) {
-    if problems.is_empty() || !history.is_file() {
+    append(&conclusion::lines(problems), history, console);
+}
+
+/// The same for a workload, whose header has promised a line at the end.
+pub(super) fn close(problems: &[Problem], history: &Path, console: &mut Console<'_>) {
+    append(&[conclusion::END, &conclusion::lines(problems)].concat(), history, console);
+}
+
+fn append(lines: &str, history: &Path, console: &mut Console<'_>) {
+    if lines.is_empty() || !history.is_file() {
         return;
     }
 
     let written = OpenOptions::new().append(true).open(history).and_then(|mut file| {
         let length = file.metadata()?.len();
         // Half a line would make the history unreadable.
-        file.write_all(conclusion::lines(problems).as_bytes()).inspect_err(|_| _ = file.set_len(length))
+        file.write_all(lines.as_bytes()).inspect_err(|_| _ = file.set_len(length))
     });
     if let Err(error) = written {
         console.warn(&format!("cannot add the run's conclusion to {}: {error}", history.display()));

@@ -7,6 +7,7 @@ use super::RunArgs;
 use serde_json::{Value, json};
 use tribunal_drivers::{Address, Isolation, without_strings};
 use tribunal_explain::text::shell_word;
+use tribunal_pipeline::conclusion::MARKS_END;
 use tribunal_runner::run::Settings;
 
 /// What stands for something that is left out.
@@ -35,6 +36,7 @@ pub(super) fn of(args: &RunArgs, settings: &Settings, addresses: &[Address]) -> 
         "rate": args.rate,
         "seed": settings.seed,
         "duration": settings.duration.as_secs_f64(),
+        MARKS_END: if args.runs_scenarios() { None } else { Some(true) },
         "op_timeout": args.op_timeout.as_secs_f64(),
         "faults": settings.faults.iter().map(|fault| fault.name()).collect::<Vec<_>>(),
         "fault_interval": (!settings.faults.is_empty()).then_some(settings.fault_interval.as_secs_f64()),

@@ -13,7 +13,7 @@ use crate::Failure;
 use crate::args::UnknownArg;
 use crate::commands::check::{TrialArgs, report_series};
 use crate::console::Console;
-use crate::report::{Answer, Exit, Note, count};
+use crate::report::{Answer, Exit, Note, WarningKind, count};
 use findings::{Examples, failed_replays};
 use indicatif::HumanCount;
 use serde_json::{Value, json};
@@ -295,12 +295,20 @@ fn conclude(
         true => Question::Profile { required: Vec::new(), has_instants: false },
         false => Question::of_models(&args.models),
     };
-    let pipeline =
-        Pipeline { require_ops: args.require_ops, run_problems: problems.clone(), ..Pipeline::new(question) };
-    let mut whole = pipeline.conclude(whole, None);
+    let mut pipeline = Pipeline {
+        require_ops: args.require_ops,
+        warnings: args.warnings.policy(),
+        run_problems: problems.clone(),
+        ..Pipeline::new(question)
+    };
 
     // A store that has been fixed may abort the only transaction of a script that reads.
-    whole.tally.any_operation |= script.is_some() && report.tally.counts.ok > 0;
+    let has_replayed = script.is_some() && report.tally.counts.ok > 0;
+    if has_replayed || script.and_then(Script::unknown_meaning).is_some() {
+        pipeline.warnings.allowed.push(WarningKind::Vacuous);
+    }
+    let mut whole = pipeline.conclude(whole, None);
+    whole.tally.any_operation |= has_replayed;
     if let Some(unknown) = script.and_then(Script::unknown_meaning).filter(|_| !whole.tally.fails) {
         whole.tally.any_operation = true;
         whole.outcomes[0].answer =
@@ -313,7 +321,8 @@ fn conclude(
     }
 
     let unknown_passes = args.unknown == UnknownArg::Warn;
-    let trial = TrialArgs::of_recorded(args.unknown, args.require_ops, args.limits, args.results, Vec::new());
+    let RunArgs { unknown, require_ops, warnings, limits, results, .. } = args;
+    let trial = TrialArgs::of_recorded(unknown, require_ops, warnings, limits, results, Vec::new());
     report_series(&whole, any.as_ref(), &examples, trial, console)?;
     let exit = whole.tally.conclude(unknown_passes, false, &mut |warning| console.warn(warning));
     if summary.was_interrupted {

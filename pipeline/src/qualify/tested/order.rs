@@ -14,8 +14,8 @@ use tribunal_checker::history::{History, KeyId, NEVER, OperationLevel, ProcessId
 use tribunal_checker::model::clocks::HappenedBefore;
 use tribunal_checker::model::{Guarantees, Model};
 
-/// All sweeps of one window together visit at most this many accesses.
-const BUDGET: usize = 1 << 21;
+/// The elements of collections give at most this many pairs of an update and a read.
+const MOST_PAIRS: usize = 1 << 21;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Found {
@@ -44,6 +44,8 @@ pub(super) fn find(history: &History, search: &Search, clocks: Option<&HappenedB
 struct Order<'a> {
     history: &'a History,
     obligations: Obligations,
+    /// How many accesses its sweeps may visit.
+    visits: usize,
     /// Process by process, in program order.
     accesses: Vec<Access>,
     /// The objects in which some read has seen an update.
@@ -88,7 +90,14 @@ impl<'a> Order<'a> {
         }
 
         let numbers = accesses.iter().map(|access| positions.get(&access.object).copied()).collect();
-        Self { history, obligations: search.obligations, accesses, objects, numbers }
+        Self {
+            history,
+            obligations: search.obligations,
+            visits: search.effort.visits,
+            accesses,
+            objects,
+            numbers,
+        }
     }
 
     /// The accesses to the objects that matter, each with the number of its object.
@@ -141,7 +150,7 @@ impl<'a> Order<'a> {
         let order = after_predecessors(&edges);
 
         let needed = self.objects.len().div_ceil(u64::BITS as usize);
-        let sweeps = needed.min(BUDGET.div_ceil(self.accesses.len()));
+        let sweeps = needed.min(self.visits.div_ceil(self.accesses.len()));
         for sweep in 0..sweeps {
             // The objects of one sweep are spread over the whole window.
             let mut bits = vec![0; self.objects.len()];
@@ -195,7 +204,7 @@ impl<'a> Order<'a> {
         for (at, read) in (0..).zip(&self.accesses).filter(|(_, access)| access.role.sees_update()) {
             if let Some(&update) = updates.get(&(read.object, read.value)) {
                 pairs.push((update, at));
-            } else if pairs.len() < BUDGET && self.history.values().elements(read.value, &mut elements) {
+            } else if pairs.len() < MOST_PAIRS && self.history.values().elements(read.value, &mut elements) {
                 let seen = elements.iter().filter_map(|&element| updates.get(&(read.object, element?)));
                 pairs.extend(seen.map(|&update| (update, at)));
             }

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from tribunal._answers import BY_GRAVITY, Answer, Answered, gravest, together
+from tribunal._answers import BY_GRAVITY, Answer, Answered, gravest, of_file
 from tribunal._results import Problem
 
 #: A printed result has this many lines of each kind.
@@ -75,7 +75,7 @@ class Trial(Answered):
         self.skewed = [{**dict.fromkeys(apart), **row} for row in findings.skewed]
         """The groups that are larger than a worker's share of the table, with their numbers of operations."""
         self.problems = [problem for _, problem in sorted(findings.problems, key=lambda one: one[0])]
-        """What fails a history whatever its verdict, such as ``deny_warnings``."""
+        """What fails a history whatever its verdict, such as a doubt."""
         self.warnings = sorted(findings.warnings, key=lambda warning: warning.get("history", ""))
         """Each has a ``name`` and a ``message``, and with ``by`` also its ``history``."""
         self.operations = findings.operations
@@ -95,7 +95,7 @@ class Trial(Answered):
         return [row for row in self.groups if row["verdict"] == "violated"]
 
     def __bool__(self) -> bool:
-        return self._answer().accepts(self.counts)
+        return self.exit_code == 0
 
     def __str__(self) -> str:
         counts = ", ".join(f"{count:,} {verdict}" for verdict, count in self.counts.items())
@@ -114,7 +114,7 @@ class Trial(Answered):
         return f"<Trial {self.model}: {self.verdict}>"
 
     def _answer(self) -> Answer:
-        return together(self._answers)
+        return of_file(self._answers)
 
     def _name(self, row: Mapping[str, Any]) -> str:
         cells = (f"{name}={json.dumps(row[name], default=str)}" for name in self.apart if name in row)

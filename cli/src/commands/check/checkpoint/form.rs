@@ -23,6 +23,8 @@ pub(super) struct Header {
     options: String,
     /// Releases up to 0.1.1 neither write nor read it.
     identity: Option<Identity>,
+    /// The release whose verdicts it has. Another one may have corrected them. Those up to 0.1.4 lack this.
+    judged_by: Option<String>,
 }
 
 const FORM: u8 = 2;
@@ -34,6 +36,7 @@ impl Header {
             version: env!("CARGO_PKG_VERSION").into(),
             options,
             identity: Some(identity),
+            judged_by: Some(env!("CARGO_PKG_VERSION").into()),
         }
     }
 
@@ -69,6 +72,8 @@ pub(super) struct Content {
     /// The line of each history that was checked.
     pub(super) lines: HashMap<Known, String>,
     pub(super) searches: States,
+    /// It then has no lines.
+    pub(super) is_of_other_release: bool,
 }
 
 /// Why a run cannot continue from a file.
@@ -121,7 +126,7 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
         return if first.starts_with(br#"{"checkpoint":"#) { refused("is torn") } else { Err(Unfit::Other) };
     };
     let found = serde_json::from_slice::<Header>(first).ok().filter(|_| checkpoint == FORM);
-    match found {
+    let judged_by = match found {
         None => return refused("is a checkpoint of another version"),
         Some(found) if series(&found.version) != series(&header.version) => {
             return refused(&format!("is a checkpoint of version {}", found.version));
@@ -129,12 +134,17 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
         Some(found) if !found.is_same_run(header) => {
             return refused("is the checkpoint of a run with other options");
         }
-        Some(_) => {}
+        Some(found) => found.judged_by,
+    };
+
+    let Some(content) = content(first, &bytes[first.len()..]) else { return refused("is torn") };
+    if judged_by == header.judged_by {
+        return Ok(content);
     }
-    content(first, &bytes[first.len()..]).ok_or_else(|| Unfit::Refused("is torn".into()))
+    Ok(Content { lines: HashMap::new(), is_of_other_release: true, ..content })
 }
 
-/// A version without its patch number. The releases of one series resume each other's checkpoints.
+/// A version without its patch number. The releases of one series resume each other's searches.
 fn series(version: &str) -> &str {
     version.rsplit_once('.').map_or(version, |(series, _)| series)
 }
@@ -176,7 +186,7 @@ fn content(first: &[u8], rest: &[u8]) -> Option<Content> {
         let Name { history, fingerprint } = serde_json::from_str(line).ok()?;
         Some(((history, number(&fingerprint)?), line.to_owned()))
     });
-    Some(Content { lines: lines.collect::<Option<_>>()?, searches })
+    Some(Content { lines: lines.collect::<Option<_>>()?, searches, is_of_other_release: false })
 }
 
 fn number(text: &str) -> Option<u128> {

@@ -71,6 +71,7 @@ impl Identity {
             every: _,
             // Only `tribunal run` has any, and it has no checkpoint.
             run_problems: _,
+            is_of_run: _,
         } = args;
 
         if *settle != Length::default() {

@@ -19,6 +19,8 @@ struct Inner {
     running: BTreeMap<String, (u128, Arc<SavedSearches>)>,
     /// The histories of an earlier run, by name.
     before: BTreeMap<String, BTreeSet<u128>>,
+    /// The searches of another release, by the names of the histories that have not begun.
+    inherited: BTreeMap<String, SavedSearches>,
     /// Names that now belong to different histories.
     strangers: BTreeSet<String>,
 }
@@ -37,14 +39,22 @@ impl Searches {
         Self(Mutex::new(inner))
     }
 
+    /// The same for a release that may have computed fingerprints in another way. A state is looked up by
+    /// the content that is searched, so that of a different history does no harm.
+    pub(super) fn of_other_release(states: States) -> Self {
+        let by_name = states.into_iter().map(|((name, _), states)| (name, states.into_iter().collect()));
+        Self(Mutex::new(Inner { inherited: by_name.collect(), ..Inner::default() }))
+    }
+
     /// Begins the check of a history. It does not use the state of a different history with the same name.
     pub(super) fn begin(&self, (name, fingerprint): &Known) {
-        let Inner { running, before, strangers } = &mut *self.lock();
+        let Inner { running, before, inherited, strangers } = &mut *self.lock();
         if before.get(name).is_some_and(|known| !known.contains(fingerprint)) {
             strangers.insert(name.clone());
         }
         if running.get(name).is_none_or(|known| known.0 != *fingerprint) {
-            running.insert(name.clone(), (*fingerprint, Arc::default()));
+            running
+                .insert(name.clone(), (*fingerprint, Arc::new(inherited.remove(name).unwrap_or_default())));
         }
     }
 

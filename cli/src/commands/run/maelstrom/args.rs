@@ -1,6 +1,6 @@
 //! The options of `maelstrom test`: Maelstrom's, with its meanings and defaults, and a few of our own.
 
-use crate::args::{LimitArgs, model_parser};
+use crate::args::{LimitArgs, WarningArgs, model_parser};
 use crate::report::Answer;
 use crate::units;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -165,6 +165,9 @@ pub(super) struct TestArgs {
     /// Print each message when it is delivered
     #[arg(long, help_heading = "Output")]
     log_net_recv: bool,
+
+    #[command(flatten)]
+    pub(super) warnings: WarningArgs,
 
     #[command(flatten)]
     pub(super) limits: LimitArgs,

@@ -60,6 +60,7 @@ impl<'a> Verdict<'a> {
                 .retain(|requirement| !["no-element-lost", "no-write-cycle"].contains(&requirement.name));
         }
         verdict.pipeline.run_problems = verdict.problems();
+        verdict.pipeline.warnings = args.warnings.policy();
         verdict
     }
 

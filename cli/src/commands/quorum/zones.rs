@@ -1,0 +1,65 @@
+//! Zones whose names differ only in case, spaces or punctuation. A system seems to survive more with them.
+
+use crate::Failure;
+use crate::report::Exit;
+use std::collections::{BTreeMap, HashMap};
+use tribunal_formats::quorum_config::Value;
+use tribunal_pipeline::quorum::{Request, evaluate};
+use tribunal_report::quorum::Outcome;
+
+/// The warning about such zones, if there are any.
+///
+/// # Errors
+/// If the configuration passes only while they count as several.
+pub(super) fn compare_spellings(
+    config: &Value,
+    outcome: &Outcome,
+    request: Request,
+) -> Result<Option<String>, Failure> {
+    let variants = variants(outcome);
+    let Some((variant, first)) = variants.first_key_value() else { return Ok(None) };
+    let fact = format!("{first:?} and {variant:?} count as two zones");
+
+    if outcome.exit() == Exit::Good {
+        let mut merged = config.clone();
+        respell(&mut merged, &variants, false);
+        if !evaluate(&merged, request, &|_, _| None).is_ok_and(|other| other.exit() == Exit::Good) {
+            return Err(Failure::Usage(format!(
+                "{fact}, and the configuration does not pass if they are one; spell them alike, or give them \
+                 clearly different names"
+            )));
+        }
+    }
+    Ok(Some(format!("{fact}; if they are one, spell them alike")))
+}
+
+/// Each further spelling of a zone, with the first.
+fn variants(outcome: &Outcome) -> BTreeMap<&str, &str> {
+    let (mut firsts, mut variants) = (HashMap::new(), BTreeMap::new());
+    for zone in outcome.system.replicas().iter().filter_map(|replica| replica.zone.as_deref()) {
+        let letters: String =
+            zone.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
+        let first = *firsts.entry(letters).or_insert(zone);
+        if first != zone {
+            variants.insert(zone, first);
+        }
+    }
+    variants
+}
+
+fn respell(value: &mut Value, variants: &BTreeMap<&str, &str>, is_zone: bool) {
+    match value {
+        Value::Text(text) if is_zone => {
+            if let Some(&first) = variants.get(text.as_str()) {
+                first.clone_into(text);
+            }
+        }
+        Value::List(items) => items.iter_mut().for_each(|item| respell(item, variants, is_zone)),
+        Value::Table(fields) => {
+            for (name, field) in fields {
+                respell(field, variants, name == "zone" || name == "zones");
+            }
+        }
+        _ => {}
+    }
+}
