@@ -26,8 +26,8 @@ type TB interface {
 }
 
 // Check fails the test if the history is not linearizable, and says why. It also fails if there is no verdict: if the history is
-// empty or cannot be read, if no result in it could have been wrong, or if the check ran out of time. Neither
-// tribunal.toml nor the option --unknown makes an unknown verdict pass. A pass with a warning goes to standard error.
+// empty or cannot be read, if its pass is in doubt, or if the check ran out of time. Neither
+// tribunal.toml nor the option --unknown makes an unknown verdict pass. A pass with advice goes to standard error.
 //
 // The history is a Recorder, the result of Operations, or a bytes.Reader of a file in any format that the program reads.
 //
@@ -206,7 +206,7 @@ type Result struct {
 	Summary string // one sentence
 	Notes   []string
 
-	// Answer is what the result means for a test: "pass", "warning" (a pass with a warning that is not
+	// Answer is what the result means for a test: "pass", "warning" (a pass with advice that is not
 	// allowed), "violated", "failed", "error", "unknown" or "inconclusive".
 	Answer string
 	// ExitCode is that of the program if it checks this history alone.
@@ -248,7 +248,7 @@ type Problem struct {
 // Results returns the results of a history, one for each model. The history and the options are those of Check.
 //
 // A violation is not an error. If Check would fail for another reason, such as a missing verdict, an exceeded
-// bound or a denied warning, the results come with an error. If one model is violated, another one is an
+// bound or a doubt, the results come with an error. If one model is violated, another one is an
 // error only if its answer is "failed".
 func Results(history io.WriterTo, options ...string) ([]Result, error) {
 	check, err := command("--format=jsonl", options, "-")

@@ -87,7 +87,7 @@ public final class Tribunal {
      *
      * <p>The options are those of {@code tribunal check}: {@code check(recorder, "--model", "sequential", "--timeout", "30s")}.
      * The history of a check that fails stays in a file, which the message names. The file is in the directory
-     * {@code TRIBUNAL_REPORT_DIR}, else in the one for temporary files. A pass with a warning is printed to standard error.
+     * {@code TRIBUNAL_REPORT_DIR}, else in the one for temporary files. A pass with advice is printed to standard error.
      *
      * @throws AssertionError if the model is violated, and also if there is no verdict: the check ran out of time, the history
      *     is empty or cannot be read, no result could have been wrong, or the program is missing
@@ -194,6 +194,7 @@ public final class Tribunal {
             case 0 -> new Result(Verdict.CONSISTENT, report);
             case 1 -> new Result(Verdict.VIOLATED, failure);
             case 3 -> new Result(Verdict.UNKNOWN, failure);
+            case 4 -> throw new AssertionError("the check of " + history + " is inconclusive:\n" + report);
             default -> throw new AssertionError("there is no verdict on " + history + ":\n" + report);
         };
     }

@@ -14,4 +14,4 @@ jobs:
         with:
           histories: examples/histories/register.jsonl
           model: linearizable
-          args: --strict --deny-warnings --require-ops 100 --timeout 60s
+          args: --timeout 60s

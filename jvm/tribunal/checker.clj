@@ -251,8 +251,8 @@
 
       :valid?  true; false if the model is violated; or :unknown: the check ran
                out of time or memory, the history is empty or cannot be read,
-               a value in it cannot be recorded faithfully, or no result in it
-               could have been wrong.
+               a value in it cannot be recorded faithfully, or the pass is in
+               doubt.
       :report  What the program prints for people, as lines.
       :page    A file in the test's store directory that shows the violation,
                such as linearizable.html. Only for violations, and only if the
