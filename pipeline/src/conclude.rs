@@ -186,20 +186,23 @@ impl Requirements {
         }
 
         problems.extend(self.too_few(records));
-        let refusal = self.vacuous(records);
+        problems.extend(self.vacuous(records));
+        self.add_to_history(records, &problems);
 
         Self::warn_of_vacuous_profile(records);
         for record in &mut *records {
             self.warn_of_few_successes(record);
             record.list_warnings(&self.warnings.allowed);
         }
-        problems.extend(self.deny_warnings(records, refusal.is_some()));
-        problems.extend(refusal);
-
-        if !problems.is_empty() {
-            self.representatives(records).into_iter().for_each(|at| add(&mut records[at], &problems));
-        }
+        let of_optional = self.deny_warnings(records);
+        self.add_to_history(records, &of_optional);
         Tally::of(records, self.models.as_deref())
+    }
+
+    fn add_to_history(&self, records: &mut [Record], problems: &[Problem]) {
+        if !problems.is_empty() {
+            self.representatives(records).into_iter().for_each(|at| add(&mut records[at], problems));
+        }
     }
 
     fn requires(&self, record: &Record) -> bool {
@@ -260,8 +263,11 @@ impl Requirements {
 
     /// Fails the required results whose warnings are not accepted. Returns the problems that the others
     /// cause for their history.
-    fn deny_warnings(&self, records: &mut [Record], is_refused_as_vacuous: bool) -> Vec<Problem> {
+    fn deny_warnings(&self, records: &mut [Record]) -> Vec<Problem> {
         let has_required = records.iter().any(|record| !record.is_optional);
+        let mut problems = records.iter().flat_map(|record| &record.problems);
+        let is_refused_as_vacuous = problems.any(|problem| problem.kind == ProblemKind::Vacuous);
+        let has_found_violation = records.iter().any(Record::shows_that_run_could_fail);
         let is_one_of_many =
             !self.is_whole_file && records.first().is_some_and(|first| shared_file(&first.history).is_some());
 
@@ -273,6 +279,7 @@ impl Requirements {
                     _ if self.warnings.denies => Some(problem),
                     // The job does not rest on that model.
                     _ if record.is_optional && has_required => None,
+                    _ if record.is_optional && kind.is_lack_of_test() && has_found_violation => None,
                     // The tally of its file decides.
                     _ if kind.is_lack_of_test() && is_one_of_many => None,
                     WarningKind::Vacuous if is_refused_as_vacuous => None,

@@ -102,7 +102,8 @@ impl Tally {
             }
             tally.totals.overrule(record);
         }
-        tally.any_operation &= !lacks_test;
+        let is_excused = required == Some(&[]) && records.iter().any(Record::shows_that_run_could_fail);
+        tally.any_operation &= !lacks_test || is_excused;
         tally
     }
 

@@ -92,7 +92,7 @@ impl ProblemKind {
             Self::ViolatedPair => "a guarantee holds alone, but is violated together with monotonic-reads",
             Self::AboveBound => "a history exceeds a bound of --at-most",
             Self::Unmeasured => "a bound of --at-most cannot be measured",
-            Self::DeniedWarning => "a warning is not allowed",
+            Self::DeniedWarning => "a pass has a warning that is not allowed",
         }
     }
 }

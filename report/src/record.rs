@@ -288,6 +288,12 @@ impl Record {
         self.verdict != Kind::Violated && self.open_warnings().any(|warning| warning.name.is_lack_of_test())
     }
 
+    /// In a profile: whether it is a violation that tells something about the store. Nearly every run
+    /// violates `strict`.
+    pub fn shows_that_run_could_fail(&self) -> bool {
+        self.is_optional && self.verdict == Kind::Violated && self.model != Model::Strict.name()
+    }
+
     /// Whether it is vacuous, and the user has accepted that. An empty history never makes a job pass.
     pub(crate) fn is_accepted_as_vacuous(&self) -> bool {
         let is_accepted = |warning: &Warning| warning.name == WarningKind::Vacuous && warning.allowed;

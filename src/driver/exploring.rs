@@ -62,7 +62,7 @@ pub(super) fn test(
     test.run()?;
 
     let doubts = Vec::from_iter(test.checker.doubts.take().warnings());
-    trial.refuse_doubts(*model, doubts.iter()).map_err(|failure| report::add(failure, &report::seed(seed)))
+    trial.refuse_doubts(*model, &doubts).map_err(|failure| report::add(failure, &report::seed(seed)))
 }
 
 impl<S: SequentialSpec<Op = Boxed, Ret = Boxed>> Test<'_, S> {

@@ -79,11 +79,7 @@ impl Trial {
                 return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
             }
 
-            // Whoever asks for no telling call accepts a history that tests nothing.
-            let is_waived = |note: &&Note| {
-                self.require.telling == 0 && note.warning_kind().is_some_and(WarningKind::is_lack_of_test)
-            };
-            self.refuse_doubts(model, outcome.notes.iter().filter(|note| !is_waived(note)))?;
+            self.refuse_doubts(model, &outcome.notes)?;
 
             let notes = outcome.notes.iter().map(Note::labelled).collect();
             Ok((Passed { verdict, census, notes }, outcome.notes))
@@ -156,17 +152,15 @@ impl Trial {
     }
 
     /// Refuses a pass if one of its notes is a doubt that is not allowed.
-    pub(crate) fn refuse_doubts<'a>(
-        &self,
-        model: Model,
-        mut notes: impl Iterator<Item = &'a Note>,
-    ) -> Result<(), Failure> {
-        let open = notes.find_map(|note| {
-            let kind = note.warning_kind().filter(|kind| kind.is_doubt() && !self.allows(note))?;
-            Some((kind, note.addressed_to(Audience::Library).labelled()))
-        });
+    pub(crate) fn refuse_doubts(&self, model: Model, notes: &[Note]) -> Result<(), Failure> {
+        // Whoever asks for no telling call accepts a history that tests nothing.
+        let is_waived = |kind: WarningKind| self.require.telling == 0 && kind.is_lack_of_test();
+        let is_open =
+            |&kind: &WarningKind| kind.is_doubt() && !is_waived(kind) && !self.allowed.contains(&kind);
+        let open = notes.iter().find_map(|note| Some((note.warning_kind().filter(is_open)?, note)));
         let Some((kind, doubt)) = open else { return Ok(()) };
 
+        let doubt = doubt.addressed_to(Audience::Library).labelled();
         let message = format!(
             "the history is {model}, but that proves too little\n\n  {doubt}\n  If you expect that, add \
              `Trial::allow(WarningKind::{kind:?})`.\n"

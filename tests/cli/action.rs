@@ -92,8 +92,7 @@ fn draw_job(random: &mut Rng) -> (TempDir, Vec<&'static str>) {
         fs::write(histories.join(MARKUP).join("a.jsonl"), VIOLATED).unwrap();
     }
     if random.usize(..3) == 0 {
-        let entry =
-            format!("[[history]]\nname = \"{MARKUP}\"\nviolates = [\"causal\"]\nreason = \"known\"\n");
+        let entry = format!("[[history]]\nname = \"{MARKUP}\"\nmodel = [\"strict\"]\n");
         fs::write(job.path().join("tribunal.toml"), entry.replace("[a](b)", "").replace("##[error]", ""))
             .unwrap();
     }

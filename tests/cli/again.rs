@@ -200,7 +200,7 @@ fn a_checkpoint_of_an_earlier_evaluator_of_specs_is_checked_again() {
         folder.path(),
         &["check", "h.jsonl", "--spec", "small.rhai", "--format", "jsonl", "--checkpoint", "c"],
     );
-    assert!(ran.code == 1 && ran.err.contains("everything was checked again"), "{}", ran.err);
+    assert!(ran.code == 1 && ran.err.contains("its verdicts were checked again"), "{}", ran.err);
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn a_checkpoint_of_another_run_is_refused_by_name() {
     let first = check(&["a.jsonl"]);
     assert_eq!((first.code, first.err.as_str()), (0, ""));
     assert_eq!(check(&["a.jsonl"]).out, first.out, "also the time is told as it was");
-    let other = check(&["-m", "sequential", "a.jsonl"]);
+    let other = check(&["-m", "sequential", "--allow", "untested", "a.jsonl"]);
     assert!(
         other.code == 0 && other.err.contains("c is the checkpoint of a run with other options"),
         "{}",
@@ -220,7 +220,7 @@ fn a_checkpoint_of_another_run_is_refused_by_name() {
     );
     // A different history with the same name is checked.
     std::fs::write(folder.path().join("a.jsonl"), VIOLATED).unwrap();
-    let other = check(&["-m", "sequential", "a.jsonl"]);
+    let other = check(&["-m", "sequential", "--allow", "untested", "a.jsonl"]);
     assert!(other.err.contains("c is of another history by the name of a.jsonl"), "{}", other.err);
     assert_eq!(check(&["a.jsonl"]).code, 1);
     // A file that is not a checkpoint is kept.
@@ -258,22 +258,22 @@ fn each_option_that_results_depend_on_tells_runs_apart() {
     };
     let all: Vec<&str> = ALL_OPTIONS.split(' ').collect();
 
-    // The second has the identity of its run, which the first lacks.
-    let legacy = &include_bytes!("../data/all-options.checkpoint")[..];
-    let current = &include_bytes!("../data/identity.checkpoint")[..];
-    for stored in [legacy, current] {
-        assert!(resumes(stored, &all));
-        assert!(resumes(stored, &[&all[..], &["--threads=1", "--timeout=1h"]].concat()));
-
-        for at in 0..all.len() {
-            assert!(!resumes(stored, &[&all[..at], &all[at + 1..]].concat()), "without {}", all[at]);
-        }
-        for later in ["--deny-warnings", "--allow=excerpt"] {
-            assert!(!resumes(stored, &[&all[..], &[later]].concat()), "with {later}");
-        }
+    for earlier in
+        [&include_bytes!("../data/all-options.checkpoint")[..], include_bytes!("../data/identity.checkpoint")]
+    {
+        assert!(resumes(earlier, &all));
     }
 
-    // The legacy form has no unit.
+    // That run has replaced the file.
+    let current = &std::fs::read(&file).unwrap();
+    assert!(resumes(current, &[&all[..], &["--threads=1", "--timeout=1h"]].concat()));
+    for at in 0..all.len() {
+        assert!(!resumes(current, &[&all[..at], &all[at + 1..]].concat()), "without {}", all[at]);
+    }
+    for later in ["--deny-warnings", "--allow=excerpt"] {
+        assert!(!resumes(current, &[&all[..], &[later]].concat()), "with {later}");
+    }
+
     let with_unit = ALL_OPTIONS.replace("--settle=5", "--settle=5ns");
     assert!(!resumes(current, &Vec::from_iter(with_unit.split(' '))));
 }

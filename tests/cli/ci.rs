@@ -76,9 +76,10 @@ fn cases(xml: &str) -> Vec<(String, String, Option<String>)> {
 fn expected(slow: &str) -> [(String, String, Option<String>); 12] {
     let rows = [
         ("good.jsonl", "linearizable", ""),
-        ("good.jsonl", "sequential", ""),
+        // A single read of another process cannot test sequential consistency.
+        ("good.jsonl", "sequential", "error"),
         ("bad.jsonl", "linearizable", "failure"),
-        ("bad.jsonl", "sequential", ""),
+        ("bad.jsonl", "sequential", "error"),
         ("untimed.jsonl", "linearizable", "error"),
         ("untimed.jsonl", "sequential", ""),
         ("junk.jsonl", "linearizable", "error"),
@@ -97,7 +98,7 @@ fn expected(slow: &str) -> [(String, String, Option<String>); 12] {
 fn junit_has_a_case_for_each_history_and_model() {
     let folder = files();
     let xml = run(folder.path(), "junit", &[]);
-    assert!(xml.contains(r#"<testsuites name="tribunal" tests="10" failures="3" errors="3""#), "{xml}");
+    assert!(xml.contains(r#"<testsuites name="tribunal" tests="10" failures="3" errors="5""#), "{xml}");
     assert!(xml.contains("line 3 ✗ P1 read 1 from x (should be 2)"), "the text for people: {xml}");
     for (meaning, ending) in [("fail", "error"), ("warn", "skipped")] {
         assert_eq!(
@@ -115,7 +116,7 @@ fn unknown_verdicts_are_counted_among_the_others() {
 
     let xml = run("junit", &[]);
     assert_eq!(cases(&xml), expected("error"));
-    assert!(xml.contains(r#"<testsuites name="tribunal" tests="12" failures="3" errors="5""#), "{xml}");
+    assert!(xml.contains(r#"<testsuites name="tribunal" tests="12" failures="3" errors="7""#), "{xml}");
     assert_eq!(cases(&run("junit", &["--unknown", "warn"])), expected("skipped"));
 
     let out = run("github", &[]);
@@ -123,7 +124,7 @@ fn unknown_verdicts_are_counted_among_the_others() {
     let errors = commands.iter().filter(|command| command.starts_with("::error ")).count();
     assert_eq!(
         (errors, commands.len(), plain),
-        (8, 10, vec!["tribunal: 4 of 12 verdicts are good"]),
+        (10, 10, vec!["tribunal: 2 of 12 verdicts are good"]),
         "{out}"
     );
 
@@ -167,14 +168,11 @@ fn github_has_an_annotation_for_each_fault() {
     let folder = files();
     let out = run(folder.path(), "github", &[]);
     let (commands, plain): (Vec<&str>, Vec<&str>) = out.lines().partition(|line| line.starts_with("::"));
-    assert_eq!(plain, ["tribunal: 4 of 10 verdicts are good"]);
+    assert_eq!(plain, ["tribunal: 2 of 10 verdicts are good"]);
     assert_eq!(commands.len(), 8, "{out}");
     // A single read of another process cannot test sequential consistency.
-    assert!(
-        commands[6..]
-            .iter()
-            .all(|line| line.starts_with("::warning ") && line.contains("[untested] sequential"))
-    );
+    let is_untested = |line: &&&str| line.starts_with("::error ") && line.contains("[untested] sequential");
+    assert_eq!(commands.iter().filter(is_untested).count(), 2, "{out}");
     let bad = "::error file=bad.jsonl,line=3,title=bad.jsonl%3A linearizable%3A violated::  P1";
     assert!(commands[0].starts_with(bad), "{out}");
     assert!(commands[0].contains("%0A") && commands[0].contains("━read 1━"), "it has the picture: {out}");

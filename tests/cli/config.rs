@@ -11,7 +11,7 @@ fn it_is_found_in_the_working_directory_and_flags_beat_it() {
     let write = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
     write(
         "tribunal.toml",
-        "# a comment\n[check]\nmodel = [\"sequential\", \"strict\"]\nformat = 'jsonl'\nrequire-ops = 1_0\n\n[generate]\noperations = 7\nuntimed = true\n",
+        "# a comment\n[check]\nmodel = [\"sequential\", \"strict\"]\nformat = 'jsonl'\nrequire-ops = 1_0\nallow = 'untested'\n\n[generate]\noperations = 7\nuntimed = true\n",
     );
     let models = |args: &[&str]| {
         let ran = run_in(folder.path(), &[&["check"], args].concat());

@@ -25,7 +25,7 @@ fn exits(args: &str, code: i32) {
 #[test]
 fn consistent_is_0() {
     exits("check good.jsonl", 0);
-    exits("check -m sequential,linearizable good.jsonl", 0);
+    exits("check -m sequential,linearizable --allow untested good.jsonl", 0);
     exits("check -m sequential untimed.jsonl", 0);
 }
 
@@ -91,7 +91,9 @@ fn common_mistakes_lead_on() {
 fn no_operations_is_4() {
     exits("check empty.jsonl", 4);
     exits("check empty.jsonl empty.jsonl", 4);
-    exits("check empty.jsonl good.jsonl", 0);
+    exits("check empty.jsonl good.jsonl", 4);
+    exits("check --allow vacuous empty.jsonl good.jsonl", 0);
+    exits("check --allow vacuous empty.jsonl", 4);
     exits("check --require-ops 3 good.jsonl", 0);
     exits("check --require-ops 4 good.jsonl", 4);
     exits("check --require-ops 1 good.jsonl empty.jsonl", 4);

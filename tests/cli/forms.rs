@@ -56,11 +56,7 @@ fn of_junit(text: &str) -> Verdicts {
             "failure" | "error" => {
                 verdicts.insert(case.clone().unwrap(), attribute("type").unwrap());
             }
-            "skipped" => {
-                let vacuous = attribute("message").unwrap() == VACUOUS;
-                let verdict = if vacuous { "vacuous" } else { "nothing to check" };
-                verdicts.insert(case.clone().unwrap(), verdict.into());
-            }
+            "skipped" => panic!("a skipped case would look like a pass: {text}"),
             _ => {}
         }
     }
@@ -148,22 +144,18 @@ fn agree(folder: &Path, args: &[&str], exit: i32) -> Verdicts {
     };
     let all = of_json(&run("jsonl"));
     assert_eq!(of_json(&run("json")), all);
-    let mut cases = of_junit(&run("junit"));
-    // Skipped cases alone would look like a pass.
-    assert_eq!(cases.remove(&("tribunal".into(), "all histories".into())).is_some(), exit == 4);
-    assert_eq!(cases, all);
-    let commands = run("github");
-    let (commands, conclusion) = commands.split_once("::error title=tribunal").unwrap_or((&commands, ""));
-    assert_eq!(conclusion.contains("nothing was checked"), exit == 4);
-    assert_eq!(of_github(commands, &all), all);
 
-    // In these files, a result that proves nothing never stands beside one that does.
-    let mut for_people = all.clone();
-    for verdict in
-        for_people.values_mut().filter(|verdict| ["vacuous", "nothing to check"].contains(&&***verdict))
-    {
-        *verdict = "inconclusive".into();
-    }
+    // The other formats have one word for all results that prove nothing.
+    let with_word = |word: &str| {
+        let mut verdicts = all.clone();
+        let is_idle = |verdict: &&mut String| ["vacuous", "nothing to check"].contains(&verdict.as_str());
+        verdicts.values_mut().filter(is_idle).for_each(|verdict| *verdict = word.into());
+        verdicts
+    };
+    assert_eq!(of_junit(&run("junit")), with_word("no pass"));
+    assert_eq!(of_github(&run("github"), &all), with_word("no pass"));
+
+    let for_people = with_word("inconclusive");
     assert_eq!(of_html(&run("html")), for_people);
     assert_eq!(of_text(&run("human"), &all), for_people);
     all
@@ -189,7 +181,7 @@ fn all_forms_say_the_same() {
         ];
         assert_eq!(run_in(folder.path(), &args).code, 0);
     }
-    let check = ["check", "-m", "linearizable,causal", "."];
+    let check = ["check", "-m", "linearizable,causal", "--allow", "untested", "."];
     let verdicts = agree(folder.path(), &check, 1);
     assert_eq!(verdicts.len(), 20, "in a folder, what holds no history is a remark");
     let of = |file: &str, model: &str| verdicts[&(format!("./{file}"), model.to_owned())].clone();
@@ -234,11 +226,7 @@ fn what_proves_nothing_does_not_pass_by_itself() {
         let profile = run_in(folder.path(), &["profile", file]);
         assert_eq!((profile.code, profile.out.contains("holds")), (4, false), "{file}");
         assert!(profile.out.starts_with(&format!("{file}: profile: inconclusive")), "{}", profile.out);
-        assert_eq!(
-            run_in(folder.path(), &["check", file, "good.jsonl"]).code,
-            0,
-            "beside others it is a remark"
-        );
+        assert_eq!(run_in(folder.path(), &["check", file, "good.jsonl"]).code, 4, "also beside others");
     }
     let ran = run_in(folder.path(), &["monitor", "--format", "jsonl", "empty.jsonl"]);
     assert!(ran.code == 4 && ran.out.contains("\"reason\":\"nothing to judge\""), "{}", ran.out);
@@ -252,10 +240,7 @@ fn what_proves_nothing_does_not_pass_by_itself() {
     let late = ["check", "-m", "eventual", "--settle", "1000", "good.jsonl"];
     let told = |format: &str| run_in(folder.path(), &[&late[..], &["--format", format]].concat()).out;
     assert!(told("human").contains(": inconclusive") && told("jsonl").contains("\"vacuous\":true"));
-    assert!(
-        told("junit").contains(&format!("<skipped message=\"{VACUOUS}\""))
-            && told("github").starts_with("::warning ")
-    );
+    assert!(told("junit").contains("<error ") && told("github").starts_with("::error "));
     assert!(told("html").contains("– </span>inconclusive<"));
 }
 

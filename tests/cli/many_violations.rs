@@ -70,9 +70,9 @@ fn a_late_history_keeps_its_other_verdicts_and_the_names_of_its_warnings() {
     let odd = VIOLATED.replacen("\"process\":1", "\"process\":1,\"colour\":\"red\"", 1);
     fs::write(job.path().join("odd.jsonl"), odd).unwrap();
 
-    let text = output(&job, "check -m linearizable,sequential runs odd.jsonl");
+    let text = output(&job, "check -m linearizable,sequential --allow untested runs odd.jsonl");
     assert!(text.contains("odd.jsonl: linearizable: VIOLATED (warning: unused-input)\n"), "{text}");
-    assert_eq!(text.matches("sequential: consistent").count(), 46);
+    assert_eq!(text.matches("sequential: consistent").count(), 46, "{text}");
 }
 
 #[test]

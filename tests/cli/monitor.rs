@@ -297,7 +297,7 @@ fn initial_values_of_single_keys_are_known_when_the_key_is() {
                 {\"type\":\"invoke\",\"process\":0,\"f\":\"write\",\"key\":\"a\",\"value\":1}\n\
                 {\"type\":\"invoke\",\"process\":1,\"f\":\"read\",\"key\":\"b\"}\n\
                 {\"type\":\"ok\",\"process\":1,\"f\":\"read\",\"key\":\"b\",\"value\":7}\n";
-    let (code, told) = result(&[], text);
+    let (code, told) = result(&["--allow", "untested"], text);
     assert_eq!((code, told["verdict"].as_str()), (0, Some("consistent")), "{told}");
     assert_eq!(result(&[], &text.replace("\"value\":7}\n", "\"value\":8}\n")).0, 1);
 }
@@ -359,7 +359,7 @@ fn a_clock_that_contradicts_the_stream_is_told() {
 {"type":"invoke","process":1,"f":"read","time":100}
 {"type":"ok","process":1,"f":"read","value":null,"time":130}
 "#;
-    assert_eq!(agreement::agreed(&[], logs), 0);
+    assert_eq!(agreement::agreed(&["--allow", "untested"], logs), 0);
 
     // Lines that are forgotten cannot be put in order.
     let padded = |logs: &str| logs.replace(":540}", &format!(":540}}{}", " ".repeat(4 << 20)));
@@ -371,7 +371,7 @@ fn a_clock_that_contradicts_the_stream_is_told() {
     // An index that counts the lines changes nothing.
     let numbered = |(index, line): (usize, &str)| line.replace('{', &format!("{{\"index\":{index},")) + "\n";
     let indexed: String = logs.lines().enumerate().map(numbered).collect();
-    assert_eq!(agreement::agreed(&[], &indexed), 0);
+    assert_eq!(agreement::agreed(&["--allow", "untested"], &indexed), 0);
     assert_eq!(monitor(&[], &padded(&indexed)).0, 2);
 
     // But it stands where the clients take turns, and one clock is an hour ahead.

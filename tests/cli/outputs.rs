@@ -27,7 +27,11 @@ const RUNS: &[(&str, &str)] = &[
 
 #[test]
 fn every_command_replaces_a_file_once_it_is_whole() {
-    let event = "{\"type\":\"invoke\",\"process\":0,\"f\":\"read\"}\n{\"type\":\"ok\",\"process\":0,\"f\":\"read\",\"value\":null}\n";
+    let event = r#"{"type":"invoke","process":0,"f":"write","value":1}
+{"type":"ok","process":0,"f":"write"}
+{"type":"invoke","process":0,"f":"read"}
+{"type":"ok","process":0,"f":"read","value":1}
+"#;
     let folder = folder(&[
         ("good.jsonl", CONSISTENT),
         ("bad.jsonl", VIOLATED),

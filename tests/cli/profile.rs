@@ -45,7 +45,8 @@ fn exits(args: &str, code: i32) {
 #[test]
 fn a_profile_fails_only_where_a_required_model_does() {
     exits("profile bad.jsonl good.jsonl", 0);
-    exits("profile --require sequential,mr+ryw bad.jsonl", 0);
+    exits("profile --require sequential,mr+ryw bad.jsonl", 4);
+    exits("profile --require sequential,mr+ryw --allow untested bad.jsonl", 0);
     exits("profile --require linearizable bad.jsonl", 1);
     exits("profile --require sequential,linearizable bad.jsonl junk.jsonl", 1);
     exits("profile --require linearizable untimed.jsonl", 2);

@@ -10,7 +10,7 @@ fn histories() -> tempfile::TempDir {
 }
 
 fn check(folder: &Path, args: &[&str]) -> (i32, String) {
-    let first = ["check", "-m", "linearizable,sequential", "--format", "jsonl"];
+    let first = ["check", "-m", "linearizable,sequential", "--allow", "untested", "--format", "jsonl"];
     let ran = run_in(folder, &[&first, args].concat());
     (ran.code, ran.out)
 }

@@ -4,7 +4,7 @@ use crate::simulation::{Shape, simulate};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::report::{Note, Verdict};
+use tribunal::report::{Note, Verdict, WarningKind};
 use tribunal::spec::{
     BoundedQueue, BoundedQueueRet, Cells, Channel, ChannelOp, ChannelRet, Counter, Footprint, Lock, Map,
     Plain, PriorityQueue, Queue, RegisterCall, Registers, RegistersOp, RegistersRet, RwLock, RwLockOp,
@@ -412,7 +412,8 @@ fn sequential_registers_of_ones_own_get_the_fast_procedures() {
             log.ok(call, states[seen[client]].get(&key).copied().filter(|_| !is_write), now);
         }
     }
-    Check::new(Model::Sequential).memory(32 << 20).calls(&log.finish(), &memory()).assert_ok();
+    let check = Check::new(Model::Sequential).allow(WarningKind::OpenCalls);
+    check.memory(32 << 20).calls(&log.finish(), &memory()).assert_ok();
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use tribunal::checker::history::Datum;
 use tribunal::formats::{Format, Mapping, ReadOptions, read_bytes};
-use tribunal::report::{AnomalyKind, ModelResult, Note, ProblemKind, Verdict};
+use tribunal::report::{AnomalyKind, ModelResult, Note, ProblemKind, Verdict, WarningKind};
 use tribunal::spec::{Queue, QueueOp, Registers, RegistersOp, RegistersRet};
 use tribunal::{Check, Log, Model, Outcome, Recorder, Report, SpecKind, quorum};
 
@@ -56,7 +56,7 @@ fn a_report_has_a_result_for_each_model() {
 #[test]
 fn methods_work_like_options() {
     let sequential = || Check::new(Model::Sequential);
-    let read_of_five = "process,f,value\n0,read,5\n0,write,6\n";
+    let read_of_five = "process,f,value\n0,read,5\n0,write,6\n0,read,6\n";
     assert_eq!(sequential().spec(SpecKind::Register).bytes(read_of_five).exit_code(), 1);
     sequential().initial(Datum::Int(5)).bytes(read_of_five).assert_ok();
     assert_eq!(verdicts(&sequential().bytes("P1: W(x)1\n")), (vec![Verdict::Vacuous], 4));
@@ -182,7 +182,8 @@ fn equal_times_in_a_log_keep_their_order() {
     let overlapping = log.invoke("bob", QueueOp::Dequeue, 7);
     log.ok(enqueue, None, 7);
     log.ok(overlapping, None, 7);
-    Check::new(Model::Linearizable).calls(&log.finish(), &Queue::new()).assert_ok();
+    let check = Check::new(Model::Linearizable).allow(WarningKind::Untested);
+    check.calls(&log.finish(), &Queue::new()).assert_ok();
 
     let later = log.invoke("cat", QueueOp::Dequeue, 7);
     log.ok(later, None, 7);

@@ -228,31 +228,38 @@ fn has_unchecked_locks(report: &Report) -> bool {
 }
 
 #[test]
-fn a_pass_warns_if_it_leaves_out_a_key_that_is_always_locked() {
+fn a_pass_is_in_doubt_if_a_key_without_a_guard_is_stale_under_its_lock() {
     let mut seen = BTreeSet::new();
-    for seed in 0..cases(40, 300) {
+    for seed in 0..cases(100, 300) {
         let random = &mut Rng::with_seed(seed);
         let recorder = Recorder::<Memory<u8, u8>>::default();
         // The locks under which each key was used. The key 0 has a guard.
         let mut locks_of = BTreeMap::<u8, BTreeSet<Option<u8>>>::new();
+        let (mut last_writes, mut stale_keys) = (BTreeMap::new(), BTreeSet::new());
 
         for turn in 0..random.u8(1..6) {
-            let mut client = recorder.session(turn % 2);
-            let key = if turn == 0 { 0 } else { random.u8(..3) };
-            let lock = if turn == 0 { Some(10) } else { LOCKS[random.usize(..3)] };
+            let mut client = recorder.session(turn);
+            let key = if turn == 0 { 0 } else { random.u8(1..3) };
+            let lock = if key == 0 { Some(10) } else { LOCKS[random.usize(..3)] };
             locks_of.entry(key).or_default().insert(lock);
 
+            let mut found = last_writes.insert(key, turn);
+            if key > 0 && random.bool() && found.take().is_some() {
+                stale_keys.insert(key);
+            }
             lock.into_iter().for_each(|lock| client.invoke(MemoryOp::acquire(lock)).ok(MemoryRet::Done));
+            client.invoke(MemoryOp::read(key)).ok(MemoryRet::read(found));
             client.invoke(MemoryOp::write(key, turn)).ok(MemoryRet::Done);
-            client.invoke(MemoryOp::read(key)).ok(MemoryRet::read(turn));
             lock.into_iter().for_each(|lock| client.invoke(MemoryOp::release(lock)).ok(MemoryRet::Done));
         }
-        let is_left_out = locks_of.range(1..).any(|(_, locks)| locks.len() == 1 && !locks.contains(&None));
-        seen.insert(is_left_out);
+        let is_always_locked = |key| locks_of[key].len() == 1 && !locks_of[key].contains(&None);
+        let is_in_doubt = stale_keys.iter().any(is_always_locked);
+        seen.insert(is_in_doubt);
 
         let calls = recorder.finish();
         let entry = Check::new(Model::Entry).guards([(0, 10)]).calls(&calls, &Memory::new());
-        assert_eq!(has_unchecked_locks(&entry), is_left_out, "{seed}: {entry}");
+        assert_eq!(has_unchecked_locks(&entry), is_in_doubt, "{seed}: {entry}");
+        assert!(!is_in_doubt || entry.exit_code() == 4, "{seed}: {entry}");
         assert!(!has_unchecked_locks(&Check::new(Model::Release).calls(&calls, &Memory::new())));
     }
     assert_eq!(seen.len(), 2);
@@ -260,9 +267,11 @@ fn a_pass_warns_if_it_leaves_out_a_key_that_is_always_locked() {
 
 #[test]
 fn a_pass_without_a_lock_warns_only_where_locks_are_asked_about() {
-    let history = "P1: W(x)1 R(x)1\nP2: R(x)NIL\n";
+    let history = "process,f,key,value\n1,write,x,1\n1,read,x,1\n2,read,x,null\n";
     for model in [Model::Release, Model::Entry] {
-        assert!(has_unchecked_locks(&Check::new(model).bytes(history)), "{model}");
+        let report = Check::new(model).bytes(history);
+        assert!(has_unchecked_locks(&report) && report.exit_code() == 4, "{report}");
+        Check::new(model).bytes("P1: W(x)1 R(x)1\nP2: R(x)NIL\n").assert_ok();
     }
     assert!(!has_unchecked_locks(&Check::new(Model::Causal).bytes(history)));
     assert!(!has_unchecked_locks(&Check::profile().bytes(history)));

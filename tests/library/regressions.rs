@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, Registers, RegistersOp, RegistersRet, Step, Transaction, Transactions};
 use tribunal::spec::{Queue, QueueOp};
 use tribunal::{Call, Calls, Check, Log, Model, Outcome, Report, SavedSpec};
@@ -50,7 +51,8 @@ fn a_state_may_hold_one_part() {
         let read = log.invoke("bob", Op::Balance { account: 0 }, 20);
         log.ok(read, last_balance, 25);
 
-        assert_exit(&Check::new(Model::Linearizable).calls(&log.finish(), &spec), expected);
+        let check = Check::new(Model::Linearizable).allow(WarningKind::SpecDeclaration);
+        assert_exit(&check.calls(&log.finish(), &spec), expected);
     }
 }
 

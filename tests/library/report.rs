@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal::formats::Mapping;
-use tribunal::report::{Note, ProblemKind, Verdict};
+use tribunal::report::{Note, ProblemKind, Verdict, WarningKind};
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 use tribunal::{
     Check, Datum, Failure, Function, History, HistoryBuilder, Micro, Model, OpId, Operation, Recorder,
@@ -70,7 +70,7 @@ fn the_settings_change_the_answer() {
     let line = r#"{"process":0,"f":"glimpse","value":0,"start":1,"end":2}"#;
     let mapping = Mapping::from_toml("[read.functions]\nglimpse = \"read\"", "mapping").unwrap();
     assert_eq!(check.bytes(line).exit_code(), 2);
-    check.mapping(mapping).bytes(line).assert_ok();
+    check.mapping(mapping).allow(WarningKind::Untested).bytes(line).assert_ok();
 }
 
 #[test]
@@ -104,8 +104,8 @@ fn a_limit_or_a_cancellation_is_unknown() {
 #[test]
 fn only_a_model_with_real_time_asks_for_overlap() {
     let recorder = Recorder::<Registers<String, u32>>::default();
-    recorder.client().invoke(RegistersOp::write("x", 1)).ok(RegistersRet::Written);
-    recorder.client().invoke(RegistersOp::read("x")).ok(RegistersRet::read(1));
+    recorder.session("ann").invoke(RegistersOp::write("x", 1)).ok(RegistersRet::Written);
+    recorder.session("ann").invoke(RegistersOp::read("x")).ok(RegistersRet::read(1));
     let calls = recorder.finish();
 
     for (model, asks) in [(Model::Linearizable, true), (Model::Sequential, false), (Model::Causal, false)] {

@@ -25,6 +25,17 @@ fn the_warnings_that_only_the_library_gives_have_names() {
 }
 
 #[test]
+fn the_names_of_merged_warnings_still_parse() {
+    for (name, kind) in [
+        ("absent-results", WarningKind::Assumption),
+        ("assumed-time-unit", WarningKind::Assumption),
+        ("long-clock-error", WarningKind::Untested),
+    ] {
+        assert_eq!(name.parse(), Ok(kind));
+    }
+}
+
+#[test]
 fn a_violation_outweighs_a_denied_warning() {
     let violated = Check::new(Model::Linearizable).deny_warnings().file(inputs().join("histories/stale.csv"));
     assert_eq!(violated.exit_code(), 1);
@@ -40,17 +51,19 @@ fn warning_kinds(report: &Report) -> Vec<WarningKind> {
     report.results().flat_map(|result| result.notes()).filter_map(Note::warning_kind).collect()
 }
 
-/// A warning fails a check only if it is denied and not allowed. The report has it in any case.
+/// A warning fails a check if it is a doubt or denied, and not allowed. The report has it in any case.
 fn assert_policy(kind: WarningKind, run: &dyn Fn(Check) -> Report) {
     let plain = || Check::new(Model::Linearizable);
 
     // The history may have other warnings too.
     let mut others = warning_kinds(&run(plain()));
     others.retain(|other| *other != kind);
-    let denying = || others.iter().copied().fold(plain().deny_warnings(), Check::allow);
+    let allowing_others = || others.iter().copied().fold(plain(), Check::allow);
+    let denying = || allowing_others().deny_warnings();
 
     for (check, is_denied) in [
-        (plain(), false),
+        (allowing_others(), matches!(kind, WarningKind::Untested | WarningKind::OpenCalls)),
+        (allowing_others().allow(kind), false),
         (denying(), true),
         (denying().allow(WarningKind::Excerpt), true),
         (denying().allow(kind), false),

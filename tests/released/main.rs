@@ -64,8 +64,7 @@ fn a_false_violation_in_a_checkpoint_is_corrected() {
     let result: serde_json::Value = serde_json::from_slice(&ran.stdout).unwrap();
     assert_eq!(result["verdict"], "consistent");
 
-    // A checkpoint that does not fit the run would get a warning.
-    assert_eq!(String::from_utf8_lossy(&ran.stderr), "");
+    assert!(String::from_utf8_lossy(&ran.stderr).contains("its searches resume"), "{ran:?}");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The spec `Memory`, which came with c46b4817: its saved calls, and what the models of locks say of them.
 
 use crate::calls::Files;
+use tribunal::report::WarningKind;
 use tribunal::spec::{Memory, MemoryOp, MemoryRet};
 use tribunal::{Calls, Check, Model, Recorder};
 
@@ -37,8 +38,9 @@ fn assert_answers(calls: &Calls<Shared>) {
     for (check, code) in [
         (Check::new(Model::Release), 1),
         (Check::new(Model::Entry).guards([("x", "table"), ("y", "table")]), 1),
-        (Check::new(Model::Entry).guards([("x", "table")]), 0),
-        (Check::new(Model::Sequential), 0),
+        (Check::new(Model::Entry).guards([("x", "table")]), 4),
+        (Check::new(Model::Entry).guards([("x", "table")]).allow(WarningKind::UncheckedLocks), 0),
+        (Check::new(Model::Sequential).allow(WarningKind::Untested), 0),
     ] {
         let report = check.calls(calls, &Shared::new());
         assert_eq!(report.exit_code(), code, "{report}");

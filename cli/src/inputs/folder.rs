@@ -6,14 +6,15 @@
 use super::FolderArgs;
 use super::listing::{Files, Listing, extension, is_named_as_history, may_be_history};
 use std::collections::BTreeSet;
-use std::io;
+use std::fs::File;
+use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use tribunal_checker::advice::{Setting, say};
 use tribunal_formats::ErrorKind;
 use tribunal_formats::readouts::{self, ReadError, Readout};
-use tribunal_formats::{FormatError, ReadOptions};
+use tribunal_formats::{FormatError, ReadOptions, returns_value};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;
@@ -42,7 +43,8 @@ struct Seen {
 impl Seen {
     /// Whether a file in no known format is likely to be a history all the same.
     fn suspects(&self, file: &Path) -> bool {
-        is_named_as_history(file) || may_be_history(file) && self.extensions.contains(&extension(file))
+        is_named_as_history(file)
+            || may_be_history(file) && (self.extensions.contains(&extension(file)) || tells_of_reads(file))
     }
 
     /// Whether a folder that was not read has a history at any depth.
@@ -51,6 +53,21 @@ impl Seen {
         let is_history = |(file, _): &(PathBuf, _)| self.suspects(file) || has_known_format(file);
         listing.error.is_some() || !listing.reports.is_empty() || listing.files.iter().any(is_history)
     }
+}
+
+/// Whether many of the first lines of a file name a function such as `get`. Without reads it hides no bug.
+fn tells_of_reads(file: &Path) -> bool {
+    const HEAD: u64 = 64 << 10;
+    const ONE_LINE_IN: usize = 10;
+
+    let mut head = Vec::new();
+    if !file.is_file() || File::open(file).and_then(|file| file.take(HEAD).read_to_end(&mut head)).is_err() {
+        return false;
+    }
+    let head = String::from_utf8_lossy(&head);
+    let names_read = |line: &&str| line.split(|c: char| !c.is_alphanumeric() && c != '_').any(returns_value);
+    let reads = head.lines().filter(names_read).count();
+    reads > 0 && reads * ONE_LINE_IN >= head.lines().count()
 }
 
 fn has_known_format(file: &Path) -> bool {

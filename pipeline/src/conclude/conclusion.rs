@@ -71,6 +71,8 @@ fn was_killed(history: &History, run: &[(Box<str>, Datum)]) -> bool {
     let round = number("clients").zip(number("rate")).map_or(0.0, |(clients, rate)| clients / rate);
     let longest_pause = 2.0 * round + number("op_timeout").unwrap_or(0.0);
 
-    // Scenarios end after their number.
-    field("workload") != Some(&Datum::text("scenarios")) && last as f64 / 1e9 + longest_pause < duration
+    // Scenarios, and the tests of Maelstrom's nodes, may end after a number of steps.
+    let lasts_its_duration =
+        field("workload") != Some(&Datum::text("scenarios")) && field("latency").is_none();
+    lasts_its_duration && last as f64 / 1e9 + longest_pause < duration
 }

@@ -101,15 +101,12 @@ pub(super) fn suggest(history: &History) -> Vec<(String, String)> {
 
 /// The warning about a pass of a model of locks that has not checked them, or has left a key out.
 pub(crate) fn unchecked_locks(history: &History, model: Model) -> Option<Note> {
-    if !model.is_synchronised() {
+    // The author of a figure sees what its locks cover.
+    if !model.is_synchronised() || is_figure(history) {
         return None;
     }
     let mut done = history.ops().filter(|&op| history.outcome(op) != Outcome::Fail);
     if !done.any(|op| history.function(op).is_sync()) {
-        // The author of a figure sees that.
-        if is_figure(history) {
-            return None;
-        }
         let message = format!(
             "the history has no lock, so {model} orders no operations of different clients; record the \
              acquires and releases"

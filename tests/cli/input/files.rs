@@ -176,7 +176,8 @@ fn only_a_file_that_is_named_must_be_a_history() {
     let folder = folder(&[
         ("README.md", "# Runs\n\nNote: from Monday\n"),
         ("a.jsonl", CONSISTENT),
-        ("app.log", "2026-12-20T05:00:00Z client-3 WRITE x 5 ok 12ms\n"),
+        ("app.log", "2026-12-20T05:00:00Z client-3 READ x 5 ok 12ms\n"),
+        ("server.log", "listening on port 80\n"),
         ("config.json", "{\"nodes\": 3}\n"),
         ("ops.csv", "process,f,value,start,end\n0,write,1,1,2\n1,read,1,3,4\n"),
         ("run.yaml", "name: nightly\nspec: {}\n"),
@@ -191,18 +192,19 @@ fn only_a_file_that_is_named_must_be_a_history() {
         (told, ran)
     };
     let (told, ran) = verdicts(&["."]);
-    assert_eq!(told, ["./a.jsonl consistent", "./ops.csv consistent", "./torn.jsonl error"], "{}", ran.err);
+    assert_eq!(
+        told,
+        ["./a.jsonl consistent", "./ops.csv consistent", "./torn.jsonl error", "(job) inapplicable"],
+        "{}",
+        ran.err
+    );
     assert_eq!(ran.code, 2, "what was a history and is torn is not ignored");
-    assert!(ran.err.contains("README.md, app.log, config.json, run.yaml"), "{}", ran.err);
+    assert!(ran.err.ends_with("were not checked: app.log\n"), "{}", ran.err);
     let (told, ran) = verdicts(&["app.log"]);
     assert_eq!((told, ran.code), (vec!["app.log error".to_owned()], 2));
     assert!(ran.out.contains("describe the lines with `pattern`"), "{}", ran.out);
     let converted = run_in(folder.path(), &["convert", "."]);
-    assert!(
-        converted.err.contains("README.md, app.log") && converted.out.contains("ops.csv"),
-        "{}",
-        converted.err
-    );
+    assert!(converted.err.contains("app.log") && converted.out.contains("ops.csv"), "{}", converted.err);
     for name in ["a.jsonl", "ops.csv", "torn.jsonl"] {
         std::fs::remove_file(folder.path().join(name)).unwrap();
     }
@@ -291,10 +293,17 @@ fn options_beat_the_header() {
         "{\"tribunal\":1,\"initial\":0}\n{\"process\":0,\"f\":\"read\",\"value\":5,\"start\":1,\"end\":2}\n",
     )]);
     assert_eq!(run_in(folder.path(), &["check", "initial.jsonl"]).code, 1);
-    assert_eq!(run_in(folder.path(), &["check", "--initial", "5", "initial.jsonl"]).code, 0);
+    assert_eq!(
+        run_in(folder.path(), &["check", "--initial", "5", "--allow=untested", "initial.jsonl"]).code,
+        0
+    );
     assert_eq!(run_in(folder.path(), &["check", "--initial", "-5", "initial.jsonl"]).code, 1);
     assert_eq!(
-        run_in(folder.path(), &["check", "--spec", "counter", "--initial", "5", "initial.jsonl"]).code,
+        run_in(
+            folder.path(),
+            &["check", "--spec", "counter", "--initial", "5", "--allow=untested", "initial.jsonl"]
+        )
+        .code,
         0
     );
 }

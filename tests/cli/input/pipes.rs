@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 /// Pipes a write and 5 MiB of blank lines into a check, and then a read of this value. The pipe stays open.
 fn begin(temporary: &Path, read: &str) -> Child {
     let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));
-    command.args(["check", "-"]);
+    command.args(["check", "--allow", "untested", "-"]);
     let mut child =
         command.env("TMPDIR", temporary).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
 

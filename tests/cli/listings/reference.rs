@@ -76,10 +76,9 @@ fn the_page_of_types_formats_and_warnings_is_current() {
     page.extend(out(&["formats"]).lines().filter_map(row).map(|cells| table_row(&cells)));
 
     page += "\n## Warnings\n\nPass these names to `--allow`. [Warnings](warnings.md) explains how they fail a job.\n";
-    for (is_doubt, opening) in [
-        (true, "A doubt makes a pass inconclusive:"),
-        (false, "Advice does so only with `--deny-warnings`:"),
-    ] {
+    for (is_doubt, opening) in
+        [(true, "A doubt makes a pass inconclusive:"), (false, "Advice does so only with `--deny-warnings`:")]
+    {
         writeln!(page, "\n{opening}\n\n| name | meaning | remedy |\n| --- | --- | --- |").unwrap();
         for kind in WarningKind::ALL.iter().filter(|kind| kind.is_doubt() == is_doubt) {
             let [meaning, remedy] = kind.description();

@@ -101,7 +101,7 @@ fn the_conclusion_of_a_run_counts() {
 #[test]
 fn a_long_plain_stream_keeps_its_verdict() {
     let build = r#","build":"nightly""#;
-    let begin = long(&(write(5, build) + &read(5, build)));
+    let begin = write(4, build) + &long(&(write(5, build) + &read(5, build)));
     for (value, code) in [(5, 0), (6, 1)] {
         let (found, result) = result(&[], &(begin.clone() + &read(value, build)));
         assert_eq!((found, &result["method"]), (code, &"online".into()), "{result}");
@@ -131,7 +131,7 @@ fn a_mapping_settles_a_doubt_beyond_the_bound() {
 
 #[test]
 fn lines_that_check_reads_otherwise_are_kept_beyond_the_bound() {
-    assert_eq!(agreed(&[], &(call("read", "", r#","value":"(nil)""#) + &long(&plain()))), 0);
+    assert_eq!(agreed(&[], &(call("read", "", r#","value":"(nil)""#) + &write(4, "") + &long(&plain()))), 0);
 }
 
 #[test]

@@ -50,7 +50,7 @@ fn an_open_model_shows_its_bound_and_changes_no_exit_code() {
     }
 
     for (required, code) in [("linearizable", 1), ("sequential", 0)] {
-        let ran = profile(&["--require", required]);
+        let ran = profile(&["--require", required, "--allow", "untested"]);
         assert_eq!((ran.code, remark(&ran)), (code, remark(&alone)));
     }
 }

@@ -91,8 +91,13 @@ fn what_is_missing_or_in_other_units_is_said() {
     let repeats = "P1: W(x)1@[0,1] W(x)2@[2,3] W(x)1@[4,5]\nP2: R(x)2@[9,10] R(x)1@[11,12]\n";
     let more = [("ms.jsonl", &*milliseconds), ("us.jsonl", &microseconds), ("repeats.hist", repeats)];
     let folder = folder(&[&FILES[2..8], &more].concat());
-    let report =
-        |format| run_in(folder.path(), &["profile", "-q", "--require", "sc", "--format", format, "."]).out;
+    let report = |format| {
+        run_in(
+            folder.path(),
+            &["profile", "-q", "--require", "sc", "--allow=untested", "--format", format, "."],
+        )
+        .out
+    };
 
     holds("matrix.txt", &["human", "csv", "markdown"].map(report).join("\n"));
 

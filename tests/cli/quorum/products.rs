@@ -103,7 +103,7 @@ fn etcd_and_zookeeper_take_zones() {
         for (zones, exit, words) in [
             ("['a', 'b', 'c']", 0, "available with any 1 zone down"),
             ("['a', 'b', 'b']", 1, "1 zone fails; blocked without b"),
-            ("['a', 'b', 'B']", 0, "count as two zones"),
+            ("['a', 'b', 'B']", 2, "does not pass if they are one"),
             ("['a', 'b']", 2, ".zones: the list has length 2, not 3"),
             ("['a', 'b', ' ']", 2, ".zones: a zone has no name"),
             ("3", 2, ".zones: found"),
@@ -112,6 +112,9 @@ fn etcd_and_zookeeper_take_zones() {
                 human(&["-", "--require=write_zones=1"], &format!("{section}\nzones = {zones}"));
             assert!(code == exit && text.contains(words), "{section}, {zones}: {code}: {text}");
         }
+
+        let (code, text) = human(&["-"], &format!("{section}\nzones = ['a', 'b', 'B']"));
+        assert!(code == 0 && text.contains("count as two zones"), "{section}: {code}: {text}");
     }
 }
 

@@ -225,7 +225,10 @@ fn verdicts_and_sentences_about_stalls_are_those_of_an_enumeration() {
             }
         };
         let driver = seeded::driver(Semaphore::new(permits)).scenario(scenario).scenarios(1).seed(seed);
-        let message = driver.check_with_shuttle(new, Flaky::apply).err().map(|failure| failure.to_string());
+        // Some of the drawn scenarios test nothing.
+        let failure = driver.check_with_shuttle(new, Flaky::apply).err();
+        let failure = failure.filter(|failure| !matches!(failure, tribunal::Failure::Vacuous { .. }));
+        let message = failure.map(|failure| failure.to_string());
 
         let mut seen = seen.lock().unwrap().clone();
         seen.sort_by_key(|call| call.thread);

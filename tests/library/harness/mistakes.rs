@@ -1,5 +1,6 @@
 //! A mistake in a harness is named, and is neither a pass nor a violation.
 
+use tribunal::report::WarningKind;
 use tribunal::spec::{
     Plain, RegisterCall, Registers, RegistersOp, RegistersRet, Step, Transaction, Transactions,
 };
@@ -49,7 +50,7 @@ fn a_transaction_must_repeat_its_writes() {
         (vec![write(5), Step::saw(1, 5)], true),
     ] {
         let report = Check::new(Model::SERIALIZABLE).calls(&answered(steps), &spec);
-        assert_eq!(report.exit_code(), 0, "{report}");
+        assert_eq!(report.exit_code(), if is_doubtful { 4 } else { 0 }, "{report}");
         assert_eq!(report.to_string().contains("[unused-input] the response"), is_doubtful, "{report}");
     }
 
@@ -82,10 +83,11 @@ fn a_guard_that_matches_nothing_is_named() {
     let calls = in_turn([RegisterCall::Acquire { key: 'm', shared: false }, a, b].map(|call| (call, ())));
 
     for (guard, is_named) in [(('\\', 'm'), false), (('\\', 'n'), true), (('c', 'm'), true)] {
-        let report = Check::new(Model::Entry).guards([('a', 'm'), guard]).calls(&calls, &spec);
+        let check = Check::new(Model::Entry).allow(WarningKind::Untested);
+        let report = check.guards([('a', 'm'), guard]).calls(&calls, &spec);
         assert_eq!(
             (report.exit_code(), report.to_string().contains("[unused-input] the guard")),
-            (0, is_named),
+            (if is_named { 4 } else { 0 }, is_named),
             "{report}"
         );
     }

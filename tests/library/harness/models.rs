@@ -2,6 +2,7 @@
 
 use super::snapshot;
 use tribunal::checker::model::Guarantees;
+use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, RegisterCall, Registers, RegistersOp, RegistersRet};
 use tribunal::{
     Call, CallError, Calls, Failure, Limits, Model, Outcome, Recorder, Require, Trial, Verdict,
@@ -68,8 +69,9 @@ fn weaker_models_tell_what_is_wrong_from_what_is_only_late() {
     let calls = comment_first();
     snapshot("causal.txt", &message(&calls, Model::Causal));
     snapshot("client-centric.txt", &message(&calls, Model::Session(Guarantees::ALL)));
+    let trial = tribunal::Trial::new().allow(WarningKind::Untested);
     for weaker in [Model::Fifo, Model::Slow, Model::Cache, Model::Session(Guarantees::MONOTONIC_READS)] {
-        let passed = assert_consistent!(&calls, Store::new(), weaker);
+        let passed = assert_consistent!(&calls, Store::new(), weaker, trial.clone());
         assert_eq!(
             passed.census.telling,
             Some(6),
@@ -137,7 +139,7 @@ fn a_model_that_does_not_apply_is_no_pass() {
     for model in [Model::Weak, Model::Release, Model::Entry] {
         let failure = judge(&comment_first(), &Store::new(), model).expect_err("nothing is synchronised");
         assert!(
-            matches!(failure, Failure::Malformed(CallError::NotSynchronised { .. })),
+            matches!(&failure, Failure::Vacuous { message } if message.contains("the history has no lock")),
             "{model}: {failure}"
         );
     }

@@ -1,5 +1,6 @@
 //! The weak models with the typed specs of sets and counters.
 
+use tribunal::report::WarningKind;
 use tribunal::spec::{Counter, CounterOp, Set, SetOp};
 use tribunal::{Failure, Model, Recorder, Trial};
 
@@ -14,7 +15,7 @@ fn a_reply_that_is_seen_without_its_post_violates_causal_but_not_fifo() {
     reader.invoke(SetOp::Contains { value: "post" }).ok(false);
 
     let calls = recorder.finish();
-    Trial::new().check(&calls, &Set::new(), Model::Fifo).unwrap();
+    Trial::new().allow(WarningKind::Untested).check(&calls, &Set::new(), Model::Fifo).unwrap();
     let report = Trial::new().check(&calls, &Set::new(), Model::Causal).unwrap_err().to_string();
     assert!(
         report.contains(r#"P2 saw "reply" but not "post", which P1 had seen before it added "reply""#),
@@ -32,7 +33,8 @@ fn a_counter_may_lag_for_others_but_not_for_its_own_client() {
         reader.invoke(CounterOp::Read).ok(Some(0));
         reader.invoke(CounterOp::Read).ok(Some(3));
 
-        match Trial::new().check(&recorder.finish(), &Counter::new(), Model::Causal) {
+        let trial = Trial::new().allow(WarningKind::Untested);
+        match trial.check(&recorder.finish(), &Counter::new(), Model::Causal) {
             Ok(_) => assert!(!is_own),
             Err(report) => assert!(is_own && report.to_string().contains("at least 3"), "{report}"),
         }

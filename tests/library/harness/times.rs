@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
+use tribunal::report::WarningKind;
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 use tribunal::{Calls, Check, Log, Model, Recorder, Report};
 
@@ -44,7 +45,8 @@ fn staleness_does_not_depend_on_the_events_in_a_tick() {
         recorder.client().invoke(RegistersOp::read(0)).ok(RegistersRet::read(None));
 
         for (bound, exit_code) in [(lag - 1, 1), (lag, 0)] {
-            let bounded = Check::new(Model::Fifo).at_most(&format!("staleness-max={bound}")).unwrap();
+            let fifo = Check::new(Model::Fifo).allow(WarningKind::Untested);
+            let bounded = fifo.at_most(&format!("staleness-max={bound}")).unwrap();
             for check in [bounded, Check::new(Model::DeltaAtomic(Some(bound as u64)))] {
                 for report in reports(&check, &recorder.finish()) {
                     assert_eq!(report.exit_code(), exit_code, "{report}");
@@ -82,7 +84,8 @@ fn a_client_of_a_log_keeps_its_order_whatever_its_clock_does() {
         log.ok(read, RegistersRet::read(seen), start + 9);
 
         assert_eq!(log.finish().warnings().is_empty(), start >= 50);
-        for report in reports(&Check::new(Model::Causal), &log.finish()) {
+        let check = Check::new(Model::Causal).allow(WarningKind::UnusedInput);
+        for report in reports(&check, &log.finish()) {
             assert_eq!(report.exit_code(), u8::from(seen.is_none()), "{report}");
         }
     }

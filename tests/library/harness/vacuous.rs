@@ -1,12 +1,17 @@
 //! A test that proves nothing must not look green.
 
+use tribunal::report::WarningKind;
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 use tribunal::{Calls, Client, Failure, Model, Recorder, Require, Trial, assert_consistent};
 
 type Store = Registers<String, u32>;
 
 fn judge(calls: &Calls<Store>, require: Require) -> Result<tribunal::Passed, Failure> {
-    Trial::new().require(require).judge(calls, &Store::new(), Model::Linearizable)
+    untested().require(require).judge(calls, &Store::new(), Model::Linearizable)
+}
+
+fn untested() -> Trial {
+    Trial::new().allow(WarningKind::Untested)
 }
 
 fn recorded(run: impl FnOnce(&mut Client<Store>, &mut Client<Store>)) -> Calls<Store> {
@@ -30,6 +35,14 @@ fn useful() -> Calls<Store> {
         read.ok(RegistersRet::read(1));
         a.invoke(RegistersOp::read("y")).fail();
     })
+}
+
+/// Its only read overlaps the write, so it was free to miss it.
+#[test]
+fn a_history_that_could_not_fail_needs_an_exception() {
+    let failure = Trial::new().check(&useful(), &Store::new(), Model::Linearizable).unwrap_err();
+    assert!(matches!(&failure, Failure::Vacuous { message } if message.contains("[untested]")), "{failure}");
+    assert!(untested().check(&useful(), &Store::new(), Model::Linearizable).is_ok());
 }
 
 #[test]
@@ -79,7 +92,7 @@ fn what_is_asked_for_counts() {
 
 #[test]
 fn the_assertion_gives_what_it_counted() {
-    let passed = assert_consistent!(&useful(), Store::new(), Model::Sequential);
+    let passed = assert_consistent!(&useful(), Store::new(), Model::Sequential, untested());
     assert_eq!(passed.census.operations, 3);
     let trivial = recorded(|_, _| ());
     assert_consistent!(trivial, Store::new(), Model::Linearizable, Trial::new().require(Require::nothing()));

@@ -10,25 +10,34 @@ use tribunal::{Check, Driver, Log, Model, Recorder, Scenario, Trial, assert_cons
 #[ignore = "helper: prints warnings"]
 fn passes() {
     let mut log = Log::<Registers<u8, u8>>::new();
-    log.invoke("eve", RegistersOp::write(0, 1), 0);
-    let read = log.invoke("max", RegistersOp::read(0), 1);
-    log.ok(read, RegistersRet::read(None), 2);
+    for (time, value) in (0..).step_by(4).zip(1..=10) {
+        let write = log.invoke("eve", RegistersOp::write(0, value), time);
+        log.ok(write, RegistersRet::Written, time + 1);
+        if value <= 2 {
+            let read = log.invoke("eve", RegistersOp::read(0), time + 2);
+            log.ok(read, RegistersRet::read(value), time + 3);
+        }
+    }
 
     for _ in 0..2 {
-        Check::new(Model::Causal)
-            .allow(WarningKind::Untested)
-            .calls(&log.finish(), &Registers::new())
-            .assert_ok();
+        let check = Check::new(Model::Linearizable).allow(WarningKind::UnreadWrites);
+        check.calls(&log.finish(), &Registers::new()).assert_ok();
         assert_consistent!(log.finish(), Registers::new(), Model::Causal);
     }
-    let allowing = Trial::new().allow(WarningKind::OpenCalls).allow(WarningKind::Untested);
+    let allowing = Trial::new().allow(WarningKind::UnreadWrites);
     assert_consistent!(log.finish(), Registers::new(), Model::Causal, allowing);
+}
 
+#[test]
+fn a_driver_fails_if_no_run_could_have_failed() {
     let enqueue = QueueOp::Enqueue { value: 1 };
-    for last in [enqueue, QueueOp::Dequeue] {
+    for (last, is_pass) in [(enqueue, false), (QueueOp::Dequeue, true)] {
         let driver =
             Driver::new(Queue::new()).scenarios(1).scenario(Scenario::new().parallel(1, [enqueue, last]));
-        driver.run(|| (), |(), op| (op == QueueOp::Dequeue).then_some(1));
+        match driver.check(|| (), |(), op| (op == QueueOp::Dequeue).then_some(1)) {
+            Ok(()) => assert!(is_pass),
+            Err(failure) => assert!(!is_pass && failure.to_string().contains("[vacuous]"), "{failure}"),
+        }
     }
 }
 
@@ -39,9 +48,8 @@ fn each_assertion_prints_each_warning_once() {
     assert!(ran.status.success(), "{ran:?}");
 
     let printed = String::from_utf8_lossy(&ran.stderr);
-    let counts =
-        ["[open-calls]", "[untested]", "[vacuous]", "warnings.rs"].map(|part| printed.matches(part).count());
-    assert_eq!(counts, [2, 1, 1, 3], "{printed}");
+    let counts = ["[no-overlap]", "[unread-writes]", "warnings.rs"].map(|part| printed.matches(part).count());
+    assert_eq!(counts, [1, 1, 2], "{printed}");
 }
 
 #[test]
@@ -79,7 +87,8 @@ fn passes_without_a_report() {
     let driver = Driver::with_operations(flags(), operations.clone())
         .scenario(Scenario::new().parallel(1, operations));
     let set = |flags: &[AtomicBool; 3], Op::Set { flag }| flags[flag as usize].swap(true, Ordering::SeqCst);
-    driver.scenarios(1).run(Default::default, set);
+    let failure = driver.scenarios(1).check(Default::default, set).unwrap_err();
+    assert!(failure.to_string().contains("[spec-declaration]"), "{failure}");
 }
 
 #[test]
@@ -89,5 +98,5 @@ fn a_warning_is_printed_where_no_report_can_hold_it() {
 
     let printed = String::from_utf8_lossy(&ran.stderr);
     let counts = ["cannot be read back", "[spec-declaration]"].map(|part| printed.matches(part).count());
-    assert_eq!(counts, [1, 2], "{printed}");
+    assert_eq!(counts, [1, 1], "{printed}");
 }

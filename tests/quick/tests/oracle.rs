@@ -1,7 +1,7 @@
 //! Compares the reports of the core models with the definitions in `tests/definitions`. That crate's own tests go further, but
 //! most of them call only the engine.
 
-use tribunal::report::Verdict;
+use tribunal::report::{Note, Verdict, WarningKind};
 use tribunal::{Check, Model};
 use tribunal_definitions::generate::{Random, Replicas, critical_sections, history, session};
 use tribunal_definitions::record::History;
@@ -16,6 +16,13 @@ fn histories(random: &mut Random) -> [String; 4] {
         critical_sections(random),
         Replicas::any(random, 6).history(random),
     ]
+}
+
+fn is_about_the_test(note: &Note) -> bool {
+    matches!(
+        note.warning_kind(),
+        Some(WarningKind::Untested | WarningKind::UncheckedLocks | WarningKind::WrongLock)
+    )
 }
 
 fn assert_agrees(name: &str) {
@@ -35,6 +42,7 @@ fn assert_agrees(name: &str) {
         match (holds, result.verdict(), report.exit_code()) {
             (true, Verdict::Consistent, 0) => passes += 1,
             (true, Verdict::Vacuous, 4) => {}
+            (true, Verdict::Consistent, 4) if result.notes().iter().any(is_about_the_test) => {}
             (false, Verdict::Violated, 1) => violations += 1,
             (_, _, code) => {
                 panic!("by the definition, {name} is {holds}; the exit code is {code}\n{text}\n{report}")

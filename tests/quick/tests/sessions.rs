@@ -43,7 +43,7 @@ fn a_guarantee_about_writes_names_its_pair() {
     // This reader has not stayed on one replica.
     expect(
         &format!("{REPLY_FIRST}; c read reply null"),
-        "check -m wfr",
+        "check -m wfr --allow untested",
         0,
         "ask for monotonic-reads+writes-follow-reads",
     );

@@ -23,15 +23,12 @@ CHECKS = {
     "partial-order": "--model causal --mapping overlap.toml partial-order.csv",
     "incomplete-run": "incomplete-run.jsonl",
     "coarse-clock": "coarse-clock.csv",
-    "long-clock-error": "--clock-error 1000 no-overlap.csv",
-    "assumed-time-unit": "--clock-error 1ns sound.csv",
     "skewed-clocks": "--model sequential --at-most stale=0 skewed-clocks.csv",
     "lower-bound": "--model fifo --at-most stale=0 lower-bound.csv",
     "uncounted-reads": "--model sequential --at-most stale=1 uncounted-reads.csv",
     "allowed-anomalies": "--model read-your-writes allowed-anomalies.csv",
     "unused-input": "unused-input.jsonl",
     "assumption": "assumption.csv",
-    "absent-results": "absent-results.jsonl",
     "excerpt": "--excerpt excerpt.csv",
     "unmet-expectation": "--model sequential unmet-expectation.hist",
     "few-values": "--model sequential few-values.csv",
@@ -41,8 +38,8 @@ CHECKS = {
 
 # The same for the warnings about a whole job, which no result lists unless they are denied.
 JOBS = {
-    "skipped-files": "with-notes",
-    "unmatched-entry": "--config unmatched-entry.toml --allow skipped-files with-notes",
+    "skipped-files": "with-subfolder",
+    "unmatched-entry": "--config unmatched-entry.toml with-notes",
 }
 
 # Only the library gives the first two, and only `merge` the last.
@@ -78,7 +75,6 @@ def deny_and_allow(store: Store, program: Program, name: str, command: str) -> N
     assert name in found, f"{command} gives {found}, but not {name}"
 
     others = " ".join(f"--allow {other}" for other in sorted(found - {name}))
-    record(store, PASSED, command)
     record(store, DENIED, f"{command} --deny-warnings {others}")
     record(store, PASSED, f"{command} --deny-warnings --allow {','.join(sorted(found))}")
 

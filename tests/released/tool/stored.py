@@ -259,10 +259,10 @@ class Store:
             )
 
     def checkpoint(self, file: str, *arguments: str) -> None:
-        """A run that resumes prints the results of the first run, and so the times that they took."""
+        """Writes a checkpoint, and records a run that resumes from it."""
         command = ["check", "--checkpoint", file, *arguments]
-        times = [result["elapsed_ms"] for _, result in self.program.results(*command)]
-        self.record(*command, "--format", "jsonl", resumes={"elapsed_ms": times})
+        self.program.results(*command)
+        self.record(*command, "--format", "jsonl", resumes=True)
 
     def joined(self) -> None:
         """A history of several files, whose results name them. It is violated unless their clocks may differ."""

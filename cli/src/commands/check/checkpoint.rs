@@ -6,7 +6,6 @@
 
 mod form;
 mod identity;
-mod legacy;
 mod searches;
 
 pub(super) use searches::Searches;
@@ -107,8 +106,7 @@ impl Checkpoint {
     /// # Errors
     /// If the file is not a checkpoint, because its content would be lost.
     pub(super) fn open(path: &Path, run: &Run<'_>) -> Result<(Self, Earlier, Option<String>), Failure> {
-        let identity = Identity::of(run);
-        Self::with_header(path, run.args.every, Header::new(legacy::options(run, &identity), identity))
+        Self::with_header(path, run.args.every, Header::new(Identity::of(run)))
     }
 
     fn with_header(

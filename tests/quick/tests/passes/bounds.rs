@@ -40,8 +40,8 @@ fn a_bound_on_staleness_doubts_its_clocks_under_every_model() {
             assert!(names("behind").contains("skewed-clocks"));
             assert!(!names("behind --clock-error 100").contains("skewed-clocks"));
             assert!(names("stopped").contains("coarse-clock"));
-            assert!(names("exact --clock-error 9000").contains("long-clock-error"));
-            assert!(names("exact --clock-error 5ns").contains("assumed-time-unit"));
+            assert!(names("exact --clock-error 9000").contains("untested"));
+            assert_eq!(names("exact --clock-error 5ns").first(), None, "it holds in every unit");
         }
     }
 

@@ -106,6 +106,7 @@ fn every_data_type_names_the_missing_link() {
 #[test]
 fn every_entry_point_warns_denies_and_allows() {
     for (harness, model, name, message) in BROKEN {
+        let by_default = if name == "untested" { 4 } else { 0 };
         let text = harness.record("register");
         let folder = folder(&[("run", &text)]);
         run(&folder, &format!("check -m {model} run -o results.jsonl"));
@@ -115,7 +116,7 @@ fn every_entry_point_warns_denies_and_allows() {
         for command in commands.iter().map(String::as_str).chain(["merge results.jsonl"]) {
             let ran = run(&folder, command);
             let is_named = said(&ran).contains(message) && ran.out.contains(&format!("[{name}]"));
-            assert!(ran.code == 0 && is_named, "{harness:?}, {command}: {}", ran.out);
+            assert!(ran.code == by_default && is_named, "{harness:?}, {command}: {}", ran.out);
 
             let denied = run(&folder, &format!("{command} --deny-warnings --allow excerpt --format jsonl"));
             assert!(denied.code == 4 && warnings(&denied).contains(name), "{harness:?}, {command}");
@@ -129,7 +130,8 @@ fn every_entry_point_warns_denies_and_allows() {
         }
 
         let check = Check::new(model.parse().unwrap());
-        assert_eq!([check.bytes(&text).exit_code(), check.deny_warnings().bytes(&text).exit_code()], [0, 4]);
+        let codes = [check.bytes(&text).exit_code(), check.deny_warnings().bytes(&text).exit_code()];
+        assert_eq!(codes.map(i32::from), [by_default, 4]);
     }
 }
 
@@ -142,8 +144,8 @@ fn padded(text: &str) -> String {
 fn a_long_stream_warns_of_the_pair_that_it_cannot_check() {
     let text = Sound.record("register");
     let folder = folder(&[("short", &text), ("long", &padded(&text))]);
-    let codes = ["short", "long"]
-        .map(|name| run(&folder, &format!("monitor -m writes-follow-reads --deny-warnings {name}")).code);
+    let codes =
+        ["short", "long"].map(|name| run(&folder, &format!("monitor -m writes-follow-reads {name}")).code);
     assert_eq!(codes, [0, 4]);
 }
 
@@ -175,7 +177,7 @@ fn typed_calls_are_tested_too() {
         let calls = log.finish();
 
         for model in [Model::Sequential, Model::Causal] {
-            let check = Check::new(model).deny_warnings();
+            let check = Check::new(model);
             assert_eq!(check.calls(&calls, &Registers::new()).exit_code(), code, "{model}");
             check.allow(WarningKind::Untested).calls(&calls, &Registers::new()).assert_ok();
         }
@@ -189,9 +191,13 @@ fn a_test_is_found_across_a_long_history() {
     let mut load = String::from("process,f,key,value\n1,write,x,1\n2,read,x,1\n");
     (0..KEYS).for_each(|key| writeln!(load, "1,write,{key},1").unwrap());
 
-    for (reader, code) in [(2, 0), (3, 4)] {
-        let report = Check::new(Model::Fifo).deny_warnings().bytes(format!("{load}{reader},read,x,1\n"));
+    // The last reads are of keys that a sample of the load leaves out.
+    let late = format!("2,read,{},1\n2,read,{},1", KEYS - 1, KEYS - 2);
+    let unrelated = format!("2,read,{},1\n3,read,{},1", KEYS - 1, KEYS - 2);
+    for (end, code) in [("2,read,x,1", 0), ("3,read,x,1", 4), (&late, 0), (&unrelated, 4)] {
+        let report = Check::new(Model::Fifo).bytes(format!("{load}{end}\n"));
         assert_eq!(report.exit_code(), code, "{report}");
+        assert!(!report.to_string().contains("sample"), "{report}");
     }
 }
 

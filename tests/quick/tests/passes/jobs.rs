@@ -11,6 +11,22 @@ const UNTESTED: &str = r#"{"process":0,"f":"write","value":1,"outcome":"fail","s
 {"process":1,"f":"read","value":null,"start":2,"end":3}
 "#;
 
+/// A tested history whose operations do not overlap.
+fn serial() -> String {
+    let line = |step: usize| {
+        let (f, value, start) = (["write", "read"][step % 2], step / 2, 10 * step);
+        format!(r#"{{"process":0,"f":"{f}","value":{value},"start":{start},"end":{}}}"#, start + 5) + "\n"
+    };
+    (0..8).map(line).collect()
+}
+
+/// One file with these histories.
+fn many(histories: &[&str]) -> String {
+    let named =
+        |(number, text): (usize, &&str)| format!("{{\"history\":\"h{number}\"}}\n{}\n", text.trim_end());
+    histories.iter().enumerate().map(named).collect()
+}
+
 /// A folder `runs` with sound histories and these files.
 fn project(config: &str, files: &[(&str, &str)]) -> TempDir {
     let project = folder(&[("tribunal.toml", config)]);
@@ -37,27 +53,42 @@ fn shards(project: &TempDir, commands: [&str; 2]) -> [String; 2] {
 fn a_policy_means_the_same_undivided_in_shards_and_from_a_checkpoint() {
     let deny = "[check]\ndeny-warnings = true\n[profile]\ndeny-warnings = true\n";
     let entry = |name: &str, key: &str| format!("[[history]]\nname = '{name}'\n{key}\n");
-    let (untested, other) = (("odd.jsonl", UNTESTED), ("notes.txt", "no history"));
-    let (sound, vacuous) = (("odd.jsonl", CONSISTENT), ("odd.jsonl", CONSISTENT.lines().next().unwrap()));
+    let (untested, sound) = (("odd.jsonl", UNTESTED), ("odd.jsonl", CONSISTENT));
+    let (notes, log) = (("notes.txt", "no history"), ("odd.txt", "12:00 ann: get x gave 7"));
+    let vacuous = ("odd.jsonl", CONSISTENT.lines().next().unwrap());
+    let serial = serial();
+    let advised = ("odd.jsonl", serial.as_str());
+    let (all_idle, one_tested) =
+        (many(&[UNTESTED, vacuous.1, UNTESTED]), many(&[UNTESTED, CONSISTENT, vacuous.1]));
+    let (all_idle, one_tested) = (("odd.jsonl", all_idle.as_str()), ("odd.jsonl", one_tested.as_str()));
 
     for (config, options, file, code) in [
-        (String::new(), "--strict", untested, 0),
-        (deny.into(), "", sound, 0),
-        (deny.into(), "", untested, 4),
-        (deny.into(), "--allow untested", untested, 0),
-        (deny.to_owned() + &entry("odd*", "allow = 'untested'"), "", untested, 0),
-        (deny.to_owned() + &entry("1*", "allow = 'untested'"), "", untested, 4),
-        (deny.to_owned() + &entry("odd*", "deny-warnings = false"), "", untested, 0),
-        (entry("odd*", "deny-warnings = false"), "--deny-warnings", untested, 4),
-        (entry("odd*", "deny-warnings = true"), "", untested, 4),
-        (entry("1*", "deny-warnings = true"), "", untested, 0),
-        (deny.into(), "", vacuous, 4),
+        (String::new(), "", sound, 0),
+        (String::new(), "", untested, 4),
+        (String::new(), "--allow untested", untested, 0),
+        (entry("odd*", "allow = 'untested'"), "", untested, 0),
+        (entry("1*", "allow = 'untested'"), "", untested, 4),
+        (entry("odd*", "deny-warnings = false"), "", untested, 4),
+        (String::new(), "", ("run#1.jsonl", UNTESTED), 4),
+        (String::new(), "", vacuous, 4),
+        (String::new(), "--allow vacuous", vacuous, 0),
         (deny.into(), "--allow vacuous", vacuous, 0),
-        (deny.into(), "", other, 4),
-        (deny.into(), "--allow skipped-files", other, 0),
-        (entry("gone*", "at-most = 'stale=0'"), "", sound, 0),
-        (entry("gone*", "at-most = 'stale=0'"), "--deny-warnings", sound, 4),
-        (entry("gone*", "at-most = 'stale=0'"), "--deny-warnings --allow unmatched-entry", sound, 0),
+        (String::new(), "", all_idle, 4),
+        (String::new(), "", one_tested, 0),
+        (deny.into(), "", one_tested, 4),
+        (String::new(), "", advised, 0),
+        (deny.into(), "", sound, 0),
+        (deny.into(), "", advised, 4),
+        (deny.to_owned() + &entry("odd*", "deny-warnings = false"), "", advised, 0),
+        (entry("odd*", "deny-warnings = false"), "--deny-warnings", advised, 4),
+        (entry("odd*", "deny-warnings = true"), "", advised, 4),
+        (entry("1*", "deny-warnings = true"), "", advised, 0),
+        (deny.into(), "", notes, 0),
+        (String::new(), "", log, 4),
+        (String::new(), "--allow skipped-files", log, 0),
+        (entry("gone*", "unknown = 'warn'"), "", sound, 0),
+        (entry("gone*", "at-most = 'stale=0'"), "", sound, 4),
+        (entry("gone*", "at-most = 'stale=0'"), "--allow unmatched-entry", sound, 0),
     ] {
         for command in ["check", "profile"].iter().take(cases(1, 2)).map(|name| format!("{name} {options}")) {
             let project = project(&config, &[file]);
@@ -83,17 +114,60 @@ fn a_policy_means_the_same_undivided_in_shards_and_from_a_checkpoint() {
 }
 
 #[test]
-fn a_checkpoint_does_not_hide_a_denied_warning() {
-    let project = project("", &[("odd.jsonl", UNTESTED)]);
+fn a_checkpoint_does_not_hide_a_warning() {
+    let project = project("", &[("odd.jsonl", &serial())]);
     assert_eq!(run(&project, "check runs --checkpoint saved").code, 0);
     assert_eq!(run(&project, "check runs --checkpoint saved --deny-warnings").code, 4);
 
     // The operations stay the same.
-    for (text, code) in
-        [(CONSISTENT.to_owned(), 0), (CONSISTENT.replacen('}', r#","flavour":"mint"}"#, 1), 4)]
-    {
-        fs::write(project.path().join("runs/odd.jsonl"), text).unwrap();
-        assert_eq!(run(&project, "check runs --checkpoint saved --deny-warnings").code, code);
+    let left_open = format!("{CONSISTENT}{{\"event\":\"annotation\",\"open_calls\":1}}\n");
+    let refused = CONSISTENT.replace(r#""value":2,"start":14"#, r#""value":2,"applied":false,"start":14"#);
+    for text in [left_open, refused] {
+        fs::write(project.path().join("runs/odd.jsonl"), CONSISTENT).unwrap();
+        assert_eq!(run(&project, "check runs --checkpoint saved").code, 0);
+        fs::write(project.path().join("runs/odd.jsonl"), &text).unwrap();
+        assert_ne!(run(&project, "check runs --checkpoint saved").code, 0, "{text}");
+    }
+}
+
+#[test]
+fn only_a_subfolder_with_a_history_is_skipped() {
+    for (file, text, code) in [
+        ("notes.md", "Read this first.", 0),
+        ("server.log", "listening\nelected\n", 0),
+        ("settings.json", r#"{"nodes":3}"#, 0),
+        ("run.jsonl", CONSISTENT, 4),
+        ("run.out", CONSISTENT, 4),
+        ("run.csv", "a,b\n1,2\n", 4),
+        ("clients.log", "12:00 ann: get x gave 7\n", 4),
+    ] {
+        for subfolder in ["runs/one", "runs/one/two/three"] {
+            let project = project("", &[]);
+            fs::create_dir_all(project.path().join(subfolder)).unwrap();
+            fs::write(project.path().join(subfolder).join(file), text).unwrap();
+
+            let ran = run(&project, "check runs --report page.html");
+            let page = fs::read_to_string(project.path().join("page.html")).unwrap();
+            let is_named = [&ran.err, &page].map(|text| text.contains("skipped-files"));
+            assert_eq!((ran.code, is_named), (code, [code == 4; 2]), "{subfolder}/{file}: {}", ran.err);
+        }
+    }
+}
+
+#[test]
+fn a_history_that_stops_before_the_end_of_its_run_is_no_pass() {
+    let end = r#"{"event":"annotation","end_of_run":true}"#;
+    for (settings, last_line, code) in [
+        (r#""duration":20,"marks_end":true"#, "", 4),
+        (r#""duration":20,"marks_end":true"#, end, 0),
+        (r#""duration":20"#, "", 4),
+        (r#""duration":20,"clients":8,"rate":0.5"#, "", 0),
+        (r#""duration":0.5"#, "", 0),
+    ] {
+        let header = format!(r#"{{"tribunal":1,"run":{{"workload":"register","op_timeout":1,{settings}}}}}"#);
+        let folder = folder(&[("run", &format!("{header}\n{CONSISTENT}{last_line}\n"))]);
+        assert_eq!(run(&folder, "check run").code, code, "{settings}");
+        assert_eq!(run(&folder, "check run --allow incomplete-run").code, 0, "{settings}");
     }
 }
 
@@ -152,7 +226,7 @@ fn shards_must_share_their_models_and_bounds() {
         (["check", "check -m causal"], 2),
         (["check", "check --at-most stale=0"], 2),
         (["profile --at-most stale=1", "profile --at-most stale=0"], 2),
-        (["check -m causal,fifo", "check -m fifo,causal --threads 1"], 0),
+        (["check -m causal,fifo --allow untested", "check -m fifo,causal --allow untested --threads 1"], 0),
     ] {
         shards(&project, commands);
         assert_eq!(run(&project, "merge 1 2").code, code, "{commands:?}");

@@ -28,7 +28,8 @@ const QUEUE: &str = r#"{"process":0,"f":"enqueue","value":1}
 
 fn project(config: &str) -> TempDir {
     folder(&[
-        ("tribunal.toml", config),
+        // These histories are too short to test most models.
+        ("tribunal.toml", &format!("{config}\n[[history]]\nname = '*'\nallow = 'untested'\n")),
         ("overlap.toml", "overlap = true"),
         ("good", CONSISTENT),
         ("lagging", LAGGING),

@@ -194,6 +194,11 @@ fn in_terms_of_library(report: &str) -> String {
         report = report.replace(&format!("--spec {}", kind.name()), &call);
     }
 
+    for kind in tribunal::report::WarningKind::ALL {
+        report =
+            report.replace(&format!("--allow {kind}"), &format!("`Check::allow(WarningKind::{kind:?})`"));
+    }
+
     for (option, method) in [
         ("[read] in tribunal.toml or --mapping FILE", "`Check::mapping`"),
         ("-m strict-serializable", "`Check::new(\"strict-serializable\".parse()?)`"),

@@ -10,6 +10,7 @@ name = "cache-*"
 model = ["sequential", "causal"]
 violates = "linearizable"
 reason = "the cache lags"
+allow = "untested"
 "#;
 
 fn project(config: &str) -> TempDir {

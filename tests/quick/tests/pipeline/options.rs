@@ -35,7 +35,7 @@ fn strict_holds_each_history_to_all_its_expectations() {
         let lenient = run_in(folder.path(), &["check", "-m", "causal", "h"]);
         assert_eq!(
             (lenient.code, lenient.out.contains("warning: [unmet-expectation]")),
-            (0, warns),
+            (if warns { 4 } else { 0 }, warns),
             "{expected}"
         );
 

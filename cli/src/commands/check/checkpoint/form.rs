@@ -4,9 +4,9 @@
 //! each fully checked history, with its results in the output format. The last line lists the saved searches and their sizes in
 //! bytes. These bytes follow, and then a checksum of everything.
 
+use super::Known;
 use super::identity::Identity;
 use super::searches::States;
-use super::{Known, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::io::{self, Write};
@@ -19,9 +19,7 @@ pub(super) struct Header {
     checkpoint: u8,
     /// The version of the program, because another [`series`] may check differently.
     version: String,
-    /// The options in the [`legacy`] form.
-    options: String,
-    /// Releases up to 0.1.1 neither write nor read it.
+    /// Releases up to 0.1.1 lack it.
     identity: Option<Identity>,
     /// The release whose verdicts it has. Another one may have corrected them. Those up to 0.1.4 lack this.
     judged_by: Option<String>,
@@ -30,20 +28,12 @@ pub(super) struct Header {
 const FORM: u8 = 2;
 
 impl Header {
-    pub(super) fn new(options: String, identity: Identity) -> Self {
+    pub(super) fn new(identity: Identity) -> Self {
         Self {
             checkpoint: FORM,
             version: env!("CARGO_PKG_VERSION").into(),
-            options,
             identity: Some(identity),
             judged_by: Some(env!("CARGO_PKG_VERSION").into()),
-        }
-    }
-
-    fn is_same_run(&self, other: &Self) -> bool {
-        match (&self.identity, &other.identity) {
-            (Some(own), Some(other)) => own == other,
-            _ => legacy::chosen(&self.options) == legacy::chosen(&other.options),
         }
     }
 }
@@ -131,7 +121,8 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
         Some(found) if series(&found.version) != series(&header.version) => {
             return refused(&format!("is a checkpoint of version {}", found.version));
         }
-        Some(found) if !found.is_same_run(header) => {
+        // Only verdicts depend on the options.
+        Some(found) if found.judged_by == header.judged_by && found.identity != header.identity => {
             return refused("is the checkpoint of a run with other options");
         }
         Some(found) => found.judged_by,

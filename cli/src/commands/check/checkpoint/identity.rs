@@ -1,7 +1,6 @@
 //! The options that saved results depend on. A run resumes only a checkpoint with the same ones.
 //!
-//! The patterns here name every field, so a new option does not compile until it is added or ignored. An option that is not set adds
-//! nothing, so a new one leaves older checkpoints valid. Names, values and their order are stored, and must not change.
+//! The patterns here name every field, so a new option does not compile until it is added or ignored.
 
 use super::Run;
 use crate::args::ReadArgs;
@@ -30,10 +29,6 @@ impl Identity {
         renderers.iter().for_each(|renderer| identity.add_report(renderer));
         rules.iter().for_each(|rule| identity.add_rule(rule));
         identity
-    }
-
-    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        self.options.iter().map(|(name, _)| name.as_str())
     }
 
     fn add_question(&mut self, question: &Question) {

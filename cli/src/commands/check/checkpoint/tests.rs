@@ -3,7 +3,7 @@
 use super::*;
 
 fn header(model: &str) -> Header {
-    Header::new(String::new(), serde_json::from_value(serde_json::json!([["model", model]])).unwrap())
+    Header::new(serde_json::from_value(serde_json::json!([["model", model]])).unwrap())
 }
 
 fn open(path: &Path, model: &str) -> (Checkpoint, Earlier, Option<String>) {
@@ -67,15 +67,28 @@ fn what_was_judged_is_found_again_and_whatever_else_is_refused_by_name() {
 }
 
 #[test]
-fn in_the_legacy_form_only_options_that_are_set_must_be_the_same() {
-    let resumes = |written: &str, given: &str| legacy::chosen(written) == legacy::chosen(given);
+fn the_searches_of_another_release_resume_without_its_verdicts() {
+    let mut earlier_header = serde_json::json!(header("a"));
+    earlier_header["judged_by"].take();
+    let judged = ("done.jsonl".to_owned(), 7);
+    let line = Line {
+        history: judged.0.clone(),
+        fingerprint: format!("{:032x}", judged.1),
+        tally: Tally::default(),
+        results: Vec::new(),
+        files: Vec::new(),
+    };
+    let state = (5, Arc::new(vec![1, 2, 3]));
 
-    assert!(resumes(
-        "Read { spec: Some(Set) }",
-        "Read { types: [], spec: Some(Set), excerpt: false, of: None }"
-    ));
-    assert!(!resumes("Read { spec: None }", "Read { spec: None, excerpt: true }"));
-    assert!(!resumes("Read { order: None }", "Read { order: Some(None) }"));
-    assert!(!resumes("Read { keyed: Some(1), of: None }", "Read { keyed: None, of: Some(1) }"));
-    assert!(!resumes(r#"Some("\" a: None")"#, r#"Some("\" b: None")"#), "a string is not looked into");
+    let mut file = tempfile::NamedTempFile::new().unwrap();
+    let (header, lines) =
+        (serde_json::from_value(earlier_header).unwrap(), format!("{}\n", serde_json::json!(line)));
+    form::write(&mut file, &header, &lines, &vec![(("long.jsonl".into(), 8), vec![state.clone()])]).unwrap();
+
+    let (checkpoint, earlier, warning) = open(file.path(), "b");
+    assert!(warning.unwrap().contains("is of another release"));
+    assert!(earlier.of(&judged).is_none());
+    assert!(earlier.of(&("long.jsonl".to_owned(), 9)).is_none());
+    assert_eq!(earlier.searches.of("long.jsonl").unwrap().states(), [state]);
+    assert_eq!(checkpoint.remark(), None);
 }

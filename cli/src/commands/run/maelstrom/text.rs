@@ -2,7 +2,7 @@
 
 use super::verdict::{Verdict, standing_word};
 use crate::console::Console;
-use crate::report::{Exit, Joiner, Look, ReportFormat, Role, count, plain};
+use crate::report::{Exit, Joiner, Look, Outcome, ReportFormat, Role, count, plain};
 use crate::text::clean;
 use indicatif::HumanCount;
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ pub(super) fn warnings(verdict: &Verdict<'_>) -> Vec<String> {
     warnings.extend(summary.warnings.iter().cloned());
     warnings.extend(summary.was_interrupted.then(|| "the test was interrupted, so it is no pass".into()));
     warnings.extend(
-        (verdict.exit() == Exit::Empty)
+        (verdict.exit() == Exit::Empty && !verdict.outcomes.iter().any(Outcome::is_telling))
             .then(|| "nothing was checked: no operation has a result to check".into()),
     );
     warnings
