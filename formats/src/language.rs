@@ -7,6 +7,7 @@ pub(crate) mod clock;
 pub(crate) mod error_texts;
 pub(crate) mod hints;
 pub(crate) mod identifiers;
+pub(crate) mod inserts;
 pub(crate) mod keyed;
 pub(crate) mod ledger;
 pub(crate) mod meaning;

@@ -113,6 +113,11 @@ impl Alternative {
     pub fn entries_for_times(history: &History) -> Vec<Remedy> {
         Hint::offer(&[], &hints_for_times(history))
     }
+
+    /// For a history without clients: the entries for the unused fields that may name them.
+    pub fn entries_for_clients(history: &History) -> Vec<Remedy> {
+        Hint::offer(&[], Assumptions::of(history).into_iter().flat_map(|known| &known.clients))
+    }
 }
 
 impl Inspection {

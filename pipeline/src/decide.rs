@@ -93,16 +93,27 @@ impl Pipeline {
 /// The feature of a recording that a model cannot take, and the sentence that says so.
 pub(crate) fn refusal(history: &History, model: Model) -> Option<(&'static str, Message)> {
     if history.lacks_clients() && needs_clients(history, model) {
-        let message =
-            Message::new(format!("{model} needs the client of each operation, but this history has none"))
-                .help("ask for linearizable")
-                .or("find that field with `tribunal inspect` and add fields = { process = \"NAME\" } to a \
-                     mapping");
-        return Some(("no clients", message));
+        return Some(("no clients", without_clients(history, model)));
     }
 
     let of_clocks = clock_error::refusal(history, model).map(|why| ("clock error", why));
     of_clocks.or_else(|| Some(("overlap", overlap::refusal(history, model)?.into())))
+}
+
+#[cfg_attr(not(feature = "formats"), expect(unused_variables, reason = "only a reader knows unused fields"))]
+fn without_clients(history: &History, model: Model) -> Message {
+    let message =
+        Message::new(format!("{model} needs the client of each operation, but this history has none"))
+            .help("ask for linearizable");
+
+    #[cfg(feature = "formats")]
+    {
+        let entries = tribunal_formats::Alternative::entries_for_clients(history);
+        if !entries.is_empty() {
+            return message.with(entries);
+        }
+    }
+    message.or("find that field with `tribunal inspect` and add fields = { process = \"NAME\" } to a mapping")
 }
 
 /// Whether a model asks more of the operations of one client than their times do.

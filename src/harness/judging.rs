@@ -152,9 +152,8 @@ impl Trial {
 
     /// Refuses a pass with a warning that makes it inconclusive.
     fn refuse_doubted(&self, outcome: &Outcome) -> Result<(), Failure> {
-        let fails = |note: &&Note| {
-            note.warning_kind().is_some_and(WarningKind::is_doubt) && !self.allows(note)
-        };
+        let fails =
+            |note: &&Note| note.warning_kind().is_some_and(WarningKind::is_doubt) && !self.allows(note);
         let Some(doubt) = outcome.notes.iter().find(fails) else { return Ok(()) };
 
         let doubt = doubt.addressed_to(Audience::Library).labelled();

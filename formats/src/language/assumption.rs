@@ -20,6 +20,7 @@ use std::sync::{Arc, OnceLock};
 use tribunal_history::advice::{Phrase, Remedy};
 use tribunal_history::history::units::SECOND;
 use tribunal_history::history::{Datum, EventOrder, History, OpId, Outcome};
+use tribunal_history::model::Model;
 use tribunal_history::spec::SpecKind;
 
 /// One choice of a meaning.
@@ -196,9 +197,9 @@ impl Alternative {
         &self.hint.case
     }
 
-    /// Whether it is worth a check after a pass, or after a violation.
-    pub fn concerns(&self, is_violation: bool, is_isolation: bool) -> bool {
-        self.risk.concerns(is_violation, is_isolation)
+    /// Whether it is worth a check after a pass, or after a violation. A bound has no model.
+    pub fn concerns(&self, is_violation: bool, model: Option<Model>) -> bool {
+        self.risk.concerns(is_violation, model)
     }
 
     /// Whether a violation stands although this reading removes it.
@@ -253,7 +254,9 @@ pub(crate) struct Assumptions {
     pub(crate) list: Vec<Assumption>,
     /// The names of all unused fields.
     pub(crate) unused: Vec<Box<str>>,
-    /// One for each of them, on which hints are tried.
+    /// For a history without clients: the entries for the unused fields that may name them.
+    pub(crate) clients: Vec<Hint>,
+    /// One for each unused field, on which hints are tried.
     pub(crate) examples: Vec<Example>,
     /// The standard names that inference gave to recorded functions.
     pub(crate) functions: BTreeMap<Box<str>, Box<str>>,
@@ -316,6 +319,7 @@ impl Assumptions {
         let all = Self {
             list: [assumption].into_iter().chain(known.list.iter().cloned()).collect(),
             unused: known.unused.clone(),
+            clients: known.clients.clone(),
             examples: known.examples.clone(),
             functions: known.functions.clone(),
             spelling: known.spelling.clone(),

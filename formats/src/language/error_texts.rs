@@ -39,7 +39,11 @@ impl Gist {
 
     /// Whether it says that no response came.
     pub(crate) fn is_timeout(&self) -> bool {
-        super::words::answers::is_timeout(&self.0.concat())
+        self.says(super::words::answers::is_timeout)
+    }
+
+    pub(crate) fn says(&self, test: fn(&str) -> bool) -> bool {
+        test(&self.0.concat())
     }
 }
 

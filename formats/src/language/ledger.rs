@@ -6,7 +6,7 @@
 //! | a result that says only that the operation succeeded | nothing |
 //! | any other result or error of a successful operation | an error; a warning if it can only be an identifier |
 //! | a condition on an operation that changes state; levels that differ between transactions | an error |
-//! | a no on an operation that changes state; an error beside a result; an expiry | a warning; the operation is suspect |
+//! | a no on an operation that changes state; an error beside a result; an expiry | the operation is suspect, which may explain a violation |
 //! | anything else | its values are kept, and [`closing`] decides by all of them |
 //!
 //! Under [`strict`](ReadOptions::strict) the last two are errors. Each message ends with the entries of a mapping that settle it.
@@ -16,7 +16,7 @@ mod closing;
 mod errors;
 mod failures;
 mod fields;
-
+mod hidden;
 mod variety;
 
 pub(crate) use advice::{Question, event_rules, question};
@@ -87,6 +87,8 @@ struct Entry {
     integers: Integers,
     /// In a followed history, this stands in for the column.
     variety: Variety,
+    /// Its values have been looked at for [what they may hide](hidden).
+    is_examined: bool,
 }
 
 /// Which integers a field has had. A 0 is a no only in a field that also has a 1, and no other integer.
@@ -115,6 +117,12 @@ impl Entry {
         }
     }
 
+    /// Whether only its name and its first values are known, and suggest a result or a refusal.
+    fn may_hide(&self) -> bool {
+        let may_refuse = self.suspicion().is_some_and(|suspicion| !suspicion.is_expiry);
+        !self.is_examined && (may_refuse || self.class == Class::Result)
+    }
+
     fn suspicion(&self) -> Option<&Suspicion> {
         let Integers { has_zero, has_one, has_other } = self.integers;
         self.suspicion.as_ref().filter(|_| !has_zero || has_one && !has_other)
@@ -141,7 +149,7 @@ pub(crate) struct Ledger {
     pub(crate) assumptions: Vec<Assumption>,
     failures: Failures,
     errors: Vec<(OpId, ErrorReport)>,
-    /// The field that asks for less than linearizability, unless it has the standard name and values.
+    /// The field that asks for less than linearizability, unless it has the standard name.
     pub(crate) lowered_by: Option<Box<str>>,
     /// What the first record calls its process.
     pub(crate) process_field: Option<Box<str>>,
@@ -153,6 +161,8 @@ pub(crate) struct Ledger {
     pub(crate) writes_say_ok: bool,
     /// The records of reads had the field for results.
     pub(crate) has_moved_results: bool,
+    /// How many reads of null the reader has made out of other operations.
+    pub(crate) implied_nulls: usize,
     /// The versions that no header claims. Another field may be a condition on them.
     versions: Column,
     /// In a followed history: the name and the line of the first field with a new sort of value, since this was cleared.
@@ -319,6 +329,12 @@ impl Ledger {
             {
                 column.writes.push(function.into());
             }
+            if changes && is_new(&column.updates) && !self.has_statements {
+                column.updates.push(function.into());
+            }
+            if writes && builder.micro(op, 0).value == Value::NULL && is_new(&column.deletes) {
+                column.deletes.push(function.into());
+            }
             column.is_beside_value |= record.has_value;
             column.is_beside_success |= succeeded;
             column.push(op, value);
@@ -381,6 +397,7 @@ impl Ledger {
             example: None,
             integers: Integers::default(),
             variety: Variety::default(),
+            is_examined: false,
         });
         self.entries.len() - 1
     }
@@ -468,30 +485,44 @@ impl Ledger {
         self.count
     }
 
-    /// The warnings about all fields that were left over, whatever their values.
+    /// The warnings and remarks about all fields that were left over, whatever their values.
     pub(crate) fn warnings(&self) -> Vec<Warning> {
         let left = || self.entries.iter().filter(|entry| entry.lines > 0);
-        let mut warnings: Vec<Warning> =
-            left().filter_map(|entry| Some(entry.suspicion()?.warning.clone())).take(SHOWN).collect();
-
-        let others: Vec<&Entry> = left().filter(|entry| entry.suspicion().is_none()).collect();
-        let shown = &others[..others.len().min(SHOWN)];
-        let counted = |entry: &&Entry| {
-            let plural = if entry.lines == 1 { "" } else { "s" };
-            format!("\"{}\" (on {} line{plural})", shorten(&entry.column.name), entry.lines)
+        let of_suspicion = |entry: &Entry| {
+            let warning = &entry.suspicion()?.warning;
+            Some(if entry.may_hide() { warning.clone() } else { warning.as_remark() })
         };
-        if !shown.is_empty() {
-            let names: Vec<String> = shown.iter().map(counted).collect();
-            let more = others.len() - shown.len();
-            let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-            let mut paths = Vec::from_iter(shown.iter().flat_map(|entry| entry.unused_paths()));
-            paths.dedup();
-            let hint = advice::ignoring(paths.iter().map(String::as_str));
-            let text = Message::new(format!("the check does not use {}{more}", names.join(", ")));
-            warnings.push(Warning::new(text.with([see_inspect()])).offering([hint]));
-        }
+        let (doubtful, harmless): (Vec<&Entry>, Vec<&Entry>) = left().partition(|entry| entry.may_hide());
+        let mut warnings =
+            Vec::from_iter(doubtful.iter().chain(&harmless).copied().filter_map(of_suspicion).take(SHOWN));
+
+        warnings.extend(not_used(doubtful));
+        warnings.extend(not_used(harmless).as_ref().map(Warning::as_remark));
         warnings
     }
+}
+
+/// The warning that lists those of these fields that are not suspect.
+fn not_used(mut entries: Vec<&Entry>) -> Option<Warning> {
+    entries.retain(|entry| entry.suspicion().is_none());
+    let shown = &entries[..entries.len().min(SHOWN)];
+    if shown.is_empty() {
+        return None;
+    }
+
+    let counted = |entry: &&Entry| {
+        let plural = if entry.lines == 1 { "" } else { "s" };
+        format!("\"{}\" (on {} line{plural})", shorten(&entry.column.name), entry.lines)
+    };
+    let names: Vec<String> = shown.iter().map(counted).collect();
+    let more = entries.len() - shown.len();
+    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    let mut paths = Vec::from_iter(shown.iter().flat_map(|entry| entry.unused_paths()));
+    paths.dedup();
+
+    let hint = advice::ignoring(paths.iter().map(String::as_str));
+    let text = Message::new(format!("the check does not use {}{more}", names.join(", ")));
+    Some(Warning::new(text.with([see_inspect()])).offering([hint]))
 }
 
 /// Whether an operation may change its object.

@@ -23,14 +23,23 @@ pub(crate) fn fences(answers: u64) -> Option<String> {
     (answers > 0).then_some(note)
 }
 
-/// Chooses the data type of a history with a drain, if none was named.
-pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Option<Phrase> {
+/// Chooses the data type of a history with a drain, if none was named. Jepsen's tests that drain a queue do
+/// not check its order.
+pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Option<(Phrase, Assumption)> {
     if !builder.has_drains() || builder.spec().is_some() || options.spec.is_some() {
         return None;
     }
     builder.set_spec("bag");
     let note = say("a queue that is drained is taken for one without order, a bag");
-    Some(note.aside(Setting::spec(SpecKind::Queue) + ": first in, first out"))
+    let note = note.aside(Setting::spec(SpecKind::Queue) + ": first in, first out");
+
+    let taken = Hint::spec("the queue has no order", SpecKind::Bag.name());
+    let other = Hint::spec("the queue is first in, first out", SpecKind::Queue.name());
+    let method = Method::DataType { spec: SpecKind::Queue, functions: &[], is_reversed: false };
+    Some((
+        note,
+        Assumption::about(AssumptionKind::Drain, "a drain", 0, taken).or_by(method, other, Risk::MayHide),
+    ))
 }
 
 /// The note about some records whose order is not that of their lines.

@@ -12,6 +12,7 @@
 //! | nothing was there | it is a flag on the reads that returned a zero | [`results`] |
 //!
 //! [`steps`] has the roles of a field within the statements of a transaction. No role contradicts what is [`settled`].
+//! [`refusals`], [`returned`] and [`lengths`] look at the values inside a field for what a pass may have missed.
 //!
 //! A field that is [`derived`] from the value has no role that could excuse a stale read.
 //!
@@ -26,32 +27,29 @@
 mod column;
 mod derived;
 mod groups;
+pub(crate) mod lengths;
 mod polarity;
 mod reading;
+pub(crate) mod refusals;
 mod results;
 mod retries;
+pub(crate) mod returned;
 mod settled;
 mod steps;
 mod updates;
 
 pub(crate) use column::{Column, Context, Idleness};
-pub(crate) use groups::{client, join_keys, may_name_objects};
+pub(crate) use groups::{client, join_keys, may_name_clients, may_name_objects};
 pub(crate) use polarity::opposite;
 pub(crate) use reading::{Part, Reading};
 pub(crate) use retries::repeated_id;
 pub(crate) use settled::means_success;
 
 use std::sync::Arc;
-use tribunal_history::spec::SpecKind;
 
 /// The readings of one column that fit its values. `others` are all columns of the history.
 pub(crate) fn readings(column: &Arc<Column>, others: &[Arc<Column>], context: &Context<'_>) -> Vec<Reading> {
-    let history = context.history;
-    let is_custom = history
-        .declared_spec()
-        .is_some_and(|spec| SpecKind::from_name(spec).is_none_or(|kind| kind == SpecKind::Custom));
-    // The operations of a log only stand for its records, and a user's data type declares its own fields.
-    if history.is_picture() || is_custom {
+    if !context.has_roles() {
         return Vec::new();
     }
 

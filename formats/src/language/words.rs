@@ -2,6 +2,7 @@
 
 pub(super) mod answers;
 pub(super) mod fields;
+pub(super) mod unused;
 pub(super) mod versions;
 
 pub(crate) use answers::{

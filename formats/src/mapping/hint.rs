@@ -80,11 +80,13 @@ impl Hint {
     }
 }
 
-/// A warning of the reader.
+/// A warning of the reader. It makes a pass inconclusive, unless it is a remark.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Warning {
     pub(crate) text: Message,
     pub(crate) hints: Vec<Hint>,
+    /// What it is about cannot hide a violation, or is tried on each pass.
+    is_remark: bool,
     /// Its copies share the message, so that the hints are tried once.
     message: Arc<OnceLock<Message>>,
 }
@@ -92,6 +94,15 @@ pub(crate) struct Warning {
 impl Warning {
     pub(crate) fn new(text: impl Into<Message>) -> Self {
         Self { text: text.into(), ..Self::default() }
+    }
+
+    /// One that is shown as a note.
+    pub(crate) fn remark(text: impl Into<Message>) -> Self {
+        Self::new(text).as_remark()
+    }
+
+    pub(crate) fn as_remark(&self) -> Self {
+        Self { is_remark: true, ..self.clone() }
     }
 
     pub(crate) fn offering(self, hints: impl IntoIterator<Item = Hint>) -> Self {
@@ -105,6 +116,7 @@ impl Warning {
 
     /// The same as one of a history's notes.
     pub(crate) fn note(&self, helps: impl FnMut(&&Hint) -> bool) -> Notice {
-        Notice::Warning(self.message(helps).clone())
+        let message = self.message(helps).clone();
+        if self.is_remark { Notice::Note(message) } else { Notice::Warning(message) }
     }
 }

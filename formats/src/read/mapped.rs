@@ -57,14 +57,15 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
         Format::Log => {}
         Format::Protocol | Format::Chronos if only_ignores => {}
         Format::Protocol | Format::Chronos => {
-            recording.warn(format!("of the mapping, only `ignore` applies to the format {format}"));
+            recording.notes.push(format!("of the mapping, only `ignore` applies to the format {format}"));
         }
-        _ => recording.warn(format!("the mapping does not apply to the format {format}")),
+        _ => recording.notes.push(format!("the mapping does not apply to the format {format}")),
     }
 
     if options.has_pattern() && format != Format::Table {
         recording
-            .warn(format!("`pattern` in the mapping does not apply to this file of the format {format}"));
+            .notes
+            .push(format!("`pattern` in the mapping does not apply to this file of the format {format}"));
     }
 
     let Ok(history) = &recording.history else { return recording };
@@ -91,7 +92,7 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
                 .kind(ErrorKind::Content)
                 .help("leave the option out: this input names its keys itself"));
         } else {
-            recording.warn(format!("`keyed` does not apply to {what}"));
+            recording.notes.push(format!("`keyed` does not apply to {what}"));
         }
     }
     recording

@@ -10,7 +10,7 @@ use crate::recording::Parsed;
 use crate::roles::{Part, Reading};
 use crate::{json, native, read};
 use rustc_hash::FxHashMap;
-use tribunal_history::history::{Datum, History, KeyId, OpId, Value};
+use tribunal_history::history::{Datum, Function, History, KeyId, OpId, Value};
 use tribunal_history::spec::SpecKind;
 
 type Fields = Vec<(Box<str>, Datum)>;
@@ -27,7 +27,8 @@ pub(super) fn with_role(history: &History, role: &Reading) -> Option<Parsed> {
         if !mapping.paths(Member::Result).is_empty() && may_have_lost_arguments(history, op) {
             return fields.retain(|(name, _)| **name != *Member::Result.name());
         }
-        if mapping.spec.is_some() {
+        let is_delete = history.function(op) == Function::Write;
+        if mapping.spec.is_some() && !role.names_deletes || role.names_deletes && is_delete {
             name_the_call(fields);
         }
         fields.extend(

@@ -80,12 +80,7 @@ impl Pipeline {
             let options = Options { spec, settle: self.settle(other), limits: limits.clone() };
             if verifies { verified_verdict(other, model, &options) } else { verdict(other, model, &options) }
         };
-        let inquiry = Inquiry {
-            reader: &self.reader,
-            finding,
-            is_isolation: matches!(model, Model::Isolation(_)),
-            judge,
-        };
+        let inquiry = Inquiry { reader: &self.reader, finding, model: Some(model), judge };
         let tried = inquiry.run(Checked { history, spec: outcome.spec }, &more);
 
         let claim = Claim {
@@ -96,7 +91,7 @@ impl Pipeline {
             is_strict: self.reader.is_strict,
         };
         let notes = consequences(&claim, &tried);
-        withdraw_warnings(outcome, &claim, &tried);
+        withdraw_remarks(outcome, &claim, &tried);
         outcome.notes.extend(notes?);
         Ok(())
     }
@@ -126,7 +121,7 @@ impl Pipeline {
             let counted = self.count(Case { history, ..case }, request);
             counted.map_or(Some(Finding::Vacuous), |anomalies| compare(bound, &anomalies, history))
         };
-        let inquiry = Inquiry { reader: &self.reader, finding, is_isolation: false, judge };
+        let inquiry = Inquiry { reader: &self.reader, finding, model: None, judge };
         let tried = inquiry.run(Checked { history, spec: Some(SpecKind::Register) }, &more);
 
         let claim = Claim {
@@ -145,7 +140,7 @@ pub(crate) fn pass_stands(history: &History, model: Model, options: &Options) ->
     // Another reading is made from the history, which has the user's options in it.
     let (reader, finding) = (&Reader::default(), Finding::Holds);
     let judge = &|other: &History, spec| verdict(other, model, &Options { spec, ..options.clone() });
-    let inquiry = Inquiry { reader, finding, is_isolation: matches!(model, Model::Isolation(_)), judge };
+    let inquiry = Inquiry { reader, finding, model: Some(model), judge };
 
     let claim = Claim { history, name: model.to_string().into(), finding, is_bound: false, is_strict: false };
     consequences(&claim, &inquiry.run(Checked { history, spec: options.spec }, &[])).is_ok()
@@ -158,19 +153,26 @@ fn consequences(claim: &Claim<'_>, tried: &[Tried<'_>]) -> Result<Vec<Note>, Que
     others.into_iter().chain(absent).filter_map(|tried| claim.consequence(tried).transpose()).collect()
 }
 
-/// Removes the reader's warnings about unused fields, where no role changes the verdict or an error says more.
-fn withdraw_warnings(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_>]) {
+/// Removes the reader's notes about unused fields, where no role changes the verdict or an error says more.
+fn withdraw_remarks(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_>]) {
+    let is_violated = claim.finding == Finding::Violated;
     // A field that may hold the missing results matters again once the violation is mended.
-    let may_matter = claim.finding == Finding::Violated
-        && tried.iter().any(|tried| tried.assumption.kind == AssumptionKind::AbsentResult);
+    let may_matter =
+        is_violated && tried.iter().any(|tried| tried.assumption.kind == AssumptionKind::AbsentResult);
 
-    for tried in tried.iter().filter(|tried| tried.assumption.kind == AssumptionKind::UnusedField) {
-        let is_harmless =
-            !may_matter && tried.with(|trial| trial == Trial::Same).len() == tried.assumption.others.len();
-        if (is_harmless || !tried.with(Trial::differs).is_empty())
-            && let Some(warning) = tried.assumption.warning(claim.history)
-        {
-            let withdrawn = Note::advised(Note::Unused, warning.clone());
+    for tried in tried {
+        let is_settled = match tried.assumption.kind {
+            AssumptionKind::UnusedField => {
+                let is_harmless =
+                    tried.with(|trial| trial == Trial::Same).len() == tried.assumption.others.len();
+                is_harmless && !may_matter || !tried.with(Trial::differs).is_empty()
+            }
+            // A refusal that is plausible beside a pass is an assumption of its own.
+            AssumptionKind::UnusedRefusal => claim.finding == Finding::Holds,
+            _ => false,
+        };
+        if is_settled && let Some(remark) = tried.assumption.warning(claim.history) {
+            let withdrawn = Note::info(remark.clone());
             outcome.notes.retain(|note| *note != withdrawn);
         }
     }

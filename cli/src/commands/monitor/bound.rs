@@ -62,10 +62,9 @@ impl Bound {
     }
 
     fn of(history: &History, model: Model, open_field: Option<String>) -> Self {
-        let is_isolation = matches!(model.on(history), Model::Isolation(_));
         let against = |is_violation| {
             let matters = |assumption: &&Assumption| {
-                assumption.others.iter().any(|other| other.concerns(is_violation, is_isolation))
+                assumption.others.iter().any(|other| other.concerns(is_violation, Some(model.on(history))))
             };
             Assumption::all(history).iter().find(matters).map(|assumption| assumption.subject.clone())
         };

@@ -281,7 +281,14 @@ impl<'a> Mapper<'a> {
             None => return Err(self.error(event, 0, "an event with a :process")),
             Some((_, Token::Int(_))) => {}
             Some((process, _)) => match event.text(process) {
-                Some(b"nemesis") => return Ok(None),
+                Some(b"nemesis") => {
+                    // It may be a client with that name.
+                    let kind = event.field(Name::Type).and_then(|kind| event.text(kind));
+                    if known.is_some() && kind.and_then(Kind::called) == Some(Kind::Ok) {
+                        self.source.ask_for_all_records();
+                    }
+                    return Ok(None);
+                }
                 Some(_) if known.is_none() => return Ok(None),
                 Some(_) => {}
                 None => return Err(self.error(event, process.at, "a process: an integer or a name")),

@@ -110,8 +110,8 @@ pub(super) struct Draft<'s> {
     converted: Option<Converted>,
     /// A rule has said that the results of some reads mean nothing.
     ignores_results: bool,
-    /// A successful put-if-absent does not say whether it wrote.
-    has_unanswered_insert: bool,
+    /// The first line on which a successful put-if-absent does not say whether it wrote.
+    unanswered_insert: Option<u64>,
     /// How many reads of null were made of other operations.
     implied_nulls: usize,
     /// How many updates of each function say yes, where the history does not store that.
@@ -173,7 +173,7 @@ impl<'s> Draft<'s> {
             implied_nulls: 0,
             confirmed: FxHashMap::default(),
             ignores_results: false,
-            has_unanswered_insert: false,
+            unanswered_insert: None,
             appended: Vec::new(),
             fences: 0,
             ids: Ids::default(),
@@ -343,7 +343,7 @@ impl<'s> Draft<'s> {
             parts.spelled.delete && parts.spelled.function == Function::Cas && parts.answer.is_none();
         if may_have_written && outcome == Outcome::Ok {
             outcome = Outcome::Info;
-            self.has_unanswered_insert = true;
+            self.unanswered_insert.get_or_insert(row.line);
         }
         let operation = Operation {
             process: parts.process,

@@ -189,7 +189,7 @@ impl<'s> Skipped<'s> {
         if let Some(line) = self.first_call.as_ref().or(self.source.options.is_strict.then_some(first)) {
             return Err(self.refusal(line, &fault));
         }
-        rows.warn(format!("{fault}; `tribunal inspect` shows the lines that were skipped"));
+        rows.remark(format!("{fault}; `tribunal inspect` shows the lines that were skipped"));
         Ok(())
     }
 

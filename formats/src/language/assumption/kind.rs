@@ -47,7 +47,7 @@ kinds! {
     KeyPart:
         "a field such as `queue`, `topic`, `table`, `bucket`, `db` or `account`, or `addr` if there is no key",
         "part of the key",
-        "it is a remark, unless it is one of the first four";
+        "it is a remark; for the first four, only if reads and updates share no value of it";
     Flag:
         "a false flag, such as `\"created\":false` or `\"current\":false`",
         "a write was refused, and a read found nothing",
@@ -68,7 +68,7 @@ kinds! {
     Error:
         "an error or an unknown status, other than a timeout",
         "an unknown outcome, unless the record has one",
-        "no effect; nothing was there, or no, if no unconditional update gets that error; success, for a status that no read gets";
+        "no effect; [nothing was there, or no](#errors); success, for a status that no read gets";
     Level:
         "a level under another name, such as `\"consistency\":\"serializable\"`",
         "the read may return an old value",
@@ -105,6 +105,18 @@ kinds! {
         "a successful read without a result",
         "the result was not recorded",
         "nothing was there";
+    UnansweredInsert:
+        "a successful `put-if-absent` that does not say whether it wrote",
+        "an unknown outcome",
+        "it wrote unless a value was there; under models without one order, it wrote";
+    Drain:
+        "a queue with a `drain`, and no data type",
+        "a bag",
+        "first in, first out";
+    UnusedResult:
+        "an unused field that [may be a result or a refusal](#fields-that-are-not-used)",
+        "it does not matter",
+        "it is that result, or the update was refused";
     UnusedField:
         "any other field",
         "it does not matter",

@@ -175,6 +175,17 @@ pub(super) fn ignoring<'a>(names: impl IntoIterator<Item = &'a str>) -> Hint {
     Hint::ignore("these do not matter", names)
 }
 
+/// The entry that says that a field of these updates does not matter. Reads may need a field of its name.
+pub(super) fn unimportant(path: &str, updates: &[Box<str>]) -> Hint {
+    if updates.is_empty() || !matches!(Member::called(path), Some(Member::Result | Member::Value)) {
+        return Hint::ignore("it does not matter", [path]);
+    }
+    let functions = Test::OneOf(updates.iter().map(|name| Datum::text(name)).collect());
+    let when = vec![(Member::F.name().into(), functions), (path.into(), Test::Present(true))];
+    let then = Effect { result: Some(Meaning::Ignored), ..Effect::default() };
+    Hint::rule("it does not matter", Rule { when, then })
+}
+
 /// Why an unused field may explain a violation.
 #[derive(Clone, Debug)]
 pub(super) struct Suspicion {

@@ -2,13 +2,15 @@
 //!
 //! | the field | outcome |
 //! | --- | --- |
+//! | may [hide](super::hidden) a result or a refusal | an [`Assumption`] if that can be tried, and otherwise a warning |
 //! | is always zero or null, or the same in all records | nothing |
-//! | fits a [role](crate::roles) | an [`Assumption`], and a warning with the mapping of each role |
-//! | follows from used fields, or is in all records | no warning, unless a role fits it closely; a note if it could be a part of the key |
-//! | anything else | a warning |
+//! | fits a [role](crate::roles) | an [`Assumption`], and a note with the mapping of each role |
+//! | follows from used fields, or is in all records | nothing, unless a role fits it closely; a note if it could be a part of the key |
+//! | anything else | a note |
 
 use super::advice::{Question, Suspicion};
 use super::fields::Class;
+use super::hidden::Hidden;
 use super::{Entry, Ledger, SHOWN};
 use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Example, Method, Spelling};
 use crate::language::risk::Risk;
@@ -26,7 +28,13 @@ use tribunal_history::history::{Datum, History, OperationLevel};
 struct Proposals {
     roles: Vec<Assumption>,
     refusals: Vec<Assumption>,
+    /// The readings that only a pass is checked under.
+    hidden: Vec<Assumption>,
+    /// What makes a pass inconclusive, and what does not.
     warnings: Vec<Warning>,
+    remarks: Vec<Warning>,
+    /// The entries for the fields that may name the clients.
+    clients: Vec<Hint>,
     /// The quoted names that could be a part of the key, and that no warning has.
     key_parts: Vec<String>,
 }
@@ -54,7 +62,7 @@ impl Ledger {
             has_standard_names: self.has_standard_names,
             result: if self.has_results || self.has_moved_results { Member::Result } else { Member::Value },
         });
-        attached.list.extend(super::errors::assumptions(&self.errors, history, source));
+        attached.list.extend(super::errors::assumptions(&self.errors, history, self.implied_nulls, source));
         attached.list.extend(std::mem::take(&mut self.failures).assumptions(history));
         if let Some(name) = &self.lowered_by
             && source.options.mapping.places().all(|place| place.member != Some(Member::Level))
@@ -74,13 +82,18 @@ impl Ledger {
         let mut context = Context::new(history, mapping, &source.options.initial);
         context.has_statements = self.has_statements;
         context.guesses_client = self.guesses_client(mapping, &source.options.mapping);
-        let Proposals { roles, refusals, warnings, key_parts } = self.propose(&context);
-        attached.list.extend(with_joined_keys(roles).into_iter().chain(with_joined_refusals(refusals)));
+        let Proposals { roles, refusals, hidden, warnings, remarks, clients, key_parts } =
+            self.propose(&context);
+        attached
+            .list
+            .extend(with_joined_keys(roles).into_iter().chain(with_joined_refusals(refusals)).chain(hidden));
+        attached.clients = clients.into_iter().take(SHOWN).collect();
         if mapping.truncated == Some(true) && matches!(source.mode, Mode::Together) {
             infer_keys_again(&mut attached.list);
         }
 
-        parsed.warnings.extend(warnings.into_iter().take(SHOWN).chain(self.warnings()));
+        parsed.warnings.extend(warnings.into_iter().take(SHOWN).chain(remarks.into_iter().take(SHOWN)));
+        parsed.warnings.extend(self.warnings());
         if !key_parts.is_empty() {
             let names = key_parts[..key_parts.len().min(SHOWN)].join(" or ");
             parsed.notes.push(format!("{names} could be a part of the key, and was not used"));
@@ -104,12 +117,12 @@ impl Ledger {
         let mut proposals = Proposals::default();
         for entry in self.entries.iter_mut().filter(|entry| entry.is_request_id) {
             entry.column.close();
-            proposals.warnings.extend(roles::repeated_id(&entry.column, context));
+            proposals.hidden.extend(roles::repeated_id(&entry.column, context));
             entry.column.cells.clear();
         }
 
         let (mut columns, owners) = self.take_columns();
-        proposals.warnings.extend(columns.iter().filter_map(|column| roles::repeated_id(column, context)));
+        proposals.hidden.extend(columns.iter().filter_map(|column| roles::repeated_id(column, context)));
         if !self.versions.cells.is_empty() {
             let mut versions = std::mem::take(&mut self.versions);
             versions.name = context
@@ -119,6 +132,7 @@ impl Ledger {
                 .map_or(Member::Version.name(), |path| path)
                 .into();
             versions.close();
+            proposals.hidden.extend(Hidden::as_data(&versions, context));
             columns.push(Arc::new(versions));
         }
 
@@ -151,7 +165,7 @@ impl Ledger {
 }
 
 impl Entry {
-    /// `own` are its column and those of the fields inside it. Its lines are cleared unless it needs the general warning.
+    /// `own` are its column and those of the fields inside it. Its lines are cleared unless it needs the general note.
     fn propose(
         &mut self,
         own: &[Arc<Column>],
@@ -179,20 +193,21 @@ impl Entry {
 
         let is_suspect = self.suspicion().is_some();
         let has_roles = self.class != Class::Error && (idleness != Idleness::Constant || self.is_old());
-        let mut needs_warning = is_suspect || idleness == Idleness::Telling;
+        let mut needs_remark = is_suspect || idleness == Idleness::Telling;
+        let mut is_tried = false;
         for column in own.iter().filter(|_| has_roles) {
             let mut unused = unused_field(column, roles::readings(column, all, context), context.history);
-            let deserves_warning =
+            is_tried |= unused.others.iter().any(|role| role.risk.questions_pass());
+            let deserves_remark =
                 unused.others.iter().any(|role| role.risk == Risk::Both || idleness == Idleness::Telling);
 
-            if !is_suspect && deserves_warning {
+            if !is_suspect && deserves_remark {
                 let hints = unused.others.iter().map(|role| &role.hint).chain([&unused.taken]).cloned();
                 let text =
                     format!("the check does not use {} (on {})", unused.subject, count(self.lines, "line"));
-                proposals.warnings.push(Warning::new(text).offering(hints));
-                // An old value may also be a result, which no role tries. So no check settles its warning.
-                unused.warning = proposals.warnings.last().filter(|_| !self.is_old()).cloned();
-                needs_warning = false;
+                proposals.remarks.push(Warning::remark(text).offering(hints));
+                unused.warning = proposals.remarks.last().cloned();
+                needs_remark = false;
             } else if !is_suspect && idleness == Idleness::Common && roles::may_name_objects(column, context)
             {
                 proposals.key_parts.push(unused.subject.clone());
@@ -208,7 +223,20 @@ impl Entry {
                 proposals.roles.push(unused_field(column, vec![client], context.history));
             }
         }
-        if !needs_warning {
+        if context.history.lacks_clients() {
+            let names = own.iter().filter(|column| roles::may_name_clients(column, context));
+            let hint = |name: &str| {
+                Hint::field(format!("{} names the client", quoted(name)), Member::Process.name(), name)
+            };
+            proposals.clients.extend(names.map(|column| hint(&column.name)));
+        }
+
+        let hidden = Hidden::by(whole, is_tried, context);
+        self.is_examined = true;
+        needs_remark &= is_suspect || !hidden.is_checked && hidden.warning.is_none();
+        proposals.hidden.extend(hidden.assumptions);
+        proposals.warnings.extend(hidden.warning);
+        if !needs_remark {
             self.lines = 0;
         }
     }
@@ -236,7 +264,7 @@ impl Entry {
             history.line(first),
             taken,
         );
-        assumption.warning = Some(suspicion.warning.clone());
+        assumption.warning = Some(suspicion.warning.as_remark());
 
         // Its warning has the entries.
         let method =
@@ -282,8 +310,9 @@ fn rival_client(column: &Column, client: Reading, history: &History) -> Assumpti
 }
 
 fn with_role(unused: Assumption, role: Reading) -> Assumption {
-    let (hint, risk) = (role.hint(), role.risk);
-    unused.or_by(Method::Role(Box::new(role)), hint, risk)
+    let risk = role.risk;
+    let (hint, method) = role.tried();
+    unused.or_by(method, hint, risk)
 }
 
 /// Several fields may be parts of the key at once.

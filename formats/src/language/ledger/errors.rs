@@ -3,10 +3,12 @@
 //! | the error is | the other reading |
 //! | --- | --- |
 //! | a known timeout | none |
-//! | on an update whose record has no outcome | it had no effect |
-//! | on a read, and no unconditional update gets it | nothing was there |
-//! | on a cas or a delete, and no unconditional update gets it | the answer is no |
+//! | on an update whose record has no outcome | it had no effect, unless a connection broke |
+//! | on a read | nothing was there, unless the recorder says that in another way |
+//! | on a cas or a delete | the answer is no |
 //! | a status that only updates get | the call succeeded |
+//!
+//! An error is a result only if it is not about the network, and no unconditional update gets it.
 //!
 //! Each reading only adds constraints, so one check of all its operations also covers any part of them.
 
@@ -20,10 +22,13 @@ use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{self, Member, Verb};
 use crate::recording::{Mode, Source};
-use crate::words::answers::{finds_nothing, is_error, may_be_error};
+use crate::words::answers::{
+    finds_nothing, is_error, is_of_broken_connection, is_of_network, may_be_error, mentions_absence,
+};
+use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use tribunal_history::history::{Datum, Function, History, OpId, Outcome};
+use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_history::spec::named::{Call, Definition, Returns};
 use tribunal_history::spec::{Answer, answers};
 
@@ -142,10 +147,12 @@ struct Occurrences<'a> {
     texts: BTreeMap<&'a str, ErrorTexts<'a>>,
 }
 
-/// The assumptions about these errors of a history.
+/// The assumptions about these errors of a history. The reader has made `implied_nulls` of its reads out of
+/// other operations.
 pub(super) fn assumptions(
     reports: &[(OpId, ErrorReport)],
     history: &History,
+    implied_nulls: usize,
     source: &Source<'_>,
 ) -> Vec<Assumption> {
     // The runner knows the outcomes of its calls.
@@ -155,7 +162,8 @@ pub(super) fn assumptions(
     let all = Occurrences::new(reports, history, source.options.definition(history.declared_spec()));
 
     // A history has no end for an operation of unknown outcome, so only its record can give it a result.
-    let mut assumptions = if matches!(source.mode, Mode::Alone) { Vec::new() } else { all.of_results() };
+    let mut assumptions =
+        if matches!(source.mode, Mode::Alone) { Vec::new() } else { all.of_results(implied_nulls) };
     if !assumptions.is_empty() {
         source.ask_for_all_records();
     }
@@ -188,15 +196,21 @@ impl<'a> Occurrences<'a> {
     }
 
     /// The readings in which an error is a result.
-    fn of_results(&self) -> Vec<Assumption> {
+    fn of_results(&self, implied_nulls: usize) -> Vec<Assumption> {
         let of_updates = self.gists_of(Ability::Updates);
         let of_reads = self.gists_of(Ability::FindsNothing);
 
-        let empty =
-            self.select(|error| error.ability == Ability::FindsNothing && !of_updates.contains(&error.gist));
-        let refused = self.select(|error| error.may_be_no() && !of_updates.contains(&error.gist));
-        let done = self
-            .select(|error| error.report.stated == Stated::Unexplained && !of_reads.contains(&error.gist));
+        let may_be_result =
+            |error: &Occurrence<'_>| !of_updates.contains(&error.gist) && !error.gist.says(is_of_network);
+
+        let mut empty = self.select(|error| error.ability == Ability::FindsNothing && may_be_result(error));
+        self.keep_misses(&mut empty, implied_nulls);
+        let refused = self.select(|error| error.may_be_no() && may_be_result(error));
+        let done = self.select(|error| {
+            error.report.stated == Stated::Unexplained
+                && !of_reads.contains(&error.gist)
+                && !error.gist.says(is_of_network)
+        });
 
         let ok = effect(Outcome::Ok);
         [
@@ -213,15 +227,47 @@ impl<'a> Occurrences<'a> {
         .collect()
     }
 
+    /// A recorder has one way to say that nothing was there. Its null results show that way, and so do the
+    /// errors of reads that ended before the first update of their key. Any other error is then no miss,
+    /// unless it says so.
+    fn keep_misses(&self, errors: &mut Vec<&Occurrence<'a>>, implied_nulls: usize) {
+        let history = self.history;
+        if errors.is_empty() {
+            return;
+        }
+        let is_null = |&op: &OpId| {
+            let mut results = history.micros(op).filter(|step| step.function.returns_value());
+            history.outcome(op) == Outcome::Ok
+                && history.function(op).returns_value()
+                && results.any(|step| step.value == Value::NULL)
+        };
+        let has_nulls = history.ops().filter(is_null).count() > implied_nulls;
+
+        // An operation of unknown outcome has no end, so the order of the starts stands in.
+        let place = |op: OpId| if history.is_timed() { history.start(op) } else { i64::from(op.0) };
+        let mut first_updates = FxHashMap::default();
+        for op in
+            history.ops().filter(|&op| !only_looks(history, op) && !history.function(op).returns_value())
+        {
+            let first = first_updates.entry(key(history, op)).or_insert(i64::MAX);
+            *first = place(op).min(*first);
+        }
+        let is_early = |op| first_updates.get(&key(history, op)).is_none_or(|&first| place(op) < first);
+        let early =
+            BTreeSet::from_iter(errors.iter().filter(|error| is_early(error.op)).map(|error| &error.gist));
+
+        let is_miss = |gist: &Gist| !has_nulls && (early.is_empty() || early.contains(gist));
+        errors.retain(|error| is_miss(&error.gist) || error.gist.says(mentions_absence));
+    }
+
     /// The reading in which updates with an error and without an outcome had no effect.
     fn of_effects(&self) -> Option<Assumption> {
         let history = self.history;
         let unknown = self.select(|error| {
-            let only_looks = match history.function(error.op) {
-                Function::Call => history.shared(error.op),
-                function => matches!(function, Function::Read | Function::Contains | Function::Keys),
-            };
-            error.lacks_outcome() && history.outcome(error.op) == Outcome::Info && !only_looks
+            error.lacks_outcome()
+                && history.outcome(error.op) == Outcome::Info
+                && !only_looks(history, error.op)
+                && !error.gist.says(is_of_broken_connection)
         });
 
         let method = Method::NoEffect(unknown.iter().map(|error| error.op).collect());
@@ -317,6 +363,13 @@ fn ability(history: &History, op: OpId, recorded: &str, definition: Option<&Defi
             Ability::Mismatches
         }
         _ => Ability::Updates,
+    }
+}
+
+fn only_looks(history: &History, op: OpId) -> bool {
+    match history.function(op) {
+        Function::Call => history.shared(op),
+        function => matches!(function, Function::Read | Function::Contains | Function::Keys),
     }
 }
 

@@ -1,9 +1,11 @@
 //! The values of one unused field, and whether they can say anything that the operations do not.
 
 use crate::clock::Typed;
-use crate::mapping::Mapping;
+use crate::mapping::{Effect, Mapping, Rule, Test};
+use crate::names::Member;
 use rustc_hash::FxHashMap;
 use std::cell::OnceCell;
+use std::fmt::Write;
 use std::hash::Hash;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
@@ -19,6 +21,9 @@ pub(crate) struct Column {
     pub(crate) writes: Vec<Box<str>>,
     /// The same for the operations that return a value.
     pub(crate) reads: Vec<Box<str>>,
+    /// The same for all updates, and for the deletes among them.
+    pub(crate) updates: Vec<Box<str>>,
+    pub(crate) deletes: Vec<Box<str>>,
     /// Some operation that has it was recorded with a value.
     pub(crate) is_beside_value: bool,
     /// Some record that has it says that its operation succeeded.
@@ -66,6 +71,12 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// The operations of a log only stand for its records, and a user's data type declares its own fields.
+    pub(crate) fn has_roles(&self) -> bool {
+        let is_custom = |spec| SpecKind::from_name(spec).is_none_or(|kind| kind == SpecKind::Custom);
+        !self.history.is_picture() && !self.history.declared_spec().is_some_and(is_custom)
+    }
+
     /// The operations in the order of their starts, or else of their records.
     pub(super) fn by_start(&self) -> impl Iterator<Item = OpId> + Clone {
         let sorted = || {
@@ -85,6 +96,11 @@ impl<'a> Context<'a> {
             Function::Txn => self.history.micros(op).all(|micro| micro.function == Function::Read),
             function => function.returns_value() || function == Function::Contains,
         }
+    }
+
+    /// Whether an operation is taken to have changed its object.
+    pub(crate) fn is_update(&self, op: OpId) -> bool {
+        self.is_ok(op) && !self.is_read(op) && self.history.answer(op) != Some(false)
     }
 
     /// The function of an operation. The plain calls of a map count as those of a register or a counter.
@@ -119,7 +135,7 @@ impl<'a> Context<'a> {
     }
 
     /// What an operation wrote or read; the new value of a cas.
-    pub(super) fn value(&self, op: OpId) -> Value {
+    pub(crate) fn value(&self, op: OpId) -> Value {
         match self.history.call_values(op) {
             Some([_, _, argument, ..]) if self.kind(op) == Function::Write => argument,
             _ => self.history.micros(op).last().map_or(Value::ABSENT, |micro| micro.value),
@@ -148,7 +164,7 @@ impl<'a> Context<'a> {
             }
     }
 
-    pub(super) fn is_ok(&self, op: OpId) -> bool {
+    pub(crate) fn is_ok(&self, op: OpId) -> bool {
         self.history.outcome(op) == Outcome::Ok
     }
 }
@@ -171,10 +187,33 @@ pub(super) fn time(value: &Datum) -> Option<(i64, u32)> {
 }
 
 /// This many nulls or noes in a row, and never another value, are no answers.
-const ALWAYS: usize = 3;
+pub(super) const ALWAYS: usize = 3;
 
 /// At most this many fields of an object are columns of their own.
 const INNER: usize = 8;
+
+/// At most this many paths inside a field are looked at, and this many items of each list.
+const LEAVES: usize = 64;
+const ITEMS: usize = 4;
+
+/// Visits the scalars and the empty containers in a value, each with its path. The parsers limit the depth.
+fn visit_leaves(path: &mut String, value: &Datum, visit: &mut dyn FnMut(&str, &Datum)) {
+    let mut descend = |name: &dyn std::fmt::Display, inner: &Datum| {
+        let length = path.len();
+        _ = write!(path, ".{name}");
+        visit_leaves(path, inner, visit);
+        path.truncate(length);
+    };
+    match value {
+        Datum::Map(fields) if !fields.is_empty() => {
+            fields.iter().for_each(|(name, inner)| descend(name, inner))
+        }
+        Datum::List(items) if !items.is_empty() => {
+            items.iter().take(ITEMS).enumerate().for_each(|(at, item)| descend(&at, item));
+        }
+        _ => visit(path, value),
+    }
+}
 
 impl Column {
     pub(crate) fn new(name: &str) -> Self {
@@ -196,7 +235,12 @@ impl Column {
         self.cells.extend(other.cells.into_iter().map(|(op, value)| (OpId(op.0 + first), value)));
         self.is_beside_value |= other.is_beside_value;
         self.is_beside_success |= other.is_beside_success;
-        for (own, others) in [(&mut self.writes, other.writes), (&mut self.reads, other.reads)] {
+        for (own, others) in [
+            (&mut self.writes, other.writes),
+            (&mut self.reads, other.reads),
+            (&mut self.updates, other.updates),
+            (&mut self.deletes, other.deletes),
+        ] {
             own.extend(others);
             own.sort();
             own.dedup();
@@ -235,6 +279,43 @@ impl Column {
         inner.into_iter().map(|(_, column)| column).collect()
     }
 
+    /// The values inside it at any depth, each as a column whose name is a path. A transaction of statements
+    /// may have several cells in one.
+    pub(crate) fn leaves(&self, context: &Context<'_>) -> Vec<Self> {
+        let mut leaves: Vec<Self> = Vec::new();
+        let mut path = self.name.to_string();
+        for (op, value) in &self.cells {
+            let mut add = |path: &str, value: &Datum| {
+                let at = leaves.iter().position(|leaf| *leaf.name == *path).unwrap_or(leaves.len());
+                if at == leaves.len() && at < LEAVES {
+                    let (updates, deletes) = (self.updates.clone(), self.deletes.clone());
+                    leaves.push(Self { updates, deletes, ..Self::new(path) });
+                }
+                if let Some(leaf) = leaves.get_mut(at) {
+                    leaf.cells.push((*op, value.clone()));
+                }
+            };
+            match value {
+                Datum::List(steps) if context.has_statements => {
+                    steps.iter().for_each(|step| visit_leaves(&mut path, step, &mut add));
+                }
+                _ => visit_leaves(&mut path, value, &mut add),
+            }
+        }
+        leaves
+    }
+
+    /// The rule for the records with these functions whose field passes a test.
+    pub(super) fn rule(&self, functions: &[Box<str>], test: Test, then: Effect) -> Rule {
+        let mut when = vec![(self.name.clone(), test)];
+        // The function of a transaction of statements is in no record.
+        if !functions.is_empty() {
+            let functions = Test::OneOf(functions.iter().map(|name| Datum::text(name)).collect());
+            when.insert(0, (Member::F.name().into(), functions));
+        }
+        Rule { when, then }
+    }
+
     /// The value of an operation, unless it is null.
     pub(crate) fn get(&self, op: OpId) -> Option<&Datum> {
         self.cell(op).filter(|value| **value != Datum::Null)
@@ -262,7 +343,7 @@ impl Column {
     }
 
     /// The cells that are not blank.
-    pub(super) fn set(&self) -> impl Iterator<Item = (OpId, &Datum)> + Clone {
+    pub(crate) fn set(&self) -> impl Iterator<Item = (OpId, &Datum)> + Clone {
         self.values().filter(|cell| !is_blank(cell.1))
     }
 

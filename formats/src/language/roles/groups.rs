@@ -158,13 +158,14 @@ pub(crate) fn join_keys<'r>(readings: impl Iterator<Item = &'r Reading>) -> Opti
         all
     };
     Some(Reading {
-        meaning: "it and other fields are parts of the key",
+        meaning: "it and other fields are parts of the key".into(),
         risk: Risk::MayAccuse,
         mapping: all(&|key| Some(&key.mapping)),
         standard: Some(all(&|key| key.standard.as_ref())),
         columns: keys.iter().map(|key| Arc::clone(&key.columns[0])).collect(),
         part: None,
         replaces_results: false,
+        names_deletes: false,
     })
 }
 
@@ -214,6 +215,24 @@ pub(crate) fn client(column: &Arc<Column>, context: &Context<'_>) -> Option<Read
         || column.follows_from(history, 0, |op| history.process(op));
     (!is_derived)
         .then(|| Reading::of_field(column, Member::Process.name(), "it names the client", Risk::Explains))
+}
+
+/// Whether a field may name the clients that a history lacks: all operations have one of a few names in it,
+/// and those with one name do not overlap.
+pub(crate) fn may_name_clients(column: &Column, context: &Context<'_>) -> bool {
+    let history = context.history;
+    let mut ends = FxHashMap::default();
+    let is_next = |op: OpId| match column.get(op) {
+        Some(name @ (Datum::Int(_) | Datum::Text(_))) => {
+            let end = if context.is_ok(op) { history.end(op) } else { history.start(op) };
+            ends.insert(name, end).is_none_or(|last| last <= history.start(op))
+        }
+        _ => false,
+    };
+    history.is_timed()
+        && context.by_start().all(is_next)
+        && (2..history.len()).contains(&ends.len())
+        && !column.follows_from(history, REPEATS, |op| context.function(op))
 }
 
 fn transaction(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {

@@ -1,17 +1,19 @@
 //! A role of an unused field, as the entries of a mapping.
 
 use super::column::Column;
+use crate::assumption::Method;
 use crate::language::risk::Risk;
-use crate::mapping::{Effect, Hint, Mapping, Place, Rule, Test};
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Place, Rule, Test};
 use crate::names::Member;
 use std::sync::Arc;
+use tribunal_history::advice::Phrase;
 use tribunal_history::history::{Datum, Function, OpId};
 
 /// One meaning of an unused field.
 #[derive(Clone, Debug)]
 pub(crate) struct Reading {
     /// The end of a sentence that begins with "if".
-    pub(crate) meaning: &'static str,
+    pub(crate) meaning: Phrase,
     /// Which verdicts it may question.
     pub(crate) risk: Risk,
     /// The entries for the recording.
@@ -24,7 +26,12 @@ pub(crate) struct Reading {
     pub(crate) part: Option<Part>,
     /// The field has the results of all reads, which otherwise found nothing.
     pub(crate) replaces_results: bool,
+    /// The entries are about deletes, which the history has as writes of null.
+    pub(crate) names_deletes: bool,
 }
+
+/// The field in which a reading gives operations values of its own choice.
+const CHOSEN: &str = "chosen";
 
 /// A part of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,7 +42,29 @@ pub(crate) enum Part {
 
 impl Reading {
     pub(crate) fn hint(&self) -> Hint {
-        Hint::new(self.meaning, self.mapping.clone())
+        Hint::new(self.meaning.clone(), self.mapping.clone())
+    }
+
+    /// Its entries, and how it is tried.
+    pub(crate) fn tried(self) -> (Hint, Method) {
+        (self.hint(), Method::Role(Box::new(self)))
+    }
+
+    /// The reading of a pass in which some operations have these values in a standard field. The hint says
+    /// the same about the records.
+    pub(super) fn of_cells(hint: Hint, member: Member, cells: Vec<(OpId, Datum)>) -> Self {
+        let mut column = Column { cells, ..Column::new(CHOSEN) };
+        column.close();
+        let reading = Self::of_field(&Arc::new(column), member.name(), "", Risk::MayHide);
+        Self { meaning: hint.case, mapping: hint.mapping, standard: Some(reading.mapping.clone()), ..reading }
+    }
+
+    /// The same, where these values are results with this meaning.
+    pub(super) fn meaning(self, meaning: Meaning) -> Self {
+        let fields = vec![Place::new(Member::Result.name(), CHOSEN)];
+        let then = Effect { fields, result: Some(meaning), ..Effect::default() };
+        let rule = Rule { when: vec![(CHOSEN.into(), Test::Present(true))], then };
+        Self { standard: Some(Mapping::of_rules([rule])), ..self }
     }
 
     /// The same for a part of the history, which has these operations in ascending order.
@@ -52,13 +81,14 @@ impl Reading {
 
     pub(super) fn new(column: &Arc<Column>, meaning: &'static str, risk: Risk, mapping: Mapping) -> Self {
         Self {
-            meaning,
+            meaning: meaning.into(),
             risk,
             mapping,
             standard: None,
             columns: vec![Arc::clone(column)],
             part: None,
             replaces_results: false,
+            names_deletes: false,
         }
     }
 

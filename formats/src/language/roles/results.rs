@@ -7,6 +7,7 @@ use crate::language::risk::Risk;
 use crate::mapping::{Effect, Meaning, Place, Test};
 use crate::names::{self, Member};
 use crate::words::answers::yes_or_no;
+use crate::words::unused::{names_count, names_fence, names_length, names_sum};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, OpId, Outcome, Value};
@@ -65,7 +66,10 @@ fn value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
 
     if !column.set().any(|cell| is_increment(cell.0)) {
         let replaces_results = !is_unrecorded && holds_all_results(column, context);
-        let risk = Risk::of_role(is_unrecorded || replaces_results);
+        // A call by name that returns nothing may have its length or its count here.
+        let is_named = (names_length(&column.name) || names_count(&column.name))
+            && column.set().all(|cell| context.kind(cell.0) == Function::Call);
+        let risk = Risk::of_role(is_unrecorded || replaces_results || is_named);
         let reading = Reading::of_field(column, Member::Result.name(), "it is the result", risk);
         return Some(Reading { replaces_results, ..reading });
     }
@@ -190,9 +194,11 @@ fn sum(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let may_be_zero = increments().any(|op| context.value(op).as_small_int() <= Some(0));
     let is_on_all = increments()
         .all(|op| !context.is_ok(op) || column.get(op).is_some_and(|sum| may_be_zero || !is_blank(sum)));
-    let fits = is_on_all
-        && sums.iter().all(is_possible)
-        && (sums.len() <= FEW || 4 * distinct.len() >= 3 * sums.len());
+    let is_named = names_sum(&column.name) && sums.iter().all(|sum| !history.returned(sum.0).is_known());
+    let fits = is_named
+        || is_on_all
+            && sums.iter().all(is_possible)
+            && (sums.len() <= FEW || 4 * distinct.len() >= 3 * sums.len());
     fits.then(|| Reading::of_field(column, Member::Result.name(), "it is the sum", Risk::Both))
 }
 
@@ -206,7 +212,7 @@ fn fence(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
         .filter(|&&(lock, fence)| last.insert(lock, fence).is_some_and(|last| last >= fence))
         .count();
 
-    let fits = fences.len() >= MANY && falls * MANY <= fences.len();
+    let fits = names_fence(&column.name) || fences.len() >= MANY && falls * MANY <= fences.len();
     fits.then(|| Reading::of_field(column, Member::Fence.name(), "it is the fence", Risk::Both))
 }
 

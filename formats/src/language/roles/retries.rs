@@ -1,17 +1,20 @@
 //! Finds an unused id that a client has sent twice with the same update.
 //!
-//! Only the user knows whether the store promises to apply such a request once, so this is a warning, and no reading.
+//! Only the user knows whether the store promises to apply such a request once, so that reading only questions a pass.
 
 use super::column::{Column, Context};
+use super::reading::Reading;
+use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::shorten;
 use crate::language::quoted;
-use crate::mapping::{Hint, REQUEST, Warning};
+use crate::language::risk::Risk;
+use crate::mapping::{Hint, REQUEST};
 use crate::names::units::words;
 use rustc_hash::FxHashMap;
-use tribunal_history::advice::at_line;
+use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 
-pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Warning> {
+pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Assumption> {
     let history = context.history;
     if history.is_picture() || context.has_statements || context.mapping.has_role(REQUEST) {
         return None;
@@ -55,18 +58,14 @@ pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Warn
     }
 
     let id = shorten(&column.get(first)?.to_string());
-    let text = at_line(history.line(second))
-        + " repeats the update of "
-        + at_line(history.line(first))
-        + format!(
-            " with the same {}, {id}, and was checked as an operation of its own",
-            quoted(&column.name)
-        );
-    let hints = [
-        Hint::field("the store applies a retried request once", REQUEST, &column.name),
-        Hint::ignore("each attempt may take effect", [&*column.name]),
-    ];
-    Some(Warning::new(text).offering(hints))
+    let subject = format!("the repeated `{}:{id}`", quoted(&column.name));
+    let taken = Hint::ignore("each attempt may take effect", [&*column.name]);
+    let meaning = "the store applies a retried request once";
+    let (hint, method) =
+        Reading::of_field(&Arc::new(column.clone()), REQUEST, meaning, Risk::MayHide).tried();
+
+    let assumption = Assumption::about(AssumptionKind::UnusedResult, subject, history.line(second), taken);
+    Some(assumption.or_by(method, hint, Risk::MayHide))
 }
 
 fn is_update(history: &History, op: OpId) -> bool {

@@ -48,6 +48,12 @@ fn is_write(op: OpId, context: &Context<'_>) -> bool {
     matches!(context.kind(op), Function::Write | Function::Put)
 }
 
+/// The value that an operation has left or found in its register.
+pub(super) fn held(op: OpId, context: &Context<'_>) -> Option<Datum> {
+    let has_value = is_write(op, context) || context.kind(op) == Function::Cas || context.is_read(op);
+    if has_value { context.history.values().get(context.value(op)) } else { None }
+}
+
 /// A condition that is the value which the key must have.
 fn expected_value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let history = context.history;
@@ -58,10 +64,7 @@ fn expected_value(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading
                     || history.initial_values().any(|initial| initial.1 == value)
             })
     };
-    let held = |op| {
-        (is_write(op, context) || history.function(op) == Function::Cas || context.is_read(op))
-            .then(|| history.values().get(context.value(op)))?
-    };
+    let held = |op| held(op, context);
 
     // A zero is no condition, unless the keys may hold it.
     let is_value = |value: &Datum| {
@@ -132,43 +135,64 @@ fn had_before<'c>(
     held: &dyn Fn(OpId) -> Option<Datum>,
     is_initial: &dyn Fn(&Datum) -> bool,
 ) -> bool {
-    let history = context.history;
-    let mut by_key: FxHashMap<_, Vec<(OpId, Datum)>> = FxHashMap::default();
-    for op in context.by_start().filter(|&op| history.outcome(op) != Outcome::Fail) {
-        by_key.entry(context.object(op)).or_default().extend(held(op).map(|value| (op, value)));
-    }
+    let of_writes = |op| condition(op).filter(|_| is_write(op, context));
+    let Freshness { fresh, stale, never } = Freshness::of(context, &of_writes, held, is_initial);
+    never == 0 && fresh + stale > 0 && (stale <= 1 || stale <= fresh)
+}
 
-    let start = |op: OpId| if history.is_timed() { history.start(op) } else { i64::from(op.0) };
-    let end = |op: OpId| if history.is_timed() { history.end(op) } else { i64::from(op.0) };
-    let mut first = FxHashMap::default();
-    for (key, held) in &by_key {
-        held.iter().for_each(|(op, value)| _ = first.entry((key, value)).or_insert(*op));
-    }
+/// How many successful operations name something that their key held just before them, earlier, and never.
+#[derive(Default)]
+pub(super) struct Freshness {
+    pub(super) fresh: usize,
+    pub(super) stale: usize,
+    pub(super) never: usize,
+}
 
-    let (mut fresh, mut stale) = (0, 0);
-    for op in history.ops().filter(|&op| context.is_ok(op) && is_write(op, context)) {
-        let (Some(expected), key) = (condition(op), context.object(op)) else { continue };
-        let held = by_key.get(&key).map_or(&[][..], Vec::as_slice);
-        let before = held[..held.partition_point(|other| start(other.0) <= end(op))]
-            .iter()
-            .rev()
-            .filter(|other| other.0 != op);
-        let mut is_overwritten = false;
-        let mut recent = before
-            .take(RECENT)
-            .take_while(|other| !std::mem::replace(&mut is_overwritten, end(other.0) < start(op)));
-
-        if recent.any(|other| other.1 == *expected) || !is_overwritten && is_initial(expected) {
-            fresh += 1;
-        } else if is_initial(expected)
-            || first.get(&(&key, expected)).is_some_and(|&other| other != op && start(other) <= end(op))
-        {
-            stale += 1;
-        } else {
-            return false;
+impl Freshness {
+    pub(super) fn of<'c>(
+        context: &Context<'_>,
+        named: &dyn Fn(OpId) -> Option<&'c Datum>,
+        held: &dyn Fn(OpId) -> Option<Datum>,
+        is_initial: &dyn Fn(&Datum) -> bool,
+    ) -> Self {
+        let history = context.history;
+        let mut by_key: FxHashMap<_, Vec<(OpId, Datum)>> = FxHashMap::default();
+        for op in context.by_start().filter(|&op| history.outcome(op) != Outcome::Fail) {
+            by_key.entry(context.object(op)).or_default().extend(held(op).map(|value| (op, value)));
         }
+
+        let start = |op: OpId| if history.is_timed() { history.start(op) } else { i64::from(op.0) };
+        let end = |op: OpId| if history.is_timed() { history.end(op) } else { i64::from(op.0) };
+        let mut first = FxHashMap::default();
+        for (key, held) in &by_key {
+            held.iter().for_each(|(op, value)| _ = first.entry((key, value)).or_insert(*op));
+        }
+
+        let mut counts = Self::default();
+        for op in history.ops().filter(|&op| context.is_ok(op)) {
+            let (Some(expected), key) = (named(op), context.object(op)) else { continue };
+            let held = by_key.get(&key).map_or(&[][..], Vec::as_slice);
+            let before = held[..held.partition_point(|other| start(other.0) <= end(op))]
+                .iter()
+                .rev()
+                .filter(|other| other.0 != op);
+            let mut is_overwritten = false;
+            let mut recent = before
+                .take(RECENT)
+                .take_while(|other| !std::mem::replace(&mut is_overwritten, end(other.0) < start(op)));
+
+            if recent.any(|other| other.1 == *expected) || !is_overwritten && is_initial(expected) {
+                counts.fresh += 1;
+            } else if is_initial(expected)
+                || first.get(&(&key, expected)).is_some_and(|&other| other != op && start(other) <= end(op))
+            {
+                counts.stale += 1;
+            } else {
+                counts.never += 1;
+            }
+        }
+        counts
     }
-    fresh + stale > 0 && (stale <= 1 || stale <= fresh)
 }
 
 /// The readings in which one value of a flag deletes, or refuses.

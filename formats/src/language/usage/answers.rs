@@ -29,7 +29,7 @@ use super::{Field, Op, Record};
 use crate::error::{ErrorKind, ReadError, shorten};
 use crate::language::risk::Risk;
 
-use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test, Warning};
+use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
 use crate::names::{Member, Verb, local};
 use crate::words::answers::{Tells, tells};
 use std::collections::{BTreeMap, BTreeSet};
@@ -310,7 +310,6 @@ pub(super) fn of_creates(
             then: ok(true),
         }
     };
-    let entry = |function: &str| [Hint::rule("all did", rule(function))];
 
     let (mut functions, mut keys) = (BTreeSet::new(), BTreeSet::new());
     let mut silent = Vec::new();
@@ -328,21 +327,14 @@ pub(super) fn of_creates(
             let found = format!("a second `{function}` of a key");
             let error =
                 ReadError::new(file, row.line, 0, &found, "an \"ok\" that says whether each one wrote");
-            return Err(error.kind(ErrorKind::Unexplained).hints(entry(function)));
+            return Err(error.kind(ErrorKind::Unexplained).hints([Hint::rule("all did", rule(function))]));
         }
     }
 
-    let mut warning = None;
     if begins_empty && come_first(&silent, rows) {
         functions.extend(silent.iter().filter_map(|create| create.recorded()));
-    } else if let Some(function) = silent.first().and_then(|create| create.recorded()) {
-        let text = format!("`{function}` does not say whether it wrote, so its outcome is unknown");
-        warning = Some(Warning::new(text).offering(entry(function)));
     }
-    Ok(Assumption {
-        warning,
-        ..Assumption::of_rules(AssumptionKind::ResultWord, functions.into_iter().map(rule))
-    })
+    Ok(Assumption::of_rules(AssumptionKind::ResultWord, functions.into_iter().map(rule)))
 }
 
 /// Whether each of these operations precedes all other updates of its key.

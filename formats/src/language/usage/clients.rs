@@ -1,8 +1,10 @@
 //! Finds the clients if some or all lines do not name one.
 
 use super::{Nameless, Record, overlap, statements};
+use crate::mapping::Warning;
 use crate::names::{Member, Verb};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use tribunal_history::advice::{Message, at_line, say};
 use tribunal_history::history::{Datum, Function, Outcome};
 
 /// Finds the clients of porcupine's operations, which often name none.
@@ -77,7 +79,9 @@ pub(super) fn of_events(rows: &mut [Record]) {
 }
 
 /// Leaves of the events of the nemesis, and of those without a client, only their place in time. They decide nothing.
-pub(super) fn set_aside(rows: &mut [Record]) {
+/// Returns the warning about a nemesis that seems to be a client.
+pub(super) fn set_aside(rows: &mut [Record]) -> Option<Warning> {
+    let warning = client_named_nemesis(rows);
     for row in rows {
         let is_mark = row.get(Member::Process).is_none()
             && row.event() == Some(Some(Outcome::Info))
@@ -86,6 +90,29 @@ pub(super) fn set_aside(rows: &mut [Record]) {
             annotate(row);
         }
     }
+    warning
+}
+
+/// The events of a real nemesis have the type `info`, and functions of their own.
+fn client_named_nemesis(rows: &[Record]) -> Option<Warning> {
+    let mut successes =
+        rows.iter().filter(|row| !row.is_of_client() && row.event() == Some(Some(Outcome::Ok))).peekable();
+    successes.peek()?;
+
+    let of_clients =
+        BTreeSet::from_iter(rows.iter().filter(|row| row.is_of_client()).filter_map(Record::function));
+    let first = successes.find(|row| {
+        super::zeros::reads(row)
+            || super::keys::has_steps(row)
+            || row.function().is_some_and(|function| of_clients.contains(function))
+    })?;
+    let text =
+        say("the events of the process `nemesis` are taken for faults, so its operations were not checked");
+    Some(Warning::new(
+        Message::new(text.aside(at_line(first.line)))
+            .help("if it is a client, give it another name")
+            .or("give its events the type `info`"),
+    ))
 }
 
 /// In Jepsen's histories, a process with a name is a client only where it calls a function of a data type.

@@ -99,7 +99,9 @@ pub(super) fn key_parts(rows: &[Record], known: &Mapping, arguments: &[&str]) ->
         if may_be_remark(name) {
             assumption = assumption.or(ignored, Risk::Both);
         } else if has_object_without_updates(rows, name) {
-            assumption = assumption.or(ignored, Risk::Explains);
+            // A label of the function keeps all reads apart from all updates.
+            let risk = if is_shared(rows, name) { Risk::Explains } else { Risk::MayAccuse };
+            assumption = assumption.or(ignored, risk);
         }
     }
     Some(assumption.noted(format!("treated {subject} as part of the key")))
@@ -110,6 +112,13 @@ fn has_object_without_updates(rows: &[Record], name: &str) -> bool {
     let updated: BTreeSet<_> =
         operations(rows).filter(|row| !reads(row)).map(|row| row.named(name)).collect();
     operations(rows).any(|row| reads(row) && has_result(row) && !updated.contains(&row.named(name)))
+}
+
+/// Whether some read has a value of this field that an update has too.
+fn is_shared(rows: &[Record], name: &str) -> bool {
+    let (read, updated): (Vec<_>, Vec<_>) = operations(rows).partition(|row| reads(row));
+    let updated = BTreeSet::from_iter(updated.into_iter().map(|row| row.named(name)));
+    read.into_iter().any(|row| updated.contains(&row.named(name)))
 }
 
 fn tells_objects_apart(rows: &[Record], name: &str) -> bool {

@@ -121,6 +121,17 @@ const LOST: &[&str] = &[
     "interrupted",
 ];
 
+/// Parts of messages about a connection that broke. The request may have arrived.
+const BROKEN: &[&str] =
+    &["eof", "pipe", "socket", "network", "transport", "reset", "closed", "disconnect", "hangup", "cancel"];
+
+/// Parts of messages about a server that was not reached, or could not serve anybody.
+const UNREACHED: &[&str] =
+    &["conn", "dial", "host", "reach", "unavailable", "leader", "primary", "quorum", "overload", "shut"];
+
+/// Parts of messages about a key that is not there.
+const ABSENT: &[&str] = &["miss", "found", "exist", "absent", "empty", "nil", "such", "rows", "enoent"];
+
 const ERRORS: &[&str] = &["error", "err", "exception", "reason", "cause", "errormessage", "error_message"];
 
 /// Names of the code of an answer.
@@ -242,6 +253,30 @@ pub(crate) fn is_timeout(text: &str) -> bool {
     let plain = super::plain(text);
     tells(text) == Some(Tells::Lost) && !text.contains(':')
         || LOST[..UNANSWERED].iter().any(|word| plain.contains(word))
+}
+
+fn has_word(text: &str, beginnings: &[&str]) -> bool {
+    let words = text.split(|c: char| !c.is_alphanumeric()).flat_map(crate::names::units::words);
+    // The codes of POSIX, such as ECONNRESET, begin with an E.
+    words.into_iter().any(|word| {
+        let bare = word.strip_prefix('e').unwrap_or(&word);
+        beginnings.iter().any(|beginning| word.starts_with(beginning) || bare.starts_with(beginning))
+    })
+}
+
+/// Whether an error says that a connection broke, which leaves the outcome open as a timeout does.
+pub(in crate::language) fn is_of_broken_connection(text: &str) -> bool {
+    has_word(text, BROKEN)
+}
+
+/// Whether an error is about the way to the store, and so says nothing about a key.
+pub(in crate::language) fn is_of_network(text: &str) -> bool {
+    has_word(text, BROKEN) || has_word(text, UNREACHED)
+}
+
+/// Whether an error has a word for a key that is not there.
+pub(in crate::language) fn mentions_absence(text: &str) -> bool {
+    has_word(text, ABSENT)
 }
 
 /// Whether a status is neither an outcome, nor an HTTP status, nor another known word.

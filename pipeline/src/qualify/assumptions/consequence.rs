@@ -90,13 +90,13 @@ impl Claim<'_> {
 
     /// The warning about readings that have no result.
     fn unchecked(&self, tried: &Tried<'_>) -> Option<Note> {
-        // An unused field has a warning of its own, and a role that the model does not take is no reading of it.
-        let is_used =
-            !matches!(tried.assumption.kind, AssumptionKind::UnusedField | AssumptionKind::UnusedRefusal);
+        // Of the roles of an unused field, only those that are tried on a pass fit closely.
+        let is_plausible = self.finding == Finding::Holds
+            || !matches!(tried.assumption.kind, AssumptionKind::UnusedField | AssumptionKind::UnusedRefusal);
         let open = tried.with(|trial| match trial {
             Trial::NotReached => true,
-            Trial::Undecided => is_used,
-            Trial::Unreadable => is_used && self.finding != Finding::Violated,
+            Trial::Undecided => is_plausible,
+            Trial::Unreadable => is_plausible && self.finding != Finding::Violated,
             _ => false,
         });
         let what = format!(

@@ -1,8 +1,9 @@
-//! The loop over the other readings of a history. It knows neither models nor bounds: the caller's judge does.
+//! The loop over the other readings of a history. It checks neither models nor bounds: the caller's judge does.
 
 use crate::caught;
 use crate::read::Reader;
 use tribunal_checker::history::History;
+use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_formats::{Alternative, Assumption, AssumptionKind};
 
@@ -74,7 +75,8 @@ pub(super) type Judge<'a> = &'a dyn Fn(&History, Option<SpecKind>) -> Option<Fin
 pub(super) struct Inquiry<'a> {
     pub(super) reader: &'a Reader,
     pub(super) finding: Finding,
-    pub(super) is_isolation: bool,
+    /// A bound has none.
+    pub(super) model: Option<Model>,
     pub(super) judge: Judge<'a>,
 }
 
@@ -106,7 +108,7 @@ impl Inquiry<'_> {
             for other in self.open_readings(assumption, settled) {
                 // A history has only a few readings of the remaining kinds, and each is tried by itself in any case.
                 let cost = other.infers_again()
-                    || assumption.kind == AssumptionKind::UnusedField
+                    || matches!(assumption.kind, AssumptionKind::UnusedField | AssumptionKind::UnusedResult)
                     || !settled.is_empty();
                 let rest = budget.checked_sub(cost.into());
                 *budget = rest.unwrap_or(0);
@@ -175,7 +177,7 @@ impl Inquiry<'_> {
             self.finding == Finding::Vacuous && assumption.kind == AssumptionKind::UnusedField;
         let is_violation = self.finding == Finding::Violated || lacks_results;
 
-        let others = assumption.others.iter().filter(|other| other.concerns(is_violation, self.is_isolation));
+        let others = assumption.others.iter().filter(|other| other.concerns(is_violation, self.model));
         let wants_explanations = self.finding == Finding::Violated && settled.is_empty();
         let others = others.filter(|other| wants_explanations || !other.only_explains());
         others.filter(|other| !settled.iter().any(|known| known.is_like(other))).collect()

@@ -156,9 +156,7 @@ impl Draft<'_> {
             Some(Some(level)) => {
                 self.builder.set_level(op, level);
                 let name = row.name(Field::Level, found);
-                let is_standard =
-                    name == Field::Level.name() && row.get(Field::Level) == Token::Text(level.name());
-                if level != OperationLevel::Linearizable && !is_standard {
+                if level != OperationLevel::Linearizable && name != Field::Level.name() {
                     self.ledger.lowered_by.get_or_insert_with(|| name.into());
                 }
                 if self.builder.function(op) == Function::Txn {

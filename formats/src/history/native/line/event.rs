@@ -38,6 +38,10 @@ impl Draft<'_> {
         let beside = row.get(Field::Process) == Token::Text("nemesis");
         self.mark(row, beside)?;
         if beside {
+            // It may be a client with that name.
+            if outcome == Some(Outcome::Ok) {
+                self.source.ask_for_all_records();
+            }
             self.watch(row, None);
             self.builder.push_event(EventKind::Annotation(row.text.trim_ascii().into()), Some(time));
             return Ok(());

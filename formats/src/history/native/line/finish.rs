@@ -6,7 +6,7 @@ use crate::absent::AbsentCount;
 use crate::error::{ErrorKind, ReadError};
 use crate::format::NilRead;
 use crate::input::Line;
-use crate::language::hints;
+use crate::language::{hints, inserts};
 use crate::mapping::{Mapping, Warning};
 use crate::recording::{Mode, OrderNeeds, Parsed};
 use tribunal_history::advice::{Message, Setting, say};
@@ -15,9 +15,6 @@ use crate::{absent, numerals, order, usage};
 use std::sync::atomic::Ordering;
 use tribunal_history::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
-
-const UNANSWERED_INSERT: &str =
-    "a successful put-if-absent has no result, so its outcome counts as unknown, and a lost one passes";
 
 impl Draft<'_> {
     /// The history, or its first error.
@@ -45,10 +42,7 @@ impl Draft<'_> {
         self.release();
         self.ask_for_sorted_records();
         self.note_idle_options();
-        if self.has_unanswered_insert {
-            let text = Message::new(UNANSWERED_INSERT).help("record whether it wrote");
-            self.warnings.push(Warning::new(text.or(say("check with ") + Setting::spec(SpecKind::Map))));
-        }
+        self.question_inserts(mapping);
         if let Some(met_events) = &self.source.options.met_events {
             met_events.store(self.has_events(), Ordering::Relaxed);
         }
@@ -93,6 +87,7 @@ impl Draft<'_> {
         // Whoever writes a header or a Jepsen test knows what the standard words mean.
         self.ledger.may_misuse_words = !(has_header || self.source.is_jepsen() && self.has_events());
         self.ledger.lacks_header = !has_header;
+        self.ledger.implied_nulls = self.implied_nulls;
         self.ledger.has_standard_names = self.has_standard_names(mapping);
         self.ledger.writes_say_ok =
             [Function::Write, Function::Put].iter().any(|write| self.confirmed.contains_key(write));
@@ -104,6 +99,19 @@ impl Draft<'_> {
             ..self.source.recording(&self.name, history)
         };
         self.ledger.conclude(parsed, &self.source, mapping)
+    }
+
+    /// A history has no end for an operation of unknown outcome, so only the records can say more about it.
+    fn question_inserts(&mut self, mapping: &Mapping) {
+        let Some(line) = self.unanswered_insert else { return };
+        self.source.ask_for_all_records();
+
+        let assumption = inserts::assumption(line, mapping);
+        if self.records.is_some() {
+            self.ledger.assumptions.push(assumption);
+        } else {
+            self.warnings.push(inserts::warning(&assumption));
+        }
     }
 
     /// Whether the names, the flags or the words of its records may mean more than each line has shown.
@@ -122,7 +130,10 @@ impl Draft<'_> {
         let widened_by = self.resolutions.widen(&mut builder, mapping.overlap);
         builder.set_widened_by(widened_by.or_else(|| self.converted?.widened_by));
 
-        self.notes.extend(order::drains(&mut builder, self.source.options));
+        if let Some((note, assumption)) = order::drains(&mut builder, self.source.options) {
+            self.notes.push(note);
+            self.ledger.assumptions.push(assumption);
+        }
         if self.retries.overlap {
             builder.allow_overlap();
         }
@@ -191,7 +202,7 @@ impl Draft<'_> {
         let options = self.source.options;
         if options.nil_read == Some(NilRead::Any) && self.is_custom() {
             let text = Message::new(Setting::NIL_READ_ANY + " does not apply to this data type");
-            self.warnings.push(Warning::new(text.help("leave out the results that were not recorded")));
+            self.warnings.push(Warning::remark(text.help("leave out the results that were not recorded")));
         }
     }
 
@@ -247,7 +258,7 @@ impl Draft<'_> {
         self.begun |= piece.begun;
         self.has_own_names |= piece.has_own_names;
         self.ignores_results |= piece.ignores_results;
-        self.has_unanswered_insert |= piece.has_unanswered_insert;
+        self.unanswered_insert = self.unanswered_insert.or(piece.unanswered_insert.map(|line| line + lines));
         self.implied_nulls += piece.implied_nulls;
         for (function, count) in piece.confirmed {
             *self.confirmed.entry(function).or_default() += count;

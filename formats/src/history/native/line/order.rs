@@ -151,7 +151,7 @@ impl Draft<'_> {
         if self.source.options.wanted_order().is_none() {
             self.ledger.assumptions.extend(ties);
         } else if ties.is_none() && !has_stamps && self.style == Some(Style::Operations) {
-            self.warnings.push(Warning::new(
+            self.warnings.push(Warning::remark(
                 Setting::ORDER + " applies to events; these operations are ordered by their times",
             ));
         }

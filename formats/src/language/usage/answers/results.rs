@@ -315,7 +315,7 @@ impl<'r> Context<'r> {
             let Reply { call, said, .. } = replies.all[0];
             let (name, field) = (call.recorded().unwrap_or_default(), Datum::text(&said.name));
             assumption.warning =
-                Some(Warning::new(format!("the check does not use {field} of {name} ({ignored} times)")));
+                Some(Warning::remark(format!("the check does not use {field} of {name} ({ignored} times)")));
         }
         Ok(assumption)
     }

@@ -90,7 +90,7 @@ impl Interpretation {
         }
 
         frames::restore(rows, source, header, initial).into_iter().for_each(|floats| meanings.list(floats));
-        clients::set_aside(rows);
+        self.warnings.extend(clients::set_aside(rows));
     }
 
     /// Pairs the events. A rule for a response may test the function of its invocation, and yet only rules may say what a response is.

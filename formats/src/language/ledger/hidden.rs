@@ -1,0 +1,121 @@
+//! What an unused field may hide from a pass. Each value inside it is looked at, at any depth.
+//!
+//! | the value may be | outcome |
+//! | --- | --- |
+//! | a [refusal](roles::refusals), or a [result that a reading can try](roles::returned) | an assumption, which a pass is checked under |
+//! | a [length](roles::lengths) | it is compared here; a warning if one is wrong |
+//! | any other result | a warning |
+//! | anything else | nothing |
+
+use super::advice::unimportant;
+use super::fields::{Class, class, says_done};
+use crate::assumption::{Assumption, AssumptionKind};
+use crate::language::quoted;
+use crate::language::risk::Risk;
+use crate::mapping::{Hint, Warning};
+use crate::roles::lengths::{self, Lengths};
+use crate::roles::{Column, Context, refusals, returned};
+use crate::words::unused::{names_length, names_old_content, names_sum, own_name};
+use tribunal_history::advice::{at_line, say};
+use tribunal_history::history::{Datum, Function};
+
+/// What one field may hide.
+#[derive(Default)]
+pub(super) struct Hidden {
+    pub(super) assumptions: Vec<Assumption>,
+    /// It is about a result that nothing checks.
+    pub(super) warning: Option<Warning>,
+    /// Some of its values are results, and are checked.
+    pub(super) is_checked: bool,
+}
+
+impl Hidden {
+    /// `has_role` means that a pass is already checked under a role of the field.
+    pub(super) fn by(whole: &Column, has_role: bool, context: &Context<'_>) -> Self {
+        let is_result = class(own_name(&whole.name)) == Class::Result;
+        let fields = whole.leaves(context);
+        let mut hidden = Self::default();
+
+        for field in &fields {
+            let taken = ignoring(whole, field, is_result);
+            let mut assumption = unused(field, taken.clone(), context);
+
+            for reading in returned::readings(field, &fields, is_result, context) {
+                let risk = reading.risk;
+                let (hint, method) = reading.tried();
+                assumption = assumption.or_by(method, hint, risk);
+                hidden.is_checked = true;
+            }
+            if assumption.others.is_empty() {
+                for (hint, method) in refusals::readings(field, context) {
+                    assumption = assumption.or_by(method, hint, Risk::MayHide);
+                }
+                hidden.compare_lengths(field, taken, context);
+            }
+            if !assumption.others.is_empty() {
+                hidden.assumptions.push(assumption);
+            }
+        }
+
+        if !has_role
+            && !hidden.is_checked
+            && let Some(field) = fields.iter().find(|field| may_be_result(field, context))
+        {
+            let text = format!("the check does not use {}, which may be a result", quoted(&field.name));
+            let text = say(text).aside(at_line(context.history.line(field.cells[0].0)));
+            hidden.warning = Some(Warning::new(text).offering([ignoring(whole, field, is_result)]));
+        }
+        hidden
+    }
+
+    /// The assumption that versions, which the check does not use, are not the data.
+    pub(super) fn as_data(versions: &Column, context: &Context<'_>) -> Option<Assumption> {
+        let (hint, method) = returned::data(versions, context)?.tried();
+        Some(unused(versions, unimportant(&versions.name, &[]), context).or_by(method, hint, Risk::MayHide))
+    }
+
+    fn compare_lengths(&mut self, field: &Column, taken: Hint, context: &Context<'_>) {
+        if !context.has_roles() {
+            return;
+        }
+        let found = lengths::compare(field, class(own_name(&field.name)) == Class::Result, context);
+        self.is_checked |= found != Lengths::Unrelated;
+
+        if let Lengths::Wrong(op) = found {
+            let text =
+                say(format!("if {} is the length after an operation, it is wrong on ", quoted(&field.name)))
+                    + at_line(context.history.line(op));
+            self.warning.get_or_insert(Warning::new(text).offering([taken]));
+        }
+    }
+}
+
+fn unused(field: &Column, taken: Hint, context: &Context<'_>) -> Assumption {
+    let line = context.history.line(field.cells[0].0);
+    Assumption::about(AssumptionKind::UnusedResult, quoted(&field.name), line, taken)
+}
+
+/// Reads may need the other fields of an object of results.
+fn ignoring(whole: &Column, field: &Column, is_result: bool) -> Hint {
+    unimportant(if is_result { &field.name } else { &whole.name }, &whole.updates)
+}
+
+fn may_be_result(field: &Column, context: &Context<'_>) -> bool {
+    let name = own_name(&field.name);
+    let history = context.history;
+    let said = || field.set().filter(|&(op, value)| context.is_ok(op) && !says_done(name, value));
+    let is_on = |functions: &[Function]| {
+        let mut numbers = said().filter(|cell| matches!(cell.1, Datum::Int(_)));
+        numbers.any(|(op, _)| context.is_update(op) && functions.contains(&history.function(op)))
+    };
+
+    let is_old =
+        field.name.split('.').any(names_old_content) && !field.set().any(|cell| context.is_read(cell.0));
+    let is_new = |(op, value): (_, &Datum)| {
+        *value != Datum::Bool(true) && history.values().find(value) != Some(context.value(op))
+    };
+    (class(name) == Class::Result || is_old) && said().any(is_new)
+        || names_length(name) && is_on(&[Function::Add, Function::Remove])
+        || names_sum(name) && is_on(&[Function::Transfer])
+        || context.has_roles() && returned::has_other_results(field, context)
+}
