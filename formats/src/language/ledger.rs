@@ -337,6 +337,7 @@ impl Ledger {
             }
             column.is_beside_value |= record.has_value;
             column.is_beside_success |= succeeded;
+            column.is_beside_open_insert |= succeeded && builder.outcome(op) == Outcome::Info;
             column.push(op, value);
         }
         Ok(())

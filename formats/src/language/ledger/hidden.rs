@@ -12,12 +12,13 @@ use super::fields::{Class, class, says_done};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
-use crate::mapping::{Hint, Warning};
+use crate::mapping::{Hint, Warning, is_within};
 use crate::roles::lengths::{self, Lengths};
 use crate::roles::{Column, Context, refusals, returned};
-use crate::words::unused::{names_length, names_old_content, names_sum, own_name};
+use crate::words::answers::yes_or_no;
+use crate::words::unused::{names_length, names_old_content, names_old_value, names_sum, own_name};
 use tribunal_history::advice::{at_line, say};
-use tribunal_history::history::{Datum, Function};
+use tribunal_history::history::{Datum, Function, Outcome};
 
 /// What one field may hide.
 #[derive(Default)]
@@ -57,10 +58,12 @@ impl Hidden {
             }
         }
 
-        if !has_role
-            && !hidden.is_checked
-            && let Some(field) = fields.iter().find(|field| may_be_result(field, context))
-        {
+        let is_checked = has_role || hidden.is_checked;
+        let is_left = |field: &&Column| {
+            !is_checked && may_be_result(whole, field, context)
+                || whole.is_beside_open_insert && may_answer_insert(field, context)
+        };
+        if let Some(field) = fields.iter().find(is_left) {
             let text = format!("the check does not use {}, which may be a result", quoted(&field.name));
             let text = say(text).aside(at_line(context.history.line(field.cells[0].0)));
             hidden.warning = Some(Warning::new(text).offering([ignoring(whole, field, is_result)]));
@@ -100,7 +103,17 @@ fn ignoring(whole: &Column, field: &Column, is_result: bool) -> Hint {
     unimportant(if is_result { &field.name } else { &whole.name }, &whole.updates)
 }
 
-fn may_be_result(field: &Column, context: &Context<'_>) -> bool {
+/// Whether a field may say how a `put-if-absent` went that has no other result.
+fn may_answer_insert(field: &Column, context: &Context<'_>) -> bool {
+    let history = context.history;
+    let is_open = |op| history.function(op) == Function::Cas && history.outcome(op) == Outcome::Info;
+    let is_answer = |value: &Datum| {
+        names_old_value(&field.name) || yes_or_no(value).is_some() && !says_done(&field.name, value)
+    };
+    field.cells.iter().any(|(op, value)| is_open(*op) && is_answer(value)) && !field.is_on_reads(context)
+}
+
+fn may_be_result(whole: &Column, field: &Column, context: &Context<'_>) -> bool {
     let name = own_name(&field.name);
     let history = context.history;
     let said = || field.set().filter(|&(op, value)| context.is_ok(op) && !says_done(name, value));
@@ -109,8 +122,10 @@ fn may_be_result(field: &Column, context: &Context<'_>) -> bool {
         numbers.any(|(op, _)| context.is_update(op) && functions.contains(&history.function(op)))
     };
 
-    let is_old =
-        field.name.split('.').any(names_old_content) && !field.set().any(|cell| context.is_read(cell.0));
+    // What is left of an old record once its value is mapped is its key or its revision.
+    let is_mapped = context.mapping.all_paths().any(|path| is_within(path, &whole.name));
+    let is_old = (names_old_value(&field.name) || !is_mapped && field.name.split('.').any(names_old_content))
+        && !field.set().any(|cell| context.is_read(cell.0));
     let is_new = |(op, value): (_, &Datum)| {
         *value != Datum::Bool(true) && history.values().find(value) != Some(context.value(op))
     };

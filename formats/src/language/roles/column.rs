@@ -28,6 +28,8 @@ pub(crate) struct Column {
     pub(crate) is_beside_value: bool,
     /// Some record that has it says that its operation succeeded.
     pub(crate) is_beside_success: bool,
+    /// One of these is a `put-if-absent` that does not say whether it wrote, so its outcome is unknown.
+    pub(crate) is_beside_open_insert: bool,
 }
 
 /// How little a column says.
@@ -235,6 +237,7 @@ impl Column {
         self.cells.extend(other.cells.into_iter().map(|(op, value)| (OpId(op.0 + first), value)));
         self.is_beside_value |= other.is_beside_value;
         self.is_beside_success |= other.is_beside_success;
+        self.is_beside_open_insert |= other.is_beside_open_insert;
         for (own, others) in [
             (&mut self.writes, other.writes),
             (&mut self.reads, other.reads),

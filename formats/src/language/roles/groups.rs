@@ -199,7 +199,8 @@ fn reads_stay_apart(column: &Column, context: &Context<'_>) -> Option<bool> {
 /// calls would show that.
 pub(crate) fn client(column: &Arc<Column>, context: &Context<'_>) -> Option<Reading> {
     let history = context.history;
-    if history.is_timed() || history.is_picture() || column.values().count() < history.len() {
+    let is_time = matches!(word(&column.name), Some(Word::Clock(..) | Word::Lasts));
+    if history.is_timed() || history.is_picture() || is_time || column.values().count() < history.len() {
         return None;
     }
 

@@ -51,11 +51,15 @@ pub(crate) fn compare(field: &Column, is_result: bool, context: &Context<'_>) ->
     let wrong = wrong.into_iter().min_by_key(Vec::len).unwrap_or_default();
     let Some(&first) = wrong.first() else { return Lengths::Right };
 
-    // The size of a message is rarely a possible length.
+    // The size of a message soon exceeds the number of all operations.
+    let is_large =
+        |&(_, length): &(OpId, i64)| usize::try_from(length).is_ok_and(|length| length > history.len());
+    let is_of_messages = own_name(&field.name).to_lowercase().ends_with("size")
+        && 2 * wrong.len() > lengths.len()
+        && lengths.iter().any(is_large);
     let is_named = is_result || names_length(&field.name);
     let looks_like_lengths = match is_named {
-        true if lengths.iter().all(is_own_size) => false,
-        true => 2 * wrong.len() <= lengths.len() || !own_name(&field.name).to_lowercase().ends_with("size"),
+        true => !is_of_messages && !lengths.iter().all(is_own_size),
         false => {
             lengths.len() >= FEWEST && FEWEST * wrong.len() <= lengths.len() && !field.is_on_reads(context)
         }

@@ -119,13 +119,17 @@ fn delete_counts(field: &Column, is_result: bool, context: &Context<'_>) -> Vec<
     }
 
     let noes = deletes.iter().filter(|cell| is_blank(cell.1)).count();
+    // Go writes a zero in all records that have nothing to say.
+    let is_zero = noes == deletes.len()
+        && others.iter().any(|&(op, value)| context.is_update(op) && is_blank(value))
+        && (noes >= ALWAYS || others.iter().any(|cell| !is_blank(cell.1)));
     let is_of_deletes = match others.is_empty() {
         true => noes < deletes.len() || noes < ALWAYS,
         false => {
             noes > 0 && noes < deletes.len() && others.iter().all(|cell| yes_or_no(cell.1) == Some(true))
         }
     };
-    if !is_of_deletes && !names_count(&field.name) && !(is_result && !field.name.contains('.')) {
+    if is_zero || !is_of_deletes && !names_count(&field.name) && !(is_result && !field.name.contains('.')) {
         return Vec::new();
     }
 

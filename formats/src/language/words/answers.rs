@@ -127,7 +127,7 @@ const BROKEN: &[&str] =
 
 /// Parts of messages about a server that was not reached, or could not serve anybody.
 const UNREACHED: &[&str] =
-    &["conn", "dial", "host", "reach", "unavailable", "leader", "primary", "quorum", "overload", "shut"];
+    &["conn", "dial", "host", "unreach", "unavailable", "leader", "quorum", "overload", "shut"];
 
 /// Parts of messages about a key that is not there.
 const ABSENT: &[&str] = &["miss", "found", "exist", "absent", "empty", "nil", "such", "rows", "enoent"];
@@ -266,12 +266,18 @@ fn has_word(text: &str, beginnings: &[&str]) -> bool {
 
 /// Whether an error says that a connection broke, which leaves the outcome open as a timeout does.
 pub(in crate::language) fn is_of_broken_connection(text: &str) -> bool {
-    has_word(text, BROKEN)
+    // That is how the web's `fetch` and POSIX say it. A store cancels or aborts a transaction for good.
+    let is_aborted = ["operationwasaborted", "aborterror", "connaborted", "connectionaborted"];
+    let plain = super::plain(text);
+    (has_word(text, BROKEN) || is_aborted.iter().any(|words| plain.contains(words)))
+        && !has_word(text, &["transaction", "txn"])
 }
 
 /// Whether an error is about the way to the store, and so says nothing about a key.
 pub(in crate::language) fn is_of_network(text: &str) -> bool {
-    has_word(text, BROKEN) || has_word(text, UNREACHED)
+    // A client may put its prefix before a miss, but "no such host" is none.
+    let may_be_miss = mentions_absence(text) && !has_word(text, &["host", "leader"]);
+    (is_of_broken_connection(text) || has_word(text, UNREACHED)) && !may_be_miss
 }
 
 /// Whether an error has a word for a key that is not there.

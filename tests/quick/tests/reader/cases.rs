@@ -41,11 +41,14 @@ files! {
     absent_results_of_other_data_types_are_questioned,
     an_addition_to_a_counter_keeps_its_sum,
     an_excerpt_makes_no_result_absent,
+    an_unused_refusal_is_tried_on_a_pass,
+    an_unused_result_is_tried_on_a_pass,
     notes_of_the_reader_have_their_kind,
     orders_that_disagree_are_an_assumption,
     the_header_names_the_type_of_mapped_lines_too,
     the_old_value_that_an_append_returns_is_checked,
     transactions_need_no_function,
+    what_was_left_out_is_tried_or_doubted,
     workloads_are_read_by_their_specification,
 }
 

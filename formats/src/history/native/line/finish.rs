@@ -42,7 +42,7 @@ impl Draft<'_> {
         self.release();
         self.ask_for_sorted_records();
         self.note_idle_options();
-        self.question_inserts(mapping);
+        self.question_inserts(mapping, is_interpreted);
         if let Some(met_events) = &self.source.options.met_events {
             met_events.store(self.has_events(), Ordering::Relaxed);
         }
@@ -102,12 +102,12 @@ impl Draft<'_> {
     }
 
     /// A history has no end for an operation of unknown outcome, so only the records can say more about it.
-    fn question_inserts(&mut self, mapping: &Mapping) {
+    fn question_inserts(&mut self, mapping: &Mapping, has_records: bool) {
         let Some(line) = self.unanswered_insert else { return };
         self.source.ask_for_all_records();
 
         let assumption = inserts::assumption(line, mapping);
-        if self.records.is_some() {
+        if has_records {
             self.ledger.assumptions.push(assumption);
         } else {
             self.warnings.push(inserts::warning(&assumption));

@@ -164,6 +164,11 @@ impl Choice {
         Self { doubt: Some(risk), ..self }
     }
 
+    /// The same, where only a violation puts it in question.
+    pub(super) fn trusted(self) -> Self {
+        Self { doubt: self.doubt.map(|_| Risk::MayAccuse), ..self }
+    }
+
     fn doubted_if(self, fits: bool, risk: Risk) -> Self {
         if fits { self.doubted(risk) } else { self }
     }

@@ -180,8 +180,17 @@ impl<'r> Update<'r> {
                 assumptions.extend(self.may_be_counts(&selected, stored));
             }
         }
-        assumptions.extend(self.results.doubt(self.choice, (self.name, &selected), &said.name, first.line));
+        let choice =
+            if has_header && self.has_standard_flags() { self.choice.trusted() } else { self.choice };
+        assumptions.extend(self.results.doubt(choice, (self.name, &selected), &said.name, first.line));
         assumptions
+    }
+
+    /// Whether it is a `cas` that says yes or no, as the native format defines it.
+    fn has_standard_flags(&self) -> bool {
+        self.name == Function::Cas.name()
+            && !self.choice.are_old
+            && self.results.all.iter().all(|result| matches!(result.value, Datum::Bool(_)))
     }
 
     fn rules(&self, selected: &Test, stored: &Stored<'_>) -> Assumption {
