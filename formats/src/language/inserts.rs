@@ -31,14 +31,9 @@ pub(crate) fn assumption(line: u64, mapping: &Mapping) -> Assumption {
 
     let unknown = Effect { outcome: Some(Outcome::Info.name()), ..Effect::default() };
     let subject = "a `put-if-absent` without a result";
-    Assumption::about(
-        AssumptionKind::UnansweredInsert,
-        subject,
-        line,
-        hint("its outcome is unknown", unknown),
-    )
-    .or(as_map, Risk::HidesInOneView)
-    .or(hint("each one wrote", Effect { ok: Some(true), ..Effect::default() }), Risk::HidesInOtherModels)
+    Assumption::about(AssumptionKind::OmittedFlag, subject, line, hint("its outcome is unknown", unknown))
+        .or(as_map, Risk::HidesInOneView)
+        .or(hint("each one wrote", Effect { ok: Some(true), ..Effect::default() }), Risk::HidesInOtherModels)
 }
 
 /// What takes the place of the assumption where the records are not kept.

@@ -38,7 +38,11 @@ pub(crate) fn drains(builder: &mut HistoryBuilder, options: &ReadOptions) -> Opt
     let method = Method::DataType { spec: SpecKind::Queue, functions: &[], is_reversed: false };
     Some((
         note,
-        Assumption::about(AssumptionKind::Drain, "a drain", 0, taken).or_by(method, other, Risk::MayHide),
+        Assumption::about(AssumptionKind::FunctionName, "a drain", 0, taken).or_by(
+            method,
+            other,
+            Risk::MayHide,
+        ),
     ))
 }
 

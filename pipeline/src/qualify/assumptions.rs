@@ -143,7 +143,8 @@ pub(crate) fn pass_stands(history: &History, model: Model, options: &Options) ->
     let inquiry = Inquiry { reader, finding, model: Some(model), judge };
 
     let claim = Claim { history, name: model.to_string().into(), finding, is_bound: false, is_strict: false };
-    consequences(&claim, &inquiry.run(Checked { history, spec: options.spec }, &[])).is_ok()
+    let tried = inquiry.run(Checked { history, spec: options.spec }, &[]);
+    consequences(&claim, &tried).is_ok_and(|notes| !notes.iter().any(Note::is_warning))
 }
 
 fn consequences(claim: &Claim<'_>, tried: &[Tried<'_>]) -> Result<Vec<Note>, Question> {

@@ -30,7 +30,7 @@ kinds! {
     FunctionName:
         "another name for a function, such as `upsert`, `select` or `incrby`",
         "the standard function. `put` with `take` is a queue, and `lpush` with `lpop` is a stack",
-        "`replace`, `insert` and `remove` are those of a map";
+        "`replace`, `insert` and `remove` are those of a map; a queue with a `drain` is no bag";
     Layout:
         "arguments, results or balances inside objects and pairs; Go's zeros; numbers that come back as strings or floats",
         "the plain values",
@@ -54,8 +54,8 @@ kinds! {
         "it is a remark";
     OmittedFlag:
         "a flag that is true or absent, and never false",
-        "an update without it succeeded",
-        "it was refused";
+        "an update without it succeeded, but the outcome of a `put-if-absent` is unknown",
+        "it was refused; the `put-if-absent` wrote unless a value was there";
     ErrorWord:
         "a result such as `\"locked\"` or `\"Timeout\"` that nobody stored, or the error `denied`",
         "the result is a value. A denied removal found nothing, and a denied update had no effect",
@@ -105,14 +105,6 @@ kinds! {
         "a successful read without a result",
         "the result was not recorded",
         "nothing was there";
-    UnansweredInsert:
-        "a successful `put-if-absent` that does not say whether it wrote",
-        "an unknown outcome",
-        "it wrote unless a value was there; under models without one order, it wrote";
-    Drain:
-        "a queue with a `drain`, and no data type",
-        "a bag",
-        "first in, first out";
     UnusedResult:
         "an unused field that [may be a result or a refusal](#fields-that-are-not-used)",
         "it does not matter",

@@ -123,7 +123,8 @@ fn may_be_result(whole: &Column, field: &Column, context: &Context<'_>) -> bool 
     };
 
     // What is left of an old record once its value is mapped is its key or its revision.
-    let is_mapped = context.mapping.all_paths().any(|path| is_within(path, &whole.name));
+    let placed = context.mapping.places().flat_map(|place| &place.paths).map(|path| &**path);
+    let is_mapped = context.mapping.all_paths().chain(placed).any(|path| is_within(path, &whole.name));
     let is_old = (names_old_value(&field.name) || !is_mapped && field.name.split('.').any(names_old_content))
         && !field.set().any(|cell| context.is_read(cell.0));
     let is_new = |(op, value): (_, &Datum)| {

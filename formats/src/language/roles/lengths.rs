@@ -41,14 +41,23 @@ pub(crate) fn compare(field: &Column, is_result: bool, context: &Context<'_>) ->
         lengths.retain(|&(op, _)| adds(op));
     }
     let is_own_size = |&(op, length): &(OpId, i64)| Some(length) == bytes(op, context);
-    if lengths.is_empty() || lengths.iter().all(is_own_size) && !history.has(Function::Append) {
+    // One number on all of many operations is a setting or a count of rows.
+    let is_constant = lengths.len() >= FEWEST && lengths.iter().all(|length| length.1 == lengths[0].1);
+    if lengths.is_empty()
+        || is_constant && !names_length(&field.name)
+        || lengths.iter().all(is_own_size) && !history.has(Function::Append)
+    {
         return Lengths::Unrelated;
     }
 
-    let (by_count, by_bytes) = (Changes::of(context, false), Changes::of(context, true));
-    let scales = [(&by_count, 0), (&by_count, 1), (&by_bytes, 0)];
+    let has_lists = history.ops().any(|op| history.values().is_list(context.value(op)));
+    let may_be_bytes = history.has(Function::Append) && !has_lists;
+    let by_count = Changes::of(context, false);
+    let by_bytes = if may_be_bytes { Some(Changes::of(context, true)) } else { None };
+    let scales =
+        [(&by_count, 0), (&by_count, 1)].into_iter().chain(by_bytes.iter().map(|changes| (changes, 0)));
     let wrong = scales.map(|(changes, shift)| changes.wrong(&lengths, shift, context));
-    let wrong = wrong.into_iter().min_by_key(Vec::len).unwrap_or_default();
+    let wrong = wrong.min_by_key(Vec::len).unwrap_or_default();
     let Some(&first) = wrong.first() else { return Lengths::Right };
 
     // The size of a message soon exceeds the number of all operations.
@@ -145,7 +154,7 @@ impl Changes {
                 sums.accumulate();
             }
             let list = last_reads.get(name).and_then(|&list| history.values().get(list));
-            let Some(Datum::List(elements)) = list.filter(|_| !counts_bytes) else { continue };
+            let Some(Datum::List(elements)) = list else { continue };
             for (length, element) in (1..).zip(elements) {
                 object.places.entry(element).and_modify(|twice| *twice = None).or_insert(Some(length));
             }

@@ -3,10 +3,11 @@
 //! A store that applies what it has refused leaves the same record as a harmless flag does. So a value counts if
 //!
 //! - the name or the value says so, as `"committed":false`, `"aborted":true` and `"state":"ROLLED_BACK"` do;
-//! - it is a no on a minority of the updates, in a field that does not vary on reads; or
+//! - it is a no on at most a third of the updates, in a field that does not vary on reads; or
 //! - reads see the updates that have it much more rarely than the others.
 
 use super::column::{ALWAYS, Column, Context, is_blank};
+use super::polarity::opposite;
 use super::reading::Reading;
 use super::settled::means_success;
 use crate::assumption::Method;
@@ -75,20 +76,22 @@ fn updates<'c>(field: &'c Column, context: &Context<'_>) -> Option<Updates<'c>> 
 fn says_no(field: &Column, value: &Datum, updates: &Updates<'_>, context: &Context<'_>) -> bool {
     let count = updates[value].len();
     let all = || context.history.ops().filter(|&op| context.is_update(op)).count();
-    let is_rare = || count < ALWAYS || 2 * count <= all();
     let has_only = |fits: fn(&Datum) -> bool| updates.keys().all(|value| fits(value));
 
     match (refusing_flag(&field.name), value) {
         (Some(true), _) => !is_blank_error(value) && yes_or_no(value) != Some(false) && !timed_out(value),
         (Some(false), _) if yes_or_no(value).is_some() => yes_or_no(value) == Some(false),
-        (_, Datum::Text(text)) if is_refusal(text) => is_rare(),
+        (_, Datum::Text(text)) if is_refusal(text) => count < ALWAYS || 2 * count <= all(),
         _ if names_status(&field.name) => {
             let is_success = says_done(Member::Outcome.name(), value) || is_blank(value) && !is_flag(value);
             !is_success && !timed_out(value) && updates.len() > 1 && 2 * count <= all()
         }
         (_, Datum::Int(code @ 400..=499)) => status(*code) != Some(Tells::Lost) && has_only(is_status),
         (_, Datum::Int(_)) if !has_only(is_bit) || updates.len() == 1 => false,
-        _ => yes_or_no(value) == Some(false) && is_rare() && !varies_on_reads(field, context),
+        // It is the zero of a flag that means something on other functions.
+        _ if updates.len() == 1 && context.mapping.tests(&field.name) => false,
+        _ if yes_or_no(value) != Some(false) || varies_on_reads(field, context) => false,
+        _ => 3 * count <= all() || count < ALWAYS && opposite(field, value, context).is_none(),
     }
 }
 
@@ -113,8 +116,10 @@ fn timed_out(value: &Datum) -> bool {
     }
 }
 
+/// A lock has no reads, but its releases are hardly ever refused.
 fn varies_on_reads(field: &Column, context: &Context<'_>) -> bool {
-    let mut values = field.values().filter(|&(op, _)| context.is_ok(op) && context.is_read(op));
+    let is_read = |op| context.is_read(op) || context.history.function(op) == Function::Release;
+    let mut values = field.values().filter(|&(op, _)| context.is_ok(op) && is_read(op));
     let first = values.next().map(|cell| cell.1);
     values.any(|cell| Some(cell.1) != first)
 }

@@ -122,7 +122,9 @@ fn delete_counts(field: &Column, is_result: bool, context: &Context<'_>) -> Vec<
     // Go writes a zero in all records that have nothing to say.
     let is_zero = noes == deletes.len()
         && others.iter().any(|&(op, value)| context.is_update(op) && is_blank(value))
-        && (noes >= ALWAYS || others.iter().any(|cell| !is_blank(cell.1)));
+        && (noes >= ALWAYS
+            || context.mapping.tests(&field.name)
+            || others.iter().any(|cell| !is_blank(cell.1)));
     let is_of_deletes = match others.is_empty() {
         true => noes < deletes.len() || noes < ALWAYS,
         false => {

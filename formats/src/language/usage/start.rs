@@ -8,6 +8,7 @@ use crate::language::count;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
 use crate::names::{Member, Verb};
+use crate::words::fields::{Word, word};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_history::advice::{Message, Setting, say};
@@ -56,7 +57,24 @@ pub(super) fn assumption(rows: &[Record], orphans: &[usize]) -> Option<Assumptio
         "{} began before the first line: no invocation was recorded",
         count(orphans.len() as u64, "operation")
     );
+    if is_plainly_cut(rows, orphans) {
+        return Some(assumption.noted(note));
+    }
     Some(assumption.or(hint("only the invocation is missing", false), Risk::MayHide).noted(note))
+}
+
+/// Whether the records show that lines are missing before them: the first index says so, or a log of
+/// invocations and responses opens with such responses. A duration would say when a call really began.
+fn is_plainly_cut(rows: &[Record], orphans: &[usize]) -> bool {
+    let has_duration =
+        |&at: &usize| rows[at].open_fields().any(|field| word(&field.name) == Some(Word::Lasts));
+    if orphans.iter().any(has_duration) || rows.iter().all(|row| row.event() != Some(None)) {
+        return false;
+    }
+
+    let responses = (0..rows.len()).filter(|&at| matches!(rows[at].event(), Some(Some(_))));
+    let opens_with_them = orphans[0] == 0 && responses.zip(orphans).all(|(at, &orphan)| at == orphan);
+    opens_with_them || integers(rows, Member::Index).min().is_some_and(|first| first > 1)
 }
 
 /// Gives those responses their invocations: before the log if that `is_truncated`, and otherwise just before each of them.

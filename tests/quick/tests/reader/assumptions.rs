@@ -11,22 +11,12 @@ use std::ops::ControlFlow;
 use tribunal::formats::{
     Assumption, AssumptionKind, Format, Mapping, ReadOptions, Recording, read_bytes, read_stream, write,
 };
-use tribunal::report::WarningKind;
 use tribunal::{Check, Model};
 
 const MODELS: [Model; 4] = [Model::Linearizable, Model::Linearizable, Model::Sequential, Model::Causal];
 
 fn seeds() -> impl Iterator<Item = (u64, Rng)> {
     (0..tribunal_tiers::cases(100, 500)).map(|seed| (seed, Rng::with_seed(seed)))
-}
-
-/// Only the warnings about a reading count, because any other would hide their absence.
-fn denying(check: Check) -> Check {
-    let of_reader = [WarningKind::Assumption];
-    WarningKind::ALL
-        .iter()
-        .filter(|kind| !of_reader.contains(kind))
-        .fold(check.deny_warnings(), |check, &kind| check.allow(kind))
 }
 
 fn read(text: &str, options: &ReadOptions) -> Recording {
@@ -39,7 +29,7 @@ fn kinds(recording: &Recording) -> BTreeSet<AssumptionKind> {
 
 #[test]
 fn no_disguise_convicts_a_correct_run() {
-    let mut reached = BTreeSet::new();
+    let (mut reached, mut exits) = (BTreeSet::new(), [0; 5]);
     for (seed, mut rng) in seeds() {
         let run = Run::new(None, &mut rng);
         assert_eq!(Check::new(Model::Linearizable).bytes(run.text()).exit_code(), 0, "seed {seed}");
@@ -47,12 +37,18 @@ fn no_disguise_convicts_a_correct_run() {
         let text = disguises::apply(run, &mut rng).text();
         let report = Check::new(rng.choice(MODELS).unwrap()).bytes(&text);
         assert_ne!(report.exit_code(), 1, "seed {seed}\n{report}{text}");
+        exits[usize::from(report.exit_code())] += 1;
+
         let recording = read(&text, &ReadOptions::new());
         reached.extend(kinds(&recording));
         let of_runs = recording.history.iter().flat_map(Assumption::of_one_run);
         reached.extend(of_runs.map(|assumption| assumption.kind));
     }
     assert_eq!(Vec::from_iter(reached), AssumptionKind::ALL);
+
+    // Each disguise is meant to be ambiguous, but only where its readings differ may it cost the pass.
+    let [passed, _, asked, _, doubted] = exits;
+    assert!(passed > doubted && 2 * passed > asked, "{exits:?}");
 }
 
 #[test]
@@ -64,7 +60,7 @@ fn no_disguise_hides_a_bug() {
         assert_eq!(Check::new(Model::Linearizable).bytes(run.text()).exit_code(), 1, "seed {seed}");
 
         let text = disguises::apply(run, &mut rng).text();
-        let report = denying(Check::new(Model::Linearizable)).bytes(&text);
+        let report = Check::new(Model::Linearizable).bytes(&text);
         assert_ne!(report.exit_code(), 0, "seed {seed}\n{report}{text}");
         exits[usize::from(report.exit_code())] += 1;
     }
@@ -83,7 +79,7 @@ fn a_bound_rests_on_no_assumption_in_silence() {
 
         // That model allows both bugs, so only the bound can find them.
         let check = Check::new("read-your-writes".parse::<Model>().unwrap()).at_most("stale=0").unwrap();
-        let report = denying(check).bytes(&text);
+        let report = check.bytes(&text);
         assert_ne!(report.exit_code(), u8::from(bug.is_none()), "seed {seed}\n{report}{text}");
     }
 }
@@ -118,6 +114,7 @@ fn a_spooled_pipe_reads_like_a_slice() {
 fn without_inference_only_the_defaults_of_the_format_are_assumed() {
     use AssumptionKind::{
         AbsentResult, Error, Failure, Order, TimeUnit, Truncated, TwoLines, UnusedField, UnusedRefusal,
+        UnusedResult,
     };
     let defaults = BTreeSet::from([
         AbsentResult,
@@ -129,6 +126,7 @@ fn without_inference_only_the_defaults_of_the_format_are_assumed() {
         TwoLines,
         UnusedField,
         UnusedRefusal,
+        UnusedResult,
     ]);
     let options = ReadOptions::new().mapping(Mapping::from_toml("infer = false", "").unwrap());
 

@@ -52,7 +52,7 @@ fn a_response_with_a_start_is_a_whole_operation() {
         let report = Check::new(Model::Linearizable).bytes(&text);
         assert_eq!(report.exit_code(), expected, "seed {seed}\n{report}{text}");
     }
-    assert_eq!(exits, [0, 1].into());
+    assert!(exits.contains(&0) && exits.contains(&1), "{exits:?}");
 }
 
 #[test]

@@ -4,8 +4,11 @@ use crate::support::{CONSISTENT, VIOLATED, objects, run_in};
 use std::path::Path;
 use tempfile::TempDir;
 
-const EDN: &str =
-    "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value nil}\n";
+const EDN: &str = "{:process 0, :type :invoke, :f :write, :value 1}
+{:process 0, :type :ok, :f :write, :value 1}
+{:process 0, :type :invoke, :f :read, :value nil}
+{:process 0, :type :ok, :f :read, :value 1}
+";
 
 fn tree(files: &[(&str, &str)]) -> TempDir {
     let root = TempDir::new().unwrap();
@@ -39,8 +42,8 @@ fn subfolders_are_read_or_named() {
         (".git/c.jsonl", VIOLATED),
     ]);
     let (results, warnings) = check(root.path(), &["."]);
-    assert_eq!(results, ["./a.jsonl consistent"]);
-    assert!(warnings.contains("--recursive: docs, may"), "{warnings}");
+    assert_eq!(results, ["./a.jsonl consistent", "(job) inapplicable"]);
+    assert!(warnings.contains("--recursive: may"), "{warnings}");
 
     #[cfg(unix)]
     for (target, link) in [("may", "latest"), ("..", "may/up")] {

@@ -69,13 +69,13 @@ fn each_entry_that_an_error_offers_settles_it() {
 }
 
 #[test]
-fn an_unused_field_is_a_warning_and_under_strict_an_error() {
-    for field in [r#""rack":7"#, r#""retry":false"#, r#""result":17"#] {
+fn an_unused_field_is_a_note_or_a_doubt_and_under_strict_an_error() {
+    for (field, code) in [(r#""rack":7"#, 0), (r#""retry":false"#, 4), (r#""result":17"#, 4)] {
         let history = lines(&[WROTE, &format!(r#""f":"write","value":2,{field}"#), READ_2]);
         let name = field.split(':').next().unwrap();
         let (lenient, strict) = (run(&history, "", &["check"]), run(&history, "", &["check", "--strict"]));
-        assert_eq!((lenient.code, strict.code), (0, 2), "{field}");
-        assert!(said(&lenient).contains("warning") && said(&lenient).contains(name), "{}", lenient.out);
+        assert_eq!((lenient.code, strict.code), (code, 2), "{field}");
+        assert!(said(&lenient).contains(name), "{}", lenient.out);
         assert!(said(&strict).contains(name), "{}", strict.out);
         assert_eq!(run(&history, &format!("[read]\nignore = [{name}]"), &["check", "--strict"]).code, 0);
     }

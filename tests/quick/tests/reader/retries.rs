@@ -5,6 +5,7 @@ use fastrand::Rng;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::formats::Mapping;
+use tribunal::report::WarningKind;
 use tribunal::{Check, Model};
 
 const MAPPING: &str = "[read]\nfields = { request = \"ticket\" }\n";
@@ -82,7 +83,10 @@ impl Store {
 }
 
 fn check(model: &str, text: &str) -> u8 {
-    let check = Check::new(model.parse::<Model>().unwrap());
+    // These runs have no locks for the models that need some.
+    let check = Check::new(model.parse::<Model>().unwrap())
+        .allow(WarningKind::UncheckedLocks)
+        .allow(WarningKind::Untested);
     check.mapping(Mapping::from_toml(MAPPING, "").unwrap()).bytes(text).exit_code()
 }
 
@@ -104,7 +108,7 @@ fn a_store_that_deduplicates_passes_every_core_model() {
 }
 
 #[test]
-fn a_request_that_is_seen_twice_is_a_violation_or_else_gets_a_warning() {
+fn a_request_that_is_seen_twice_is_a_violation_or_else_a_doubt() {
     let runs = Vec::from_iter(with_duplicate(tribunal_tiers::cases(40, 200), false));
     assert!(runs.len() > 3);
 
@@ -118,7 +122,7 @@ fn a_request_that_is_seen_twice_is_a_violation_or_else_gets_a_warning() {
             let mut notes = report.results().flat_map(|result| result.notes());
             let is_offered = notes
                 .any(|note| note.is_warning() && note.to_string().contains(&format!("request = {name:?}")));
-            assert!(report.exit_code() == 0 && is_offered, "seed {seed}: {report}");
+            assert!(report.exit_code() == 4 && is_offered, "seed {seed}: {report}");
         }
     }
 }

@@ -8,7 +8,7 @@ use fastrand::Rng;
 use runs::Run;
 use spelling::{Form, POOLS};
 use std::collections::BTreeSet;
-use tribunal::report::WarningKind;
+use tribunal::report::{Note, WarningKind};
 use tribunal::{Check, Model, SpecKind};
 
 /// What became of some runs.
@@ -17,6 +17,7 @@ struct Tally {
     right: usize,
     refused: usize,
     doubted_bugs: usize,
+    doubted_runs: usize,
     wrong: Vec<String>,
 }
 
@@ -33,18 +34,19 @@ impl Tally {
         }
         let text = form.text(run, is_typed, pool);
 
-        // Any other warning would hide the absence of these.
-        let of_reader = [WarningKind::Assumption, WarningKind::UnusedInput];
-        let others = WarningKind::ALL.iter().filter(|kind| !of_reader.contains(kind));
-        let mut check =
-            others.fold(Check::new(Model::Linearizable).deny_warnings(), |check, &kind| check.allow(kind));
+        let mut check = Check::new(Model::Linearizable);
         if is_typed && !form.has_header() {
             check = check.spec(run.kind);
         }
 
         let report = check.threads(1).bytes(&text);
+        let warnings = report.results().flat_map(|result| result.notes()).filter_map(Note::warning);
+        let mut kinds = warnings.map(|warning| warning.name);
+        let tests_nothing = kinds.any(|kind| matches!(kind, WarningKind::Untested | WarningKind::Vacuous));
         match (run.is_correct(), report.exit_code()) {
-            (true, 0 | 4) | (false, 1) => self.right += 1,
+            (true, 0) | (false, 1) => self.right += 1,
+            (true, 4) if tests_nothing => {}
+            (true, 4) => self.doubted_runs += 1,
             (false, 4) => self.doubted_bugs += 1,
             (_, 2) => self.refused += 1,
             _ => self.wrong.push(format!("{}: {}\n{text}{report}", run.kind.name(), run.is_correct())),
@@ -53,7 +55,7 @@ impl Tally {
 
     /// A reader that refused or doubted everything would give no wrong verdict either.
     fn assert_right(&self) {
-        let Self { right, refused, doubted_bugs, wrong } = self;
+        let Self { right, refused, doubted_bugs, doubted_runs, wrong } = self;
         assert!(
             wrong.is_empty(),
             "{} wrong verdicts, such as\n{}",
@@ -61,6 +63,7 @@ impl Tally {
             wrong[..wrong.len().min(8)].join("\n")
         );
         assert!(30 * (refused + doubted_bugs) < *right, "{self:?}");
+        assert!(30 * doubted_runs < *right, "{self:?}");
     }
 }
 

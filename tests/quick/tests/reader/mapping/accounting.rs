@@ -177,14 +177,15 @@ fn no_shape_and_no_hint_hides_a_fault_or_makes_one_up() {
 fn an_absent_result_is_questioned_unless_the_file_or_the_mapping_explains_it() {
     let lost = lines(&[WROTE, READ_1, r#""f":"read""#]);
     let ran = run(&lost, "", &["check"]);
-    assert_eq!(ran.code, 0);
+    assert_eq!(ran.code, 4);
     for part in ["1 of 2 reads checked", "warning", r#"absent = "none""#, r#"absent = "unrecorded""#] {
         assert!(said(&ran).contains(part), "{part}: {}", ran.out);
     }
     assert_eq!(run(&lost.replace("process", "client"), "", &["check"]).code, 2);
 
-    let strictly =
-        |history: &str, entry: &str| run(history, &format!("[read]\n{entry}"), &["check", "--strict"]).code;
+    let strictly = |history: &str, entry: &str| {
+        run(history, &format!("[read]\n{entry}"), &["check", "--strict", "--allow=untested"]).code
+    };
     assert_eq!(
         ["", r#"absent = "none""#, r#"absent = "unrecorded""#].map(|entry| strictly(&lost, entry)),
         [2, 1, 0]

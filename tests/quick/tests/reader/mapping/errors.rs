@@ -35,6 +35,12 @@ fn assert_codes(records: &[Record], form: Form, args: &[&str], code: i32, by_ent
     assert!(followed.iter().all(|next| next.code != 0 || doubts(next).is_empty()), "{context}");
 }
 
+/// A history that holds passes, unless entries are offered.
+#[track_caller]
+fn assert_pass_or_doubt(records: &[Record], form: Form, args: &[&str], by_entries: &[i32]) {
+    assert_codes(records, form, args, if by_entries.is_empty() { 0 } else { 4 }, by_entries);
+}
+
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn an_update_with_an_error_may_have_taken_effect() {
@@ -43,17 +49,16 @@ fn an_update_with_an_error_may_have_taken_effect() {
         for error in errors.as_array().unwrap() {
             for form in TABLES {
                 let seen = json!([{"f": update, "value": 5}, {"f": read, "result": 5}]);
-                assert_codes(&calls_with(&seen, 0, error), form, args, 0, &[0, 1]);
+                assert_pass_or_doubt(&calls_with(&seen, 0, error), form, args, &[0, 1]);
 
                 // A status that no read gets may also mean success.
                 let unseen =
                     json!([{"f": update, "value": 5}, {"f": update, "value": 6}, {"f": read, "result": 6}]);
                 let is_lost = error.get("status").is_some() && read != "get";
-                assert_codes(
+                assert_pass_or_doubt(
                     &calls_with(&unseen, 0, error),
                     form,
                     args,
-                    0,
                     if is_lost { &[0, 1] } else { &[] },
                 );
             }
@@ -74,7 +79,7 @@ fn an_append_to_a_log_with_an_error_may_have_taken_effect() {
     for calls in [of_log, of_stream] {
         for (error, by_entries) in [("leader moved", &[0, 1][..]), ("timeout", &[])] {
             let records = calls_with(&calls, 0, &json!({"error": error}));
-            assert_codes(&records, Form::Lines, &["--spec", "log"], 0, by_entries);
+            assert_pass_or_doubt(&records, Form::Lines, &["--spec", "log"], by_entries);
         }
     }
 }
@@ -98,7 +103,7 @@ fn an_error_that_only_reads_get_may_mean_that_nothing_was_there() {
         for error in errors.as_array().unwrap() {
             for form in TABLES {
                 let calls = json!([{"f": update, "value": 5}, {"f": read}, {"f": read, "result": 5}]);
-                assert_codes(&calls_with(&calls, 1, error), form, args, 0, &[0, 1]);
+                assert_pass_or_doubt(&calls_with(&calls, 1, error), form, args, &[0, 1]);
             }
         }
     }
@@ -118,7 +123,7 @@ fn a_timeout_or_an_error_that_updates_get_is_no_result() {
             {"f": "get", "key": "b", "value": "", "error": of_read},
             {"f": "get", "key": "b", "value": 5},
         ]);
-        assert_codes(&in_turn(&calls, &mut Random(1)), Form::Lines, &[], 0, by_entries);
+        assert_pass_or_doubt(&in_turn(&calls, &mut Random(1)), Form::Lines, &[], by_entries);
     }
 }
 
@@ -134,7 +139,7 @@ fn whatever_else_weakens_a_record_is_questioned() {
         (json!({"f": "cas", "old": 5, "new": 6, "ok": false, "result": 5}), &[0, 1]),
         (json!({"f": "delete", "error": "no rows"}), &[0, 1]),
     ] {
-        assert_codes(&calls_with(&calls, 2, &weakened), Form::Lines, &[], 0, by_entries);
+        assert_pass_or_doubt(&calls_with(&calls, 2, &weakened), Form::Lines, &[], by_entries);
     }
 }
 
@@ -175,7 +180,7 @@ fn a_violation_names_the_entry_for_a_sentinel_a_label_or_a_client() {
     }
 
     let calls = json!([
-        {"f": "delete", "key": "k", "table": "w"},
+        {"f": "get", "key": "k", "value": null, "table": "w"},
         {"f": "put", "key": "k", "value": 5, "table": "w"},
         {"f": "get", "key": "k", "value": 5, "table": "r"},
     ]);
@@ -246,7 +251,7 @@ fn a_pass_is_questioned_if_its_process_may_be_a_thread_of_a_pool() {
             {field: 2, "zq": "b", "f": "get", "value": 6},
         ]);
         for form in TABLES {
-            assert_codes(&super::trials::records(&calls), form, &["-m", "causal"], 0, by_entries);
+            assert_pass_or_doubt(&super::trials::records(&calls), form, &["-m", "causal"], by_entries);
         }
     }
 }
@@ -265,8 +270,9 @@ fn a_duration_beside_an_end_is_not_offered_as_the_start() {
 
 #[test]
 fn a_status_counts_under_any_name() {
+    // An unknown status may mean success, which the read contradicts.
     for (done, status, code) in
-        [(json!(0), json!(14), 0), (json!("OK"), json!("Shed"), 0), (json!(0), json!(0), 1)]
+        [(json!(0), json!(14), 4), (json!("OK"), json!("Shed"), 4), (json!(0), json!(0), 1)]
     {
         let calls = json!([
             {"f": "put", "value": 4, "zq": done},

@@ -80,7 +80,7 @@ fn an_empty_cell_for_a_result_is_counted() {
     let ran =
         super::run("process,f,value\n0,read,NULL\n0,write,1\n0,read,\n", "", &["check", "-m", "causal"]);
 
-    assert!(ran.code == 0 && ran.out.contains("1 of 2 reads checked"), "{}", ran.out);
+    assert!(ran.code == 4 && ran.out.contains("1 of 2 reads checked"), "{}", ran.out);
 }
 
 #[test]

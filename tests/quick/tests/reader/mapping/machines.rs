@@ -129,8 +129,10 @@ fn a_duration_is_converted_to_the_unit_of_the_times() {
             (stale(["start", "end"], &|ms| json!(format!("2026-03-01T10:00:00.{ms}Z")), form), ""),
             (unnamed, "[read]\nunits = { start = 'ms' }"),
         ] {
-            for (error, code) in [("89ms", 1), ("90ms", 0)] {
-                let ran = run(&history, mapping, &["check", "--clock-error", error]);
+            // Plain nanoseconds may also be microseconds, of which the same error excuses fewer.
+            let is_assumed = history.contains("110000000");
+            for (error, code) in [("89ms", 1), ("90ms", if is_assumed { 4 } else { 0 })] {
+                let ran = run(&history, mapping, &["check", "--allow=untested", "--clock-error", error]);
                 assert_eq!(ran.code, code, "{history}{error}: {}", said(&ran));
             }
         }
@@ -192,7 +194,8 @@ fn lanes_are_ordered_where_a_map_is_checked_as_registers() {
         ]);
         let folder = folder(&[("run", &history), ("tribunal.toml", "[read]\noverlap = true")]);
         for command in [["check", "--model=causal"], ["profile", "--require=read-your-writes"]] {
-            let ran = run_in(folder.path(), &[command[0], command[1], "--format=jsonl", "run"]);
+            let ran =
+                run_in(folder.path(), &[command[0], command[1], "--allow=untested", "--format=jsonl", "run"]);
             assert_eq!(ran.code, code, "{}", said(&ran));
 
             std::fs::write(folder.path().join("result"), ran.out).unwrap();

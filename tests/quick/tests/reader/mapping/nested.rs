@@ -4,8 +4,6 @@ use super::forms::{Form, Random, Record, text};
 use super::trials::{check, in_turn};
 use serde_json::{Value, json};
 
-const OPTIONS: [&str; 2] = ["--deny-warnings", "--allow=no-overlap,unread-writes"];
-
 /// Calls on three keys. Some get an error, and one read may be stale.
 fn calls(random: &mut Random) -> Vec<Record> {
     let mut stored = [Value::Null, Value::Null, Value::Null];
@@ -56,13 +54,13 @@ fn an_error_inside_a_result_counts_like_one_beside_it() {
     let mut codes = Vec::new();
     for seed in 0..tribunal_tiers::cases(20, 200) {
         let flat = calls(&mut Random(seed));
-        let expected = check(&flat, Form::Lines, "", &OPTIONS);
+        let expected = check(&flat, Form::Lines, "", &[]);
         codes.push(expected.code);
 
         let records = Vec::from_iter(flat.iter().map(|record| nested(record, seed % 2 == 0)));
         let log = text(&records, Form::Lines);
         for mapping in [String::new(), super::run(&log, "", &["inspect", "--format=toml"]).out] {
-            let checked = check(&records, Form::Lines, &mapping, &OPTIONS);
+            let checked = check(&records, Form::Lines, &mapping, &[]);
             assert_eq!(checked.code, expected.code, "{log}\n{mapping}\n{checked:?}\n{expected:?}");
         }
     }
@@ -76,7 +74,7 @@ fn put(record: &mut Value, path: &str, value: Value) {
 
 #[test]
 fn the_depth_and_the_names_of_objects_do_not_matter() {
-    let strict = [OPTIONS[0], OPTIONS[1], "--strict"];
+    let strict = ["--strict"];
     for seed in 0..tribunal_tiers::cases(20, 200) {
         let mut random = Random(seed);
         let mut flat = calls(&mut random);

@@ -154,7 +154,7 @@ fn several_runs_are_to_be_split_and_not_merged() {
 #[test]
 fn a_flag_that_is_true_on_failures_is_not_offered_the_other_way_round() {
     for flag in [r#""zq":FLAG"#, r#""reply":{"zq":FLAG}"#] {
-        // Without the last read, the verdict does not depend on the flag.
+        // Without the last read, the verdict does not depend on the flag, so nothing is offered.
         for length in [3, 4] {
             let calls = [("write", 1, false), ("read", 1, false), ("write", 2, true), ("read", 1, false)];
             let calls = calls.map(|(f, value, has_failed)| {
@@ -163,9 +163,21 @@ fn a_flag_that_is_true_on_failures_is_not_offered_the_other_way_round() {
             let history = super::lines(&Vec::from_iter(calls[..length].iter().map(String::as_str)));
 
             let told = said(&run(&history, "", &["check"]));
-            assert!(told.contains("= true }, outcome") && !told.contains("= false }"), "{told}");
+            assert_eq!(told.contains("= true }, outcome"), length == 4, "{told}");
+            assert!(!told.contains("= false }"), "{told}");
         }
     }
+}
+
+#[test]
+fn a_model_that_needs_clients_offers_the_field_that_fits() {
+    let history =
+        "bot,zone,op,value,start,end\nx,n,set,1,0,9\ny,n,get,1,5,12\nx,s,get,1,20,24\ny,s,get,1,22,26\n";
+    let told = said(&run(history, "", &["check", "-m", "causal"]));
+    assert!(told.contains(r#"process = "bot""#) && !told.contains("zone\" }"), "{told}");
+
+    let mapping = "[read]\nfields = { process = 'bot' }";
+    assert_eq!(run(history, mapping, &["check", "-m", "causal"]).code, 0);
 }
 
 #[test]

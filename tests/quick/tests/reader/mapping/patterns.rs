@@ -112,7 +112,7 @@ fn an_operation_that_no_pattern_matches_is_a_warning() {
         format!("{LOG}c2 delete k2 [9, 10]"),
         format!("{}12:00:06 c2 get k1 = 5 [9, 10]", LOG.trim_end()),
     ] {
-        let ran = run(&log, MAPPING, &["check", "--deny-warnings"]);
+        let ran = run(&log, MAPPING, &["check"]);
         assert!(ran.code == 4 && said(&ran).contains("[9, 10]"), "{}", said(&ran));
     }
 }
@@ -221,7 +221,7 @@ fn a_match_that_ends_inside_a_key_or_a_value_is_a_warning() {
         pattern = '(?<start>\d+) (?<end>\d+) c(?<process>\d+) (?<f>\w+) (?<value>\d+) at (?<key>\w+)'";
     for (key, code) in [("user-1", 4), ("a.b", 4), ("user.", 0), ("user, slowly", 0), ("user - done", 0)] {
         let log = format!("1 4 c1 put 5 at {key}\n2 3 c2 get 5 at {key}\n5 6 c2 get 5 at {key}\n");
-        let ran = run(&log, mapping, &["check", "--deny-warnings"]);
+        let ran = run(&log, mapping, &["check"]);
         assert_eq!(ran.code, code, "{}", said(&ran));
     }
 }
@@ -236,9 +236,8 @@ fn a_pattern_that_matches_nothing_is_an_error() {
 
     // This run has no timeout.
     let calm = LOG.replace("c0 put k2 = 7 [4, ?] timed out", "");
-    let codes =
-        ["--quiet", "--deny-warnings", "--strict"].map(|flag| run(&calm, MAPPING, &["check", flag]).code);
-    assert_eq!(codes, [0, 4, 2]);
+    let codes = ["--quiet", "--strict"].map(|flag| run(&calm, MAPPING, &["check", flag]).code);
+    assert_eq!(codes, [0, 2]);
 }
 
 #[test]

@@ -246,7 +246,7 @@ fn an_innocent_field_changes_no_verdict() {
 
                 let form = TABLES[random.below(TABLES.len())];
                 let checked = check(&records, form, "", &["--spec", spec]);
-                let is_noisy = at < silent.len() && checked.warns_of_fields();
+                let is_noisy = at < silent.len() && checked.mentions_fields();
                 assert!(checked.code == 0 && !is_noisy, "{form:?}: {checked:?}\n{}", text(&records, form));
             }
         }

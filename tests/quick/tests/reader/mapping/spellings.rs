@@ -1,7 +1,7 @@
 //! However a run spells its failures, revisions, sets and enums, a correct one is never violated, and a faulty one always.
 
 use super::forms::{Form, Random, Record, text};
-use super::trials::{TABLES, check, in_turn, unknown_name};
+use super::trials::{TABLES, check, entries_in, in_turn, unknown_name};
 use super::{run, said};
 use serde_json::{Value, json};
 use tribunal::cli::Host;
@@ -53,15 +53,17 @@ fn code_of(command: &[&str], text: &str) -> i32 {
     Host::default().run([&["tribunal"], command, &["-"]].concat(), input, &mut Vec::new(), &mut Vec::new())
 }
 
-/// A faulty run is violated. A correct one passes, or gets two entries: one lets it pass, and one confirms the guess. Returns the code.
+/// A faulty run is violated. A correct one passes, or gets two entries: one ends the violation, and one confirms the guess. Returns the code.
 #[track_caller]
 fn assert_verdict(records: &[Record], form: Form, mapping: &str, is_faulty: bool) -> i32 {
     let checked = check(records, form, mapping, &[]);
-    let follow = |entry: &&str| check(records, form, &format!("{mapping}\n{entry}"), &[]).code;
-    let followed: Vec<i32> = checked.entries().iter().map(follow).collect();
+    let follow = |entry: &str| check(records, form, &format!("{mapping}\n{entry}"), &[]).code;
+    let doubts =
+        checked.notes.iter().filter(|note| note.starts_with("warning")).flat_map(|note| entries_in(note));
+    let followed: Vec<i32> = checked.entries().into_iter().chain(doubts).map(follow).collect();
 
     assert!(
-        checked.code == i32::from(is_faulty) || !is_faulty && followed == [0, 1],
+        checked.code == i32::from(is_faulty) || !is_faulty && matches!(followed[..], [0 | 4, 1]),
         "{form:?} {mapping}: {checked:?} {followed:?}\n{}",
         text(records, form)
     );
@@ -310,8 +312,8 @@ fn a_commit_with_an_unknown_error_may_have_happened() {
 #[test]
 fn the_hint_of_a_warning_ends_that_warning() {
     for text in [
-        "client,op,key,value,start,end\na,write,x,1,1,2\nb,create,x,2,3,4\na,read,x,1,5,6\n",
-        "client,txn,op,key,value,ttl\na,1,write,x,1,17\na,1,commit,,,\nb,2,read,x,1,\nb,2,commit,,,\n",
+        "client,op,key,value,start,end\na,write,x,1,1,2\na,read,x,1,3,4\na,put-if-absent,y,2,5,6\na,read,y,null,7,8\n",
+        "client,txn,op,key,value,acked\na,1,write,x,1,false\na,1,commit,,,\na,2,read,x,1,\na,2,commit,,,\n",
     ] {
         let check = |entry: &str| run(text, &format!("[read]\n{entry}"), &["check", "-m", "sequential"]);
         let warning = said(&check(""));

@@ -22,8 +22,9 @@ fn different_cells_are_different_keys_and_values() {
             let reads = addresses.iter().map(|address| format!("0,read,{address},{address}\n"));
             let table = format!("{header}\n{}", String::from_iter(writes.chain(reads)));
 
+            // An `addr` may also be that of a server which has missed the writes of the others.
             let ran = run(&table, "", &["check", "-m", "sequential"]);
-            assert_eq!(ran.code, 0, "{}", said(&ran));
+            assert_eq!(ran.code, if header.contains("addr") { 4 } else { 0 }, "{}", said(&ran));
             assert!(said(&ran).contains(&format!("{} keys", addresses.len())), "{}", said(&ran));
         }
     }

@@ -189,7 +189,8 @@ fn of_two_readings_the_error_names_both() {
     ] {
         let history = format!("client,op,value,{names}\na,write,1,{write}\nb,read,null,{read}\n");
         let ran = run(&history, "", &["check"]);
-        let follow = |entry: &String| run(&history, &format!("[read]\n{entry}"), &["check"]).code;
+        let follow =
+            |entry: &String| run(&history, &format!("[read]\n{entry}"), &["check", "--allow=untested"]).code;
         let codes = Vec::from_iter(offered(&ran).iter().map(follow));
         assert!(ran.code == 2 && codes.contains(&0) && codes.contains(&1), "{codes:?}: {}", said(&ran));
     }
@@ -231,7 +232,7 @@ fn zeros_after_the_point_neither_convict_nor_acquit() {
             "client,op,value,start,took_ms\na,write,1,{write}.{zeros},{took}\nb,read,null,{read}.{zeros},{took}\n"
         );
 
-        let check = |entry: &str| run(&history, &format!("[read]\n{entry}"), &["check"]);
+        let check = |entry: &str| run(&history, &format!("[read]\n{entry}"), &["check", "--allow=untested"]);
 
         let ran = check("");
         let codes = Vec::from_iter(offered(&ran).iter().map(|entry| check(entry).code));

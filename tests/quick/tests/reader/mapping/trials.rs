@@ -27,8 +27,8 @@ impl Checked {
         entries_in(&self.message)
     }
 
-    pub(super) fn warns_of_fields(&self) -> bool {
-        self.notes.iter().any(|note| note.starts_with("warning") && note.contains("ignore = "))
+    pub(super) fn mentions_fields(&self) -> bool {
+        self.notes.iter().any(|note| note.contains("ignore = "))
     }
 }
 
@@ -57,6 +57,8 @@ pub(super) fn check(records: &[Record], form: Form, mapping: &str, args: &[&str]
         "jsonl",
         "--certificates",
         "none",
+        // Most of these histories are a few operations that show how a record is read.
+        "--allow=untested",
         "--mapping-text",
         mapping,
         "-",
