@@ -30,7 +30,7 @@ kinds! {
     FunctionName:
         "another name for a function, such as `upsert`, `select` or `incrby`",
         "the standard function. `put` with `take` is a queue, and `lpush` with `lpop` is a stack",
-        "`replace`, `insert` and `remove` are those of a map";
+        "`replace`, `insert` and `remove` are those of a map; a queue with a `drain` is no bag";
     Layout:
         "arguments, results or balances inside objects and pairs; Go's zeros; numbers that come back as strings or floats",
         "the plain values",
@@ -47,15 +47,15 @@ kinds! {
     KeyPart:
         "a field such as `queue`, `topic`, `table`, `bucket`, `db` or `account`, or `addr` if there is no key",
         "part of the key",
-        "it is a remark, unless it is one of the first four";
+        "it is a remark; for the first four, only if reads and updates share no value of it";
     Flag:
         "a false flag, such as `\"created\":false` or `\"current\":false`",
         "a write was refused, and a read found nothing",
         "it is a remark";
     OmittedFlag:
         "a flag that is true or absent, and never false",
-        "an update without it succeeded",
-        "it was refused";
+        "an update without it succeeded, but the outcome of a `put-if-absent` is unknown",
+        "it was refused; the `put-if-absent` wrote unless a value was there";
     ErrorWord:
         "a result such as `\"locked\"` or `\"Timeout\"` that nobody stored, or the error `denied`",
         "the result is a value. A denied removal found nothing, and a denied update had no effect",
@@ -68,7 +68,7 @@ kinds! {
     Error:
         "an error or an unknown status, other than a timeout",
         "an unknown outcome, unless the record has one",
-        "no effect; nothing was there, or no, if no unconditional update gets that error; success, for a status that no read gets";
+        "no effect; [nothing was there, or no](#errors); success, for a status that no read gets";
     Level:
         "a level under another name, such as `\"consistency\":\"serializable\"`",
         "the read may return an old value",
@@ -105,6 +105,10 @@ kinds! {
         "a successful read without a result",
         "the result was not recorded",
         "nothing was there";
+    UnusedResult:
+        "an unused field that [may be a result or a refusal](#fields-that-are-not-used)",
+        "it does not matter",
+        "it is that result, or the update was refused";
     UnusedField:
         "any other field",
         "it does not matter",
