@@ -16,6 +16,7 @@ mod closing;
 mod errors;
 mod failures;
 mod fields;
+mod followed_errors;
 mod hidden;
 mod variety;
 
@@ -149,6 +150,7 @@ pub(crate) struct Ledger {
     pub(crate) assumptions: Vec<Assumption>,
     failures: Failures,
     errors: Vec<(OpId, ErrorReport)>,
+    pub(crate) followed_errors: followed_errors::FollowedErrors,
     /// The field that asks for less than linearizability, unless it has the standard name.
     pub(crate) lowered_by: Option<Box<str>>,
     /// What the first record calls its process.

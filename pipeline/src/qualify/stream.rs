@@ -85,17 +85,12 @@ impl StreamCoverage {
             .get_or_insert(Lifetime { beginning: self.now, timeout: None })
     }
 
-    /// The note on a pass that says which warnings need the whole history.
-    pub fn omissions(model: Model) -> Note {
-        let mut kinds = vec![WarningKind::Assumption];
-        if matches!(model, Model::Session(_)) {
-            kinds.push(WarningKind::AllowedAnomalies);
-        }
-
-        let names = Vec::from_iter(kinds.into_iter().map(WarningKind::name)).join(", ");
-        Note::Info(format!(
-            "the earlier lines are no longer kept, so these warnings could not be looked for: {names}"
-        ))
+    /// The note on a pass of session guarantees, whose advice needs the whole history.
+    pub fn omissions(model: Model) -> Option<Note> {
+        let kind = WarningKind::AllowedAnomalies;
+        let text =
+            format!("the earlier lines are no longer kept, so the warning {kind} could not be looked for");
+        Some(Note::Info(text)).filter(|_| matches!(model, Model::Session(_)))
     }
 
     /// Adds to the pass of the whole stream what it did not test.

@@ -225,7 +225,9 @@ class Results(Sequence[Result], Answered):
         return of_job(self)
 
     def __bool__(self) -> bool:
-        return self.exit_code == 0 and all(result.verdict in ("consistent", "inapplicable") for result in self)
+        return self.exit_code == 0 and all(
+            result.verdict in ("consistent", "inapplicable") for result in self
+        )
 
     def __str__(self) -> str:
         # The results of one history share one text.

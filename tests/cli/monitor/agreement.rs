@@ -123,6 +123,25 @@ fn a_doubt_beyond_the_bound_is_unknown() {
 }
 
 #[test]
+fn an_error_beyond_the_bound_passes_only_if_it_is_no_result() {
+    let failed = |f: &str, fields: &str, error: &str| {
+        call(f, fields, &format!(r#","error":"{error}""#)).replace(r#""type":"ok""#, r#""type":"info""#)
+    };
+    let begin = write(4, "") + &long(&plain());
+    let failed_write =
+        failed("write", r#","value":6"#, "overloaded").replace(r#""process":0"#, r#""process":1"#);
+
+    for (end, code) in [
+        (failed("read", "", "no such key"), 3),
+        (failed("read", "", "connection refused"), 0),
+        (failed_write + &failed("read", "", "overloaded"), 0),
+    ] {
+        let (found, result) = result(&[], &(begin.clone() + &end));
+        assert_eq!(found, code, "{end}{result}");
+    }
+}
+
+#[test]
 fn a_mapping_settles_a_doubt_beyond_the_bound() {
     let text = long(&plain()) + &aisles();
     let folder = folder(&[("a.jsonl", &text), ("own.toml", "[read]\nignore = [\"aisle\"]")]);

@@ -103,7 +103,7 @@ impl Trial {
         }
 
         if outcome.answer.kind() == Kind::Consistent {
-            outcome.notes.push(StreamCoverage::omissions(self.model));
+            outcome.notes.extend(StreamCoverage::omissions(self.model));
         }
     }
 

@@ -86,6 +86,15 @@ impl ErrorReport {
         Some(Self { function: function.into(), errors: vec![(name.into(), status)], stated })
     }
 
+    pub(super) fn function(&self) -> &str {
+        &self.function
+    }
+
+    /// Each of its fields, with what that says.
+    pub(super) fn gists(&self) -> impl Iterator<Item = (&str, Gist)> {
+        self.errors.iter().map(|(field, value)| (&**field, Gist::of(value, &self.function, None)))
+    }
+
     /// The name of its field, if the record has no outcome.
     pub(crate) fn in_place_of_outcome(&self) -> Option<&str> {
         self.errors.first().filter(|_| self.stated == Stated::Not).map(|error| &*error.0)

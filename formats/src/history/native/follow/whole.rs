@@ -76,6 +76,7 @@ impl<'s> Follower<'s> {
         self.whole.had_odd_results = self.has_odd_results();
         self.whole.had_odd_nulls = self.has_odd_nulls();
         self.draft.ledger().novelty = None;
+        self.draft.ledger().followed_errors.settle_all();
     }
 
     /// Looks for a [novelty](Self::novelty) among the results so far, because the builder is about to drop them.
@@ -94,8 +95,11 @@ impl<'s> Follower<'s> {
 
     /// Describes something that came after [`forget`](Self::forget), and whose meaning only all lines together could show.
     pub fn novelty(&mut self, is_violated: bool) -> Option<String> {
+        // The runner knows the outcomes of its calls.
+        let may_hide_results = !is_violated && !self.stream().is_of_run();
         let ledger = self.draft.ledger();
-        if let Some((name, line)) = &ledger.novelty {
+        let error = ledger.followed_errors.first_open().filter(|_| may_hide_results);
+        if let Some((name, line)) = ledger.novelty.as_ref().or(error) {
             return Some(format!("the field {name:?} on line {line}"));
         }
         if let Some(name) = ledger.suspect_field().filter(|_| is_violated) {

@@ -118,7 +118,7 @@ impl Draft<'_> {
         }
 
         // These say how the history was recorded.
-        left.filter(|&name| !["run", "rust", "typed", "test", "violation"].contains(&name))
+        left.filter(|&name| !["run", "rust", "typed", "test", "violation", "levels"].contains(&name))
             .try_for_each(|name| self.ledger.column(&self.source, name, 1))
     }
 
