@@ -41,13 +41,16 @@ impl Hidden {
             let taken = ignoring(whole, field, is_result);
             let mut assumption = unused(field, taken.clone(), context);
 
-            for reading in returned::readings(field, &fields, is_result, context) {
+            let readings = returned::readings(field, &fields, is_result, context);
+            // A count of rows may also say that a write was refused.
+            let holds_values = readings.iter().any(|reading| !reading.names_deletes);
+            for reading in readings {
                 let risk = reading.risk;
                 let (hint, method) = reading.tried();
                 assumption = assumption.or_by(method, hint, risk);
                 hidden.is_checked = true;
             }
-            if assumption.others.is_empty() {
+            if !holds_values {
                 for (hint, method) in refusals::readings(field, context) {
                     assumption = assumption.or_by(method, hint, Risk::MayHide);
                 }

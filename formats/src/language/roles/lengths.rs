@@ -5,7 +5,7 @@
 //! length of its own, and the place at which reads show its element. Positions, which are smaller by 1, fit too.
 //!
 //! # Complexity
-//! O(n log n), and one pass over the longest list that was read from each key.
+//! O(n log n), and one pass over the last list that was read from each key.
 
 use super::column::{Column, Context};
 use crate::words::unused::{names_length, own_name};
@@ -50,7 +50,7 @@ pub(crate) fn compare(field: &Column, is_result: bool, context: &Context<'_>) ->
         return Lengths::Unrelated;
     }
 
-    let has_lists = history.ops().any(|op| history.values().is_list(context.value(op)));
+    let has_lists = history.ops().any(|op| reads_list(op, context));
     let may_be_bytes = history.has(Function::Append) && !has_lists;
     let by_count = Changes::of(context, false);
     let by_bytes = if may_be_bytes { Some(Changes::of(context, true)) } else { None };
@@ -67,11 +67,10 @@ pub(crate) fn compare(field: &Column, is_result: bool, context: &Context<'_>) ->
         && 2 * wrong.len() > lengths.len()
         && lengths.iter().any(is_large);
     let is_named = is_result || names_length(&field.name);
-    let looks_like_lengths = match is_named {
-        true => !is_of_messages && !lengths.iter().all(is_own_size),
-        false => {
-            lengths.len() >= FEWEST && FEWEST * wrong.len() <= lengths.len() && !field.is_on_reads(context)
-        }
+    let looks_like_lengths = if is_named {
+        !is_of_messages && !lengths.iter().all(is_own_size)
+    } else {
+        lengths.len() >= FEWEST && FEWEST * wrong.len() <= lengths.len() && !field.is_on_reads(context)
     };
     if looks_like_lengths { Lengths::Wrong(first) } else { Lengths::Unrelated }
 }
@@ -84,6 +83,11 @@ fn direction(op: OpId, context: &Context<'_>) -> Option<i64> {
         Dequeue | Pop | Poll => Some(-1),
         _ => None,
     }
+}
+
+fn reads_list(op: OpId, context: &Context<'_>) -> bool {
+    let (history, value) = (context.history, context.value(op));
+    history.function(op) == Function::Read && value.is_known() && history.values().is_list(value)
 }
 
 fn bytes(op: OpId, context: &Context<'_>) -> Option<i64> {
@@ -116,7 +120,7 @@ struct Object {
     added: Sums,
     may_take: Sums,
     taken: Sums,
-    /// The length after each element that the longest read has once.
+    /// The length after each element that the last read has once.
     places: FxHashMap<Datum, Option<i64>>,
 }
 
@@ -133,7 +137,7 @@ impl Changes {
 
         for op in context.by_start().filter(|&op| history.outcome(op) != Outcome::Fail) {
             let amount = changes.amount(op, context);
-            if history.function(op) == Function::Read && history.values().is_list(context.value(op)) {
+            if reads_list(op, context) {
                 last_reads.insert(context.object(op), context.value(op));
             }
             let object = changes.objects.entry(context.object(op)).or_default();

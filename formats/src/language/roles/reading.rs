@@ -60,7 +60,7 @@ impl Reading {
     }
 
     /// The same, where these values are results with this meaning.
-    pub(super) fn meaning(self, meaning: Meaning) -> Self {
+    pub(super) fn with_meaning(self, meaning: Meaning) -> Self {
         let fields = vec![Place::new(Member::Result.name(), CHOSEN)];
         let then = Effect { fields, result: Some(meaning), ..Effect::default() };
         let rule = Rule { when: vec![(CHOSEN.into(), Test::Present(true))], then };

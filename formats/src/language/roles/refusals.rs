@@ -15,7 +15,7 @@ use crate::ledger::{is_blank_error, says_done};
 use crate::mapping::{Effect, Hint, Test};
 use crate::names::Member;
 use crate::words::answers::{Tells, is_timeout, status, yes_or_no};
-use crate::words::unused::{is_refusal, names_status, refusing_flag};
+use crate::words::unused::{is_refusal, names_count, names_status, refusing_flag};
 use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, OpId, Outcome};
@@ -85,6 +85,9 @@ fn says_no(field: &Column, value: &Datum, updates: &Updates<'_>, context: &Conte
         _ if names_status(&field.name) => {
             let is_success = says_done(Member::Outcome.name(), value) || is_blank(value) && !is_flag(value);
             !is_success && !timed_out(value) && updates.len() > 1 && 2 * count <= all()
+        }
+        (_, Datum::Int(0)) if names_count(&field.name) && !field.is_on_reads(context) => {
+            count < ALWAYS || 2 * count <= all()
         }
         (_, Datum::Int(code @ 400..=499)) => status(*code) != Some(Tells::Lost) && has_only(is_status),
         (_, Datum::Int(_)) if !has_only(is_bit) || updates.len() == 1 => false,

@@ -69,9 +69,10 @@ fn old_value(field: &Column, others: &[Column], is_result: bool, context: &Conte
         result: Some(Meaning::Previous),
         ..Effect::default()
     };
-    let test = match unstored.is_empty() {
-        true => Test::Present(true),
-        false => Test::NoneOf(unstored.into_iter().cloned().collect()),
+    let test = if unstored.is_empty() {
+        Test::Present(true)
+    } else {
+        Test::NoneOf(unstored.into_iter().cloned().collect())
     };
     let mut rules = vec![field.rule(&field.updates, test, previous)];
 
@@ -85,7 +86,7 @@ fn old_value(field: &Column, others: &[Column], is_result: bool, context: &Conte
     }
 
     let hint = Hint::new("it is the previous value", Mapping::of_rules(rules));
-    Some(Reading::of_cells(hint, Member::Result, cells).meaning(Meaning::Previous))
+    Some(Reading::of_cells(hint, Member::Result, cells).with_meaning(Meaning::Previous))
 }
 
 fn is_stored(value: &Datum, context: &Context<'_>) -> bool {

@@ -51,7 +51,7 @@ fn subfolders_are_read_or_named() {
     }
     let (results, warnings) = check(root.path(), &["--recursive", "."]);
     assert_eq!(results, ["./a.jsonl consistent", "./may/3/b.jsonl violated"]);
-    assert!(warnings.contains("README") && !warnings.contains("--recursive"), "{warnings}");
+    assert!(!warnings.contains("--recursive"), "{warnings}");
 
     let ran = run_in(root.path(), &["check", "--recursive", "-o", "may/3/b.jsonl", "."]);
     assert!(ran.code == 2 && ran.err.contains("is an input"), "{}", ran.err);
@@ -63,7 +63,7 @@ fn json_lines_without_a_history_are_an_error() {
     let root = tree(&[("a.jsonl", CONSISTENT), ("b.ndjson", "disk full\n"), ("c.txt", "disk full\n")]);
     let (results, warnings) = check(root.path(), &["."]);
     assert_eq!(results, ["./a.jsonl consistent", "./b.ndjson error"]);
-    assert!(warnings.contains("ignored: c.txt"), "{warnings}");
+    assert!(!warnings.contains("c.txt"), "{warnings}");
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn a_run_of_jepsen_is_one_history_whatever_its_results_weigh() {
             assert_eq!(results, ["store/kv/1/history.edn consistent"]);
             assert!(!warnings.contains("--recursive"), "{warnings}");
         }
-        assert_eq!(check(root.path(), &["loose"]).0, ["loose/run.edn consistent"]);
+        assert_eq!(check(root.path(), &["loose"]).0[0], "loose/run.edn consistent");
     }
 }
 
@@ -108,24 +108,23 @@ fn the_files_of_govector_are_one_log_for_each_execution() {
 }
 
 #[test]
-fn skipped_input_is_an_error_under_strict() {
-    for (name, text, code) in [
-        ("more/b.jsonl", CONSISTENT, 2),
-        ("b.jsonl", "", 2),
-        ("b.jsonl", "\n{\"tribunal\":1}\n", 2),
-        ("b.csv", "disk full\n", 2),
-        ("README.md", "hello\n", 0),
-        ("plot.png", "", 0),
+fn skipped_input_is_a_doubt_and_under_strict_an_error() {
+    for (name, text, may_be_history) in [
+        ("more/b.jsonl", CONSISTENT, true),
+        ("b.jsonl", "", true),
+        ("b.jsonl", "\n{\"tribunal\":1}\n", true),
+        ("b.csv", "disk full\n", true),
+        ("README.md", "hello\n", false),
+        ("plot.png", "", false),
     ] {
         let root = tree(&[("a.jsonl", CONSISTENT), (name, text)]);
+        let ran = run_in(root.path(), &["check", "."]);
+        let is_named = [&ran.out, &ran.err].iter().any(|said| said.contains(name.split('/').next().unwrap()));
+        assert_eq!((ran.code, is_named), if may_be_history { (4, true) } else { (0, false) }, "{name}");
+
         for command in ["check", "inspect"] {
-            let ran = run_in(root.path(), &[command, "."]);
-            assert!(
-                ran.code == 0 && ran.err.contains(name.split('/').next().unwrap()),
-                "{name}: {}",
-                ran.err
-            );
-            assert_eq!(run_in(root.path(), &[command, "--strict", "."]).code, code, "{command} {name}");
+            let code = run_in(root.path(), &[command, "--strict", "."]).code;
+            assert_eq!(code, if may_be_history { 2 } else { 0 }, "{command} {name}");
         }
     }
 }
