@@ -143,7 +143,7 @@ fn what_else_jepsen_stores_is_no_surprise() {
 
 #[test]
 fn keyed_is_obeyed_or_refused() {
-    let pairs = EDN.replace("nil", "[1 nil]");
+    let pairs = EDN.replace("nil", "[1 nil]").replace("1}", "[1 1]}");
     let log = "{\"tribunal\":1,\"spec\":\"log\"}\n{\"process\":0,\"f\":\"tail\",\"tail\":0,\"start\":1,\"end\":2}\n";
     for other in ["P1: W(x)a R(x)a\n", "w(3,1,0,7)\nr(3,1,1,8)\n", log] {
         let root = tree(&[("runs/a.edn", &pairs), ("runs/b", other)]);

@@ -318,7 +318,7 @@ fn the_hint_of_a_warning_ends_that_warning() {
         let check = |entry: &str| run(text, &format!("[read]\n{entry}"), &["check", "-m", "sequential"]);
         let warning = said(&check(""));
         let (_, offers) = warning.split_once("--mapping FILE, if ").expect(&warning);
-        let offers = offers.split(" warning: ").next().unwrap();
+        let offers = offers.split(" note: ").next().unwrap();
 
         for offer in offers.split("; if ") {
             let followed = check(offer.split_once(": ").expect(offer).1);
