@@ -15,7 +15,7 @@ use crate::mapping::{Effect, Hint, Mapping, Meaning, Place, Test, is_below};
 use crate::names::Member;
 use crate::words::answers::yes_or_no;
 use crate::words::unused::{names_count, names_old_value, own_name, refusing_flag};
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Function, OpId, Value};
 use tribunal_history::spec::SpecKind;
@@ -52,15 +52,24 @@ fn old_value(field: &Column, others: &[Column], is_result: bool, context: &Conte
     let mut unstored =
         BTreeSet::from_iter(flags.filter(|value| is_blank(value) || **value == Datum::Bool(true)));
     unstored.retain(|value| !is_stored(value, context));
+    if has_idle_nulls(field, context) {
+        unstored.insert(&Datum::Null);
+    }
     let found = field.cells.iter().filter(|(op, value)| may_return(*op) && !unstored.contains(value));
     let mut cells = Vec::from_iter(found.cloned());
 
     let is_echo = |(op, value): &(OpId, Datum)| history.values().find(value) == Some(context.value(*op));
-    let is_void = cells.len() >= ALWAYS && cells.iter().all(|cell| cell.1 == Datum::Null);
-    let is_value = Member::called(own_name(&field.name)) == Some(Member::Value);
+    let is_no_content =
+        |(op, value): &(OpId, Datum)| history.function(*op) == Append && matches!(value, Datum::Int(_));
+    let is_value =
+        Member::called(own_name(&field.name)) == Some(Member::Value) && field.set().next().is_some();
     let is_named = names_old_value(&field.name) || is_value && (is_result || !field.name.contains('.'));
     let is_container = others.iter().any(|inner| is_below(&inner.name, &field.name));
-    if cells.iter().all(is_echo) || is_void || is_container || !is_named && !were_held(field, context) {
+    if cells.iter().all(is_echo)
+        || cells.iter().any(is_no_content)
+        || is_container
+        || !is_named && !were_held(field, context)
+    {
         return None;
     }
 
@@ -87,6 +96,18 @@ fn old_value(field: &Column, others: &[Column], is_result: bool, context: &Conte
 
     let hint = Hint::new("it is the previous value", Mapping::of_rules(rules));
     Some(Reading::of_cells(hint, Member::Result, cells).with_meaning(Meaning::Previous))
+}
+
+/// Whether some function has only nulls in a field, and too many to have found nothing each time. A data
+/// frame has null for each missing cell.
+fn has_idle_nulls(field: &Column, context: &Context<'_>) -> bool {
+    let mut counts: FxHashMap<_, [usize; 2]> = FxHashMap::default();
+    for (op, value) in field.cells.iter().filter(|cell| context.is_update(cell.0)) {
+        let is_delete = context.value(*op) == Value::NULL;
+        counts.entry((context.function(*op), is_delete)).or_default()[usize::from(*value != Datum::Null)] +=
+            1;
+    }
+    counts.values().any(|&[nulls, others]| nulls >= ALWAYS && others == 0)
 }
 
 fn is_stored(value: &Datum, context: &Context<'_>) -> bool {

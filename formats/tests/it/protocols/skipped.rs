@@ -10,7 +10,7 @@ fn read(text: &str, mapping: &str, is_strict: bool) -> Vec<Recording> {
 }
 
 #[test]
-fn unused_fields_are_warnings_or_errors_until_they_are_ignored() {
+fn unused_fields_are_notes_or_errors_until_they_are_ignored() {
     let texts = [
         "{\"process\":\"a\",\"f\":\"lead\",\"term\":2,\"@\":true}\n",
         "process,f,term,@\na,lead,2,7\n",
@@ -22,7 +22,7 @@ fn unused_fields_are_warnings_or_errors_until_they_are_ignored() {
     {
         let entry = format!("ignore = [\"{name}\"]");
         let notes = &read(&text, "", false)[0].notes;
-        assert!(notes[0].starts_with("warning: ") && notes[0].ends_with(&entry), "{notes:?}");
+        assert!(notes[0].starts_with("the check does not use") && notes[0].ends_with(&entry), "{notes:?}");
 
         let error = read(&text, "", true).remove(0).history.unwrap_err();
         assert!(error.line > 0 && error.to_string().ends_with(&entry), "{error}");

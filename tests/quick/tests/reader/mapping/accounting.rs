@@ -154,15 +154,12 @@ fn no_shape_and_no_hint_hides_a_fault_or_makes_one_up() {
         };
         let (lenient, strict) = (check("", &[]), check("", &["--strict"]));
         let wrong = i32::from(fault == Fault::None);
-        assert!(
-            lenient.code != wrong || wrong == 0 && lenient.out.contains("absent = "),
-            "{fault:?}\n{history}{}",
-            lenient.out
-        );
+        assert_ne!(lenient.code, wrong, "{fault:?}\n{history}{}", lenient.out);
 
         let hints = [first_hint(&lenient), first_hint(&strict)];
         let pasted = hints.iter().flatten().map(|hint| check(hint, &["--strict"]));
-        let all: Vec<Ran> = pasted.chain([strict]).collect();
+        let all: Vec<Ran> =
+            pasted.chain(hints[0].iter().map(|hint| check(hint, &[]))).chain([strict]).collect();
         for ran in &all {
             assert!(ran.code != wrong && !ran.out.is_empty(), "{fault:?}, {hints:?}\n{history}{}", said(ran));
         }

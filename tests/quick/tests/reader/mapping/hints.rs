@@ -73,7 +73,11 @@ fn each_hint_about_an_unused_field_settles_its_message() {
             let messages = checked.notes.iter().chain([&checked.message]);
             let hints = messages
                 .flat_map(|message| entries_in(message).into_iter().map(move |entry| (message, entry)));
-            assert_eq!(hints.clone().count() == 0, name.is_empty(), "{calls}: {checked:?}");
+            // A pass that holds under each plausible reading needs no hint.
+            assert!(
+                hints.clone().count() > 0 || name.is_empty() || checked.code == 0,
+                "{calls}: {checked:?}"
+            );
 
             for (message, entry) in hints {
                 let next = check(&records, Form::Lines, entry, &[]);

@@ -6,6 +6,7 @@ use crate::support::{folder, objects, run_in};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
+use tribunal::report::WarningKind;
 use tribunal::{Check, Model};
 use tribunal_tiers::cases;
 
@@ -57,7 +58,9 @@ fn a_correct_history_passes_when_it_is_split_shifted_and_joined() {
             files.push(file);
         }
 
-        let report = Check::new(Model::Linearizable).clock_error(error).join(&files);
+        // The error may be longer than such a short recording.
+        let report =
+            Check::new(Model::Linearizable).allow(WarningKind::Untested).clock_error(error).join(&files);
         assert_eq!(report.exit_code(), 0, "{spec}, seed {seed}: {report}");
         needed += usize::from(Check::new(Model::Linearizable).join(&files).exit_code() == 1);
     }

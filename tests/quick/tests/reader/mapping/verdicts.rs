@@ -53,7 +53,7 @@ fn a_no_in_any_form_is_a_question_where_it_would_explain_the_violation() {
         let register = |read| json!([{"f": "write", "value": 1, "took_hold": yes}, {"f": "write", "value": 2, "took_hold": no}, {"f": "read", "value": read}]);
         assert_exit(2, &["check"], register(1));
         assert_exit(2, &["shrink"], register(1));
-        assert_exit(0, &["check"], register(2));
+        assert_exit(4, &["check"], register(2));
         assert_exit(1, &["check"], register(3));
     }
 
