@@ -6,7 +6,7 @@
 //! | on an update whose record has no outcome | it had no effect, unless a connection broke |
 //! | on a read | nothing was there, unless the recorder says that in another way |
 //! | on a cas or a delete | the answer is no |
-//! | a status that only updates get | the call succeeded |
+//! | a status that only updates get | the call succeeded, unless the word is a refusal |
 //!
 //! An error is a result only if it is not about the network, and no unconditional update gets it.
 //!
@@ -25,6 +25,7 @@ use crate::recording::{Mode, Source};
 use crate::words::answers::{
     finds_nothing, is_error, is_of_broken_connection, is_of_network, may_be_error, mentions_absence,
 };
+use crate::words::unused::is_refusal;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -210,6 +211,7 @@ impl<'a> Occurrences<'a> {
             error.report.stated == Stated::Unexplained
                 && !of_reads.contains(&error.gist)
                 && !error.gist.says(is_of_network)
+                && !error.gist.says(is_refusal)
         });
 
         let ok = effect(Outcome::Ok);

@@ -44,7 +44,7 @@ fn assert_pass_or_doubt(records: &[Record], form: Form, args: &[&str], by_entrie
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: reads many files")]
 fn an_update_with_an_error_may_have_taken_effect() {
-    let errors = json!([{"error": "shard moved"}, {"Err": {"code": 17}}, {"status": "throttled"}]);
+    let errors = json!([{"error": "shard moved"}, {"Err": {"code": 17}}, {"status": "parked"}]);
     for (args, update, read) in TYPES {
         for error in errors.as_array().unwrap() {
             for form in TABLES {
