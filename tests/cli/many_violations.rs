@@ -67,12 +67,13 @@ fn formats_for_programs_keep_everything_beside_the_text() {
 #[test]
 fn a_late_history_keeps_its_other_verdicts_and_the_names_of_its_warnings() {
     let job = job();
-    let odd = VIOLATED.replacen("\"process\":1", "\"process\":1,\"colour\":\"red\"", 1);
+    let odd = format!("{VIOLATED}{{\"event\":\"annotation\",\"shared_client\":1}}\n");
     fs::write(job.path().join("odd.jsonl"), odd).unwrap();
 
     let text = output(&job, "check -m linearizable,sequential --allow untested runs odd.jsonl");
-    assert!(text.contains("odd.jsonl: linearizable: VIOLATED (warning: unused-input)\n"), "{text}");
-    assert_eq!(text.matches("sequential: consistent").count(), 46, "{text}");
+    assert!(text.contains("odd.jsonl: linearizable: VIOLATED (warning: shared-client)\n"), "{text}");
+    assert_eq!(text.matches("sequential: consistent").count(), 45, "{text}");
+    assert!(text.contains("odd.jsonl: sequential: inconclusive"), "{text}");
 }
 
 #[test]

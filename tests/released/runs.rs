@@ -33,8 +33,9 @@ enum Expected {
     Fields(Vec<Value>),
 }
 
-/// An argument of each run whose warning has proved false: it holds in every unit, or only notes are skipped.
-const FALSE_DOUBTS: [&str; 2] = ["1ns", "with-notes"];
+/// An argument of each run whose warning has proved false: the history holds in every unit, only notes are
+/// skipped, or the unused field can be no result.
+const FALSE_DOUBTS: [&str; 3] = ["1ns", "with-notes", "unused-input.jsonl"];
 
 impl Run {
     /// How today's run differs, after the changelog's upgrade step if it needs one.

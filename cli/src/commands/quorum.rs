@@ -180,9 +180,7 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     drop(progress);
 
     let outcome = outcome.map_err(usage)?;
-    if let Some(warning) = zones::compare_spellings(&config, &outcome, request)? {
-        console.warn(&warning);
-    }
+    zones::compare_spellings(&config, &outcome, request, console)?;
 
     let mut output = Output::open(&args.output, console)?;
     output.print(&match format {

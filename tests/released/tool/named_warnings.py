@@ -27,7 +27,7 @@ CHECKS = {
     "lower-bound": "--model fifo --at-most stale=0 lower-bound.csv",
     "uncounted-reads": "--model sequential --at-most stale=1 uncounted-reads.csv",
     "allowed-anomalies": "--model read-your-writes allowed-anomalies.csv",
-    "unused-input": "unused-input.jsonl",
+    "unused-input": "unused-result.jsonl",
     "assumption": "assumption.csv",
     "excerpt": "--excerpt excerpt.csv",
     "unmet-expectation": "--model sequential unmet-expectation.hist",

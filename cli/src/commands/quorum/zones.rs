@@ -1,13 +1,14 @@
 //! Zones whose names differ only in case, spaces or punctuation. A system seems to survive more with them.
 
 use crate::Failure;
+use crate::console::Console;
 use crate::report::Exit;
 use std::collections::{BTreeMap, HashMap};
 use tribunal_formats::quorum_config::Value;
 use tribunal_pipeline::quorum::{Request, evaluate};
 use tribunal_report::quorum::Outcome;
 
-/// The warning about such zones, if there are any.
+/// Warns of such zones.
 ///
 /// # Errors
 /// If the configuration passes only while they count as several.
@@ -15,22 +16,26 @@ pub(super) fn compare_spellings(
     config: &Value,
     outcome: &Outcome,
     request: Request,
-) -> Result<Option<String>, Failure> {
+    console: &mut Console<'_>,
+) -> Result<(), Failure> {
     let variants = variants(outcome);
-    let Some((variant, first)) = variants.first_key_value() else { return Ok(None) };
-    let fact = format!("{first:?} and {variant:?} count as two zones");
-
-    if outcome.exit() == Exit::Good {
-        let mut merged = config.clone();
-        respell(&mut merged, &variants, false);
-        if !evaluate(&merged, request, &|_, _| None).is_ok_and(|other| other.exit() == Exit::Good) {
-            return Err(Failure::Usage(format!(
-                "{fact}, and the configuration does not pass if they are one; spell them alike, or give them \
-                 clearly different names"
-            )));
-        }
+    for (variant, first) in &variants {
+        console.warn(&format!(
+            "{first:?} and {variant:?} count as two zones; if they are one, spell them alike"
+        ));
     }
-    Ok(Some(format!("{fact}; if they are one, spell them alike")))
+    if variants.is_empty() || outcome.exit() != Exit::Good {
+        return Ok(());
+    }
+
+    let mut merged = config.clone();
+    respell(&mut merged, &variants, false);
+    if evaluate(&merged, request, &|_, _| None).is_ok_and(|other| other.exit() == Exit::Good) {
+        return Ok(());
+    }
+    let message =
+        "the configuration does not pass if they are one; otherwise give them clearly different names";
+    Err(Failure::Usage(message.into()))
 }
 
 /// Each further spelling of a zone, with the first.

@@ -107,11 +107,10 @@ fn what_a_recorder_states_is_a_warning_wherever_it_stands() {
 #[cfg_attr(debug_assertions, ignore = "slow: follows long streams")]
 fn a_pass_names_the_warnings_that_need_the_lines() {
     let early = update("write") + &read(&json!({ "value": 1 }));
-    for (model, names) in
-        [("causal", ": assumption\""), ("client-centric", ": assumption, allowed-anomalies\"")]
-    {
+    for (model, is_named) in [("causal", false), ("client-centric", true)] {
         let [checked, monitored] = both(&early, &early, &format!("-m {model} --format jsonl"));
-        assert!(monitored.out.contains(&format!("could not be looked for{names}")), "{}", monitored.out);
+        let note = "allowed-anomalies could not be looked for";
+        assert_eq!(monitored.out.contains(note), is_named, "{}", monitored.out);
         assert!(!checked.out.contains("could not be looked for"), "{}", checked.out);
     }
 }
