@@ -55,7 +55,7 @@ impl Pipeline {
             models,
             operations: self.require_ops,
             is_strict: self.reader.is_strict,
-            is_whole_file: false,
+            is_one_of_many: if self.are_one_file { Some(true) } else { None },
             warnings,
         };
         let mut problems = self.problems_of_run(recorded, &mut outcomes);
@@ -167,8 +167,8 @@ pub struct Requirements {
     pub operations: usize,
     /// A history must have a result that could have been wrong, even if others do.
     pub is_strict: bool,
-    /// The history is known to be the only one of its file, whatever its name suggests.
-    pub is_whole_file: bool,
+    /// Whether the file of the history has others. If that is not known, its name decides.
+    pub is_one_of_many: Option<bool>,
     pub warnings: WarningPolicy,
 }
 
@@ -269,7 +269,7 @@ impl Requirements {
         let is_refused_as_vacuous = problems.any(|problem| problem.kind == ProblemKind::Vacuous);
         let has_found_violation = records.iter().any(Record::shows_that_run_could_fail);
         let is_one_of_many =
-            !self.is_whole_file && records.first().is_some_and(|first| shared_file(&first.history).is_some());
+            |record: &Record| self.is_one_of_many.unwrap_or_else(|| shared_file(&record.history).is_some());
 
         let mut of_history = Vec::new();
         for record in records.iter_mut().filter(|record| record.verdict != Kind::Error) {
@@ -281,7 +281,7 @@ impl Requirements {
                     _ if record.is_optional && has_required => None,
                     _ if record.is_optional && kind.is_lack_of_test() && has_found_violation => None,
                     // The tally of its file decides.
-                    _ if kind.is_lack_of_test() && is_one_of_many => None,
+                    _ if kind.is_lack_of_test() && is_one_of_many(record) => None,
                     WarningKind::Vacuous if is_refused_as_vacuous => None,
                     WarningKind::Vacuous => Some(record.problem_if_vacuous()),
                     _ => Some(problem),

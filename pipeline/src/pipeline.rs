@@ -43,6 +43,8 @@ pub struct Pipeline {
     pub run_problems: Vec<Problem>,
     /// A profile fails if none of its main models holds.
     pub needs_some_model: bool,
+    /// The histories count as those of one file, whatever their names are.
+    pub are_one_file: bool,
     /// The options that verdicts depend on, as they were typed. A bug report repeats them.
     pub typed_options: Vec<String>,
 }
@@ -67,6 +69,7 @@ impl Pipeline {
             rules: Vec::new(),
             run_problems: Vec::new(),
             needs_some_model: false,
+            are_one_file: false,
             typed_options: Vec::new(),
         }
     }

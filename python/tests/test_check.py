@@ -162,7 +162,7 @@ def test_frames_as_people_have_them():
     frame.loc[3, "value"] = numpy.nan
     assert frame["value"].dtype == float
     assert tribunal.check(frame).verdict == "violated", "it read null after a write"
-    assert tribunal.check(frame[:3], initial=0)
+    assert tribunal.check(frame[:3], initial=0, allow="untested")
     times = frame[:3].assign(
         start=pandas.to_datetime(frame["start"], unit="ms"), end=pandas.to_datetime(frame["end"], unit="ms")
     )
@@ -235,7 +235,7 @@ def test_an_interrupt_ends_a_check():
         tribunal.check(hard)
     signal.signal(signal.SIGINT, before)
     assert time.monotonic() - begin < 60
-    assert tribunal.check(STALE[:3]), "the next one is not interrupted"
+    assert tribunal.check(STALE[:3], allow="untested"), "the next one is not interrupted"
 
 
 def test_logs_of_commits_and_checkpoints():

@@ -60,7 +60,9 @@ def test_names_options_and_errors():
     ]
     assert (results[1].error.file, results[1].error.line) == ("run#1", 1)
     read = [{**STALE[1], "value": 5}]
-    assert tribunal.check_all([read, pandas.DataFrame(read)], ["linearizable", "causal"], initial=5)
+    assert tribunal.check_all(
+        [read, pandas.DataFrame(read)], ["linearizable", "causal"], initial=5, allow="untested"
+    )
     frame = pandas.DataFrame(STALE).assign(run=1)
     assert verdicts(tribunal.check_all({"a": frame}, by="run")) == [("a#run=1", "violated")]
 
@@ -90,7 +92,7 @@ def test_profiles(tmp_path):
     assert len(tribunal.profile_all(tmp_path)) == 1
     tribunal.History(STALE).save(tmp_path / "bad.jsonl")
     (tmp_path / "torn.jsonl").write_text('{"process":0,"f":"write"\n')
-    bad, good, torn = (profiles := tribunal.profile(tmp_path)).values()
+    bad, good, torn = (profiles := tribunal.profile(tmp_path, allow="untested")).values()
     assert bad.weakest_violated == tribunal.profile(STALE).weakest_violated
     assert good["linearizable"]
     assert (good.error, torn.error.line) == (None, 1)
@@ -127,7 +129,7 @@ def test_frames_have_the_counts_of_anomalies():
     columns = ["reads", "anomalies_stale", "anomalies_read_your_writes", "staleness_max"]
     assert profile.to_pandas()[columns].drop_duplicates().values.tolist() == [[1, 1, 0, 5]]
 
-    assert tribunal.check(late, "causal", at_most={"stale": 1})
+    assert tribunal.check(late, "causal", at_most={"stale": 1}, allow="untested")
     assert tribunal.check(late, "causal", at_most="stale=0").problems[0].kind == "above-bound"
 
 

@@ -190,8 +190,8 @@ def test_types_of_polars():
 
 def test_a_header_in_a_table_of_pyarrow():
     table = pyarrow.table(pandas.DataFrame(FILES["initial"]))
-    assert tribunal.check(table)
-    assert not tribunal.check(table, initial=6), "an option counts for more than the header"
+    assert tribunal.check(table, allow="untested")
+    assert tribunal.check(table, initial=6).verdict == "violated", "an option counts for more than the header"
     with pytest.raises(tribunal.UsageError, match="header rows"):
         tribunal.judge_groups(table)
 
@@ -204,14 +204,14 @@ def test_rounded_times_invent_no_order(check):
         {**operation(1, "read", None, base + 50), "end": base + 5000},
         {"process": 2, "f": "write", "value": 2, "start": base + 9000, "outcome": "info"},
     ]
-    assert tribunal.check(rows)
+    assert tribunal.check(rows, allow="untested")
     for frame in (pandas.DataFrame(rows), polars.from_pandas(pandas.DataFrame(rows))):
         with pytest.warns(RuntimeWarning, match="concurrent"):
-            assert check(frame)
+            assert check(frame, allow="untested")
     rows[1]["start"] += 2000
     with warnings.catch_warnings():
         warnings.simplefilter("error")
-        assert not check(pandas.DataFrame(rows))
+        assert check(pandas.DataFrame(rows)).verdict == "violated"
 
 
 def test_rounded_values_are_named(check):
@@ -231,7 +231,7 @@ def test_a_mapping_names_the_value(check):
 
 def test_the_index_counts_where_it_is_needed(check):
     rows = [operation(0, "write", 1, 1, key="x"), operation(0, "read", None, 3, key="y")]
-    assert check(pandas.DataFrame(rows).set_index(["process", "key"]))
+    assert check(pandas.DataFrame(rows).set_index(["process", "key"]), allow="untested")
     with pytest.raises(tribunal.HistoryError, match="several columns called f"):
         check(pandas.DataFrame(rows).rename(columns={"key": "f"}))
 

@@ -84,14 +84,30 @@ def test_dask_says_what_one_machine_says():
     assert trial.apart == ["run", "key"]
     assert {group["run"] for group in trial.groups} == {7, 9}
     assert "VIOLATED" in str(trial)
-    assert tribunal.dask.check(frame(RUNS[RUNS["run"] == 8]))
+    assert tribunal.dask.check(frame(RUNS[RUNS["run"] == 8]), allow="untested")
     counter = pandas.DataFrame(
         [
             {"process": 0, "f": "inc", "key": "a", "value": 1, "start": 1, "end": 2},
             {"process": 1, "f": "read", "key": "b", "value": 0, "start": 3, "end": 4},
         ]
     )
-    assert tribunal.dask.check(frame(counter, 1)), "a counter that is only read is one, too"
+    assert tribunal.dask.check(frame(counter, 1), allow="untested"), "a counter that is only read is one, too"
+
+
+def test_one_tested_group_is_enough_for_a_table_but_not_for_other_files(tmp_path):
+    tested = [STALE[0], {**STALE[1], "start": 11}]
+    idle = {"untested": STALE[:3], "vacuous": STALE[:1]}
+    for histories, code in ((idle, 4), ({**idle, "tested": tested}, 0)):
+        table = pandas.DataFrame([{**row, "run": name} for name, rows in histories.items() for row in rows])
+        for answered in (tribunal.check_all(table, by="run"), tribunal.dask.check(frame(table), by="run")):
+            assert (answered.exit_code, bool(answered)) == (code, code == 0)
+
+        for name, rows in histories.items():
+            tribunal.History(rows).save(tmp_path / f"{name}.jsonl")
+        assert tribunal.check_all(tmp_path).exit_code == 4
+
+    assert not tribunal.check(idle["vacuous"])
+    assert tribunal.check(idle["vacuous"], allow="vacuous")
 
 
 @pytest.mark.parametrize("names", ["int64", "str", "category"])
@@ -114,7 +130,7 @@ def test_requirements_are_about_histories_and_not_their_keys(names):
 
 def test_what_can_neither_be_split_nor_held_is_refused(monkeypatch):
     run = RUNS[RUNS["run"] == 8]
-    assert tribunal.dask.check(frame(run), "causal")
+    assert tribunal.dask.check(frame(run), "causal", allow="untested")
     assert tribunal.dask.check(frame(RUNS), "causal", by="run").apart == ["run"]
     with pytest.raises(tribunal.UsageError, match="linearizable"):
         tribunal.dask.check(frame(RUNS), "linearisble", by="run")

@@ -17,7 +17,7 @@ def test_files_are_joined_under_a_clock_error(tmp_path: Path) -> None:
         file.write_text(json.dumps(operation) + "\n")
 
     assert tribunal.check(tmp_path, join=True, clock_error=4).verdict == "violated"
-    result = tribunal.check(files, join=True, clock_error=5)
+    result = tribunal.check(files, join=True, clock_error=5, allow="untested")
     assert result
     assert result.reads == {"checked": 1, "total": 1}
     assert tribunal.certify(files, result, join=True)
@@ -30,9 +30,9 @@ def test_files_are_joined_under_a_clock_error(tmp_path: Path) -> None:
 
 
 def test_operations_in_memory_take_a_clock_error_and_may_overlap() -> None:
-    assert tribunal.check([{**WRITE, "process": 0}, {**READ, "process": 1}], clock_error=5)
+    assert tribunal.check([{**WRITE, "process": 0}, {**READ, "process": 1}], clock_error=5, allow="untested")
 
     pipelined = [{**READ, "process": 0, "end": 30}, {**WRITE, "process": 0}]
-    assert tribunal.check(pipelined, mapping={"overlap": True})
+    assert tribunal.check(pipelined, mapping={"overlap": True}, allow="untested")
     with pytest.raises(tribunal.HistoryError, match="overlap = true"):
         tribunal.check(pipelined)

@@ -106,7 +106,9 @@ def test_options_of_the_batch(tmp_path):
     batch = {"recursive": True, "checkpoint": tmp_path / "checkpoint", "report": tmp_path / "bug.md"}
     assert tribunal.check_all(runs, initial=2, **batch)[0].verdict == "violated"
     assert "--initial=2" in batch["report"].read_text("utf-8")
-    assert tribunal.check_all(runs, initial_of='{"x":1}', **batch), "other options are another run"
+    assert tribunal.check_all(runs, initial_of='{"x":1}', allow="untested", **batch), (
+        "other options are another run"
+    )
 
 
 def test_only_verdicts():
@@ -115,29 +117,30 @@ def test_only_verdicts():
     assert not any(one.explanation for one in tribunal.profile(STALE, no_explain=True).values())
 
 
-def test_a_denied_warning_makes_a_result_false():
+def test_a_doubt_makes_a_result_false():
     refused = [
         {"process": 0, "f": "write", "value": 1, "outcome": "fail"},
         {"process": 0, "f": "read", "value": None},
     ]
     result = tribunal.check(refused, "causal")
-    assert result
+    assert not result
     assert [warning["name"] for warning in result["warnings"]] == ["untested"]
 
-    denied = tribunal.check(refused, "causal", deny_warnings=True, allow=[])
+    denied = tribunal.check(refused, "causal", allow=[])
     assert [problem.kind for problem in denied.problems] == ["denied-warning"]
-    assert not tribunal.profile(refused, deny_warnings=True)
+    assert not tribunal.profile(refused)
     assert tribunal.check(refused, "causal", deny_warnings=True, allow=["no-overlap", "untested"])
     with pytest.raises(tribunal.UsageError, match="did you mean `untested`"):
         tribunal.check(refused, "causal", allow="untest")
 
 
-def test_a_skipped_file_can_be_denied(tmp_path):
+def test_a_skipped_history_makes_results_false(tmp_path):
     (tmp_path / "run.hist").write_text("P1: W(x)1 R(x)1\n")
-    (tmp_path / "notes.txt").write_text("no history")
+    (tmp_path / "more").mkdir()
+    (tmp_path / "more/run.hist").write_text("P1: W(x)1 R(x)1\n")
     for check in (tribunal.check_all, tribunal.profile_all):
-        assert not check(tmp_path, deny_warnings=True)
-        assert check(tmp_path, deny_warnings=True, allow="skipped-files")
+        assert not check(tmp_path)
+        assert check(tmp_path, allow="skipped-files")
 
 
 def test_a_profile_that_cannot_be_made_is_false():
@@ -156,8 +159,8 @@ def test_a_consistent_history_has_nothing_to_shrink():
     assert tribunal.shrink(STALE[:1]) is None
     assert tribunal.shrink(STALE[:1], strict=True) is None
     for problem in RUN_PROBLEMS:
-        result = tribunal.check(of_run(STALE[:3], problem))
-        # What an interrupted run recorded can still pass, with a warning.
+        result = tribunal.check(of_run(STALE[:3], problem), allow=["untested", "incomplete-run"])
+        # What an interrupted run recorded can still pass, if its warning is allowed.
         assert bool(result) == (problem == "run-incomplete")
         assert bool(result) == ("warning: it went wrong" in result.notes)
 

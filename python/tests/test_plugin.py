@@ -10,8 +10,15 @@ MARKED = """
 import pytest
 
 def record(recorder):
+    with recorder.call("write", "x", 1):
+        pass
     with recorder.call("read", "x") as call:
-        call.returns(None)
+        call.returns(1)
+    with recorder.call("write", "y", 1):
+        pass
+    for value in range(2, 6):
+        with recorder.call("write", "x", value):
+            pass
 
 @pytest.mark.tribunal
 def test_idle(): ...
@@ -56,7 +63,7 @@ def test_markers_add_up_and_none_is_idle(pytester):
         **dict.fromkeys(["unrelated", "overrides"], "PASSED"),
         "two_models": "ERROR",
     }
-    result.stdout.fnmatch_lines(["*checks nothing here*", "*fifo was not tested*"])
+    result.stdout.fnmatch_lines(["*checks nothing here*", "*fifo: inconclusive*"])
     pytester.runpytest_subprocess(f"{file}::TestMixed::test_unrelated").assert_outcomes(passed=1)
 
 

@@ -114,7 +114,7 @@ def test_a_shared_client_gets_a_warning_although_its_error_is_caught(tmp_path):
 
     for source in recorder, tmp_path / "stream.jsonl":
         result = tribunal.check(source)
-        assert (result.answer, result.operations) == ("warning", 2)
+        assert (result.answer, result.operations) == ("inconclusive", 2)
         assert "shared-client" in [warning["name"] for warning in result["warnings"]]
 
 
@@ -243,6 +243,13 @@ def test_without_real_time(recorder):
 
 @pytest.mark.filterwarnings("error")
 @pytest.mark.tribunal("causal")
+def test_advised(recorder):
+    test_good(recorder)
+    for value in range(2, 6):
+        with recorder.call("write", "x", value):
+            pass
+
+@pytest.mark.tribunal("causal")
 def test_untested(recorder):
     with recorder.call("read", "x") as call:
         call.returns(None)
@@ -264,13 +271,14 @@ def test_the_fixture_judges_at_the_end(pytester, monkeypatch, tmp_path):
     monkeypatch.setenv("TRIBUNAL_REPORT_DIR", str(tmp_path))
     pytester.makepyfile(TEST)
     result = pytester.runpytest_subprocess("-p", "no:cacheprovider")
-    result.assert_outcomes(passed=3, failed=5)
+    result.assert_outcomes(passed=3, failed=6)
     result.stdout.fnmatch_lines(["*VIOLATED*", "*check it again: tribunal check -m linearizable *"])
     text = result.stdout.str()
     assert "nothing was concurrent" in text
-    assert "RuntimeWarning: [untested]" in text
+    assert "RuntimeWarning: [unread-writes]" in text
+    assert "causal was not tested" in text
     saved = sorted(tmp_path.glob("*.jsonl"))
-    assert len(saved) == 5
+    assert len(saved) == 6
     stale = next(path for path in saved if path.name.startswith("test_stale"))
     assert tribunal.check(stale).verdict == "violated"
 

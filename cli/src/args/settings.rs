@@ -22,6 +22,8 @@ pub struct Settings {
     pub(crate) require_ops: usize,
     pub(crate) no_explain: bool,
     pub(crate) certificates: Option<String>,
+    /// The histories are the groups of one table.
+    pub(crate) are_one_file: bool,
     /// The options that verdicts depend on, for the command that a bug report shows.
     pub(crate) given: Vec<String>,
     /// The remaining options, such as `--checkpoint=FILE`. They belong to the program's batch, which parses them.
@@ -69,6 +71,7 @@ impl Settings {
             require_ops: options.value("require-ops", str::parse::<usize>)?.unwrap_or_default(),
             no_explain: options.flag("no-explain")?,
             certificates: options.value("certificates", StringValueParser::new())?,
+            are_one_file: options.flag("one-file")?,
             batch: options.left.iter().map(|(name, value)| spell(name, value.as_deref())).collect(),
         })
     }

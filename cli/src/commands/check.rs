@@ -137,6 +137,10 @@ pub(crate) struct TrialArgs {
     /// This program has just recorded the history.
     #[arg(skip)]
     is_of_run: bool,
+
+    /// A host has made the histories of one table.
+    #[arg(skip)]
+    are_one_file: bool,
 }
 
 // How results are shown, and where.
@@ -352,6 +356,7 @@ pub(super) fn try_all(
         rules: std::mem::take(&mut console.rules),
         run_problems: args.run_problems,
         needs_some_model: args.is_of_run,
+        are_one_file: args.are_one_file,
         typed_options: args.given.0,
         ..Pipeline::new(question)
     };

@@ -85,9 +85,10 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     for results in &mut histories {
         let warnings = policy_for(results, &policy, &rules);
         // Only its own job could tell `PATH#NAME` from a path with that sign.
-        let is_whole_file = results.iter().any(|(record, _)| other_problems(record) != record.problems);
+        let is_alone = results.iter().any(|(record, _)| other_problems(record) != record.problems);
+        let is_one_of_many = if is_alone { Some(false) } else { None };
         let requirements =
-            Requirements { models: required.clone(), operations, is_strict: false, is_whole_file, warnings };
+            Requirements { models: required.clone(), operations, is_strict: false, is_one_of_many, warnings };
 
         let own = conclude(results, &requirements, args.require_ops.is_some(), unknown_passes);
         tally.add(&own);

@@ -19,6 +19,9 @@ const LONGER: i64 = 3;
 /// A run has at least this many operations.
 const FEWEST: usize = 4;
 
+/// At most one operation of a run in this many is listed too late.
+const LATE_ONE_IN: usize = 5;
+
 /// At most this many ways to split a history at its pauses are checked.
 const SPLITS: usize = 3;
 
@@ -132,10 +135,17 @@ fn restarts(history: &History) -> Vec<usize> {
         let client = history.process(OpId::from_index(run.start));
         history.program_order(client).len() == run.len() && ops(run).all(|op| history.process(op) == client)
     };
-    if !firsts.is_empty() && ranges(history, &firsts).any(is_of_one_client) {
+    let is_no_run = |run: Range<usize>| is_of_one_client(run.clone()) || is_shuffled(history, run);
+    if !firsts.is_empty() && ranges(history, &firsts).any(is_no_run) {
         firsts.clear();
     }
     firsts
+}
+
+/// Whether many operations are listed after one that began later than they ended. A log has few of those.
+fn is_shuffled(history: &History, run: Range<usize>) -> bool {
+    let late = ops(run.clone()).skip(1).filter(|&op| history.end(op) < history.start(OpId(op.0 - 1))).count();
+    late * LATE_ONE_IN > run.len()
 }
 
 /// Whether the parts look like runs of one test. Final reads alone are none, and nor are the lines of one key in a sorted file.

@@ -45,7 +45,8 @@ def of_job(results: Iterable[Mapping[str, Any]]) -> Answer:
     files: dict[str, dict[str, list[Answer]]] = {}
     for result in results:
         name = result["history"]
-        files.setdefault(name.rpartition("#")[0] or name, {}).setdefault(name, []).append(Answer.of(result))
+        # The groups of a table have no path. Nor has a whole file, but that is never idle.
+        files.setdefault(name.rpartition("#")[0], {}).setdefault(name, []).append(Answer.of(result))
     return of_history(of_file(map(of_history, histories.values())) for histories in files.values())
 
 

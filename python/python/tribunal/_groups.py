@@ -40,7 +40,7 @@ def judge_groups(
     if not is_table(table):
         raise UsageError("judge_groups takes a table; check_all takes histories of every kind")
     apart = column_names(by)
-    settled = Options(table, options)
+    settled = Options(table, options, has_groups=bool(apart))
     frame = Frame.of(table, settled.reading, apart)
     obstacle = frame.obstacle()
     if obstacle is not None:

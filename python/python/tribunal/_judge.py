@@ -173,7 +173,7 @@ def _run_on_all(
     apart = column_names(by)
 
     def run(source: Source, name: str) -> list[Result]:
-        settled = Options(source, options)
+        settled = Options(source, options, has_groups=bool(apart))
         inputs = prepare_groups(source, settled, name, apart) if apart else [prepare(source, settled, name)]
         # Without a history, the program would check standard input.
         return [

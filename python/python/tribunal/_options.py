@@ -25,7 +25,9 @@ UNSET: Any = _Unset()
 class Options:
     """The options for reading and checking a source."""
 
-    def __init__(self, source: object, options: Mapping[str, Any]) -> None:
+    def __init__(self, source: object, options: Mapping[str, Any], *, has_groups: bool = False) -> None:
+        """The groups of a table count as the histories of one file."""
+        self._has_groups = has_groups
         given = dict(options)
         given["input_format"] = given.pop("format", None)
         if given.get("keyed") is not None:
@@ -43,7 +45,7 @@ class Options:
     @cached_property
     def settings(self) -> _native.Settings:
         """For the parsers and the pipeline. Raises ``UsageError`` if a value is invalid."""
-        return _native.Settings(by_long_name(self._given))
+        return _native.Settings(by_long_name({**self._given, "one_file": self._has_groups}))
 
     @property
     def reading(self) -> dict[str, str]:

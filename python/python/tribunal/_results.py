@@ -82,6 +82,8 @@ class Result(Mapping[str, Any], Answered):
         """The limit that made the verdict unknown, why the model does not apply, or why a consistent history is no pass."""
         if self.verdict == "consistent" and self.problems:
             return "; ".join(problem.message for problem in self.problems)
+        if self.verdict == "consistent" and self._answer().is_idle:
+            return "no result could have been wrong"
         return self._record.get("reason")
 
     @property

@@ -51,7 +51,7 @@ impl Settings {
             models: None,
             operations: trial.require_ops,
             is_strict: trial.read.strict,
-            is_whole_file: false,
+            is_one_of_many: Some(trial.are_one_file),
             warnings: trial.warnings.policy(),
         };
         Ok((requirements, !trial.at_most.is_empty()))
@@ -75,11 +75,22 @@ struct HostArgs {
 
 impl HostArgs {
     fn new(settings: Settings) -> Result<Self, String> {
-        let Settings { read, limits, settle, require_ops, no_explain, certificates, given, batch } = settings;
+        let Settings {
+            read,
+            limits,
+            settle,
+            require_ops,
+            no_explain,
+            certificates,
+            are_one_file,
+            given,
+            batch,
+        } = settings;
         let parsed = if batch.is_empty() { Ok(Self::default()) } else { Self::try_parse_from(batch) };
         let mut args = parsed.map_err(|error| error.to_string().trim_start_matches("error: ").to_owned())?;
 
-        args.trial = TrialArgs { read, limits, settle, require_ops, given: Given(given), ..args.trial };
+        args.trial =
+            TrialArgs { read, limits, settle, require_ops, are_one_file, given: Given(given), ..args.trial };
         let results = &mut args.trial.results;
         results.format = Some(ReportFormat::Whole);
         results.no_explain = no_explain;

@@ -10,7 +10,7 @@ use tribunal_history::history::Function;
 /// At most this many kinds of errors are remembered in each of the two tables.
 const KINDS: usize = 1 << 10;
 
-#[derive(Default, Debug)]
+#[derive(Clone, Default, Debug)]
 pub(crate) struct FollowedErrors {
     /// Those that an unconditional update has got too, or that the kept lines have shown to be no results.
     harmless: BTreeSet<Gist>,

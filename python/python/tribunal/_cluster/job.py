@@ -89,7 +89,7 @@ class Job:
         """Return the options of the check, with some others."""
         import pyarrow
 
-        return Options(pyarrow.table({}), {**self.options, **others})
+        return Options(pyarrow.table({}), {**self.options, **others}, has_groups=bool(self.by))
 
     def census(self, chunk: Chunk) -> Iterator[Message]:
         """Count the rows of each history, and see how the table uses null."""

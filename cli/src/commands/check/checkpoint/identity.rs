@@ -67,6 +67,8 @@ impl Identity {
             // Only `tribunal run` has any, and it has no checkpoint.
             run_problems: _,
             is_of_run: _,
+            // The names of the histories tell that too.
+            are_one_file: _,
         } = args;
 
         if *settle != Length::default() {
