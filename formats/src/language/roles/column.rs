@@ -208,7 +208,7 @@ fn visit_leaves(path: &mut String, value: &Datum, visit: &mut dyn FnMut(&str, &D
     };
     match value {
         Datum::Map(fields) if !fields.is_empty() => {
-            fields.iter().for_each(|(name, inner)| descend(name, inner))
+            fields.iter().for_each(|(name, inner)| descend(name, inner));
         }
         Datum::List(items) if !items.is_empty() => {
             items.iter().take(ITEMS).enumerate().for_each(|(at, item)| descend(&at, item));

@@ -153,7 +153,8 @@ fn delete_counts(field: &Column, is_result: bool, context: &Context<'_>) -> Vec<
             noes > 0 && noes < deletes.len() && others.iter().all(|cell| yes_or_no(cell.1) == Some(true))
         }
     };
-    if is_zero || !is_of_deletes && !names_count(&field.name) && !(is_result && !field.name.contains('.')) {
+    let is_named = names_count(&field.name) || is_result && !field.name.contains('.');
+    if is_zero || !is_of_deletes && !is_named {
         return Vec::new();
     }
 
