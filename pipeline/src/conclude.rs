@@ -273,6 +273,8 @@ impl Requirements {
 
         let mut of_history = Vec::new();
         for record in records.iter_mut().filter(|record| record.verdict != Kind::Error) {
+            let has_violated_pair =
+                record.problems.iter().any(|problem| problem.kind == ProblemKind::ViolatedPair);
             let problem = |kind: WarningKind| {
                 let problem = self.warnings.problem(kind)?;
                 match kind {
@@ -280,6 +282,7 @@ impl Requirements {
                     // The job does not rest on that model.
                     _ if record.is_optional && has_required => None,
                     _ if record.is_optional && kind.is_lack_of_test() && has_found_violation => None,
+                    _ if kind.is_lack_of_test() && has_violated_pair => None,
                     // The tally of its file decides.
                     _ if kind.is_lack_of_test() && is_one_of_many(record) => None,
                     WarningKind::Vacuous if is_refused_as_vacuous => None,

@@ -103,6 +103,22 @@ def test_misuse_is_told():
         pass
 
 
+@pytest.mark.parametrize(("result", "code"), [(b"2", 0), ("2", 4), (b"1", 1), (2, 0)])
+@pytest.mark.parametrize("spec", ["register", "map"])
+def test_only_bytes_may_stand_for_a_number(tmp_path, spec, result, code):
+    recorder = tribunal.Recorder(spec=spec, stream=tmp_path / "stream.jsonl")
+    for value in 1, 2:
+        with recorder.call("set", "x", value):
+            pass
+    with recorder.call("get", "x") as call:
+        call.returns(result)
+    recorder.close()
+
+    assert len(recorder.history()) == 3
+    for source in recorder, tmp_path / "stream.jsonl":
+        assert tribunal.check(source).exit_code == code
+
+
 def test_a_shared_client_gets_a_warning_although_its_error_is_caught(tmp_path):
     recorder = tribunal.Recorder(stream=tmp_path / "stream.jsonl")
     client = recorder.client()

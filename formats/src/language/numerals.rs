@@ -9,7 +9,7 @@ use crate::assumption::{Assumption, AssumptionKind, Method};
 use crate::format::ReadOptions;
 use crate::mapping::{Hint, Mapping};
 use rustc_hash::{FxHashMap, FxHashSet};
-use tribunal_history::history::{Datum, Function, History, KeyId, OpId, Outcome, Value};
+use tribunal_history::history::{Datum, EventKind, Function, History, KeyId, OpId, Outcome, Value};
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::value::number;
 use tribunal_history::spec::named::{Call, Definition, Returns};
@@ -27,19 +27,35 @@ const REFERRING: [&str; 4] = ["ack", "nack", "requeue", "delete"];
 /// The calls that make numbers of strings, or strings of numbers.
 const COMPUTING: [&str; 4] = ["increment", "decrement", "append", "hincrby"];
 
+const SUBJECT: &str = "a number in a string";
+
+/// The field of the annotation by which a recorder says that it has made strings of bytes.
+const IN_BYTES: &str = "results_in_bytes";
+
 fn hint(are_same: bool) -> Hint {
     let case = if are_same { "it is that number" } else { "it is the value as recorded" };
     Hint::new(case, Mapping { quoted_numbers: Some(are_same), ..Mapping::default() })
 }
 
 fn about(line: u64, are_same: bool) -> Assumption {
-    Assumption::about(AssumptionKind::Layout, "a number in a string", line, hint(are_same))
+    Assumption::about(AssumptionKind::Layout, SUBJECT, line, hint(are_same))
 }
 
 /// For the basic data types: the assumption that the strings which reads return are numbers.
 pub(crate) fn assumption(line: u64, has_header: bool) -> Assumption {
     let assumption = about(line, true);
     if has_header { assumption.or(hint(false), Risk::MayHide) } else { assumption }
+}
+
+/// Bytes have no type, so a store that returns them has not turned a number into a string.
+pub(crate) fn trust_bytes(assumptions: &mut [Assumption], history: &History) {
+    let says_bytes =
+        |kind: &EventKind| matches!(kind, EventKind::Annotation(text) if text.contains(IN_BYTES));
+    for assumption in assumptions.iter_mut().filter(|assumption| assumption.subject == SUBJECT) {
+        if history.events().iter().any(|event| says_bytes(&event.kind)) {
+            assumption.others.clear();
+        }
+    }
 }
 
 /// The history in which numbers and strings differ if they should, and the assumption that this rests on.

@@ -11,7 +11,7 @@ from typing import Any, Optional, Union
 Path = Union[str, "os.PathLike[str]"]
 
 #: The fields of the annotations in which a recorder states what only it knows.
-_FACT_FIELDS = ({"event", "open_calls"}, {"event", "shared_client"})
+_FACT_FIELDS = ({"event", "open_calls"}, {"event", "shared_client"}, {"event", "results_in_bytes"})
 
 
 class History(list[dict[str, Any]]):

@@ -31,6 +31,14 @@ def _as_it_is(value: Any) -> Any:
     return json.loads(encode({"value": value}))["value"]
 
 
+def _has_bytes(value: Any) -> bool:
+    if isinstance(value, Mapping):
+        return any(map(_has_bytes, value.values()))
+    if isinstance(value, (list, tuple, set, frozenset)):
+        return any(map(_has_bytes, value))
+    return isinstance(value, bytes)
+
+
 def _note_open_calls(calls: Iterable[Call]) -> list[dict[str, Any]]:
     """Return the annotation for the calls that nobody has ended, if there are any."""
     count = sum(call._end is None for call in calls)
@@ -74,7 +82,7 @@ class Recorder(HistorySource):
         self._header = header
         self._calls: list[Call] = []
         self._remarks: list[dict[str, Any]] = []
-        self._facts: list[dict[str, Any]] = []
+        self._facts: dict[str, dict[str, Any]] = {}
         self._processes = 0
         self._lock = threading.Lock()
         self._clients: weakref.WeakKeyDictionary[Any, Client] = weakref.WeakKeyDictionary()
@@ -123,7 +131,7 @@ class Recorder(HistorySource):
         # They are counted first, so that a call that ends meanwhile does not lose its result unnoticed.
         open_calls = _note_open_calls(calls)
         history = History([*self._remarks, *(call.operation() for call in calls)], self._header)
-        history._facts = [*self._facts, *open_calls]
+        history._facts = [*self._facts.copy().values(), *open_calls]
         return history
 
     def check(self, model: str = "linearizable", **options: Any) -> Result:
@@ -151,12 +159,11 @@ class Recorder(HistorySource):
             self._processes += 1
             return self._processes - 1
 
-    def _note_shared(self, process: Union[int, str]) -> None:
-        """The error that goes with this may end only one thread of a test, or be caught."""
-        if not self._facts:
-            annotation = {"event": "annotation", "shared_client": process}
-            self._facts.append(annotation)
-            self._write(annotation)
+    def _note(self, fact: str, value: Any) -> None:
+        """State a fact about the calls, unless it is stated already."""
+        if fact not in self._facts:
+            self._facts[fact] = {"event": "annotation", fact: value}
+            self._write(self._facts[fact])
 
     def _write(self, line: Mapping[str, Any]) -> None:
         if self._stream is not None:
@@ -206,7 +213,8 @@ class Client:
             if self._process is None:
                 self._process = self._recorder._process()
             if self._is_busy:
-                self._recorder._note_shared(self._process)
+                # The error may end only one thread of a test, or be caught.
+                self._recorder._note("shared_client", self._process)
                 how = "Recorder.client()" if self._name is None else f"a name other than {self._name!r}"
                 raise RuntimeError(f"a client does one thing at a time: take another one with {how}")
 
@@ -240,6 +248,8 @@ class Call:
         """Record the value that the call returned, as it is now, and return it."""
         member = "value" if returns_value(self._operation["f"]) else "result"
         self._operation[member] = _as_it_is(value)
+        if _has_bytes(value):
+            self._recorder._note("results_in_bytes", True)
         return value
 
     def answers(self, yes: bool) -> bool:

@@ -50,6 +50,7 @@ impl Ledger {
             return parsed;
         };
 
+        crate::numerals::trust_bytes(&mut self.assumptions, history);
         let mut attached = Assumptions {
             list: std::mem::take(&mut self.assumptions),
             functions: mapping.functions.clone(),
