@@ -36,7 +36,7 @@
 //! incremental = false
 //! ```
 //! The feature `formats` adds history files, and `quorum` adds `quorum::check` for quorum configurations. No
-//! async runtime is needed, and any will do. It needs Rust 1.88 or later; raising that minimum is a minor
+//! async runtime is needed, and any will do. It needs Rust 1.100 or later; raising that minimum is a minor
 //! version.
 
 mod announce;

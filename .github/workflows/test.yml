@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 60
     env:
       # A newer clippy has more lints, which would fail an unrelated change.
-      RUSTUP_TOOLCHAIN: '1.95'
+      RUSTUP_TOOLCHAIN: '1.100'
       CARGO_INCREMENTAL: '0'
     steps:
       - uses: actions/checkout@v6

@@ -44,7 +44,7 @@ use super::upshot::{CaseFact, CaseNote, Stake, Upshot};
 use super::{Outcome, Totals, Warning};
 use crate::text::clean_lines;
 use headline::{all_verdicts, colour, gist, gravest, reason};
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, Output, ToHtml, html};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
@@ -53,6 +53,15 @@ use tribunal_history::history::History;
 
 const STYLE: &str = concat!(include_str!("html/picture.css"), include_str!("html/page.css"));
 const SCRIPT: &str = concat!(include_str!("html/clients.js"), include_str!("html/page.js"));
+
+/// Borrowed text that is HTML already, and is therefore not escaped.
+struct Markup<'a>(&'a str);
+
+impl ToHtml for Markup<'_> {
+    fn append_html_to(&self, output: &mut Output) {
+        output.push_already_escaped(self.0);
+    }
+}
 
 /// Bytes of a page. Timelines get the room that the pictures leave.
 const PAGE: usize = 1_950_000;
@@ -240,12 +249,8 @@ impl Page {
         } else {
             (several || articles.iter().all(Option::is_none)).then(|| self.index(&heading, &articles))
         };
-        let used = articles
-            .iter()
-            .flatten()
-            .chain(index.iter().map(|index| &index.0))
-            .map(String::len)
-            .sum::<usize>();
+        let index = index.map(Html::into_string);
+        let used = articles.iter().flatten().chain(&index).map(String::len).sum::<usize>();
         let mut room = PAGE.saturating_sub(used + STYLE.len() + SCRIPT.len());
         for (article, Section { clients, .. }) in articles.iter_mut().zip(&self.sections) {
             let Some(article) = article else { continue };
@@ -268,14 +273,14 @@ impl Page {
         document(
             &title,
             &html! {
-                @if let Some(index) = index { (index) }
-                @for article in articles.iter().flatten() { (PreEscaped(article)) }
+                @if let Some(index) = &index { (Markup(index)) }
+                @for article in articles.iter().flatten() { (Markup(article)) }
             },
         )
     }
 
     /// What opens a page of several profiles.
-    fn comparison(&self, heading: &Markup, profiles: &Matrix, articles: &[Option<String>]) -> Markup {
+    fn comparison(&self, heading: &Html, profiles: &Matrix, articles: &[Option<String>]) -> Html {
         let detailed = || self.sections.iter().zip(articles).filter(|(_, article)| article.is_some());
         let article = |row: &Row| Some(detailed().find(|(section, _)| section.name == row.history)?.0.order);
 
@@ -291,7 +296,7 @@ impl Page {
         }
     }
 
-    fn index(&self, heading: &Markup, articles: &[Option<String>]) -> Markup {
+    fn index(&self, heading: &Html, articles: &[Option<String>]) -> Html {
         let detailed = articles.iter().flatten().count();
         let rows =
             self.sections.iter().zip(articles).map(|(section, article)| row(section, article.is_some()));
@@ -310,7 +315,7 @@ impl Page {
                 div .scroll {
                     table aria-label="Histories, worst first" {
                         thead { tr { th scope="col" { "History" } th scope="col" { "Verdicts" } th scope="col" { "Why" } } }
-                        tbody { (PreEscaped(rows.concat())) }
+                        tbody { (Html::from_already_escaped(rows.concat())) }
                     }
                 }
             }
@@ -319,7 +324,7 @@ impl Page {
 }
 
 /// A history in the index.
-fn row(section: &Section, has_article: bool) -> Markup {
+fn row(section: &Section, has_article: bool) -> Html {
     html! {
         tr {
             th scope="row" {
@@ -335,18 +340,18 @@ fn row(section: &Section, has_article: bool) -> Markup {
     }
 }
 
-/// Markup with its control characters escaped. Only then is its size known.
-fn cleaned(markup: Markup) -> String {
+/// Html with its control characters escaped. Only then is its size known.
+fn cleaned(markup: Html) -> String {
     clean_lines(&markup.into_string()).into_owned()
 }
 
 /// A whole document about histories.
-fn document(title: &str, main: &Markup) -> String {
+fn document(title: &str, main: &Html) -> String {
     framed(title, "consistency of recorded histories", main, &section::footer())
 }
 
 /// The whole document around its main part.
-fn framed(title: &str, topic: &str, main: &Markup, footer: &Markup) -> String {
+fn framed(title: &str, topic: &str, main: &Html, footer: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -357,7 +362,7 @@ fn framed(title: &str, topic: &str, main: &Markup, footer: &Markup) -> String {
                 meta http-equiv="Content-Security-Policy"
                     content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
                 title { (title) " · tribunal" }
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(STYLE)) }
             }
             body {
                 a .skip href="#main" { "Skip to the verdicts" }
@@ -365,7 +370,7 @@ fn framed(title: &str, topic: &str, main: &Markup, footer: &Markup) -> String {
                 header .top { span .brand { "tribunal" } span { (topic) } }
                 main #main { (main) }
                 footer { (footer) }
-                script { (PreEscaped(SCRIPT)) }
+                script { (Html::from_already_escaped_const(SCRIPT)) }
             }
         }
     };
@@ -373,7 +378,7 @@ fn framed(title: &str, topic: &str, main: &Markup, footer: &Markup) -> String {
 }
 
 /// One history.
-fn article(section: &Section, several: bool) -> Markup {
+fn article(section: &Section, several: bool) -> Html {
     let name = clip(&section.name);
     let verdict = html! { span class={ "word " (colour(section)) } { (gist(section)) } };
     let warnings = section.warnings();
@@ -395,10 +400,10 @@ fn article(section: &Section, several: bool) -> Markup {
             @if !is_drawn_first { (warnings) }
             // A profile's picture says in one look what its table says in twenty rows.
             @if section.profile.is_some() {
-                (PreEscaped(&section.details))
+                (Markup(&section.details))
                 details { summary { h3 { "The verdict of every model" } } (verdicts(section)) }
             } @else {
-                (PreEscaped(&section.details))
+                (Markup(&section.details))
                 @if is_drawn_first { (warnings) }
                 (verdicts(section))
             }
@@ -414,7 +419,7 @@ fn article(section: &Section, several: bool) -> Markup {
 }
 
 /// A row for each model.
-fn verdicts(section: &Section) -> Markup {
+fn verdicts(section: &Section) -> Html {
     // The reason for the headline stands right below it.
     let said = section.failure().map(|(case, _)| &case.message).filter(|_| section.is_reason_shown());
     html! {
@@ -488,7 +493,7 @@ fn sign(case: &Case) -> &'static str {
     }
 }
 
-fn chip_word(case: &Case) -> Markup {
+fn chip_word(case: &Case) -> Html {
     html! { span class={ "chip " (class(Some(case))) } { span aria-hidden="true" { (sign(case)) " " } (case.verdict) } }
 }
 

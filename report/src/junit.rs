@@ -14,7 +14,7 @@ type Out = Writer<Vec<u8>>;
 
 /// The whole document. Cases of one history stand together in it.
 pub(crate) fn document(cases: &[Case]) -> String {
-    let mut out = Writer::new_with_indent(Vec::new(), b' ', 4);
+    let mut out = Writer::new_with_indent(Vec::new(), ' ', 4);
     report(&mut out, cases).expect("memory takes all that is written");
     let mut text = String::from_utf8(out.into_inner()).expect("texts in, text out");
     text.push('\n');

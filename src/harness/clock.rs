@@ -80,7 +80,7 @@ impl Strict {
     pub(super) fn next(&self) -> Stamp {
         let now = self.clock.now().clamp(0, LATEST);
         let after = |last: i64| now.max(last + 1);
-        let update = self.last.fetch_update(Ordering::AcqRel, Ordering::Acquire, |last| Some(after(last)));
+        let update = self.last.try_update(Ordering::AcqRel, Ordering::Acquire, |last| Some(after(last)));
         Stamp { time: after(update.unwrap_or_else(|last| last)), shown: now }
     }
 }

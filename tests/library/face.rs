@@ -99,7 +99,7 @@ fn oldest() -> String {
 }
 
 /// Nothing that is built asks for a later compiler than the manifest does. (That our own code does not is for clippy's
-/// `incompatible_msrv`, and `.ci/run all oldest`.)
+/// `incompatible_msrv`.)
 #[test]
 fn no_dependency_needs_a_later_compiler() {
     let compiler = Command::new("rustc").arg("-vV").output().expect("rustc").stdout;

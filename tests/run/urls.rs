@@ -204,6 +204,7 @@ fn what_psql_requires_of_a_server_is_not_ignored() {
             // The server does not listen there.
             "PGHOSTADDR=127.0.0.2 ann@127.0.0.1",
             "ann@127.0.0.1?hostaddr=127.0.0.2&host=127.0.0.1",
+            "PGHOSTADDR=127.0.0.1 ann@127.0.0.1?hostaddr=127.0.0.2",
         ],
     );
 

@@ -27,7 +27,7 @@ impl FenwickTree {
         let mut node = place + 1;
         while node < self.nodes.len() {
             self.nodes[node] = combine(self.nodes[node]);
-            node += node & node.wrapping_neg();
+            node += node.isolate_lowest_one();
         }
     }
 

@@ -120,7 +120,7 @@ impl Way {
         let is_in = self.compares(start.into(), Ordering::is_ge) && self.compares(end.into(), is_below);
 
         if is_in {
-            self.range = self.range.take().into_iter().chain([start..=end]).min_by_key(width);
+            self.range = self.range.take().into_iter().chain(std::iter::once(start..=end)).min_by_key(width);
         }
         is_in
     }

@@ -28,7 +28,7 @@ fn ints(bytes: &[u8]) -> Option<usize> {
         let digits = (word + ONES * 0x50) & !(word + ONES * 0x46) & MARKS;
         let after_blank = blanks << 8 | blank_before;
         // The bytes after the list do not matter.
-        let first_end = end & end.wrapping_neg();
+        let first_end = end.isolate_lowest_one();
         let inside = if end == 0 { MARKS } else { MARKS & (first_end - 1) };
         if (blanks | digits) & inside != inside || after_blank & (blanks | zeros) & inside != 0 {
             return None;

@@ -4,7 +4,7 @@ use super::chart::{Axis, Chart, STYLES, Series};
 use crate::matrix::{Matrix, duration, rate, unit};
 use crate::notation::{clip, count, grouped, process};
 use crate::rates::measured_staleness;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tribunal_history::anomalies::{Anomalies, AnomalyKind, ReadCounts, StalenessDistribution};
 use tribunal_history::history::{History, units};
 
@@ -23,7 +23,7 @@ struct Curve<'a> {
 }
 
 /// The staleness of all histories. Those that do not state their unit cannot share an axis with the others.
-pub(super) fn staleness(matrix: &Matrix) -> Markup {
+pub(super) fn staleness(matrix: &Matrix) -> Html {
     let prefix = matrix.common_prefix().len();
     let curves = matrix.rows.iter().filter_map(|row| {
         let anomalies = row.anomalies.as_ref()?;
@@ -98,7 +98,7 @@ fn occurring(anomalies: &Anomalies) -> impl Iterator<Item = (usize, AnomalyKind)
 }
 
 /// The charts and tables of one history, which is the row of `matrix`. Without an anomaly there are none.
-pub(super) fn of_history(anomalies: &Anomalies, matrix: &Matrix, history: &History) -> Markup {
+pub(super) fn of_history(anomalies: &Anomalies, matrix: &Matrix, history: &History) -> Html {
     let breakdown = &anomalies.breakdown;
     let clients = breakdown.by_client.iter().map(|&(id, counts)| (process(history, id), counts));
     let key = |id| history.values().plain(history.key_name(id)).into_owned();
@@ -154,7 +154,7 @@ fn over_time(anomalies: &Anomalies) -> Chart {
 }
 
 /// The worst of `all` clients or keys.
-fn table(what: &str, all: usize, worst: &[(String, ReadCounts)], anomalies: &Anomalies) -> Markup {
+fn table(what: &str, all: usize, worst: &[(String, ReadCounts)], anomalies: &Anomalies) -> Html {
     html! {
         div .scroll {
             h3 { "By " (what) }

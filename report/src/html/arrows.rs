@@ -1,7 +1,7 @@
 //! Arrows between bars.
 
 use super::palette::{BAD, OP_LINE, PAPER};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// A bar on the page.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -29,12 +29,12 @@ impl Spot {
 }
 
 /// The heads that all arrows of the page share.
-pub(super) fn markers() -> Markup {
+pub(super) fn markers() -> Html {
     html! { svg .markers width="0" height="0" aria-hidden="true" { (heads()) } }
 }
 
 /// The heads of arrows.
-pub(super) fn heads() -> Markup {
+pub(super) fn heads() -> Html {
     let head = |id: &str, colour: &str| {
         html! {
             marker id=(id) viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8" orient="auto"
@@ -67,7 +67,7 @@ impl Arrow {
 }
 
 /// The lines of the arrows, forced ones or others.
-pub(super) fn lines(arrows: &[Arrow], forced: bool) -> Markup {
+pub(super) fn lines(arrows: &[Arrow], forced: bool) -> Html {
     let (class, head) = match forced {
         true => ("arrow forced", "url(#head-forced)"),
         false => ("arrow help", "url(#head-help)"),
@@ -84,7 +84,7 @@ pub(super) fn lines(arrows: &[Arrow], forced: bool) -> Markup {
 
 /// The labels of the arrows, drawn over all lines. Each is placed so that it covers no bar, label or other arrow, if a picture of
 /// this height has such a place.
-pub(super) fn labels(arrows: &[Arrow], bars: &[Spot], height: f64) -> Markup {
+pub(super) fn labels(arrows: &[Arrow], bars: &[Spot], height: f64) -> Html {
     let mut placed: Vec<Spot> = Vec::new();
     for (i, arrow) in arrows.iter().enumerate().filter(|(_, arrow)| !arrow.label.is_empty()) {
         let others = arrows.iter().enumerate().filter(|(j, _)| *j != i).map(|(_, other)| &other.way);

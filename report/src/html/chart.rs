@@ -6,7 +6,7 @@
 use super::arrows::number;
 use super::palette::{INK, LINE, PAPER};
 use crate::text::{clip, width};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const WIDTH: f64 = 520.0;
 
@@ -102,7 +102,7 @@ impl Axis {
 }
 
 impl Chart {
-    pub(super) fn draw(&self) -> Markup {
+    pub(super) fn draw(&self) -> Html {
         let (legend, height) = self.legend();
         html! {
             figure .chart {
@@ -120,7 +120,7 @@ impl Chart {
         }
     }
 
-    fn axes(&self) -> Markup {
+    fn axes(&self) -> Html {
         html! {
             @for &tick in &self.x.ticks {
                 @let x = number(self.x.place(tick, LEFT, RIGHT));
@@ -138,7 +138,7 @@ impl Chart {
         }
     }
 
-    fn line(&self, series: &Series) -> Markup {
+    fn line(&self, series: &Series) -> Html {
         // Each series has its markers at other points, so that lines which coincide can still be told apart.
         let stride = series.points.len().div_ceil(MARKED).max(1);
         let offset = series.style * stride.div_ceil(self.series.len()) % stride;
@@ -161,7 +161,7 @@ impl Chart {
     }
 
     /// The legend, in as many columns as fit, and the height of the chart with it.
-    fn legend(&self) -> (Markup, f64) {
+    fn legend(&self) -> (Html, f64) {
         let labels = Vec::from_iter(self.series.iter().map(|series| clip(&series.label, 64)));
         let column =
             SAMPLE + LETTER * (labels.iter().map(|label| width(label)).max().unwrap_or(0) + 2) as f64;
@@ -181,7 +181,7 @@ impl Chart {
 }
 
 /// A line and its markers.
-fn styled(style: usize, path: &str, marked: &[(f64, f64)]) -> Markup {
+fn styled(style: usize, path: &str, marked: &[(f64, f64)]) -> Html {
     let round = style / MARKERS.len();
     let colour = COLOURS[(style + 3 * round) % COLOURS.len()];
     let fill = if (style + round).is_multiple_of(2) { colour } else { PAPER };

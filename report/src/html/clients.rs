@@ -6,7 +6,7 @@
 use super::{faults, rows, states};
 use crate::notation::{Ruler, clip, count, process};
 use base64::Engine as _;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Value, json};
 use std::io::Write as _;
 use tribunal_base::sort::Sort;
@@ -29,7 +29,7 @@ pub(super) fn draw(
     lines: Option<&Lines>,
     history: &History,
     overview: &Overview,
-) -> Markup {
+) -> Html {
     if history.is_empty() {
         return html! {};
     }

@@ -3,7 +3,7 @@
 use crate::explain::Explanation;
 use crate::look::wrap;
 use crate::notation::clip;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use std::f64::consts::{PI, TAU};
 use tribunal_explain::Dependency;
 
@@ -21,7 +21,7 @@ fn radius(cycle: &[Dependency]) -> f64 {
 }
 
 /// The graph and its reasons, for the page.
-pub(super) fn section(cycle: &[Dependency]) -> Markup {
+pub(super) fn section(cycle: &[Dependency]) -> Html {
     let (half_width, half_height) = (radius(cycle) + MARGIN, radius(cycle) + 30.0);
     html! {
         @if !cycle.is_empty() {
@@ -39,7 +39,7 @@ pub(super) fn section(cycle: &[Dependency]) -> Markup {
 }
 
 /// The headline, and each graph with its reasons, as a document of their own.
-pub(super) fn document(explanation: &Explanation, style: &str) -> Markup {
+pub(super) fn document(explanation: &Explanation, style: &str) -> Html {
     let widest = explanation.cycles().map(|(_, cycle)| 2.0 * (radius(cycle) + MARGIN));
     let width = widest.fold(DOCUMENT_WIDTH, f64::max);
 
@@ -65,7 +65,7 @@ pub(super) fn document(explanation: &Explanation, style: &str) -> Markup {
 
     html! {
         svg .timeline xmlns="http://www.w3.org/2000/svg" role="img" width=(width) height=(top) viewBox={ "0 0 " (width) " " (top) } {
-            style { (PreEscaped(style)) }
+            style { (super::Markup(style)) }
             rect .ground width="100%" height="100%" {}
             @for part in parts { (part) }
         }
@@ -73,7 +73,7 @@ pub(super) fn document(explanation: &Explanation, style: &str) -> Markup {
 }
 
 /// The transactions clockwise around the origin, from the top.
-fn ring(cycle: &[Dependency]) -> Markup {
+fn ring(cycle: &[Dependency]) -> Html {
     let radius = radius(cycle);
     let step = TAU / cycle.len() as f64;
     let gap = (NODE + 3.0) / radius;

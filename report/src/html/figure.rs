@@ -5,7 +5,7 @@ use crate::Outcome;
 use crate::notation::{clip, count};
 use crate::text::{clean, width};
 use crate::timeline::figure::diagram;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use std::f64::consts::{PI, TAU};
 use tribunal_protocols::Log;
 use tribunal_protocols::diagram::{Cut, Diagram};
@@ -20,7 +20,7 @@ const NODE: f64 = 20.0;
 type Point = (f64, f64);
 
 /// Each violation of a log, then the beginning of the log.
-pub(super) fn details(outcomes: &[Outcome], log: &Log) -> Markup {
+pub(super) fn details(outcomes: &[Outcome], log: &Log) -> Html {
     let told = outcomes.iter().filter_map(|outcome| Some((outcome.model, outcome.explanation.as_ref()?)));
     let violations: Vec<_> =
         told.filter_map(|(model, told)| Some((model, told.text(), diagram(Some(log), told)?))).collect();
@@ -38,7 +38,7 @@ pub(super) fn details(outcomes: &[Outcome], log: &Log) -> Markup {
     }
 }
 
-fn draw(figure: &Diagram) -> Markup {
+fn draw(figure: &Diagram) -> Html {
     html! {
         div .scroll .figure tabindex="0" role="group" aria-label="Space-time diagram" { (space_time(figure, None)) }
         @if !figure.conflicts.is_empty() {
@@ -50,7 +50,7 @@ fn draw(figure: &Diagram) -> Markup {
 }
 
 /// Paints with a colour of the style sheet. The attribute is for servers that forbid style sheets.
-fn painted(color: &str, inner: &Markup) -> Markup {
+fn painted(color: &str, inner: &Html) -> Html {
     let class = match color {
         BAD => "in-bad",
         FAINT => "in-faint",
@@ -67,7 +67,7 @@ fn towards(from: Point, to: Point, far: f64) -> Point {
 }
 
 /// An arrow that bends towards a point, and keeps a gap at both ends.
-fn arrow(from: Point, bend: Point, to: Point, gap: f64) -> Markup {
+fn arrow(from: Point, bend: Point, to: Point, gap: f64) -> Html {
     let (start, tip, base) = (towards(from, bend, gap), towards(to, bend, gap), towards(to, bend, gap + 9.0));
     let at = |point: Point| format!("{:.1} {:.1}", point.0, point.1);
     let wing = |side: f64| at((base.0 + side * (tip.1 - base.1), base.1 - side * (tip.0 - base.0)));
@@ -78,12 +78,12 @@ fn arrow(from: Point, bend: Point, to: Point, gap: f64) -> Markup {
 }
 
 /// The diagram; with a style, as a document of its own.
-pub(super) fn space_time(diagram: &Diagram, style: Option<&str>) -> Markup {
+pub(super) fn space_time(diagram: &Diagram, style: Option<&str>) -> Html {
     events(diagram, Some(diagram), style)
 }
 
 /// The lanes and events of a figure, with the checkpoints and cuts of its diagram if it has one.
-pub(super) fn events(figure: &Figure, diagram: Option<&Diagram>, style: Option<&str>) -> Markup {
+pub(super) fn events(figure: &Figure, diagram: Option<&Diagram>, style: Option<&str>) -> Html {
     let names: Vec<String> = figure.lanes.iter().map(|name| clip(&clean(name), 14)).collect();
     let step =
         (LETTER * names.iter().map(|name| width(name) + 2).max().unwrap_or(0) as f64).max(52.0).round();
@@ -111,7 +111,7 @@ pub(super) fn events(figure: &Figure, diagram: Option<&Diagram>, style: Option<&
     html! {
         svg .protocol xmlns=[style.map(|_| "http://www.w3.org/2000/svg")] width=((left + LETTER * longest as f64).round()) height=(height)
             font-family=(LETTERS) font-size="12" {
-            @if let Some(style) = style { style { (PreEscaped(style)) } rect .ground width="100%" height="100%" rx="10" fill=(PANEL) {} }
+            @if let Some(style) = style { style { (super::Markup(style)) } rect .ground width="100%" height="100%" rx="10" fill=(PANEL) {} }
             @for (lane, name) in names.iter().enumerate() {
                 (painted(INK, &html! {
                     text x=(column(lane)) y="20" text-anchor="middle" font-weight="700" { (name) }
@@ -140,7 +140,7 @@ pub(super) fn events(figure: &Figure, diagram: Option<&Diagram>, style: Option<&
 }
 
 /// A dashed line through the checkpoints of a cut. In a lane without one, it passes above or below the events.
-fn cut_line(figure: &Diagram, cut: &Cut, step: f64) -> Markup {
+fn cut_line(figure: &Diagram, cut: &Cut, step: f64) -> Html {
     let level = |(lane, &row): (usize, &usize)| {
         let is_on_mark =
             row.checked_sub(1).is_some_and(|at| figure.checkpoints[at] && figure.marks[at].lane == lane);
@@ -154,7 +154,7 @@ fn cut_line(figure: &Diagram, cut: &Cut, step: f64) -> Markup {
 }
 
 /// The transactions on a circle. Edges bend to their left, so the two directions between a pair lie apart.
-fn graph(figure: &Diagram) -> Markup {
+fn graph(figure: &Diagram) -> Html {
     let nodes = figure.lanes.len() as f64;
     let radius = 60.0 + 12.0 * nodes;
     let middle = (radius + 50.0, if nodes > 2.0 { radius + 40.0 } else { 60.0 });

@@ -6,7 +6,7 @@ use crate::case::{Case, Lead, Status};
 use crate::headline::Headline;
 use crate::repeat::RepeatCommand;
 use crate::upshot::{Stake, Upshot};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 impl Section {
     /// The result that decides its exit code, if that is not 0.
@@ -31,7 +31,7 @@ impl Section {
 }
 
 /// Why a history fails, and what to do.
-pub(super) fn reason(section: &Section) -> Markup {
+pub(super) fn reason(section: &Section) -> Html {
     html! {
         @if let Some((case, headline)) = section.failure().filter(|_| section.is_reason_shown()) {
             @let (reason, quoted) = case.message.split_once('\n').unwrap_or((&case.message, ""));

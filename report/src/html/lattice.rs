@@ -11,7 +11,7 @@ use crate::record::Kind;
 use crate::{Outcome, VACUOUS};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::sync::OnceLock;
 use tribunal_history::history::History;
 use tribunal_history::model::{Condition, Guarantees, IMPLICATIONS, Model, implied};
@@ -84,7 +84,7 @@ impl Order {
 }
 
 /// Draws the lattice, with the implications that hold for this history.
-pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Model]) -> Markup {
+pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Model]) -> Html {
     let holds = |&(_, condition): &(usize, Condition)| condition.holds(history);
     let kind = (0..).zip(CONDITIONS).filter(holds).map(|(at, _)| 1 << at).sum();
     let order = Order::of(kind);
@@ -110,7 +110,7 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Mode
     }
 }
 
-fn picture(outcomes: &[Outcome], order: &Order, state: &impl Fn(Model) -> State, width: f64) -> Markup {
+fn picture(outcomes: &[Outcome], order: &Order, state: &impl Fn(Model) -> State, width: f64) -> Html {
     // Positions are the same for all histories. An implication that does not hold for this one is not drawn.
     let nodes = nodes(outcomes, &Order::of(KINDS - 1).edges, state, width);
     let height = nodes.iter().map(|node| node.y).fold(0.0, f64::max) + BOX + 8.0;
@@ -292,7 +292,7 @@ fn look(state: State) -> (&'static str, &'static str, [&'static str; 2]) {
     }
 }
 
-fn box_of(node: &Node) -> Markup {
+fn box_of(node: &Node) -> Html {
     let (class, sign, [ground, line]) = look(node.state);
     html! {
         g class=(class) {

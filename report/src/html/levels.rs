@@ -2,12 +2,12 @@
 
 use crate::levels::{COLUMNS, ROWS};
 use crate::{Answer, Outcome};
-use maud::{Markup, html};
+use maud::{Html, html};
 use tribunal_history::isolation::Level;
 use tribunal_history::model::Model;
 
 /// The table, if the profile is one of isolation levels.
-pub(super) fn table(outcomes: &[Outcome]) -> Option<Markup> {
+pub(super) fn table(outcomes: &[Outcome]) -> Option<Html> {
     let of_level = |level: Level| outcomes.iter().find(|outcome| outcome.model == Model::Isolation(level));
     let has_levels =
         ROWS.iter().all(|&(isolation, _)| of_level(Level::new(isolation, COLUMNS[0].0)).is_some());
@@ -33,7 +33,7 @@ pub(super) fn table(outcomes: &[Outcome]) -> Option<Markup> {
     })
 }
 
-fn mark(outcome: &Outcome) -> Markup {
+fn mark(outcome: &Outcome) -> Html {
     let (class, sign) = match outcome.answer {
         Answer::Consistent(_) if outcome.vacuous => ("open", "○"),
         Answer::Consistent(_) => ("good", "✓"),

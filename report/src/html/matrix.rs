@@ -7,10 +7,10 @@ use crate::look::Role;
 use crate::markdown::fitting;
 use crate::matrix::{Matrix, Row};
 use crate::notation::count;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// The table of some of `all` histories. `article` gives the number of a history's details, if the page has them.
-pub(super) fn comparison(matrix: &Matrix, all: usize, article: impl Fn(&Row) -> Option<usize>) -> Markup {
+pub(super) fn comparison(matrix: &Matrix, all: usize, article: impl Fn(&Row) -> Option<usize>) -> Html {
     let verdicts = matrix.verdicts(&LOOK);
     let groups =
         [("Verdicts", &verdicts), ("Anomalies", &matrix.rates()), ("Staleness", &matrix.staleness())];
@@ -47,7 +47,7 @@ pub(super) fn comparison(matrix: &Matrix, all: usize, article: impl Fn(&Row) -> 
                     }
                     tr { @for (place, column) in columns.iter().enumerate() { th .sign[place < verdicts.len()] scope="col" { span { (clip(&column.head)) } } } }
                 }
-                tbody { (PreEscaped(rows.concat())) }
+                tbody { (Html::from_already_escaped(rows.concat())) }
             }
         }
         p .legend { @for mark in matrix.marks() { span class={ "chip " (class(mark.role())) } { (mark.key(&LOOK)) } " " } }
@@ -59,7 +59,7 @@ pub(super) fn comparison(matrix: &Matrix, all: usize, article: impl Fn(&Row) -> 
 }
 
 /// The leading verdicts and the counts of a single history.
-pub(super) fn summary(matrix: &Matrix, leading: &LeadingModels) -> Markup {
+pub(super) fn summary(matrix: &Matrix, leading: &LeadingModels) -> Html {
     let rates = Vec::from_iter(matrix.rates().into_iter().chain(matrix.staleness()));
     html! {
         p .legend.core {

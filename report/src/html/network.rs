@@ -5,7 +5,7 @@ use crate::case::{Case, Status};
 use crate::matrix::Matrix;
 use crate::notation::{clip, count};
 use crate::{Totals, Upshot};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 use tribunal_protocols::figure::{Figure, Mark};
 
@@ -95,7 +95,7 @@ fn case(finding: &Finding, history: &str) -> Case {
     Case::new(history, finding.name, status, finding.verdict.clone(), sentence)
 }
 
-fn details(test: &Test) -> Markup {
+fn details(test: &Test) -> Html {
     html! {
         @for finding in test.findings.iter().filter(|finding| finding.passes != Some(true)) {
             @let (sentence, rest) = finding.text.split_once('\n').unwrap_or((&finding.text, ""));
@@ -173,7 +173,7 @@ fn diagram(messages: &[Message]) -> Figure {
 }
 
 /// A dot for each operation, at its start and the logarithm of its latency.
-fn latencies(test: &Test) -> Markup {
+fn latencies(test: &Test) -> Html {
     let x = |time: i64| LEFT + WIDTH * time as f64 / test.end.max(1) as f64;
     let top = (DECADES.len() - 1) as f64;
     let y = |decade: f64| 10.0 + HEIGHT * (1.0 - decade.clamp(0.0, top) / top);

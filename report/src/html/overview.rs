@@ -6,7 +6,7 @@ use super::palette::{BAD, FAIL, INFO, LINE, MARK, OK};
 use super::rows::grouped;
 use crate::crashes::crash_text;
 use crate::notation::{Ruler, clip, count};
-use maud::{Markup, html};
+use maud::{Html, html};
 use tribunal_history::history::{EventKind, History, NEVER, OpId, Outcome};
 
 const WIDTH: f64 = 1000.0;
@@ -72,7 +72,7 @@ struct Mark {
 }
 
 /// Draws the strip; nothing for a history without operations.
-pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Markup {
+pub(super) fn draw(history: &History, cause: Option<&Cause>) -> Html {
     if history.is_empty() {
         return html! {};
     }
@@ -142,7 +142,7 @@ fn buckets(history: &History, axis: &Axis) -> Vec<Bucket> {
 }
 
 #[expect(clippy::cast_precision_loss, reason = "a page has few points")]
-fn column(i: usize, buckets: usize, bucket: Bucket, peak: usize) -> Markup {
+fn column(i: usize, buckets: usize, bucket: Bucket, peak: usize) -> Html {
     let wide = WIDTH / buckets as f64;
     // Even the smallest count is visible.
     let tall = |number: usize| if number == 0 { 0.0 } else { (number as f64 / peak as f64 * TALL).max(1.0) };
@@ -162,7 +162,7 @@ fn column(i: usize, buckets: usize, bucket: Bucket, peak: usize) -> Markup {
 }
 
 /// The stretch of the violation, wide enough to be seen.
-fn guilty(from: f64, to: f64, at: f64) -> Markup {
+fn guilty(from: f64, to: f64, at: f64) -> Html {
     let (left, right) = (from.min(WIDTH - 3.0), to.max(from + 3.0).min(WIDTH));
     let middle = at.clamp(6.0, WIDTH - 6.0);
     html! {
@@ -202,7 +202,7 @@ fn marks(history: &History) -> Vec<Mark> {
     marks.collect()
 }
 
-fn list(history: &History, marks: &[Mark]) -> Markup {
+fn list(history: &History, marks: &[Mark]) -> Html {
     html! {
         details .annotations {
             summary { "Annotations" }

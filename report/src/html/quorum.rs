@@ -7,7 +7,7 @@ use crate::case::LOOK;
 use crate::quorum::clients::Counterexample;
 use crate::quorum::sizes::{CAPTION, COLUMNS, SafeSizes};
 use crate::quorum::{Outcome, drawing, human, words};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use tribunal_quorum::{Check, QuorumSystem, ReplicaSet, Witness, WitnessQuorum};
 
 /// The whole page.
@@ -73,9 +73,9 @@ pub fn sizes_page(sizes: &SafeSizes) -> String {
     page(&format!("{subject}: {}", sizes.verdict()), article)
 }
 
-fn page(title: &str, article: Markup) -> String {
+fn page(title: &str, article: Html) -> String {
     let footer = html! { p { "tribunal " (env!("CARGO_PKG_VERSION")) "." } };
-    framed(title, "a quorum configuration", &PreEscaped(cleaned(article)), &footer)
+    framed(title, "a quorum configuration", &Html::from_already_escaped(cleaned(article)), &footer)
 }
 
 fn colour(exit: Exit) -> &'static str {
@@ -91,12 +91,12 @@ fn style(holds: Option<bool>) -> (&'static str, &'static str, &'static str) {
     }
 }
 
-fn chip(holds: Option<bool>, text: &str) -> Markup {
+fn chip(holds: Option<bool>, text: &str) -> Html {
     let (class, sign, word) = style(holds);
     html! { span class={ "chip " (class) } { span role="img" aria-label=(word) { (sign) } " " (text) } }
 }
 
-fn condition(outcome: &Outcome, check: &Check) -> Markup {
+fn condition(outcome: &Outcome, check: &Check) -> Html {
     html! {
         section aria-label=(check.id) {
             (chip(check.exact.ok(), &check.id)) " " (words::rule(check, "—"))
@@ -106,7 +106,7 @@ fn condition(outcome: &Outcome, check: &Check) -> Markup {
     }
 }
 
-fn disjoint(system: &QuorumSystem, witness: &Witness) -> Markup {
+fn disjoint(system: &QuorumSystem, witness: &Witness) -> Html {
     html! {
         (members(system, &witness.quorums))
         @if witness.quorums.len() > 1 { p .faint { (drawing::common(system, witness)) } }
@@ -114,7 +114,7 @@ fn disjoint(system: &QuorumSystem, witness: &Witness) -> Markup {
 }
 
 /// A column for each replica, and a row for each quorum.
-fn members(system: &QuorumSystem, quorums: &[WitnessQuorum]) -> Markup {
+fn members(system: &QuorumSystem, quorums: &[WitnessQuorum]) -> Html {
     html! {
         div .scroll tabindex="0" {
             table .members aria-label="Replicas of each quorum" {
@@ -135,7 +135,7 @@ fn members(system: &QuorumSystem, quorums: &[WitnessQuorum]) -> Markup {
     }
 }
 
-fn guarantees(outcome: &Outcome) -> Markup {
+fn guarantees(outcome: &Outcome) -> Html {
     let clients = &outcome.clients;
     html! {
         section {
@@ -154,7 +154,7 @@ fn guarantees(outcome: &Outcome) -> Markup {
     }
 }
 
-fn survival(outcome: &Outcome) -> Markup {
+fn survival(outcome: &Outcome) -> Html {
     html! {
         section {
             h3 { "What it survives" }
@@ -168,7 +168,7 @@ fn survival(outcome: &Outcome) -> Markup {
     }
 }
 
-fn history(system: &QuorumSystem, counterexample: &Counterexample) -> Markup {
+fn history(system: &QuorumSystem, counterexample: &Counterexample) -> Html {
     let Counterexample { replicas, history, explanation, .. } = counterexample;
     let row = |role: &str, set: &ReplicaSet| WitnessQuorum {
         role: role.into(),

@@ -4,7 +4,7 @@
 //! ones are taken.
 
 use crate::notation::{clip, label, process};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap};
 use tribunal_base::sort::Sort;
@@ -15,7 +15,7 @@ use tribunal_history::history::{History, NEVER, OpId, Outcome};
 const LONGEST: usize = 48;
 
 /// The table, which the page's script fills.
-pub(super) fn table(history: &History, rows: usize, matter: &[OpId], packed: &str) -> Markup {
+pub(super) fn table(history: &History, rows: usize, matter: &[OpId], packed: &str) -> Html {
     let all = history.len();
     let what = match matter {
         [] => "The first operations",

@@ -9,7 +9,7 @@ use crate::matrix::{Matrix, Row};
 use crate::notation::count;
 use crate::notation::{clip, who};
 use crate::{CORE, Outcome, profile};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
 use tribunal_history::history::{History, Outcome as Effect};
@@ -22,12 +22,7 @@ const DRAWN: usize = 6;
 pub(super) const CLIENTS: &str = "<!--clients-->";
 
 /// The details of a history. They say which models it satisfies, and why, only if its verdicts `stand`.
-pub(super) fn details(
-    outcomes: &[Outcome],
-    history: &History,
-    inapplicable: &[Model],
-    stand: bool,
-) -> Markup {
+pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[Model], stand: bool) -> Html {
     let events = history.protocol().map(|log| figure::details(outcomes, log)).unwrap_or_default();
     if history.is_protocol() {
         return events;
@@ -57,7 +52,7 @@ pub(super) fn details(
         }
         @if let Some(script) = crate::script::of(history) { h3 { "Script" } pre .scroll .mono tabindex="0" { (script) } }
         (events)
-        (maud::PreEscaped(CLIENTS))
+        (Html::from_already_escaped_const(CLIENTS))
         (overview::draw(history, violated.first().map(|violation| &violation.1)))
         @if !is_profile && stand {
             details { summary { h3 { "Other models" } } (lattice::draw(outcomes, history, inapplicable)) }
@@ -66,7 +61,7 @@ pub(super) fn details(
 }
 
 /// What opens a profile: the core models, the anomalies, and the findings in words.
-fn summary(outcomes: &[Outcome], history: &History) -> Markup {
+fn summary(outcomes: &[Outcome], history: &History) -> Html {
     let records = Vec::from_iter(outcomes.iter().map(crate::Record::of));
     let own = Matrix { rows: vec![Row::of(&records, false)] };
     let counts = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
@@ -85,7 +80,7 @@ fn summary(outcomes: &[Outcome], history: &History) -> Markup {
 }
 
 /// Why a history satisfies a model.
-fn justification(model: Model, why: &Justification) -> Markup {
+fn justification(model: Model, why: &Justification) -> Html {
     let items = |list: &Listing| {
         html! {
             @for item in &list.items {
@@ -132,7 +127,7 @@ fn weakest_first(outcomes: &[Outcome]) -> Vec<&Outcome> {
     sorted
 }
 
-pub(super) fn violation(cause: &Cause, history: &History) -> Markup {
+pub(super) fn violation(cause: &Cause, history: &History) -> Html {
     let left_out = history.len().saturating_sub(cause.operations.len());
     let forced = || cause.arrows.iter().filter(|arrow| arrow.forced());
     html! {
@@ -174,7 +169,7 @@ pub(super) fn violation(cause: &Cause, history: &History) -> Markup {
 }
 
 /// What happened, with one sentence for each operation, in the order of time.
-fn story(history: &History, cause: &Cause) -> Markup {
+fn story(history: &History, cause: &Cause) -> Html {
     html! {
         ol .story {
             @for &op in &cause.in_time {
@@ -190,7 +185,7 @@ fn story(history: &History, cause: &Cause) -> Markup {
 }
 
 /// The operations of the picture, as text.
-fn operations(history: &History, cause: &Cause) -> Markup {
+fn operations(history: &History, cause: &Cause) -> Html {
     let time = |time: i64| history.time(time);
     html! {
         div .scroll {
@@ -233,7 +228,7 @@ fn operations(history: &History, cause: &Cause) -> Markup {
 }
 
 /// The keys of the page, below all histories.
-pub(super) fn footer() -> Markup {
+pub(super) fn footer() -> Html {
     html! {
         p {
             "tribunal " (env!("CARGO_PKG_VERSION")) ". Keys: " kbd { "j" } " " kbd { "k" } " or arrows move in the table of operations, "

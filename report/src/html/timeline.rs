@@ -11,7 +11,7 @@ use crate::explain::{Lane, label};
 use crate::look::{plain_width, wrap};
 use crate::notation::{Ruler, clip, words};
 use crate::scene::{self, Hold, Scene};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use tribunal_explain::State;
 use tribunal_history::history::{Function, History, OpId, Outcome};
 
@@ -38,7 +38,7 @@ const CHARACTER: f64 = 7.3;
 const LONGEST: usize = 16;
 
 /// Draws a violation. The picture is for the eye: the table beside it says the same.
-pub(super) fn draw(history: &History, cause: &Cause) -> Markup {
+pub(super) fn draw(history: &History, cause: &Cause) -> Html {
     html! {
         div .scroll .figure tabindex="0" role="group" aria-label="Picture of the violation; the table below says the same" {
             (sized(history, cause, None, false))
@@ -48,12 +48,12 @@ pub(super) fn draw(history: &History, cause: &Cause) -> Markup {
 }
 
 /// The picture alone; with a style, as a document of its own.
-pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> Markup {
+pub(super) fn picture(history: &History, cause: &Cause, style: Option<&str>) -> Html {
     sized(history, cause, style, false)
 }
 
 /// A narrow picture has the short names of operations, and the name of its lane above the lane.
-fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool) -> Markup {
+fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool) -> Html {
     let (ops, scene) = (&cause.operations, &cause.scene);
     let label = |op: OpId| match cause.names.iter().find(|name| is_narrow && name.op == op) {
         Some(name) => name.label.clone(),
@@ -97,7 +97,7 @@ fn sized(history: &History, cause: &Cause, style: Option<&str>, is_narrow: bool)
             viewBox={ "0 0 " (number(width)) " " (number(full_height)) }
             font-family=(LETTERS) role="img" aria-label=(spoken(history, cause)) {
             @if let Some(style) = style {
-                style { (PreEscaped(style)) }
+                style { (super::Markup(style)) }
                 (arrows::heads())
                 rect .ground width="100%" height="100%" rx="10" fill=(PANEL) {}
             }
@@ -157,7 +157,7 @@ fn routed(cause: &Cause, spots: &[Spot]) -> Vec<Arrow> {
 }
 
 /// A band behind the bars of a row, for as long as a lock is held. It is open where its acquire or release is not shown.
-fn hold(scene: &Scene, hold: &Hold, spots: &[Spot], row: f64) -> Markup {
+fn hold(scene: &Scene, hold: &Hold, spots: &[Spot], row: f64) -> Html {
     let (left, right) = (spots[hold.first].left - 4.0, spots[hold.last].right + 4.0);
     let (top, bottom) = (row - 12.0 - headroom(scene.levels(hold.row) - hold.level), row + BAR + 4.0);
 
@@ -188,7 +188,7 @@ fn headroom(levels: usize) -> f64 {
 }
 
 /// The arrival of a write at a replica. Its ends are round, because it is not an operation.
-fn arrival(label: &str, spot: Spot) -> Markup {
+fn arrival(label: &str, spot: Spot) -> Html {
     html! {
         g .op .arrival {
             rect x=(number(spot.left)) y=(number(spot.top)) width=(number(spot.right - spot.left)) height=(number(BAR))
@@ -200,7 +200,7 @@ fn arrival(label: &str, spot: Spot) -> Markup {
 }
 
 /// What the object held, from change to change.
-fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], (margin, right): (f64, f64), is_narrow: bool) -> Markup {
+fn held(lane: &Lane, ticks: &[(f64, Option<i64>)], (margin, right): (f64, f64), is_narrow: bool) -> Html {
     let x = |time: i64| (crashes::place(ticks, time, right - margin) + margin).min(right);
     let begins: Vec<f64> =
         lane.held.iter().enumerate().map(|(i, held)| if i == 0 { margin } else { x(held.0) }).collect();
@@ -266,7 +266,7 @@ fn lanes(scene: &Scene, bars: &[(f64, f64)], (mut top, row): (f64, f64)) -> (Vec
     (tops, rows)
 }
 
-fn bar_of(history: &History, op: OpId, label: &str, spot: Spot, open: bool, cause: &Cause) -> Markup {
+fn bar_of(history: &History, op: OpId, label: &str, spot: Spot, open: bool, cause: &Cause) -> Html {
     let guilty = cause.guilty.contains(&op);
     let (kind, fill, line, dashes) = match (guilty, history.outcome(op)) {
         (true, _) => ("op guilty", BAD_SOFT, BAD, None),
@@ -302,7 +302,7 @@ fn lease(
     spot: Spot,
     ticks: &[(f64, Option<i64>)],
     (left, right): (f64, f64),
-) -> Markup {
+) -> Html {
     let Some(until) = history.until(op).filter(|_| has_lease(history, op)) else { return html! {} };
     let shown: Vec<(f64, Option<i64>)> =
         ticks.iter().map(|&(x, time)| (x, time.map(|time| history.shown(time)))).collect();
@@ -324,7 +324,7 @@ pub(super) fn has_lease(history: &History, op: OpId) -> bool {
 }
 
 /// A line through the rows of the processes that a crash ends.
-fn crash(history: &History, time: i64, x: f64, ended: &[usize], rows: &[(f64, f64)]) -> Markup {
+fn crash(history: &History, time: i64, x: f64, ended: &[usize], rows: &[(f64, f64)]) -> Html {
     let ended = rows.iter().enumerate().filter(|(row, _)| ended.contains(row));
     html! {
         g .crash stroke=(BAD) stroke-width="2" stroke-dasharray="5 3" {
@@ -337,7 +337,7 @@ fn crash(history: &History, time: i64, x: f64, ended: &[usize], rows: &[(f64, f6
 }
 
 /// The times below the rows, from the first one on; `//` where a long stretch is cut short.
-fn axis(history: &History, ticks: &[(f64, Option<i64>)], margin: f64, width: f64, height: f64) -> Markup {
+fn axis(history: &History, ticks: &[(f64, Option<i64>)], margin: f64, width: f64, height: f64) -> Html {
     let base = ticks.iter().find_map(|tick| tick.1).unwrap_or(0);
     let ruler = Ruler::of_diagram(history);
     let mut free = 0.0;

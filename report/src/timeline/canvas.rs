@@ -47,9 +47,7 @@ impl Row {
         let role = if guilty { Role::Guilty } else { Role::Plain };
         let [left, line, right, open_line, open_right] = strokes;
         let open = bar.end.is_none();
-        for column in from..=to {
-            self.cells[column] = (Cell::Char(if open { open_line } else { line }), role);
-        }
+        self.cells[from..=to].fill((Cell::Char(if open { open_line } else { line }), role));
         self.cells[from].0 = Cell::Char(left);
         self.cells[to].0 = Cell::Char(if open { open_right } else { right });
         let label_width = plain_width(&bar.label);

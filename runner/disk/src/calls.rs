@@ -4,11 +4,12 @@ use crate::locked;
 use crate::syncs::Waiting;
 use crate::tree::{Listed, Name, Tree};
 use fuser::{
-    BsdFileFlags, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, LockOwner,
-    OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry,
-    ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow, WriteFlags,
+    FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags, KernelConfig,
+    LockOwner, Mode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory,
+    ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, SecurityContext, SetAttr, TimeOrNow,
+    WriteFlags,
 };
-use rustix::fs::{AtFlags, CWD, FallocateFlags, Mode, OFlags, Timespec, Timestamps};
+use rustix::fs::{AtFlags, CWD, FallocateFlags, OFlags, Timespec, Timestamps};
 use rustix::io::Errno;
 use std::collections::{HashMap, HashSet};
 use std::ffi::OsStr;
@@ -19,7 +20,7 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt, lchown, symlink};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 /// How long the kernel may cache. It sees every change but a power loss, and is told of that.
 const TTL: Duration = Duration::from_secs(3600);
@@ -52,7 +53,7 @@ impl Calls {
         &self,
         owner: Owner,
         name: Name<'_>,
-        mode: Option<u32>,
+        mode: Option<Mode>,
         make: impl FnOnce(&Path) -> io::Result<()>,
     ) -> io::Result<FileAttr> {
         let mut tree = self.tree();
@@ -66,16 +67,25 @@ impl Calls {
         attributes(&tree, node)
     }
 
-    fn add_file(&self, owner: Owner, name: Name<'_>, mode: u32) -> io::Result<FileAttr> {
-        let kind = rustix::fs::FileType::from_raw_mode(mode);
-        if matches!(kind, rustix::fs::FileType::BlockDevice | rustix::fs::FileType::CharacterDevice) {
-            return Err(Errno::PERM.into());
-        }
-        self.add(owner, name, Some(mode), |path| Ok(rustix::fs::mknodat(CWD, path, kind, Mode::RUSR, 0)?))
+    fn add_file(&self, owner: Owner, name: Name<'_>, kind: FileType, mode: Mode) -> io::Result<FileAttr> {
+        let kind = match kind {
+            FileType::RegularFile => rustix::fs::FileType::RegularFile,
+            FileType::NamedPipe => rustix::fs::FileType::Fifo,
+            FileType::Socket => rustix::fs::FileType::Socket,
+            _ => return Err(Errno::PERM.into()),
+        };
+        let make = |path: &Path| Ok(rustix::fs::mknodat(CWD, path, kind, rustix::fs::Mode::RUSR, 0)?);
+        self.add(owner, name, Some(mode), make)
     }
 }
 
 impl Filesystem for Calls {
+    fn init(&mut self, _: &Request, config: &mut KernelConfig) -> io::Result<()> {
+        // With this, the parts of a large direct write may arrive out of order.
+        config.remove_capabilities(InitFlags::FUSE_ASYNC_DIO);
+        Ok(())
+    }
+
     fn lookup(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
         let tree = self.tree();
         entry(reply, tree.find((parent.0, name)).and_then(|node| attributes(&tree, node)));
@@ -92,21 +102,13 @@ impl Filesystem for Calls {
         &self,
         _: &Request,
         node: INodeNo,
-        mode: Option<u32>,
-        user: Option<u32>,
-        group: Option<u32>,
-        length: Option<u64>,
-        accessed: Option<TimeOrNow>,
-        modified: Option<TimeOrNow>,
-        _: Option<SystemTime>,
+        changes: SetAttr,
         _: Option<FileHandle>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<BsdFileFlags>,
         _: bool,
         reply: ReplyAttr,
     ) {
+        let SetAttr { mode, uid: user, gid: group, size: length, atime: accessed, mtime: modified, .. } =
+            changes;
         let mut tree = self.tree();
         let result = tree.path(node.0).and_then(|path| {
             // The path of a removed file is a link to it.
@@ -146,13 +148,15 @@ impl Filesystem for Calls {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        _: u32,
+        kind: FileType,
+        mode: Mode,
+        _: Mode,
         _: u32,
         owner: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
-        entry(reply, self.add_file(owner, (parent.0, name), mode));
+        entry(reply, self.add_file(owner, (parent.0, name), kind, mode));
     }
 
     fn mkdir(
@@ -160,9 +164,10 @@ impl Filesystem for Calls {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        _: u32,
+        mode: Mode,
+        _: Mode,
         owner: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         entry(reply, self.add(owner, (parent.0, name), Some(mode), |path| fs::create_dir(path)));
@@ -175,6 +180,7 @@ impl Filesystem for Calls {
         name: &OsStr,
         target: &Path,
         owner: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         entry(reply, self.add(owner, (parent.0, name), None, |path| symlink(target, path)));
@@ -213,14 +219,15 @@ impl Filesystem for Calls {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        _: u32,
-        _: i32,
+        mode: Mode,
+        _: Mode,
+        _: OpenFlags,
         _: bool,
         owner: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
-        let created = self.add_file(owner, (parent.0, name), mode);
+        let created = self.add_file(owner, (parent.0, name), FileType::RegularFile, mode);
         match created.and_then(|file| self.tree().open(file.ino.0).map(|()| file)) {
             Ok(file) => {
                 reply.created(&TTL, &file, Generation(0), FileHandle(0), FopenFlags::FOPEN_KEEP_CACHE);
@@ -307,10 +314,10 @@ impl Filesystem for Calls {
         _: FileHandle,
         offset: u64,
         size: u64,
-        mode: i32,
+        mode: fuser::FallocateFlags,
         reply: ReplyEmpty,
     ) {
-        let mode = FallocateFlags::from_bits_retain(mode.cast_unsigned());
+        let mode = FallocateFlags::from_bits_retain(mode.bits().cast_unsigned());
         done(reply, self.tree().allocate(node.0, offset, size, mode));
     }
 
@@ -410,8 +417,8 @@ fn entry(reply: ReplyEntry, result: io::Result<FileAttr>) {
     }
 }
 
-fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
-    fs::set_permissions(path, Permissions::from_mode(mode & 0o7777))
+fn set_mode(path: &Path, mode: Mode) -> io::Result<()> {
+    fs::set_permissions(path, Permissions::from_mode(mode.bits().into()))
 }
 
 fn attributes(tree: &Tree, node: u64) -> io::Result<FileAttr> {

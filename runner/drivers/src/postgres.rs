@@ -95,6 +95,11 @@ fn options(parameters: &Parameters) -> Result<PgConnectOptions, Error> {
         options = options.application_name(name);
     }
 
+    // Otherwise sqlx connects to PGHOSTADDR, whatever the URL says.
+    if let Some(address) = parameters.address() {
+        options = options.hostaddr(address);
+    }
+
     let port = parameters.port().unwrap_or(PORT);
     let user = &parameters.get("user").unwrap_or(options.get_username()).to_owned();
     let database = parameters.get("dbname").unwrap_or(user);

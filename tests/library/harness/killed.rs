@@ -22,7 +22,7 @@ fn endless() {
         for thread in 0..3_u64 {
             let (mut client, store) = (recorder.client(), &store);
             scope.spawn(move || {
-                for round in 0.. {
+                for round in 0..u64::MAX {
                     let value = round * 3 + thread;
                     let call = client.invoke(RegistersOp::write("x", value));
                     *store.lock().unwrap() = Some(value);

@@ -99,7 +99,7 @@ impl Allowance {
             self.left.looks.fetch_min(0, Relaxed);
         } else {
             // An allowance that has stopped some work stays exceeded.
-            _ = self.left.looks.fetch_update(Relaxed, Relaxed, |looks| (looks >= 0).then_some(looks + 1));
+            _ = self.left.looks.try_update(Relaxed, Relaxed, |looks| (looks >= 0).then_some(looks + 1));
         }
     }
 }

@@ -171,8 +171,8 @@ impl Blocks {
                 write = self.next[write as usize];
             }
         };
-        for key in 0..registers.keys {
-            follow(&mut orders, self.next_initial[key]);
+        for &first in &self.next_initial[..registers.keys] {
+            follow(&mut orders, first);
         }
         for &head in order.iter().filter(|&&node| self.head[node as usize] == node) {
             follow(&mut orders, head);

@@ -13,8 +13,8 @@ use tribunal_base::sort::Sort;
 pub(super) fn find(placed: &Placed<'_>) -> Vec<Finding> {
     let (log, mut findings) = (placed.log, Findings::default());
     offsets(placed, &mut findings);
-    for number in 0..log.len() {
-        match log.rows[number].outcome {
+    for (number, row) in log.rows.iter().enumerate() {
+        match row.outcome {
             Outcome::Fail => continue,
             Outcome::Info => {}
             Outcome::Ok => sends(placed, number, &mut findings),

@@ -345,7 +345,7 @@ fn a_torn_last_line_of_events_is_set_aside_and_said() {
         let read = crate::read_bytes(&whole.as_bytes()[..cut], "torn.jsonl", &crate::ReadOptions::default());
         let recording = read.unwrap().swap_remove(0);
         let history = recording.history.unwrap_or_else(|error| panic!("{cut}: {error}"));
-        let complete = [b'\n', b'}'].contains(&whole.as_bytes()[cut - 1]) && {
+        let complete = b"\n}".contains(&whole.as_bytes()[cut - 1]) && {
             let line = whole[..cut].lines().last().unwrap();
             line.matches('{').count() == line.matches('}').count()
         };

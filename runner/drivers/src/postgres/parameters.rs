@@ -86,6 +86,10 @@ impl Parameters {
         if parameters.0.contains_key("options") && variable("PGOPTIONS").is_some_and(|all| !all.is_empty()) {
             return Err("the URL has `options`, so unset PGOPTIONS".into());
         }
+        // Nor can it be kept from using this address, unless it gets another.
+        if parameters.raw("hostaddr") == Some("") && variable("PGHOSTADDR").is_some_and(|ip| !ip.is_empty()) {
+            return Err("the URL has an empty `hostaddr`, so unset PGHOSTADDR".into());
+        }
 
         for &(name, variable_name, support) in PARAMETERS {
             let source = match (parameters.0.contains_key(name), variable_name) {
@@ -178,7 +182,7 @@ impl Parameters {
         if self.get("host").is_some_and(|host| host.starts_with('@')) {
             return Err("an abstract socket is not supported".into());
         }
-        if self.get("hostaddr").is_some_and(|address| address.parse::<std::net::IpAddr>().is_err()) {
+        if self.get("hostaddr").is_some() && self.address().is_none() {
             return Err("`hostaddr` or PGHOSTADDR is not an IP address".into());
         }
         if self.get("port").is_some_and(|port| !matches!(port.parse::<u16>(), Ok(1..))) {
@@ -198,6 +202,10 @@ impl Parameters {
 
     pub(super) fn port(&self) -> Option<u16> {
         self.get("port")?.parse().ok()
+    }
+
+    pub(super) fn address(&self) -> Option<std::net::IpAddr> {
+        self.get("hostaddr")?.parse().ok()
     }
 
     /// The address or name to connect to, or the folder of a Unix socket.

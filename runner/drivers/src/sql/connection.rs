@@ -4,7 +4,7 @@
 
 use super::{Connection, Row};
 use sqlx::error::DatabaseError;
-use sqlx::{ColumnIndex, ConnectOptions, Database, Decode, Executor, Row as _};
+use sqlx::{AssertSqlSafe, ColumnIndex, ConnectOptions, Database, Decode, Executor, Row as _};
 use tokio::runtime::Runtime;
 use tribunal_runner::Error;
 
@@ -46,13 +46,13 @@ where
     usize: ColumnIndex<D::Row>,
 {
     fn query(&mut self, statement: &str) -> Result<Vec<Row>, Error> {
-        let rows = self.runtime.block_on(self.connection.fetch_all(statement));
+        let rows = self.runtime.block_on(self.connection.fetch_all(AssertSqlSafe(statement)));
         let texts = |row: &D::Row| (0..row.len()).map(|column| row.try_get_unchecked(column)).collect();
         rows.and_then(|rows| rows.iter().map(texts).collect()).map_err(|error| meaning(&error, self.classify))
     }
 
     fn execute(&mut self, statement: &str) -> Result<u64, Error> {
-        let result = self.runtime.block_on(self.connection.execute(statement));
+        let result = self.runtime.block_on(self.connection.execute(AssertSqlSafe(statement)));
         result.map(|result| (self.rows_affected)(&result)).map_err(|error| meaning(&error, self.classify))
     }
 
