@@ -36,7 +36,7 @@ func search(t *testing.T) *bytes.Reader {
 func TestCheckFailsWithAReport(t *testing.T) {
 	needProgram(t)
 	report, files := failure(t, strings.NewReader(write+stale), "--model=linearizable,sequential")
-	for _, part := range []string{"linearizable: VIOLATED", "sequential: consistent", "─write 1─", "P1 read nothing from x"} {
+	for _, part := range []string{"linearizable: VIOLATED", "sequential: inconclusive", "─write 1─", "P1 read nothing from x"} {
 		if !strings.Contains(report, part) {
 			t.Errorf("the report lacks %q:\n%s", part, report)
 		}
@@ -146,7 +146,7 @@ func TestMissingProgram(t *testing.T) {
 	}
 }
 
-func TestCheckPrintsTheWarningsOfAPass(t *testing.T) {
+func TestCheckFailsOnADoubt(t *testing.T) {
 	needProgram(t)
 	var recorder tribunal.Recorder
 	eve := recorder.Session("eve")
@@ -154,15 +154,29 @@ func TestCheckPrintsTheWarningsOfAPass(t *testing.T) {
 	eve.Call("read", "x").Returns(nil, nil)
 	overtaken.Done(nil)
 
-	printed := stderrOf(t, func() { tribunal.Check(t, &recorder) })
+	report, _ := failure(t, &recorder)
 	for _, warning := range []string{"[untested]", `[shared-client] the client "eve"`} {
-		if !strings.Contains(printed, warning) {
-			t.Errorf("printed: %s", printed)
+		if !strings.Contains(report, warning) {
+			t.Errorf("the report lacks %q:\n%s", warning, report)
 		}
+	}
+	tribunal.Check(t, &recorder, "--allow=untested", "--allow=shared-client")
+}
+
+func TestCheckPrintsAdvice(t *testing.T) {
+	needProgram(t)
+	var recorder tribunal.Recorder
+	client := recorder.Client()
+	for value := 0; value < 60; value++ {
+		client.Call("write", "x", value).Done(nil)
+		client.Call("read", "x").Returns(value, nil)
+	}
+	if printed := stderrOf(t, func() { tribunal.Check(t, &recorder) }); !strings.Contains(printed, "[no-overlap]") {
+		t.Errorf("printed: %s", printed)
 	}
 }
 
-func TestCheckPrintsTheWarningsOfTheJob(t *testing.T) {
+func TestCheckFailsOnADoubtOfTheJob(t *testing.T) {
 	needProgram(t)
 	const history = write + `{"process":1,"f":"read","key":"x","value":1,"start":20,"end":30}
 		{"process":1,"f":"read","key":"x","value":1,"start":40,"end":50}`
@@ -181,9 +195,8 @@ func TestCheckPrintsTheWarningsOfTheJob(t *testing.T) {
 	if printed := stderrOf(t, func() { tribunal.Check(t, strings.NewReader(history)) }); printed != "" {
 		t.Errorf("printed without a folder: %s", printed)
 	}
-	printed := stderrOf(t, func() { tribunal.Check(t, strings.NewReader(history), folder) })
-	if !strings.Contains(printed, "[skipped-files]") {
-		t.Errorf("printed: %s", printed)
+	if report, _ := failure(t, strings.NewReader(history), folder); !strings.Contains(report, "[skipped-files]") {
+		t.Errorf("the report is\n%s", report)
 	}
 }
 
@@ -191,7 +204,7 @@ func TestResultsFailAboveABound(t *testing.T) {
 	needProgram(t)
 	for _, models := range []string{"sequential", "linearizable,sequential"} {
 		history := strings.NewReader(write + stale)
-		results, err := tribunal.Results(history, "--model="+models, "--at-most=stale=0")
+		results, err := tribunal.Results(history, "--model="+models, "--at-most=stale=0", "--allow=untested")
 		if err == nil || len(results) == 0 {
 			t.Fatalf("%s: %+v, %v", models, results, err)
 		}

@@ -17,6 +17,7 @@ func ExampleCheck() {
 	call.Done(nil)
 
 	other.Call("read", "x").Found(store.Load("x"))
+	client.Call("read", "x").Found(store.Load("x"))
 
 	tribunal.Check(t, &recorder, "--model=linearizable,sequential")
 	// Output: passed
@@ -46,6 +47,7 @@ func ExampleOperations() {
 	operations := []Operation{
 		{ClientId: 0, Input: request{isPut: true, key: "x", value: "a"}, Call: 10, Output: response{}, Return: 25},
 		{ClientId: 1, Input: request{key: "x"}, Call: 12, Output: response{value: "a"}, Return: 14},
+		{ClientId: 1, Input: request{key: "x"}, Call: 30, Output: response{value: "a"}, Return: 35},
 	}
 
 	history := tribunal.Operations(operations, func(client *tribunal.Client, input, output any) {

@@ -71,7 +71,8 @@ func failure(t *testing.T, history io.WriterTo, options ...string) (string, []st
 // verdicts returns the verdicts on a history, and fails the test if there are none.
 func verdicts(t *testing.T, history io.WriterTo, options ...string) string {
 	t.Helper()
-	results, err := tribunal.Results(history, options...)
+	// Many histories here are too short to test their model.
+	results, err := tribunal.Results(history, append(options, "--allow=untested")...)
 	if err != nil {
 		t.Fatal(err)
 	}

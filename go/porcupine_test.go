@@ -101,7 +101,7 @@ func expectVerdict(t *testing.T, operations []Operation, want string) {
 	t.Helper()
 	for _, describe := range []func(*tribunal.Client, any, any){describeKV, nil} {
 		history := tribunal.Operations(operations, describe)
-		results, err := tribunal.Results(history, "--initial=")
+		results, err := tribunal.Results(history, "--initial=", "--allow=untested")
 		if err != nil || results[0].Verdict != want {
 			t.Errorf("expected %s, found %+v, %v\n%s", want, results, err, text(t, history))
 		}

@@ -194,7 +194,7 @@ func TestOnlyASessionKeepsItsOrderAcrossATimeout(t *testing.T) {
 			slow.Done(nil)
 
 			for _, history := range []string{text(t, recorder), stream.String()} {
-				if got := verdicts(t, strings.NewReader(history), "--model=read-your-writes,sequential"); got != one.want {
+				if got := verdicts(t, strings.NewReader(history), "--model=read-your-writes,sequential", "--allow=shared-client"); got != one.want {
 					t.Errorf("%s: %s\n%s", name, got, history)
 				}
 			}
@@ -206,10 +206,14 @@ func TestOnlyASessionKeepsItsOrderAcrossATimeout(t *testing.T) {
 func warnings(t *testing.T, history io.WriterTo) string {
 	t.Helper()
 	results, err := tribunal.Results(history)
-	if err != nil {
+	if len(results) == 0 {
 		t.Fatal(err)
 	}
-	return strings.Join(summarize(results[0]).Warnings, " ")
+	names := strings.Join(summarize(results[0]).Warnings, " ")
+	if (err != nil) != (names != "") {
+		t.Errorf("the doubts are %q, but the error is %v", names, err)
+	}
+	return names
 }
 
 func TestOpenCallsAndSharedClientsAreWarnings(t *testing.T) {

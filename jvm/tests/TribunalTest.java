@@ -109,7 +109,8 @@ class TribunalTest {
         recorder.start("write", "x", 1).fail();
         recorder.call("read", "x", () -> null);
 
-        contains(stderrOf(() -> Tribunal.check(recorder)), "[untested]");
+        contains(thrown(AssertionError.class, () -> Tribunal.check(recorder)).getMessage(), "[untested]");
+        Tribunal.check(recorder, "--allow=untested");
 
         var tested = good();
         var write = tested.client().start("write", "x", 2);
@@ -120,7 +121,7 @@ class TribunalTest {
         equal("", stderrOf(() -> Tribunal.check(folder)));
 
         tested.save(Files.createDirectory(folder.resolve("more")).resolve("b.jsonl"));
-        contains(stderrOf(() -> Tribunal.check(folder)), "[skipped-files]");
+        contains(thrown(AssertionError.class, () -> Tribunal.check(folder)).getMessage(), "[skipped-files]");
     }
 
     static String stderrOf(Test test) throws Exception {
@@ -138,12 +139,11 @@ class TribunalTest {
     static void openCalls() {
         var recorder = good();
         var call = recorder.client().start("write", "y", 1);
-        String[] options = {"--deny-warnings", "--allow=no-overlap"};
-        var failure = thrown(AssertionError.class, () -> Tribunal.check(recorder, options));
+        var failure = thrown(AssertionError.class, () -> Tribunal.check(recorder));
         contains(failure.getMessage(), "[open-calls]");
 
         call.close();
-        Tribunal.check(recorder, options);
+        Tribunal.check(recorder);
     }
 
     /** Threads on a real concurrent map. Each value is written once. */
@@ -190,7 +190,7 @@ class TribunalTest {
         equal(Verdict.VIOLATED, Tribunal.result(history).verdict());
         contains(thrown(AssertionError.class, () -> Tribunal.check(history)).getMessage(), "VIOLATED");
         // A weaker model accepts this history, because the order of each process allows it.
-        Tribunal.check(recorder, "--model", "sequential");
+        Tribunal.check(recorder, "--model", "sequential", "--allow=untested");
         Files.delete(history);
     }
 
@@ -247,7 +247,7 @@ class TribunalTest {
         }));
         client.call("read", "x", () -> value);
 
-        return Tribunal.result(client, "--model", "read-your-writes").verdict();
+        return Tribunal.result(client, "--model", "read-your-writes", "--allow=untested", "--allow=split-clients").verdict();
     }
 
     static void sessionNames() throws Exception {
@@ -297,11 +297,11 @@ class TribunalTest {
         equal(3, processes(recorder).size());
         contains(lines.get(1), "\"result\":1");
         matches(lines.get(2), ".*\"replica\":\"r1\".*\"outcome\":\"info\"\\}");
-        Tribunal.check(recorder);
+        Tribunal.check(recorder, "--allow=untested");
         // A call that is still running when the history is saved may have had its effect.
         recorder.start("write", "x", 3);
         recorder.client().call("read", "x", () -> 3);
-        Tribunal.check(recorder);
+        Tribunal.check(recorder, "--allow=untested", "--allow=open-calls");
     }
 
     static void oneThing() throws Exception {

@@ -62,7 +62,7 @@
       (is (not (contains? result :page))))))
 
 (deftest options
-  (is (true? (:valid? (check {:model :sequential, :timeout "50s", :excerpt true} {} invalid {}))))
+  (is (true? (:valid? (check {:model :sequential, :timeout "50s", :excerpt true, :allow :untested} {} invalid {}))))
   (is (false? (:valid? (check {:model "sequential" :initial 7} {} (events [0 :invoke :read nil] [0 :ok :read 8]) {}))))
   (is (str/includes? (str (:report (check {:model :perfect} {} valid {}))) "perfect")))
 
@@ -85,7 +85,7 @@
   (let [values (concat (for [scalar scalars, wrap wrappers] (wrap scalar))
                        [[] {} #{10 9 -1} #{"b" "aa" :c "\uffff" "\ud83d\ude00"}])]
     (doseq [value values]
-      (is (true? (valid? {:initial value, :spec :register, :keyed false} (reads value)))
+      (is (true? (valid? {:initial value, :spec :register, :keyed false, :allow :untested} (reads value)))
           (pr-str value))))
 
   (doseq [[initial read] [[nil ""] [false nil] [true "true"] [[0 0] "[0 0]"] ["null" nil] [:b/c :c]]]
@@ -94,14 +94,15 @@
 
   (let [history (events [0 :invoke :read (tuple 5 nil)] [0 :ok :read (tuple 5 :a)])]
     (doseq [initial-of [{5 :a} "{\"5\":\"a\"}"]]
-      (is (true? (valid? {:initial-of initial-of, :keyed true} history))))))
+      (is (true? (valid? {:initial-of initial-of, :keyed true, :allow :untested} history))))))
 
 (deftest flags-and-lists
   (doseq [option [:excerpt :strict :explain :quiet :trace :recursive], value [true false nil]]
     (is (true? (valid? {option value} valid)) (pr-str option value)))
 
   (is (false? (valid? {:excerpt false, :timeout nil, :model nil} (reads 7))))
-  (is (true? (valid? {:model [:sequential :causal]} invalid)))
+  (is (= :unknown (valid? {:model [:sequential :causal]} invalid)))
+  (is (true? (valid? {:model [:sequential :causal], :allow :untested} invalid)))
   (is (false? (valid? {:model [:sequential :linearizable]} invalid)))
   (is (thrown? IllegalArgumentException (tribunal/checker {:timeout {:seconds 1}}))))
 
@@ -129,7 +130,7 @@
         (is (false? (valid? {:spec :register, :keyed false} (history [(empty written)]))))))))
 
 (deftest an-invocation-without-a-completion-is-a-warning
-  (let [options {:deny-warnings true, :allow :no-overlap}
+  (let [options {}
         then    #(conj valid (merge {:index 9, :time 9000, :type :invoke, :f :write, :value 3} %))]
     (is (true? (valid? options (then {:process :nemesis}))))
     (doseq [as-jepsen-has-it [identity history/history]]

@@ -8,7 +8,7 @@ const tests = {
     const fail = () => Promise.reject(new RangeError());
     await assert.rejects(call("write", "x", 1, fail), RangeError);
     await call("read", "x", null, () => 1);
-    assert.equal(check().verdict, "consistent");
+    assert.equal(check("linearizable", "--allow=untested").verdict, "consistent");
   },
 
   async "a client keeps its order across a timeout"(call) {
@@ -61,10 +61,11 @@ const tests = {
     assert.throws(() => check("sequential", "--at-most=stale=0"), /above-bound/);
   },
 
-  async "a call that never returns may have taken effect, and is a warning"(call) {
+  async "a call that never returns may have taken effect, and leaves a doubt"(call) {
     client()("write", "x", 1, () => new Promise(nothing));
     await call("read", "x", null, () => 1);
-    assert.ok(check().warnings.some((warning) => warning.name === "open-calls"));
+    assert.throws(() => check(), /"name":"open-calls"/);
+    assert.equal(check("linearizable", "--allow=untested", "--allow=open-calls").verdict, "consistent");
   },
 };
 
