@@ -7,6 +7,7 @@ use proc_macro::TokenStream;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
+use syn as _;
 
 /// Expands to an `Option<&str>`: the first digits of the commit, if the calling package is the root of a clone or an export.
 #[proc_macro]

@@ -191,6 +191,13 @@ impl Assumption {
     }
 }
 
+impl Reading {
+    /// Its entries, and how it is tried.
+    pub(crate) fn tried(self) -> (Hint, Method) {
+        (self.hint(), Method::Role(Box::new(self)))
+    }
+}
+
 impl Alternative {
     /// The end of a sentence that begins with "if". For a data type: its name, and how to ask for it.
     pub fn meaning(&self) -> &Phrase {

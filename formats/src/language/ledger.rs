@@ -18,6 +18,8 @@ mod failures;
 mod fields;
 mod followed_errors;
 mod hidden;
+mod refusals;
+mod retries;
 mod variety;
 
 pub(crate) use advice::{Question, event_rules, question};

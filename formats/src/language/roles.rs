@@ -12,7 +12,7 @@
 //! | nothing was there | it is a flag on the reads that returned a zero | [`results`] |
 //!
 //! [`steps`] has the roles of a field within the statements of a transaction. No role contradicts what is [`settled`].
-//! [`refusals`], [`returned`] and [`lengths`] look at the values inside a field for what a pass may have missed.
+//! [`returned`] and [`lengths`] look at the values inside a field for what a pass may have missed.
 //!
 //! A field that is [`derived`] from the value has no role that could excuse a stale read.
 //!
@@ -30,19 +30,16 @@ mod groups;
 pub(crate) mod lengths;
 mod polarity;
 mod reading;
-pub(crate) mod refusals;
 mod results;
-mod retries;
 pub(crate) mod returned;
 mod settled;
 mod steps;
 mod updates;
 
-pub(crate) use column::{Column, Context, Idleness};
+pub(crate) use column::{ALWAYS, Column, Context, Idleness, is_blank};
 pub(crate) use groups::{client, join_keys, may_name_clients, may_name_objects};
 pub(crate) use polarity::opposite;
 pub(crate) use reading::{Part, Reading};
-pub(crate) use retries::repeated_id;
 pub(crate) use settled::means_success;
 
 use std::sync::Arc;

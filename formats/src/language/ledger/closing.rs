@@ -11,6 +11,7 @@
 use super::advice::{Question, Suspicion};
 use super::fields::Class;
 use super::hidden::Hidden;
+use super::retries::repeated_id;
 use super::{Entry, Ledger, SHOWN};
 use crate::assumption::{Alternative, Assumption, AssumptionKind, Assumptions, Example, Method, Spelling};
 use crate::language::risk::Risk;
@@ -118,12 +119,12 @@ impl Ledger {
         let mut proposals = Proposals::default();
         for entry in self.entries.iter_mut().filter(|entry| entry.is_request_id) {
             entry.column.close();
-            proposals.hidden.extend(roles::repeated_id(&entry.column, context));
+            proposals.hidden.extend(repeated_id(&entry.column, context));
             entry.column.cells.clear();
         }
 
         let (mut columns, owners) = self.take_columns();
-        proposals.hidden.extend(columns.iter().filter_map(|column| roles::repeated_id(column, context)));
+        proposals.hidden.extend(columns.iter().filter_map(|column| repeated_id(column, context)));
         if !self.versions.cells.is_empty() {
             let mut versions = std::mem::take(&mut self.versions);
             versions.name = context

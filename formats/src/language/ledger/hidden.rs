@@ -2,19 +2,20 @@
 //!
 //! | the value may be | outcome |
 //! | --- | --- |
-//! | a [refusal](roles::refusals), or a [result that a reading can try](roles::returned) | an assumption, which a pass is checked under |
+//! | a [refusal](refusals), or a [result that a reading can try](roles::returned) | an assumption, which a pass is checked under |
 //! | a [length](roles::lengths) | it is compared here; a warning if one is wrong |
 //! | any other result | a warning |
 //! | anything else | nothing |
 
 use super::advice::unimportant;
 use super::fields::{Class, class, says_done};
+use super::refusals;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Warning, is_within};
 use crate::roles::lengths::{self, Lengths};
-use crate::roles::{Column, Context, refusals, returned};
+use crate::roles::{Column, Context, returned};
 use crate::words::answers::yes_or_no;
 use crate::words::unused::{names_length, names_old_content, names_old_value, names_sum, own_name};
 use tribunal_history::advice::{at_line, say};

@@ -125,7 +125,7 @@ impl<'a> Context<'a> {
     }
 
     /// The name of the key or the lock of an operation.
-    pub(super) fn object(&self, op: OpId) -> Option<Value> {
+    pub(crate) fn object(&self, op: OpId) -> Option<Value> {
         if let Some([_, key, ..]) = self.history.call_values(op) {
             return Some(key);
         }
@@ -172,7 +172,7 @@ impl<'a> Context<'a> {
 }
 
 /// Whether a value is what programs write where they have nothing to say.
-pub(super) fn is_blank(value: &Datum) -> bool {
+pub(crate) fn is_blank(value: &Datum) -> bool {
     match value {
         Datum::Null | Datum::Bool(false) | Datum::Int(0) => true,
         Datum::Float(float) => *float == 0.0,
@@ -189,7 +189,7 @@ pub(super) fn time(value: &Datum) -> Option<(i64, u32)> {
 }
 
 /// This many nulls or noes in a row, and never another value, are no answers.
-pub(super) const ALWAYS: usize = 3;
+pub(crate) const ALWAYS: usize = 3;
 
 /// At most this many fields of an object are columns of their own.
 const INNER: usize = 8;
@@ -309,7 +309,7 @@ impl Column {
     }
 
     /// The rule for the records with these functions whose field passes a test.
-    pub(super) fn rule(&self, functions: &[Box<str>], test: Test, then: Effect) -> Rule {
+    pub(crate) fn rule(&self, functions: &[Box<str>], test: Test, then: Effect) -> Rule {
         let mut when = vec![(self.name.clone(), test)];
         // The function of a transaction of statements is in no record.
         if !functions.is_empty() {
@@ -341,7 +341,7 @@ impl Column {
     }
 
     /// The cells that are not null.
-    pub(super) fn values(&self) -> impl Iterator<Item = (OpId, &Datum)> + Clone {
+    pub(crate) fn values(&self) -> impl Iterator<Item = (OpId, &Datum)> + Clone {
         self.cells.iter().filter(|cell| cell.1 != Datum::Null).map(|cell| (cell.0, &cell.1))
     }
 

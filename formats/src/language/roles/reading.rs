@@ -1,7 +1,6 @@
 //! A role of an unused field, as the entries of a mapping.
 
 use super::column::Column;
-use crate::assumption::Method;
 use crate::language::risk::Risk;
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Place, Rule, Test};
 use crate::names::Member;
@@ -45,14 +44,9 @@ impl Reading {
         Hint::new(self.meaning.clone(), self.mapping.clone())
     }
 
-    /// Its entries, and how it is tried.
-    pub(crate) fn tried(self) -> (Hint, Method) {
-        (self.hint(), Method::Role(Box::new(self)))
-    }
-
     /// The reading of a pass in which some operations have these values in a standard field. The hint says
     /// the same about the records.
-    pub(super) fn of_cells(hint: Hint, member: Member, cells: Vec<(OpId, Datum)>) -> Self {
+    pub(crate) fn of_cells(hint: Hint, member: Member, cells: Vec<(OpId, Datum)>) -> Self {
         let mut column = Column { cells, ..Column::new(CHOSEN) };
         column.close();
         let reading = Self::of_field(&Arc::new(column), member.name(), "", Risk::MayHide);
@@ -111,7 +105,7 @@ impl Reading {
     }
 
     /// The reading in which a column is this standard field.
-    pub(super) fn of_field(column: &Arc<Column>, role: &str, meaning: &'static str, risk: Risk) -> Self {
+    pub(crate) fn of_field(column: &Arc<Column>, role: &str, meaning: &'static str, risk: Risk) -> Self {
         Self::new(
             column,
             meaning,

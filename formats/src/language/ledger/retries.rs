@@ -2,19 +2,18 @@
 //!
 //! Only the user knows whether the store promises to apply such a request once, so that reading only questions a pass.
 
-use super::column::{Column, Context};
-use super::reading::Reading;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::shorten;
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, REQUEST};
 use crate::names::units::words;
+use crate::roles::{Column, Context, Reading};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_history::history::{Datum, Function, History, OpId, Outcome, Value};
 
-pub(crate) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Assumption> {
+pub(super) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Assumption> {
     let history = context.history;
     if history.is_picture() || context.has_statements || context.mapping.has_role(REQUEST) {
         return None;

@@ -6,14 +6,11 @@
 //! - it is a no on at most a third of the updates, in a field that does not vary on reads; or
 //! - reads see the updates that have it much more rarely than the others.
 
-use super::column::{ALWAYS, Column, Context, is_blank};
-use super::polarity::opposite;
-use super::reading::Reading;
-use super::settled::means_success;
+use super::fields::{is_blank_error, says_done};
 use crate::assumption::Method;
-use crate::ledger::{is_blank_error, says_done};
 use crate::mapping::{Effect, Hint, Test};
 use crate::names::Member;
+use crate::roles::{ALWAYS, Column, Context, Reading, is_blank, means_success, opposite};
 use crate::words::answers::{Tells, is_timeout, status, yes_or_no};
 use crate::words::unused::{is_refusal, names_count, names_status, refusing_flag};
 use rustc_hash::FxHashSet;
@@ -31,7 +28,7 @@ const EXPECTED: usize = 8;
 type Updates<'c> = BTreeMap<&'c Datum, Vec<OpId>>;
 
 /// The readings in which some values of a field are refusals.
-pub(crate) fn readings(field: &Column, context: &Context<'_>) -> Vec<(Hint, Method)> {
+pub(super) fn readings(field: &Column, context: &Context<'_>) -> Vec<(Hint, Method)> {
     let Some(updates) = updates(field, context) else { return Vec::new() };
     let mut noes = unseen(&updates, context);
     noes.extend(updates.keys().copied().filter(|value| says_no(field, value, &updates, context)));
