@@ -116,7 +116,7 @@ impl Draft<'_> {
         let scanned = row.scanned.iter().flat_map(|Scanned { event, .. }| {
             event.unknown_fields().map(move |(name, at)| (name, event.value_at(at, format)))
         });
-        self.failed(op, &function, (&word, is_standard), left.chain(scanned));
+        self.failed(op, row.line, &function, (&word, is_standard), left.chain(scanned));
     }
 
     /// Accounts for the unused fields of an operation without success, or with a no. `word` is its outcome as
@@ -124,6 +124,7 @@ impl Draft<'_> {
     pub(in crate::history::native) fn failed<'n>(
         &mut self,
         op: OpId,
+        line: u64,
         function: &str,
         (word, is_standard): (&str, bool),
         unused: impl Iterator<Item = (&'n str, Datum)>,
@@ -149,10 +150,18 @@ impl Draft<'_> {
         let heeded = unused.into_iter().filter(|(name, _)| !self.source.options.mapping.ignores(name));
         if outcome != Outcome::Ok && (is_exact || !words::is_timeout(word)) {
             let status = (!is_exact).then(|| (Field::Outcome.name(), Datum::text(word)));
-            ErrorReport::new(function, stated, status, heeded)
-                .into_iter()
-                .for_each(|error| self.ledger.error(error, kept));
+            if let Some(error) = ErrorReport::new(function, stated, status, heeded) {
+                self.account_for_error(error, kept, line);
+            }
         }
+    }
+
+    /// `op` is absent if the history is followed, or if the record gave no operation.
+    pub(super) fn account_for_error(&mut self, error: ErrorReport, op: Option<OpId>, line: u64) {
+        if self.followed.is_some() {
+            self.ledger.followed_errors.add(&error, line);
+        }
+        self.ledger.error(error, op);
     }
 
     /// Accounts for one of tribunal's members that means nothing on this line.

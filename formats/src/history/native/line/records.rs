@@ -235,10 +235,7 @@ impl Draft<'_> {
                 self.ledger.failure(failure.clone(), op);
             }
             if let Some(error) = record.error() {
-                self.ledger.error(error.clone(), op);
-                if self.followed.is_some() {
-                    self.ledger.followed_errors.add(error, record.line);
-                }
+                self.account_for_error(error.clone(), op, record.line);
                 // A stream cannot try the other readings of an error.
                 if let Some(name) = error.in_place_of_outcome().filter(|_| self.followed.is_some()) {
                     self.ledger.novelty.get_or_insert_with(|| (name.into(), record.line));

@@ -43,7 +43,7 @@ impl Draft<'_> {
             let is_standard = cells.iter().any(|cell| cell.name == Field::Outcome.name());
             let left = cells.iter().enumerate().filter(|(at, _)| unused >> at & 1 == 1);
             let left = left.filter_map(|(_, cell)| Some((cell.name, cell.value.datum().ok()?)));
-            self.failed(op, plain.name, (plain.status, is_standard), left);
+            self.failed(op, line, plain.name, (plain.status, is_standard), left);
         }
         while unused != 0 {
             let Cell { name, value, .. } = cells[unused.trailing_zeros() as usize];

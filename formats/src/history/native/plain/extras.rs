@@ -34,7 +34,7 @@ impl Draft<'_> {
             let unused = layouts
                 .extras()
                 .filter_map(|(extra, value)| Some((&*extra.name, token(&bytes[value]).datum().ok()?)));
-            self.failed(op, plain.name, (plain.status, is_standard), unused);
+            self.failed(op, line, plain.name, (plain.status, is_standard), unused);
         }
 
         let record = plain.record(op, line);
