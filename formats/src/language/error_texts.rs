@@ -2,6 +2,7 @@
 //!
 //! A word with one number is no detail, because `HTTP 404` and `HTTP 503` are different errors.
 
+use super::words::answers;
 use crate::mapping::Test;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::Datum;
@@ -37,9 +38,9 @@ impl Gist {
         Self(if pieces.iter().any(|piece| piece.contains(char::is_alphabetic)) { pieces } else { vec![text] })
     }
 
-    /// Whether it says that no response came.
+    /// Whether it says that no response came, or that the outcome is unknown.
     pub(crate) fn is_timeout(&self) -> bool {
-        self.says(super::words::answers::is_timeout)
+        self.says(answers::is_timeout) || self.says(answers::is_maybe)
     }
 
     pub(crate) fn says(&self, test: fn(&str) -> bool) -> bool {

@@ -7,7 +7,7 @@ use crate::language::risk::Risk;
 use crate::mapping::Hint;
 use tribunal_base::sort::Sort;
 use tribunal_history::advice::Setting;
-use tribunal_history::history::{History, OpId, ProcessId};
+use tribunal_history::history::{History, OpId, ProcessId, Value};
 
 /// The assumption that such lines are in order. The other reading has each tie the other way round, or
 /// unordered.
@@ -63,5 +63,12 @@ fn open_ties<T: Ord>(history: &History, ops: &[OpId], times: &impl Fn(OpId) -> T
             is_shuffled && lines[0] != lines[1] || tie.iter().any(|&op| run(op) != run(tie[0]))
         }
     };
-    ops.chunk_by(is_tie).filter(is_open).map(<[OpId]>::to_vec).collect()
+    let ties = ops.chunk_by(is_tie).filter(is_open);
+    ties.filter(|tie| !is_one_call(history, tie)).map(<[OpId]>::to_vec).collect()
+}
+
+/// Whether these are the halves of a call that waits, which have only one order.
+fn is_one_call(history: &History, tie: &[OpId]) -> bool {
+    let name = |&op: &OpId| history.call_values(op).map(|[name, ..]| name);
+    tie.iter().map(name).eq(["arrive", "leave"].map(Value::short_text))
 }

@@ -255,6 +255,11 @@ pub(crate) fn is_timeout(text: &str) -> bool {
         || LOST[..UNANSWERED].iter().any(|word| plain.contains(word))
 }
 
+/// Whether an error says that the call may have happened, as `ErrMaybe` does.
+pub(crate) fn is_maybe(text: &str) -> bool {
+    matches!(&*super::plain(text), "maybe" | "errmaybe")
+}
+
 fn has_word(text: &str, beginnings: &[&str]) -> bool {
     let words = text.split(|c: char| !c.is_alphanumeric()).flat_map(crate::names::units::words);
     // The codes of POSIX, such as ECONNRESET, begin with an E.

@@ -3,7 +3,7 @@
 use super::super::functions::plain;
 use crate::ledger::is_placeholder;
 use crate::names;
-use crate::words::answers::{Tells, status, tells};
+use crate::words::answers::{Tells, is_maybe, status, tells};
 use tribunal_history::history::{Datum, Outcome};
 
 /// Errors that say that a version did not fit.
@@ -41,7 +41,7 @@ pub(super) fn word(value: &Datum) -> Option<Tells> {
         Datum::Text(text) => tells(text).or_else(|| match &*bare(text) {
             word if word == "nodeexists" || BAD_VERSION.contains(&word) => Some(Tells::No),
             "nonode" => Some(Tells::Nothing),
-            "maybe" | "errmaybe" | "connectionloss" => Some(Tells::Lost),
+            word if word == "connectionloss" || is_maybe(word) => Some(Tells::Lost),
             _ => None,
         }),
         _ => None,
