@@ -103,6 +103,9 @@ impl<S: SequentialSpec> Checker<'_, S> {
                 break;
             }
         }
+
+        // A call that can wait could have returned too early, or never, even if its result is always the same.
+        self.doubts.borrow_mut().is_tested |= job.can_wait;
         Ok(is_concurrent)
     }
 

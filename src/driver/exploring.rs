@@ -12,6 +12,7 @@ use super::scenario::{Phase, Scenario, describe};
 use super::shrinking::{Limit, Shrinker};
 use crate::announce::announce;
 use crate::checker::engine::Erased;
+use crate::report::WarningKind;
 use crate::{Failure, SequentialSpec};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -61,7 +62,11 @@ pub(super) fn test(
         Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud };
     test.run()?;
 
-    let doubts = Vec::from_iter(test.checker.doubts.take().warnings());
+    let mut doubts = Vec::from_iter(test.checker.doubts.take().warnings());
+    // A shrunk scenario may have found its bug with a read that had to see no update. It must pass once the bug is fixed.
+    if !driver.fixed.is_empty() {
+        doubts.retain(|doubt| doubt.warning_kind() != Some(WarningKind::Untested));
+    }
     trial.refuse_doubts(*model, &doubts).map_err(|failure| report::add(failure, &report::seed(seed)))
 }
 
