@@ -155,9 +155,10 @@ fn policy_for(results: &[(Record, String)], policy: &WarningPolicy, rules: &[Rul
     let mut own = policy.for_history(&first.history, rules);
 
     for (record, _) in results {
-        let by_default = Vec::from_iter(
-            record.warnings.iter().filter_map(|warning| WarningPolicy::default().problem(warning.name)),
-        );
+        // By default, a vacuous result has a problem of another kind.
+        let kinds =
+            record.warnings.iter().map(|warning| warning.name).filter(|&kind| kind != WarningKind::Vacuous);
+        let by_default = Vec::from_iter(kinds.filter_map(|kind| WarningPolicy::default().problem(kind)));
         let is_by_option =
             |problem: &Problem| problem.kind == ProblemKind::DeniedWarning && !by_default.contains(problem);
         own.denies |= record.problems.iter().any(is_by_option);
