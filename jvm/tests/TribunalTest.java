@@ -542,7 +542,7 @@ class TribunalTest {
         contains(thrown(AssertionError.class, () -> Tribunal.check(new Recorder())).getMessage(), "no operations");
         var writes = new Recorder();
         writes.run("write", "x", 1, () -> {});
-        contains(thrown(AssertionError.class, () -> Tribunal.result(writes)).getMessage(), "no verdict");
+        contains(thrown(AssertionError.class, () -> Tribunal.result(writes)).getMessage(), "inconclusive");
         var unreadable = new Recorder();
         unreadable.run("frobnicate", "x", 1, () -> {});
         contains(thrown(AssertionError.class, () -> Tribunal.check(unreadable)).getMessage(), "frobnicate");

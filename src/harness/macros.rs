@@ -29,6 +29,7 @@
 ///     let read = reader.invoke(RegistersOp::read("x"));
 ///     write.ok(RegistersRet::Written);
 ///     read.ok(RegistersRet::read(1));
+///     reader.invoke(RegistersOp::read("x")).ok(RegistersRet::read(1));
 ///     recorder.finish()
 /// }
 ///

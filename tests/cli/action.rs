@@ -72,9 +72,10 @@ fn draw_history(random: &mut Rng) -> String {
     let one_write = CONSISTENT.lines().next().unwrap().to_owned() + "\n";
     let texts = [CONSISTENT.into(), VIOLATED.into(), UNTIMED.into(), one_write, serial(60), "{".into()];
     let text: String = random.choice(texts).unwrap();
-    match random.usize(..4) {
+    match random.usize(..5) {
         0 => text.replace("{\"process", &format!("{{\"{MARKUP}\":{},\"process", random.usize(..3))),
         1 => format!("{{\"history\":\"{MARKUP}\\n::error::x\"}}\n{text}"),
+        2 => text.replace("\"f\":\"write\"", &format!("\"f\":\"write\",\"{MARKUP}\":{{\"old\":\"other\"}}")),
         _ => text,
     }
 }

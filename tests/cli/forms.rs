@@ -68,7 +68,7 @@ fn of_github(text: &str, all: &Verdicts) -> Verdicts {
     for line in text.lines().filter(|line| line.starts_with("::error") || line.starts_with("::warning")) {
         let title = line.split_once("title=").unwrap().1.split("::").next().unwrap();
         // The warnings of the job have no verdict.
-        if title == "tribunal" {
+        if title == "tribunal" || title == "tribunal%3A no pass" {
             continue;
         }
         let title = title.replace("%3A", ":").replace("%2C", ",").replace("%25", "%");

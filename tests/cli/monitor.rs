@@ -385,7 +385,8 @@ fn a_clock_that_contradicts_the_stream_is_told() {
         ) + "\n"
     };
     let skewed = String::from_iter((0..40).map(event));
-    assert_eq!(agreement::agreed(&[], &skewed), 0);
+    assert_eq!(agreement::agreed(&["--order", "position"], &skewed), 0);
+    assert_eq!(agreement::agreed(&[], &skewed), 4, "by its times, it is violated");
     assert_eq!(monitor(&[], &skewed.replacen('\n', &format!("{}\n", " ".repeat(4 << 20)), 1)).0, 0);
 
     let stale = logs.replace(":100", ":600").replace(":130", ":700");

@@ -87,7 +87,7 @@ def draw_steps(rng: random.Random, has_cas: bool, is_countable: bool) -> list[Js
     values = rng.sample(AWKWARD, rng.randint(2, 6))
     clients: list[int | str] = rng.sample(["ann", "bob", 0, 1, 2], rng.randint(2 if is_countable else 1, 4))
     trouble = rng.choice([0, 0, 0.15])
-    calls = 20 if is_countable else rng.choice([1, 4, 12, 20, 30])
+    calls = 20 if is_countable else rng.choice([1, 4, 12, 20, 30, 120])
 
     steps: list[Json] = []
     running: dict[int | str, Json] = {}

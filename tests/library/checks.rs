@@ -66,7 +66,8 @@ fn methods_work_like_options() {
     assert_eq!((problems.collect(), report.exit_code()), (vec![ProblemKind::TooFewOperations], 4));
 
     let unused = "{\"process\":0,\"f\":\"write\",\"value\":1}\n{\"process\":0,\"f\":\"read\",\"value\":1,\"colour\":\"red\"}\n";
-    assert!(sequential().bytes(unused).results().flat_map(|result| result.notes()).any(Note::is_warning));
+    let report = sequential().bytes(unused);
+    assert!(!report.results().flat_map(|result| result.notes()).any(Note::is_warning), "{report}");
     assert_eq!(sequential().strict().bytes(unused).exit_code(), 2);
 
     let mapping =

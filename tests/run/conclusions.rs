@@ -23,7 +23,8 @@ fn a_pass_states_its_coverage_as_the_history_has_it() {
         lines.iter().filter(|line| line["replica"] == "b" && line["outcome"].is_null()).collect();
     let before_final_reads = at_b.iter().rposition(|line| line["f"] != "read").map_or(0, |last| last + 1);
     assert!((before_final_reads..=at_b.len()).contains(&stated), "{}", ran.text);
-    assert!(lines[1..].iter().all(|line| line["replica"] == "a" || line["replica"] == "b"));
+    let mut operations = lines.iter().filter(|line| line["f"].is_string());
+    assert!(operations.all(|line| line["replica"] == "a" || line["replica"] == "b"));
 }
 
 #[test]

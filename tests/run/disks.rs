@@ -123,7 +123,8 @@ fn only_a_minority_is_damaged_and_it_may_refuse_to_start() {
         let words = format!("operations=30 --rate 100 --fault-interval 400ms --fault {fault}");
         let ran = lab.until(&words, &[], |ran| ran.code != 4 && ran.text.contains("undone"));
         ran.assert(0, "server 3 did not run with a damaged file, which is no violation");
-        assert_eq!(ran.history.matches("annotation").count(), ran.history.matches(" server 3").count());
+        let mut annotations = ran.history.lines().filter(|line| line.contains("annotation"));
+        assert!(annotations.all(|line| line.contains(" server 3") || line.contains("end_of_run")));
         assert!(ran.history.contains(&format!("{fault} server 3: {place}")), "{}", ran.text);
     }
 }

@@ -31,7 +31,8 @@ fn a_signal_heals_cleans_up_and_keeps_the_history() {
         lab.ran(&output_of(run)).assert(3, "interrupted");
 
         assert_healed_and_ended(&lab);
-        lab.check("-m strict-serializable").assert(0, "warning: [incomplete-run] the run was interrupted");
+        lab.check("-m strict-serializable").assert(4, "warning: [incomplete-run] the run was interrupted");
+        lab.check("-m strict-serializable --allow incomplete-run").assert(0, "consistent");
     }
 }
 

@@ -81,8 +81,10 @@ fn a_signal_ends_every_data_type() {
     hard(folder.path(), "3000").par_iter().for_each(|(_, name)| {
         let checkpoint = ["--checkpoint", &format!("{name}.c")];
         for (model, more) in [("linearizable", &[][..]), ("sequential", &checkpoint)] {
-            let running =
-                Running::start(folder.path(), &[&["-m", model, "first.jsonl", name], more].concat());
+            let running = Running::start(
+                folder.path(),
+                &[&["-m", model, "--allow=untested", "first.jsonl", name], more].concat(),
+            );
             wait_until("it prints the first result", || !running.printed().is_empty());
             // The test passes wherever the signal lands. This only makes it likely to land in the search.
             thread::sleep(Duration::from_millis(300));

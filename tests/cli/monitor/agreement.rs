@@ -211,6 +211,6 @@ fn a_list_may_stay_open_beyond_the_bound_but_not_at_the_end() {
     let [events, ..] = layouts(5);
     let open = format!("[{}", long(&events).repeat(2));
 
-    assert_eq!(agreed(&[], &format!("{open}]\n")), 0);
+    assert_eq!(agreed(&["--allow", "untested"], &format!("{open}]\n")), 0);
     assert_eq!(agreed(&[], &open), 2);
 }

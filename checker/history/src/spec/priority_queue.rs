@@ -35,6 +35,7 @@ pub(super) const FUNCTIONS: &[Function] = &functions::<{ ROWS.len() }>(ROWS);
 pub(super) const EXAMPLE: &str = r#"{"process":1,"f":"insert","value":7,"start":10,"end":15}
 {"process":1,"f":"insert","value":8,"start":20,"end":30}
 {"process":2,"f":"poll","value":8,"start":25,"end":35}
+{"process":2,"f":"poll","value":7,"start":40,"end":45}
 "#;
 
 /// A priority queue that starts with given values.

@@ -49,7 +49,7 @@ fn a_late_line_passes_no_more_than_in_check() {
     let bare_txn = invocation + "{\"type\":\"ok\",\"process\":0,\"f\":\"txn\"}\n";
 
     let cases = [
-        (&register, absent.clone(), "", [0, 0]),
+        (&register, absent.clone(), "", [4, 4]),
         (&register, absent.clone(), "--strict", [2, 3]),
         (&register.replace("process", "client"), absent.replace("process", "client"), "", [2, 3]),
         (&(read(&json!({ "value": null })) + &register), absent.clone(), "--strict", [0, 0]),
@@ -128,7 +128,7 @@ fn an_unknown_verdict_names_its_operation_and_line() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: follows long streams")]
-fn a_long_stream_that_tests_nothing_passes_with_a_warning() {
+fn a_long_stream_that_tests_nothing_is_inconclusive() {
     let overlapping = |value| {
         let [enqueue, enqueued] = call(&json!({ "f": "enqueue", "value": value }), &json!({}));
         let [dequeue, dequeued] = call(&json!({ "process": 1, "f": "dequeue" }), &json!({ "value": value }));
@@ -137,7 +137,7 @@ fn a_long_stream_that_tests_nothing_passes_with_a_warning() {
     let late = String::from_iter((1..2 * Online::ROWS).map(overlapping));
 
     let [checked, monitored] = both(&overlapping(0), &late, "");
-    assert_eq!((checked.code, monitored.code), (0, 0), "{}", said(&monitored));
+    assert_eq!((checked.code, monitored.code), (4, 4), "{}", said(&monitored));
     assert!(
         checked.out.contains("[untested]") && monitored.out.contains("[untested]"),
         "{}",

@@ -77,7 +77,8 @@ fn each_cause_of_an_exit_code_is_in_each_format() {
     run_in(folder.path(), &["check", "good", "--require-ops", "9", "-o", "few.jsonl"]);
 
     for (command, code, reason) in [
-        ("check good writes", 0, ""),
+        ("check good writes", 4, "no result could have been wrong"),
+        ("check good writes --allow vacuous", 0, ""),
         ("check good stale", 1, "replaced"),
         ("check -m fifo good stale --at-most stale=0", 1, "stale=0 is exceeded"),
         ("profile stale --at-most stale=0", 1, "stale=0 is exceeded"),

@@ -196,7 +196,7 @@ fn frame(lines: &[Line<'_>]) -> History {
 
 /// Calls `test` with the permuted lines of each run and a model. It returns an exit code and a report.
 fn for_each_run(count: u64, shapes: &[Shape], test: impl Fn(&[Line<'_>], Model, &mut Rng) -> (i32, String)) {
-    let mut exits = [0; 2];
+    let (mut exits, mut doubted) = ([0; 5], 0);
     for seed in 0..count {
         let mut rng = Rng::with_seed(seed);
         let calls = run(rng.bool(), &mut rng);
@@ -216,13 +216,19 @@ fn for_each_run(count: u64, shapes: &[Shape], test: impl Fn(&[Line<'_>], Model, 
         // An index that repeats on whole operations may also be the id of a transaction, which is another
         // question.
         let is_about_role = exit == 2 && report.contains(r#"txn = "index""#);
+        // Such an index may also order each client, if it happens not to repeat within one.
+        let is_about_index = (exit, expected) == (4, 0)
+            && shape == Shape::Timestamps
+            && report.contains("violated if the index gives the order");
+        doubted += u64::from(is_about_index);
         assert!(
-            exit == i32::from(expected) || is_about_role,
+            exit == i32::from(expected) || is_about_role || is_about_index,
             "seed {seed}: {model} should exit with {expected}\n{report}\n{}",
             json_lines(&lines)
         );
     }
-    assert!(exits.iter().all(|&count| count > 0), "{exits:?}");
+    assert!(exits[0] > 0 && exits[1] > 0, "{exits:?}");
+    assert!(doubted <= count / 100, "{doubted} correct runs are in doubt");
 }
 
 const SHAPES: [Shape; 3] = [Shape::Intervals, Shape::Events, Shape::Timestamps];

@@ -49,7 +49,8 @@ fn make_correct(run: &mut [Value], rng: &mut Rng) {
 /// The exit code of a check, and its error.
 fn check(text: &str, mapping: &Table) -> (i32, String) {
     let mapping = String::from_iter(mapping.iter().map(|entry| written(entry) + "\n"));
-    let args = ["check", "--threads=1", "--format=jsonl", "--mapping-text", &mapping, "-"];
+    let args =
+        ["check", "--threads=1", "--format=jsonl", "--allow=untested", "--mapping-text", &mapping, "-"];
     let ran = pipe_in(Path::new(env!("CARGO_MANIFEST_DIR")), &args, text);
 
     let results = objects(&ran.out);

@@ -84,8 +84,14 @@ pub(super) fn check(records: &[Record], form: Form, mapping: &str, args: &[&str]
 pub(super) fn assert_right_or_asks(code: i32, records: &[Record], form: Form, args: &[&str]) -> bool {
     let checked = check(records, form, "", args);
     let restores = |entry: &&str| check(records, form, entry, args).code == code;
+
+    let mut offers = checked.offers();
+    if checked.code == 4 {
+        let of_notes = checked.notes.iter().flat_map(|note| entries_in(note));
+        offers.extend(of_notes.filter(|entry| entry.starts_with("fields")));
+    }
     assert!(
-        checked.code == code || checked.code == 2 && checked.offers().iter().any(restores),
+        checked.code == code || matches!(checked.code, 2 | 4) && offers.iter().any(restores),
         "expected {code} in {form:?} with {args:?}: {checked:?}\n{}",
         text(records, form)
     );
