@@ -7,7 +7,9 @@ use tribunal_report::Outcome;
 pub(super) struct Doubts {
     /// Some run could have failed.
     pub(super) is_tested: bool,
-    /// Why the last one could not.
+    /// Some run had a result that depends on the state.
+    pub(super) has_results: bool,
+    /// Why the last run could not have failed.
     untested: Option<Note>,
     of_spec: Option<Note>,
     /// The first doubt of any other kind.
@@ -26,6 +28,7 @@ impl Doubts {
             None if outcome.vacuous => _ = self.untested.get_or_insert_with(vacuous),
             None => self.is_tested = true,
         }
+        self.has_results |= !outcome.vacuous;
         self.of_spec = self.of_spec.take().or_else(|| find(WarningKind::SpecDeclaration));
 
         let is_other = |kind: WarningKind| {

@@ -12,7 +12,6 @@ use super::scenario::{Phase, Scenario, describe};
 use super::shrinking::{Limit, Shrinker};
 use crate::announce::announce;
 use crate::checker::engine::Erased;
-use crate::report::WarningKind;
 use crate::{Failure, SequentialSpec};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -62,11 +61,12 @@ pub(super) fn test(
         Test { driver, draw, checker, rules: Rules { owners: executor.owners(), only, once }, seed, is_loud };
     test.run()?;
 
-    let mut doubts = Vec::from_iter(test.checker.doubts.take().warnings());
-    // A shrunk scenario may have found its bug with a read that had to see no update. It must pass once the bug is fixed.
-    if !driver.fixed.is_empty() {
-        doubts.retain(|doubt| doubt.warning_kind() != Some(WarningKind::Untested));
-    }
+    let mut doubts = test.checker.doubts.take();
+    // A shrunk scenario may have found its bug with a result that no state changes. It must pass once the bug is fixed.
+    // Only a built-in type tells such a result from none.
+    let may_have_results = doubts.has_results || spec.built_in(&[]).is_none();
+    doubts.is_tested |= !driver.fixed.is_empty() && may_have_results;
+    let doubts = Vec::from_iter(doubts.warnings());
     trial.refuse_doubts(*model, &doubts).map_err(|failure| report::add(failure, &report::seed(seed)))
 }
 
