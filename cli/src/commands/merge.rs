@@ -83,7 +83,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     let (mut joiner, mut tally) = (Joiner::new(renderer), Tally::default());
     let mut files = SharedFiles::default();
     for results in &mut histories {
-        let warnings = policy_for(results, &policy, &rules);
+        let warnings = policy_for(results, required.as_deref().unwrap_or_default(), &policy, &rules);
         // Only its own job could tell `PATH#NAME` from a path with that sign.
         let is_alone = results.iter().any(|(record, _)| other_problems(record) != record.problems);
         let is_one_of_many = if is_alone { Some(false) } else { None };
@@ -150,17 +150,25 @@ fn render(results: &[(Record, String)], renderer: &Renderer) -> Vec<Piece> {
 }
 
 /// The policy for one history. What its job has allowed stays so, and what it has denied passes only if `merge` allows that by name.
-fn policy_for(results: &[(Record, String)], policy: &WarningPolicy, rules: &[Rule]) -> WarningPolicy {
+fn policy_for(
+    results: &[(Record, String)],
+    required: &[String],
+    policy: &WarningPolicy,
+    rules: &[Rule],
+) -> WarningPolicy {
     let (first, _) = &results[0];
     let mut own = policy.for_history(&first.history, rules);
 
+    let counts = |record: &&Record| required.is_empty() || required.contains(&record.model);
+    let warnings =
+        results.iter().map(|(record, _)| record).filter(counts).flat_map(|record| &record.warnings);
+    // By default, a vacuous result has a problem of another kind.
+    let kinds = warnings.map(|warning| warning.name).filter(|&kind| kind != WarningKind::Vacuous);
+    let by_default = Vec::from_iter(kinds.filter_map(|kind| WarningPolicy::default().problem(kind)));
+    let is_by_option =
+        |problem: &Problem| problem.kind == ProblemKind::DeniedWarning && !by_default.contains(problem);
+
     for (record, _) in results {
-        // By default, a vacuous result has a problem of another kind.
-        let kinds =
-            record.warnings.iter().map(|warning| warning.name).filter(|&kind| kind != WarningKind::Vacuous);
-        let by_default = Vec::from_iter(kinds.filter_map(|kind| WarningPolicy::default().problem(kind)));
-        let is_by_option =
-            |problem: &Problem| problem.kind == ProblemKind::DeniedWarning && !by_default.contains(problem);
         own.denies |= record.problems.iter().any(is_by_option);
         own.allowed
             .extend(record.warnings.iter().filter(|warning| warning.allowed).map(|warning| warning.name));
