@@ -75,7 +75,9 @@ fn draw_history(random: &mut Rng) -> String {
     match random.usize(..5) {
         0 => text.replace("{\"process", &format!("{{\"{MARKUP}\":{},\"process", random.usize(..3))),
         1 => format!("{{\"history\":\"{MARKUP}\\n::error::x\"}}\n{text}"),
-        2 => text.replace("\"f\":\"write\"", &format!("\"f\":\"write\",\"{MARKUP}\":{{\"old\":\"other\"}}")),
+        2 => {
+            text.replace("\"f\":\"write\"", &format!("\"f\":\"write\",\"{MARKUP}\":{{\"result\":\"other\"}}"))
+        }
         _ => text,
     }
 }

@@ -241,7 +241,7 @@ fn what_proves_nothing_does_not_pass_by_itself() {
     let told = |format: &str| run_in(folder.path(), &[&late[..], &["--format", format]].concat()).out;
     assert!(told("human").contains(": inconclusive") && told("jsonl").contains("\"vacuous\":true"));
     assert!(told("junit").contains("<error ") && told("github").starts_with("::error "));
-    assert!(told("html").contains("– </span>inconclusive<"));
+    assert!(told("html").contains("? </span>inconclusive<"));
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn a_late_line_passes_no_more_than_in_check() {
         (&set, update("contains"), "--strict", [2, 3]),
         (&set, update("contains"), "--mapping none.toml", [1, 1]),
         (&txn(json!(["w", "x", 1])).concat(), bare_txn, "--mapping none.toml", [1, 1]),
-        (&read(&json!({ "value": 0 })), absent, "--mapping none.toml --initial 0", [0, 0]),
+        (&read(&json!({ "value": 0 })), absent, "--mapping none.toml --initial 0 --allow untested", [0, 0]),
         (&register, read(&json!({ "foo": null })), "", [2, 3]),
         (&register, read(&json!({ "value": 1, "time": "soon" })), "", [2, 3]),
         (&register, call(&json!({ "f": "delete" }), &json!({ "result": null })).concat(), "", [2, 3]),

@@ -84,7 +84,7 @@ fn each_cause_of_an_exit_code_is_in_each_format() {
         ("profile stale --at-most stale=0", 1, "stale=0 is exceeded"),
         ("profile good stale --at-most staleness-max=3", 1, "staleness-max=3 is exceeded"),
         ("check stale --at-most stale=0", 1, "stale=0 is exceeded"),
-        ("check -m fifo stale --at-most stale=1", 0, ""),
+        ("check -m fifo stale --at-most stale=1 --allow untested", 0, ""),
         ("check -m fifo untimed --at-most stale=1", 2, "stale=1 cannot be measured"),
         ("check good untimed", 2, "times"),
         ("check --strict expecting", 2, "fifo no"),
