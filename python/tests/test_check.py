@@ -166,8 +166,8 @@ def test_frames_as_people_have_them():
     times = frame[:3].assign(
         start=pandas.to_datetime(frame["start"], unit="ms"), end=pandas.to_datetime(frame["end"], unit="ms")
     )
-    assert tribunal.check(times)
-    assert tribunal.check(times.iloc[::-1].set_index("process", drop=False))
+    assert tribunal.check(times, allow="untested")
+    assert tribunal.check(times.iloc[::-1].set_index("process", drop=False), allow="untested")
     mixed = frame.astype(object)
     mixed["f"] = ["write", "read", "write", "cas"]
     mixed.at[3, "value"] = [2, 3]

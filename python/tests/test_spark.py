@@ -62,9 +62,11 @@ def test_spark_says_what_one_machine_says(spark, way):
     assert trial.counts == {"violated": 2, "consistent": 1}
     assert trial.apart == ["run", "key"]
     assert "VIOLATED" in str(trial)
-    assert tribunal.spark.check(df.filter("run = 8"))
-    assert not tribunal.spark.check(df.filter("run = 8"), by="run", require_ops=4)
-    assert tribunal.spark.check(df.filter("run = 8"), "causal")
+    run = df.filter("run = 8")
+    assert repr(tribunal.spark.check(run)) == "<Trial linearizable: inconclusive>"
+    assert tribunal.spark.check(run, allow="untested")
+    assert not tribunal.spark.check(run, by="run", require_ops=4, allow="untested")
+    assert tribunal.spark.check(run, "causal", allow="untested")
 
 
 def test_the_function_is_what_apply_in_arrow_takes(spark):

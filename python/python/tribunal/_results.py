@@ -453,7 +453,7 @@ def _measurements(anomalies: Mapping[str, Any]) -> dict[str, Any]:
 def _row(result: Result, anomalies: Optional[Mapping[str, Any]]) -> dict[str, Any]:
     return {
         **result,
-        **({"reason": result.reason} if result.problems else {}),
+        "reason": result.reason,
         "error": None if result.error is None else str(result.error),
         **{flag: bool(result.get(flag)) for flag in _FLAGS},
         **_measurements(anomalies or {}),

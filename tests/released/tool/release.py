@@ -36,7 +36,10 @@ class Workspace:
     def externs(self, package: str) -> list[str]:
         """The compiler's arguments that find the dependencies of a package."""
         node = next(each for each in self.metadata["resolve"]["nodes"] if each["id"] == package)
-        arguments = ["-L", f"dependency={self.target}/debug/deps"]
+        # Cargo puts each crate into a folder of its own.
+        files = [file for each in self.messages for file in each.get("filenames", ())]
+        folders = sorted({str(Path(file).parent) for file in files})
+        arguments = [word for folder in folders for word in ("-L", f"dependency={folder}")]
         for dependency in node["deps"]:
             if library := self.library(dependency["pkg"]):
                 arguments += ["--extern", f"{dependency['name']}={library['filenames'][0]}"]

@@ -99,9 +99,7 @@ class Trial(Answered):
 
     def __str__(self) -> str:
         counts = ", ".join(f"{count:,} {verdict}" for verdict, count in self.counts.items())
-        is_overruled = self.verdict == "consistent" and not self
-        word = self.answer if is_overruled else self.verdict
-        lines = [f"{self.model}: {word} ({counts or 'no operations'})"]
+        lines = [f"{self.model}: {self._word()} ({counts or 'no operations'})"]
         lines += (f"  skewed: {self._name(row)}: {row['operations']:,} operations" for row in self.skewed)
         lines += _first([f"no pass: {problem.message}" for problem in self.problems], len(self.problems))
         failing = sum(self.counts.values()) - self.counts.get("consistent", 0)
@@ -111,7 +109,11 @@ class Trial(Answered):
         return "\n".join([*lines, "", pictures[0].rstrip()] if pictures else lines)
 
     def __repr__(self) -> str:
-        return f"<Trial {self.model}: {self.verdict}>"
+        return f"<Trial {self.model}: {self._word()}>"
+
+    def _word(self) -> str:
+        is_overruled = self.verdict == "consistent" and not self
+        return self.answer if is_overruled else self.verdict
 
     def _answer(self) -> Answer:
         return of_file(self._answers)
