@@ -178,7 +178,7 @@ def test_frames_as_people_have_them():
         lists = pyarrow.table({"process": [0, 0], "f": ["cas", "cas"], "value": [[None, 1], pair]})
         assert tribunal.check(lists, "sequential").verdict == verdict
     lazy = polars.LazyFrame({"process": [0, 1], "f": ["read", "read"], "value": [None, None]})
-    assert tribunal.check(lazy, "sequential"), "nobody wrote anything"
+    assert tribunal.check(lazy, "sequential", allow="vacuous"), "nobody wrote anything"
     arrays = {
         "process": numpy.arange(3),
         "f": numpy.array(["write", "read", "read"]),
