@@ -109,7 +109,9 @@ impl Pipeline {
         let history = case.history;
         let Some(finding) = compare(bound, anomalies, history) else { return Ok(Vec::new()) };
         let mut more = Vec::new();
-        if bound.assumes_unit(history) {
+        if bound.assumes_unit(history)
+            || self.reader.clock_error.is_some_and(|error| error.assumes_unit(history))
+        {
             more.extend(Assumption::of_unit(history));
         }
         if finding == Finding::Violated {

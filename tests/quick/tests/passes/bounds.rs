@@ -50,6 +50,22 @@ fn a_bound_on_staleness_doubts_its_clocks_under_every_model() {
 }
 
 #[test]
+fn a_bound_is_tried_in_the_other_units_of_a_clock_error() {
+    // In microseconds the read is 2.9 s late. In nanoseconds that is less than the clock error.
+    let text = r#"{"process":0,"f":"write","value":1,"start":1000000,"end":1000300}
+{"process":0,"f":"write","value":2,"start":1100000,"end":1100300}
+{"process":1,"f":"read","value":1,"start":4000000,"end":4000300}
+{"process":1,"f":"read","value":2,"start":9000000,"end":9000300}
+"#;
+    let folder = folder(&[("late", text)]);
+
+    for bound in ["stale=0", "staleness-max=20"] {
+        let ran = run(&folder, &format!("check -m causal --clock-error 5ms --at-most {bound} late"));
+        assert!(ran.code == 4 && ran.out.contains("[assumption]"), "{}", ran.out);
+    }
+}
+
+#[test]
 fn a_bound_of_zero_warns_if_and_only_if_its_model_is_violated() {
     let workload = Workload { keys: 1, unknown: 0.2, ..Workload::sound("register", 10) };
     let mut warned = 0;
