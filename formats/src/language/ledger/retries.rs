@@ -1,6 +1,6 @@
 //! Finds an unused id that a client has sent twice with the same update.
 //!
-//! Only the user knows whether the store promises to apply such a request once, so that reading only questions a pass.
+//! Only the user knows whether the store promises to apply such a request once, so that reading questions a pass, and a violation names it.
 
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::error::shorten;
@@ -64,7 +64,7 @@ pub(super) fn repeated_id(column: &Column, context: &Context<'_>) -> Option<Assu
         Reading::of_field(&Arc::new(column.clone()), REQUEST, meaning, Risk::MayHide).tried();
 
     let assumption = Assumption::about(AssumptionKind::UnusedResult, subject, history.line(second), taken);
-    Some(assumption.or_by(method, hint, Risk::MayHide))
+    Some(assumption.or_by(method.clone(), hint.clone(), Risk::MayHide).or_by(method, hint, Risk::Explains))
 }
 
 fn is_update(history: &History, op: OpId) -> bool {
