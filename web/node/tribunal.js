@@ -9,7 +9,7 @@ const warn = process.emitWarning;
 process.emitWarning = (warning, ...rest) => (/WASI/.test(String(warning)) ? undefined : warn.call(process, warning, ...rest));
 const { WASI } = require("node:wasi");
 
-// In Node 20, opening a path can crash the process: a "fast" call collects garbage although it must not.
+// Opening a path can crash Node: a "fast" call collects garbage although it must not.
 require("node:v8").setFlagsFromString("--no-turbo-fast-api-calls");
 
 const { root } = parse(process.cwd());
