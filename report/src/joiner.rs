@@ -13,9 +13,11 @@ use super::matrix::{Matrix, Row, csv, terminal};
 use super::piece::{Piece, Renderer};
 use super::profile::{AtHand, ProfileStyle, ProfileView};
 use super::record::{Carried, Kind, Named, Record};
-use super::{Exit, Outcome, ReportFormat, Role, Tally, Totals, github, human, json, markdown, profile};
+use super::{
+    Exit, Outcome, ReportFormat, Role, Tally, Totals, WarningKind, github, human, json, markdown, profile,
+};
 #[cfg(feature = "verdict")]
-use super::{Look, Upshot, WarningKind, junit};
+use super::{Look, Upshot, junit};
 use abridged::Abridger;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
