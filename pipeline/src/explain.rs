@@ -14,6 +14,7 @@ use std::borrow::Cow;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::certificate::{Certificate, Refutation};
 use tribunal_checker::engine::Options;
+#[cfg(feature = "formats")]
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Allowance, Limits, Meter, Stop, within};
 use tribunal_checker::model::Model;
