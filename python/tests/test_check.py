@@ -184,7 +184,7 @@ def test_frames_as_people_have_them():
         "f": numpy.array(["write", "read", "read"]),
         "value": numpy.array([1, 1, 1]),
     }
-    assert tribunal.check(arrays, "sequential")
+    assert tribunal.check(arrays, "sequential").verdict == "consistent"
     dates = [
         {
             **one,
@@ -193,7 +193,7 @@ def test_frames_as_people_have_them():
         }
         for one in STALE[:2]
     ]
-    assert tribunal.check(dates)
+    assert tribunal.check(dates, allow="untested")
 
 
 def test_other_threads_go_on():
