@@ -58,11 +58,8 @@ impl Pipeline {
         let given = self.models(case.name).into_iter().find(|model| model.in_ticks(history) == outcome.model);
         let model = given.unwrap_or(outcome.model);
 
-        let mut more = Vec::new();
-        let mut lengths = [model.delta(), Some(self.settle), self.reader.clock_error].into_iter().flatten();
-        if lengths.any(|length| length.assumes_unit(history)) {
-            more.extend(Assumption::of_unit(history));
-        }
+        let mut lengths = [model.delta(), Some(self.settle)].into_iter().flatten();
+        let mut more = self.assumptions_of_unit(history, lengths.any(|length| length.assumes_unit(history)));
         if finding != Finding::Violated && more.is_empty() && Assumption::all(history).is_empty() {
             return Ok(());
         }
@@ -108,12 +105,7 @@ impl Pipeline {
     ) -> Result<Vec<Note>, Message> {
         let history = case.history;
         let Some(finding) = compare(bound, anomalies, history) else { return Ok(Vec::new()) };
-        let mut more = Vec::new();
-        if bound.assumes_unit(history)
-            || self.reader.clock_error.is_some_and(|error| error.assumes_unit(history))
-        {
-            more.extend(Assumption::of_unit(history));
-        }
+        let mut more = self.assumptions_of_unit(history, bound.assumes_unit(history));
         if finding == Finding::Violated {
             more.extend(Assumption::of_one_run(history));
         }
@@ -134,6 +126,15 @@ impl Pipeline {
             is_strict: self.reader.is_strict,
         };
         consequences(&claim, &tried).map_err(|question| question.message)
+    }
+
+    /// The assumption about the unit of the times, if the question rests on it. A clock error does that to every question.
+    fn assumptions_of_unit(&self, history: &History, question_assumes_unit: bool) -> Vec<Assumption> {
+        if question_assumes_unit || self.reader.clock_error.is_some_and(|error| error.assumes_unit(history)) {
+            Vec::from_iter(Assumption::of_unit(history))
+        } else {
+            Vec::new()
+        }
     }
 }
 
