@@ -340,7 +340,7 @@ fn row(section: &Section, has_article: bool) -> Html {
     }
 }
 
-/// Html with its control characters escaped. Only then is its size known.
+/// HTML with its control characters escaped. Only then is its size known.
 fn cleaned(markup: Html) -> String {
     clean_lines(&markup.into_string()).into_owned()
 }
