@@ -89,5 +89,7 @@ fn keys_and_clients_are_never_rounded() {
         let report = check.bytes(&text);
         assert_eq!(report.exit_code(), expected, "seed {seed}\n{report}{text}");
     }
-    assert!(exits.is_superset(&[0, 1].into()) && !exits.contains(&2), "{exits:?}");
+    // A few of the short runs are inconclusive.
+    exits.remove(&4);
+    assert_eq!(exits, [0, 1].into());
 }
