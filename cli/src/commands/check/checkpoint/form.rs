@@ -17,7 +17,7 @@ use std::sync::Arc;
 pub(super) struct Header {
     /// The version of this form.
     checkpoint: u8,
-    /// The version of the program, because another [`series`] may check differently.
+    /// The version of the program. Releases up to 0.1.4 need it to read the line.
     version: String,
     /// Releases up to 0.1.1 lack it.
     identity: Option<Identity>,
@@ -118,9 +118,6 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
     let found = serde_json::from_slice::<Header>(first).ok().filter(|_| checkpoint == FORM);
     let judged_by = match found {
         None => return refused("is a checkpoint of another version"),
-        Some(found) if series(&found.version) != series(&header.version) => {
-            return refused(&format!("is a checkpoint of version {}", found.version));
-        }
         // Only verdicts depend on the options.
         Some(found) if found.judged_by == header.judged_by && found.identity != header.identity => {
             return refused("is the checkpoint of a run with other options");
@@ -133,11 +130,6 @@ pub(super) fn read(bytes: &[u8], header: &Header) -> Result<Content, Unfit> {
         return Ok(content);
     }
     Ok(Content { lines: HashMap::new(), is_of_other_release: true, ..content })
-}
-
-/// A version without its patch number. The releases of one series resume each other's searches.
-fn series(version: &str) -> &str {
-    version.rsplit_once('.').map_or(version, |(series, _)| series)
 }
 
 /// The content after the first line, if it is undamaged.

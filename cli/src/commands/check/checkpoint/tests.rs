@@ -51,11 +51,6 @@ fn what_was_judged_is_found_again_and_whatever_else_is_refused_by_name() {
         [&whole[..at], to.as_bytes(), &whole[at + to.len()..]].concat()
     };
     refused(&replaced("a.jsonl", "b.jsonl"), "is torn");
-    let version = format!("\"version\":\"{}\"", env!("CARGO_PKG_VERSION"));
-    refused(
-        &replaced(&version, &version.replace(|c: char| c.is_ascii_digit(), "0")),
-        "is a checkpoint of version 0",
-    );
     refused(&replaced("\"model\",\"a\"", "\"model\",\"b\""), "other options");
     refused(&replaced("\"checkpoint\":2", "\"checkpoint\":9"), "another version");
 
