@@ -161,7 +161,7 @@ fn record(workload: Workload, store: Store, seconds: f64, history: &Path) -> io:
 /// Prints the exit code of the command, and its peak memory.
 fn check(model: &str, history: &str) {
     let args = ["tribunal", "check", "--timeout", "10s", "-m", model, history];
-    let code = tribunal::cli::run(args, io::empty(), &mut Vec::new(), &mut Vec::new());
+    let code = tribunal_cli::run(args, io::empty(), &mut Vec::new(), &mut Vec::new());
 
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).map_or("unknown", str::trim);

@@ -15,7 +15,7 @@ fn main() {
 
         let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
         let begin = Instant::now();
-        let code = tribunal::cli::run(args, std::io::empty(), &mut stdout, &mut stderr);
+        let code = tribunal_cli::run(args, std::io::empty(), &mut stdout, &mut stderr);
         let rate = f64::from(scenarios) / begin.elapsed().as_secs_f64();
 
         assert_eq!(code, 0, "{}", String::from_utf8_lossy(&[stderr, stdout].concat()));

@@ -1,16 +1,18 @@
 //! A single entry point to the engine. It takes a history, its specification, a model and limits.
 
 use crate::announce::warn;
-use crate::checker::engine;
-use crate::checker::limits::Meter;
-use crate::{
-    Call, CallError, Calls, CheckError, History, Limits, Model, Options, SequentialSpec, SpecKind, Verdict,
-};
+use crate::{Calls, History, Model, SpecKind};
+use tribunal_checker::engine;
+use tribunal_checker::engine::{Call, CallError, CheckError, Options};
+use tribunal_checker::limits::Limits;
+use tribunal_checker::limits::Meter;
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::verdict::Verdict;
 use tribunal_pipeline::{verified, verified_calls};
 use tribunal_report::{Warning, WarningKind};
 
 /// A history that can be checked by specifications of type `S`: [`Calls`] and slices of [`Call`] by their own
-/// [`SequentialSpec`], a [`History`] by a [`SpecKind`] or by [`Options`].
+/// [`SequentialSpec`], a [`History`] by a [`SpecKind`].
 pub trait Judged<S: ?Sized> {
     /// The error if the history cannot be checked.
     type Error;
@@ -72,16 +74,7 @@ impl Judged<SpecKind> for History {
     type Error = CheckError;
 
     fn judge(&self, spec: &SpecKind, model: Model, limits: &Limits) -> Result<Verdict, CheckError> {
-        self.judge(&Options { spec: Some(*spec), ..Options::default() }, model, limits)
-    }
-}
-
-impl Judged<Options> for History {
-    type Error = CheckError;
-
-    /// Uses the limits given here and ignores the limits in the options.
-    fn judge(&self, options: &Options, model: Model, limits: &Limits) -> Result<Verdict, CheckError> {
-        let options = Options { limits: limits.clone(), ..options.clone() };
+        let options = Options { spec: Some(*spec), settle: 0, limits: limits.clone() };
         let found = engine::check(self, model, &options)?;
         Ok(verified(self, model, options.settle, found, limits).verdict)
     }
@@ -112,7 +105,8 @@ impl Judged<Options> for History {
 /// ```
 /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 /// use tribunal::testing::{Limits, check};
-/// use tribunal::{Model, Recorder, Verdict};
+/// use tribunal_checker::verdict::Verdict;
+/// use tribunal::{Model, Recorder};
 ///
 /// let recorder = Recorder::<Registers<String, u32>>::default();
 /// let mut client = recorder.client();
@@ -120,7 +114,7 @@ impl Judged<Options> for History {
 /// client.invoke(RegistersOp::read("x")).ok(RegistersRet::read(None));
 /// let verdict = check(&recorder.finish(), &Registers::new(), Model::Linearizable, &Limits::default())?;
 /// assert!(matches!(verdict, Verdict::Violated(_)), "the write is lost");
-/// # Ok::<(), tribunal::CallError>(())
+/// # Ok::<(), tribunal::record::CallError>(())
 /// ```
 ///
 /// [`checker::engine::check`]: crate::checker::engine::check

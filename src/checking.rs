@@ -1,16 +1,18 @@
 //! The program's check, as a call.
 
-use crate::checker::engine::Recording;
-#[cfg(feature = "formats")]
-use crate::formats::{Format, Mapping};
 use crate::harness::{Context, entry};
 use crate::report::WarningKind;
-use crate::{Calls, Datum, History, Limits, Model, Report, SequentialSpec, SpecKind};
+use crate::{Calls, Datum, History, Model, Report, SpecKind};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use tribunal_base::threads::{in_pool, on_large_stack};
+use tribunal_checker::engine::Recording;
 use tribunal_checker::history::units::Length;
+use tribunal_checker::limits::Limits;
+use tribunal_checker::spec::SequentialSpec;
+#[cfg(feature = "formats")]
+use tribunal_formats::{Format, Mapping};
 use tribunal_pipeline::read::DataType;
 use tribunal_pipeline::{Case, Detail, HistoryReport, INLINE, Pipeline, Question, caught, error};
 
@@ -181,7 +183,7 @@ impl Check {
 
     /// Allows the versions of typed [`calls`](Self::calls) to skip numbers, because the system counts more than these calls.
     ///
-    /// A call that is answered by [`ok_at`](crate::Pending::ok_at) created a version, or saw everything up to
+    /// A call that is answered by [`ok_at`](crate::record::Pending::ok_at) created a version, or saw everything up to
     /// it. Each version is created by one call. Versions never go back in real time. No version is skipped
     /// unless a call of unknown outcome can have created it.
     ///
@@ -276,7 +278,7 @@ impl Check {
     ///
     /// # Examples
     /// ```
-    /// use tribunal::checker::history::{Function, Micro, Operation};
+    /// use tribunal_checker::history::{Function, Micro, Operation};
     /// use tribunal::{Check, HistoryBuilder, Model};
     ///
     /// let mut builder = HistoryBuilder::new();

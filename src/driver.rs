@@ -33,9 +33,8 @@ pub use roles::Role;
 pub use scenario::Scenario;
 pub use workloads::Workload;
 
-use crate::checker::engine::Adapter;
-use crate::checker::spec::BuiltInType;
-use crate::{Failure, Model, SequentialSpec, Trial};
+use crate::Model;
+use crate::harness::{Failure, Trial};
 use erased::{Boxed, Boxing, Unbox};
 use executor::Executor;
 use generating::{Drawn, Freedom, Request, fixed};
@@ -46,6 +45,9 @@ use std::fmt;
 use std::hash::{BuildHasher, RandomState};
 use std::time::Duration;
 use threads::Threads;
+use tribunal_checker::engine::Adapter;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// Tests a concurrent object against a spec.
 ///

@@ -36,9 +36,9 @@ pub use statistics::{Census, Require};
 pub use trial::{Failure, Passed, Place, Trial};
 pub use watch::{Seen, Watch};
 
-use crate::SequentialSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A specification whose calls can be written to a file and read again: operations and results derive serde's traits.
 ///

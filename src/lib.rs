@@ -24,7 +24,7 @@
 //! | look at verdicts, notes and the calls of a violation | [`report`] |
 //! | save the history of a failure, and check it again later | [`assert_consistent!`] |
 //! | test a concurrent object, without writing threads | [`Driver`] |
-//! | verify certificates, or call the engine directly | [`checker`] |
+//! | check a store with revisions, such as etcd | [`versions`] |
 //!
 //! These lines leave out the program, and keep the debug information of dependencies out of your tests:
 //! ```toml
@@ -49,60 +49,80 @@ pub mod quorum;
 pub mod report;
 pub mod spec;
 
-pub use tribunal_checker as checker;
-#[cfg(feature = "formats")]
-pub use tribunal_formats as formats;
-
-pub use checker::history::{History, HistoryBuilder};
-pub use checker::model::Model;
-/// The engine's bare verdict. The results of a [`Report`] have a [`report::Verdict`]: import that one for `assert_eq!`.
-///
-pub use checker::verdict::Verdict;
 pub use checking::Check;
 pub use driver::Driver;
 pub use harness::{Log, Recorder};
 #[doc(inline)]
-pub use report::Report;
+pub use report::{Report, Verdict};
+pub use tribunal_checker::history::{
+    Datum, Function, History, HistoryBuilder, HistoryError, Micro, OpId, Operation, Value,
+};
+pub use tribunal_checker::model::Model;
+#[doc(no_inline)]
+pub use {
+    record::{Calls, Client, Outcome},
+    spec::SpecKind,
+};
 
 /// What a [`Recorder`] or a [`Log`] hands out and returns.
 pub mod record {
-    pub use crate::checker::engine::{Call, CallCrash, CallError};
-    pub use crate::checker::history::Outcome;
     pub use crate::harness::{
         Annotation, CallId, Calls, Client, Clock, During, Pending, Saved, SavedError, SavedSpec, Seen, Watch,
     };
+    pub use tribunal_checker::engine::{Call, CallCrash, CallError};
+    pub use tribunal_checker::history::Outcome;
 }
 
-/// The settings and results of [`assert_consistent!`] and [`Driver`], and the engine's bare verdict. Most
-/// tests need only [`Check`].
+/// The settings and results of [`assert_consistent!`] and [`Driver`]. Most tests need only [`Check`].
 pub mod testing {
     pub use crate::check::{Judged, check};
-    pub use crate::checker::limits::Limits;
     pub use crate::driver::{Role, Scenario, Workload};
-    pub use crate::harness::{Census, Failure, Passed, Place, Require, Trial, replay};
+    pub use crate::harness::{Census, Failure, Passed, Require, Trial};
+    pub use tribunal_checker::limits::Limits;
 }
 
-// These paths are released. Their items are documented in the modules above, in `spec`, or in `checker`.
-#[cfg(feature = "verdict")]
+/// Reads history files without checking them. To check one, use [`Check::file`].
+#[cfg(feature = "formats")]
+pub mod formats {
+    pub use tribunal_formats::{Format, FormatError, Mapping, ReadOptions, Recording, read_path};
+}
+
+/// Checks the operations of a store with revisions, such as etcd. Build a [`History`](versions::History) with a
+/// [`Builder`](versions::Builder), and [`judge`](versions::judge) it.
+pub mod versions {
+    pub use tribunal_versions::{
+        Answer, Builder, Condition, Done, End, Entry, Event, History, Key, Limits, Malformed, NEVER,
+        Operation, Outcome, Query, Range, Request, Response, Step, Value, Verdict, Violation, Watch, judge,
+        verify,
+    };
+}
+
+/// The engine's own result and its evidence.
+pub mod checker {
+    pub use tribunal_checker::limits::Stop;
+    pub use tribunal_checker::verdict::{Unknown, Verdict};
+
+    /// The evidence for a verdict.
+    pub mod certificate {
+        pub use tribunal_checker::certificate::{Certificate, Refutation, Witness};
+    }
+
+    /// The engine without the warnings and the verifier of a [`Check`](crate::Check).
+    pub mod engine {
+        pub use tribunal_checker::engine::{CheckError, check_calls};
+    }
+
+    /// What a [`History`](crate::History) holds beside its operations.
+    pub mod history {
+        pub use tribunal_checker::history::{Event, EventKind, OperationLevel};
+    }
+}
+
+/// What [`assert_consistent!`] expands to.
 #[doc(hidden)]
-pub use tribunal_cli as cli;
-#[doc(hidden)]
-pub use {
-    check::{Judged, check},
-    checker::certificate::{Certificate, Refutation, Witness},
-    checker::engine::{Call, CallCrash, CallError, CheckError, Judgement, Options, check_calls, online},
-    checker::history::{Datum, Function, HistoryError, Micro, OpId, Operation, Outcome, Value},
-    checker::limits::{Limits, Stop},
-    checker::shrink::{ShrinkOptions, Shrunk, shrink},
-    checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind},
-    checker::verdict::Unknown,
-    driver::{Role, Scenario, Workload},
-    harness::{
-        Annotation, Calls, Census, Census as Statistics, Client, Clock, During, Failure, Passed, Pending,
-        Place, Require, Saved, SavedError, SavedSpec, Seen, Trial, Watch, replay,
-    },
-    tribunal_versions as versions,
-};
+pub mod macro_support {
+    pub use crate::harness::{Place, replay};
+}
 
 /// Runs the README's examples as doctests.
 #[cfg(doctest)]

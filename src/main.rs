@@ -1,12 +1,12 @@
-//! The program `tribunal`: all of it is [`tribunal::cli`].
+//! The program `tribunal`: all of it is in [`tribunal_cli`].
 
 #[cfg(all(target_arch = "x86_64", target_env = "musl"))]
 mod memmove;
 
 #[global_allocator]
-static ALLOCATOR: tribunal::cli::Allocator = tribunal::cli::Allocator;
+static ALLOCATOR: tribunal_cli::Allocator = tribunal_cli::Allocator;
 
 fn main() {
-    tribunal::cli::set_commit(tribunal_commit::commit!());
-    tribunal::cli::main()
+    tribunal_cli::set_commit(tribunal_commit::commit!());
+    tribunal_cli::main()
 }

@@ -11,8 +11,10 @@
 //! # Ok::<(), tribunal::quorum::QuorumError>(())
 //! ```
 
-#[doc(inline)]
-pub use tribunal_quorum::*;
+pub use tribunal_quorum::{
+    Builder, Check, Formula, Judgement, Limits, Measures, Protocol, QuorumError, QuorumSystem, Replica,
+    ReplicaSet, Rules, Verdict, Workload, judge, measure,
+};
 
 use serde::{Serialize, Serializer};
 use std::fmt;
@@ -28,7 +30,7 @@ const REQUEST: Request = Request { timeout: Duration::from_secs(30), quorums: 0,
 /// Checks `n` replicas, of which a read contacts `r` and a write `w`, as `tribunal quorum -n N -r R -w W` does.
 ///
 /// # Errors
-/// If a number is 0, `r` or `w` exceeds `n`, or `n` exceeds [`MAX_REPLICAS`]. An unsafe configuration is not an error.
+/// If a number is 0, `r` or `w` exceeds `n`, or `n` exceeds 1,024. An unsafe configuration is not an error.
 ///
 /// # Examples
 /// ```

@@ -2,17 +2,16 @@
 
 mod result;
 
-pub use result::{Explanation, ModelResult, Verdict};
+pub use result::{Explanation, ModelResult, Note, Verdict};
 pub use tribunal_report::{
-    Anomalies, AnomalyKind, Mistake, Note, Problem, ProblemKind, Reads, Remark, StalenessDistribution,
-    Uncounted, WarningKind,
+    Anomalies, AnomalyKind, Problem, ProblemKind, Reads, StalenessDistribution, Uncounted, WarningKind,
 };
 
 use crate::announce::warn;
-use crate::checker::advice::Audience;
 use serde::ser::{Error, Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::fmt;
+use tribunal_checker::advice::Audience;
 use tribunal_pipeline::{HistoryReport, carried_by_default};
 use tribunal_report::{Carried, Joiner, Look, ProfileView, Record, Renderer, ReportFormat, Tally};
 
@@ -24,8 +23,6 @@ use tribunal_report::{Carried, Joiner, Look, ProfileView, Record, Renderer, Repo
 #[must_use = "a report may be a failure: look at `exit_code`, or call `assert_ok`"]
 pub struct Report {
     histories: Vec<HistoryReport>,
-    /// The notes of each result, as the released variants.
-    notes: Vec<Vec<Note>>,
     tally: Tally,
     /// Violations are shown step by step.
     walks: bool,
@@ -35,19 +32,14 @@ impl Report {
     pub(crate) fn new(histories: Vec<HistoryReport>, walks: bool) -> Self {
         let mut tally = Tally::default();
         histories.iter().for_each(|history| tally.add(&history.tally));
-
-        let outcomes = histories.iter().flat_map(|history| &history.outcomes);
-        let notes = outcomes.map(|outcome| outcome.notes.iter().map(Note::released).cloned().collect());
-        Self { notes: notes.collect(), histories, tally, walks }
+        Self { histories, tally, walks }
     }
 
     /// One result for each history and model, in the order of the input.
     pub fn results(&self) -> impl Iterator<Item = ModelResult<'_>> {
-        let outcomes = self
-            .histories
-            .iter()
-            .flat_map(|report| report.outcomes.iter().map(|outcome| (outcome, report.history.as_ref())));
-        outcomes.zip(&self.notes).map(|((outcome, history), notes)| ModelResult { outcome, history, notes })
+        self.histories.iter().flat_map(|report| {
+            report.outcomes.iter().map(|outcome| ModelResult { outcome, history: report.history.as_ref() })
+        })
     }
 
     /// For a [profile](crate::Check::profile): the name of each history whose reads were counted, with how many are stale or go

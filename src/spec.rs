@@ -73,7 +73,6 @@ mod set;
 mod transactions;
 mod unordered;
 
-pub use crate::checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind, TransactionStep};
 pub use bounded_queue::{BoundedQueue, BoundedQueueOp, BoundedQueueRet};
 pub use cells::{Cells, Footprint, View};
 pub use channel::{Channel, ChannelOp, ChannelRet};
@@ -88,6 +87,7 @@ pub use rw_lock::{RwLock, RwLockOp};
 pub use semaphore::{Semaphore, SemaphoreOp};
 pub use set::{Set, SetOp};
 pub use transactions::{Held, Seen, Step, Transaction, TransactionDone, Transactions};
+pub use tribunal_checker::spec::{RegisterCall, RegisterCalls, SequentialSpec, SpecKind, TransactionStep};
 pub use unordered::Unordered;
 
 use std::fmt::{Debug, Formatter};

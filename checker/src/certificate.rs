@@ -2,5 +2,4 @@
 
 pub mod verify;
 
-#[doc(inline)]
 pub use tribunal_history::evidence::*;

@@ -27,34 +27,23 @@
 //! engine, so each side can expose a bug in the other. If a limit prevents an answer, the result is
 //! [`verdict::Verdict::Unknown`], never a guess.
 //!
-//! A separate crate, `tribunal-quorum`, checks whether the sizes of read and write quorums keep replicas consistent. With the
-//! feature `quorum`, it is also available here as `quorum`.
+//! This crate is internal. Only [`engine::check_calls`] and what it needs are stable, and the crate `tribunal` has the rest of the API.
 
-#[doc(hidden)]
 pub mod anomalies;
 pub mod certificate;
 pub mod engine;
-#[doc(hidden)]
 pub mod minimise;
 mod problem;
 pub mod shrink;
-#[doc(hidden)]
 pub mod steps;
 mod sync;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
+
+pub use tribunal_base::limits;
+pub use tribunal_history::{advice, history, isolation, model, spec, verdict};
+pub use tribunal_protocols as protocols;
+pub use tribunal_verify::naive;
 
 use tribunal_base::{bits, sort};
 use tribunal_history::evidence;
-
-#[doc(inline)]
-pub use tribunal_base::limits;
-#[doc(hidden)]
-pub use tribunal_history::advice;
-#[doc(inline)]
-pub use tribunal_history::released::*;
-#[cfg(any(test, feature = "testing"))]
-#[doc(inline)]
-pub use tribunal_history::testing;
-#[doc(inline)]
-pub use tribunal_verify::naive;
-
-pub use tribunal_protocols as protocols;

@@ -27,7 +27,6 @@ pub(crate) mod total_order;
 mod whole;
 
 pub(crate) use part::Case;
-#[doc(hidden)]
 pub use replicated::closed;
 pub(crate) use start::least_size;
 pub(crate) use whole::{Reply, Run, Smallest};

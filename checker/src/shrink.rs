@@ -7,7 +7,7 @@ mod one_key;
 mod replicated;
 mod transactions;
 
-use crate::engine::{Judgement, Options, check_for};
+use crate::engine::{Judgement, Options, Request, check};
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, OpId};
 use crate::limits::{self, Meter, Purpose};
@@ -121,7 +121,6 @@ pub fn shrink(
 
 /// Like [`shrink`], but the ascending operations `kept` stay, because a report names them. The refutation must name them too.
 /// Isolation levels and vector clocks ignore them.
-#[doc(hidden)]
 #[must_use]
 pub fn shrink_around(
     history: &History,
@@ -233,11 +232,11 @@ fn shrunk(
         // The report has its proof already, and this part may be as hard as the whole.
         return Shrunk::new(smallest, None);
     }
-    let judgement = check_for(Purpose::FULL.briefly(), &smallest.history, model, &left()).ok();
+    let judgement = check(&smallest.history, model, Request::new(&left(), Purpose::FULL.briefly())).ok();
     if judgement.as_ref().is_some_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_))) {
         // Only the whole history shows that nobody made a version. The same may hold for what a call without effect says about a
         // crash.
-        let judgement = check_for(Purpose::FULL.briefly(), history, model, &left()).ok();
+        let judgement = check(history, model, Request::new(&left(), Purpose::FULL.briefly())).ok();
         let operations = history.ops().collect();
         return Shrunk {
             operations,
@@ -251,7 +250,6 @@ fn shrunk(
 }
 
 /// How many operations an operation needs in a counterexample, with itself.
-#[doc(hidden)]
 #[must_use]
 pub fn least_size(history: &History, model: Model, spec: SpecKind, op: OpId) -> usize {
     crate::minimise::least_size(Case { history, model, spec }, op)
@@ -260,11 +258,10 @@ pub fn least_size(history: &History, model: Model, spec: SpecKind, op: OpId) -> 
 /// The part of one operation that is a violation by itself.
 fn alone(history: &History, op: OpId, model: Model, spec: SpecKind, options: &ShrinkOptions) -> Shrunk {
     let part = history.subset(&[op], &[]);
-    let judgement = check_for(
-        Purpose::FULL.briefly(),
+    let judgement = check(
         &part,
         model,
-        &Options { spec: Some(spec), ..options.check.clone() },
+        Request::new(&Options { spec: Some(spec), ..options.check.clone() }, Purpose::FULL.briefly()),
     )
     .ok();
     Shrunk { operations: vec![op], pending: Vec::new(), history: part, judgement, minimal: true }

@@ -22,9 +22,9 @@ mod part;
 mod possible;
 
 pub use course::{Held, course};
-pub use part::{after_each, allowed};
+pub use part::allowed;
 
-use crate::engine::{Options, check_for};
+use crate::engine::{Options, Request, check};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
 use crate::limits::{Meter, Purpose};
@@ -62,10 +62,8 @@ pub struct Steps {
     /// For a named call: the results that it may return from that step on. Empty if it must wait.
     pub answers: Vec<String>,
     /// The operations that were checked, ascending: those of the order, the misfit, and those that took no effect.
-    #[doc(hidden)]
     pub operations: Vec<OpId>,
     /// The operations among them whose results were left open.
-    #[doc(hidden)]
     pub pending: Vec<OpId>,
     allowed: Vec<Snapshot>,
     kind: SpecKind,
@@ -81,14 +79,12 @@ impl Steps {
     }
 
     /// Like [`holds`](Self::holds), typed.
-    #[doc(hidden)]
     #[must_use]
     pub fn snapshot(&self, after: usize) -> Snapshot {
         self.states[after].snapshot(self.kind, &self.history)
     }
 
     /// Like [`possible`](Self::possible), typed. Empty if they are not known.
-    #[doc(hidden)]
     #[must_use]
     pub fn allowed(&self) -> &[Snapshot] {
         &self.allowed
@@ -167,7 +163,7 @@ fn up_to_misfit(
         }
         let others = scene.without_misfit();
         let purpose = Purpose { wants_small_evidence: model == Model::Sequential, ..Purpose::FULL.briefly() };
-        match check_for(purpose, &others, model, &options()).ok()?.verdict {
+        match check(&others, model, Request::new(&options(), purpose)).ok()?.verdict {
             Verdict::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
             Verdict::Violated(refutation) => {
                 // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
@@ -225,9 +221,13 @@ fn first_wrong(
         // Results of one instant count one by one, or else the first would be blamed for all.
         let tied = answered[middle + 1..].iter().copied().take_while(|&op| end(op) == until);
         let open: Vec<OpId> = begun.iter().copied().filter(|&op| end(op) > until).chain(tied).collect();
-        match check_for(Purpose::VERDICT.briefly(), &history.subset(&begun, &open), model, &options())
-            .ok()?
-            .verdict
+        match check(
+            &history.subset(&begun, &open),
+            model,
+            Request::new(&options(), Purpose::VERDICT.briefly()),
+        )
+        .ok()?
+        .verdict
         {
             Verdict::Violated(_) => wrong = middle,
             Verdict::Consistent(_) => right = middle + 1,
@@ -306,7 +306,7 @@ impl<'a> Scene<'a> {
         let own = |op: OpId| self.ops.binary_search(&op).map(OpId::from_index).ok();
         let misfit = own(self.misfit)?;
         if !matches!(
-            check_for(Purpose::VERDICT.briefly(), &history, model, &options()).ok()?.verdict,
+            check(&history, model, Request::new(&options(), Purpose::VERDICT.briefly())).ok()?.verdict,
             Verdict::Violated(_)
         ) {
             return None;
@@ -341,7 +341,7 @@ impl<'a> Scene<'a> {
         let telling = telling(&order, &states, behind, &fits);
         let judge = |instead: &History| {
             Some(matches!(
-                check_for(Purpose::VERDICT.briefly(), instead, model, &options()).ok()?.verdict,
+                check(instead, model, Request::new(&options(), Purpose::VERDICT.briefly())).ok()?.verdict,
                 Verdict::Consistent(_)
             ))
         };

@@ -31,7 +31,7 @@ use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Stop, watched};
 use tribunal_formats::ReadOptions;
-use tribunal_formats::readouts::{ReadError, Readout};
+use tribunal_formats::{FormatError, Recording};
 
 /// Reading waits while the histories being checked have more operations than this.
 const OPERATIONS: usize = 8 << 20;
@@ -89,7 +89,7 @@ impl ReadHistory {
     }
 
     /// An entry for a history that should be there but is missing.
-    fn without(error: ReadError) -> Self {
+    fn without(error: FormatError) -> Self {
         Self::new(error.file.to_string(), Err(Fault::Error(error)), None)
     }
 
@@ -104,7 +104,7 @@ impl ReadHistory {
 #[derive(Debug)]
 pub(crate) enum Fault {
     /// It cannot be read.
-    Error(ReadError),
+    Error(FormatError),
     /// Reading it panicked.
     Panic(String),
     /// Reading was ended.
@@ -320,13 +320,13 @@ fn read(
     sink: &mut dyn FnMut(ReadHistory) -> ControlFlow<()>,
 ) -> ControlFlow<()> {
     let mut deliver = |history| timer.deliver(|| sink(history)).unwrap_or(ControlFlow::Break(()));
-    let fault = |error: ReadError| timer.stopped().map_or(Fault::Error(error), Fault::Stopped);
+    let fault = |error: FormatError| timer.stopped().map_or(Fault::Error(error), Fault::Stopped);
     if let (Err(_), Some(stop)) = (timer.go_on(), timer.stopped()) {
         return deliver(ReadHistory::unread(input, Fault::Stopped(stop)));
     }
 
     let mut flow = ControlFlow::Continue(());
-    let mut pass_on = |Readout { name, history, notes, .. }: Readout| {
+    let mut pass_on = |Recording { name, history, notes, .. }: Recording| {
         meter.history_found();
         let content = history.map(|history| (history, notes)).map_err(fault);
         flow = deliver(ReadHistory::new(name, content, input.file()));

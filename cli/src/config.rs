@@ -63,7 +63,7 @@ pub(crate) fn with_config(
     let file = path.display().to_string();
     let unreadable =
         |error| crate::misplaced_url(&file).unwrap_or_else(|| format!("cannot read {file}: {error}"));
-    let text = std::fs::read_to_string(&path).map_err(unreadable).map_err(Failure::Usage)?;
+    let text = tribunal_formats::read_text(&path).map_err(unreadable).map_err(Failure::Usage)?;
     let reader = Reader { file, text: &text, program };
     let (added, mut rules) = reader.arguments(command, given_to).map_err(Failure::Usage)?;
     let mut all = args;

@@ -83,11 +83,19 @@ impl<'a> Console<'a> {
     /// The text of a file, a pipe or `-`.
     #[cfg(feature = "check")]
     pub(crate) fn read_text(&mut self, path: &std::path::Path) -> Result<String, crate::Failure> {
-        let text = match path.as_os_str() == "-" {
-            true => io::read_to_string(self.take_stdin()),
-            false if path.is_file() => std::fs::read_to_string(path),
-            false => std::fs::File::open(path).and_then(|pipe| io::read_to_string(self.heads.record(pipe))),
+        use std::io::Read;
+
+        let mut bytes = Vec::new();
+        let read = match path.as_os_str() == "-" {
+            true => self.take_stdin().read_to_end(&mut bytes),
+            false if path.is_file() => {
+                std::fs::File::open(path).and_then(|mut file| file.read_to_end(&mut bytes))
+            }
+            false => {
+                std::fs::File::open(path).and_then(|pipe| self.heads.record(pipe).read_to_end(&mut bytes))
+            }
         };
+        let text = read.and_then(|_| tribunal_formats::decode_text(&bytes));
         text.map_err(|error| crate::Failure::Usage(format!("cannot read {}: {error}", path.display())))
     }
 

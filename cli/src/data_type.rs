@@ -79,7 +79,7 @@ impl TypedValueParser for DataTypeParser {
         #[cfg(feature = "scripts")]
         {
             let source =
-                std::fs::read_to_string(path).map_err(|error| refused(format!("{name}: {error}")))?;
+                tribunal_formats::read_text(path).map_err(|error| refused(format!("{name}: {error}")))?;
             let script = Script::new(&name, &source).map_err(|error| refused(error.to_string()))?;
             Ok(DataType::Defined { script, source })
         }

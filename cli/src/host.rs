@@ -4,20 +4,18 @@ use super::progress::Meter;
 use std::io::Read;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
-use tribunal_formats::readouts::{self, ReadError, Readout, ReadoutSink};
-use tribunal_formats::{Lines, ReadOptions, Recording};
+use tribunal_formats::{FormatError, Recording, RecordingSink};
+use tribunal_formats::{Lines, ReadOptions};
 
 /// The data that a host provides when it embeds this program.
 ///
 /// The host keeps its signals, its standard streams and its settings. No handler is installed, and no `tribunal.toml` is read.
 #[derive(Clone, Default, Debug)]
-#[non_exhaustive]
 pub struct Host {
     /// Histories in the host's memory. They are the input `-`. If there are none, `-` is standard input.
     pub histories: Vec<Recording>,
     /// Further histories, whose remedies are values.
-    #[doc(hidden)]
-    pub readouts: Vec<Readout>,
+    pub recordings: Vec<Recording>,
     /// Stops the work when it is set. Verdicts that are not decided by then are unknown, because of the interruption.
     pub interrupt: Arc<AtomicBool>,
     /// The text that `histories` were read from, for the ids in reports.
@@ -35,18 +33,18 @@ impl Host {
 
     #[cfg(feature = "check")]
     pub(crate) fn has_histories(&self) -> bool {
-        !self.histories.is_empty() || !self.readouts.is_empty()
+        !self.histories.is_empty() || !self.recordings.is_empty()
     }
 
     /// Takes all its histories out.
-    pub(crate) fn take_histories(&mut self) -> Vec<Readout> {
-        self.histories.drain(..).map(Readout::from).chain(self.readouts.drain(..)).collect()
+    pub(crate) fn take_histories(&mut self) -> Vec<Recording> {
+        self.histories.drain(..).map(Recording::from).chain(self.recordings.drain(..)).collect()
     }
 }
 
 /// The input `-`: the histories that a host provides, or else the bytes of standard input.
 pub(crate) struct Stdin {
-    pub(crate) histories: Vec<Readout>,
+    pub(crate) histories: Vec<Recording>,
     pub(crate) bytes: Box<dyn Read + Send>,
     /// Keeps the bytes for reports.
     pub(crate) lines: Arc<Lines>,
@@ -75,10 +73,10 @@ impl Stdin {
         self,
         through: impl FnOnce(Box<dyn Read + Send>) -> R,
         options: &ReadOptions,
-        sink: ReadoutSink<'_>,
-    ) -> Result<(), ReadError> {
+        sink: RecordingSink<'_>,
+    ) -> Result<(), FormatError> {
         if self.histories.is_empty() {
-            return readouts::of_stream(through(Box::new(self)), "-", options, sink);
+            return tribunal_formats::read_stream(through(Box::new(self)), "-", options, sink);
         }
         // The sink already knows if the caller wants no more.
         _ = self.histories.into_iter().try_for_each(sink);

@@ -54,7 +54,7 @@ impl Denied {
         for warning in warnings.iter().filter(|warning| !warning.allowed) {
             if let Some(problem) = policy.problem(warning.name) {
                 tally.add_problem(problem.kind);
-                outcome.notes.push(Note::Warning(warning.name, warning.message.clone()));
+                outcome.notes.push(Note::warn(warning.name, warning.message.clone()));
                 outcome.problems.push(problem);
             }
         }

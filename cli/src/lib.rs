@@ -28,12 +28,10 @@ mod version;
 mod watchdog;
 
 #[cfg(feature = "check")]
-#[doc(hidden)]
 pub use args::settings::Settings;
 pub use console::Terminal;
 pub use host::Host;
 pub use process::{Allocator, main};
-#[doc(hidden)]
 pub use version::set_commit;
 
 use crate::report::{Color, color};
@@ -95,7 +93,7 @@ impl From<io::Error> for Failure {
 /// let history = br#"{"process":0,"f":"write","value":1,"start":1,"end":2}
 /// {"process":1,"f":"read","value":0,"start":3,"end":4}"#;
 /// let args = ["tribunal", "check", "--initial", "0", "-"];
-/// let code = tribunal::cli::run(args, &history[..], &mut stdout, &mut stderr);
+/// let code = tribunal_cli::run(args, &history[..], &mut stdout, &mut stderr);
 /// assert_eq!(code, 1);
 /// assert!(String::from_utf8(stdout).unwrap().starts_with("-: linearizable: VIOLATED"));
 /// ```
@@ -119,8 +117,8 @@ impl Host {
     ///
     /// # Examples
     /// ```
-    /// use tribunal::cli::Host;
-    /// use tribunal::formats::{ReadOptions, read_bytes};
+    /// use tribunal_cli::Host;
+    /// use tribunal_formats::{ReadOptions, read_bytes};
     ///
     /// let line = br#"{"process":0,"f":"read","value":7,"start":1,"end":2}"#;
     /// let histories = read_bytes(line, "mine", &ReadOptions::new())?;
@@ -128,7 +126,7 @@ impl Host {
     /// let code = Host::new(histories).run(["tribunal", "check", "-"], &[][..], &mut stdout, &mut stderr);
     /// assert_eq!(code, 1);
     /// assert!(String::from_utf8(stdout).unwrap().starts_with("mine: linearizable: VIOLATED"));
-    /// # Ok::<(), tribunal::formats::FormatError>(())
+    /// # Ok::<(), tribunal_formats::FormatError>(())
     /// ```
     pub fn run<A: Into<OsString> + Clone>(
         self,

@@ -93,7 +93,7 @@ pub(crate) fn is_starved() -> bool {
 /// # Examples
 /// ```
 /// #[global_allocator]
-/// static ALLOCATOR: tribunal::cli::Allocator = tribunal::cli::Allocator;
+/// static ALLOCATOR: tribunal_cli::Allocator = tribunal_cli::Allocator;
 /// assert_eq!(vec![7; 1 << 20].len(), 1 << 20);
 /// ```
 #[derive(Clone, Copy, Default, Debug)]

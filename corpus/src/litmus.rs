@@ -33,7 +33,6 @@ pub struct Litmus {
 
 /// A litmus file that cannot be used.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum LitmusError {
     /// It is not a valid history.
     Format(FormatError),
@@ -70,7 +69,6 @@ pub fn litmus() -> impl ExactSizeIterator<Item = Result<Litmus, LitmusError>> + 
 }
 
 /// The litmus history with this [path](Litmus::path). No other file is read.
-#[doc(hidden)]
 #[must_use]
 pub fn at(path: &str) -> Option<Litmus> {
     let wanted = path.strip_suffix(".hist")?.split_once('/')?;

@@ -9,7 +9,6 @@ mod transactions;
 
 pub use error::CertificateError;
 pub use read::read;
-#[doc(inline)]
 pub use tribunal_history::evidence::json::{write_refutation, write_witness};
 
 #[cfg(test)]

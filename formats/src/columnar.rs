@@ -3,10 +3,10 @@
 //! Their libraries take longer to build than all the rest, so they are in a separate crate, `tribunal-arrow`. A program that uses
 //! this crate installs its reader, and then every command can read these files. The Python package does this.
 
-use crate::error::{ErrorKind, FormatError, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
-use crate::recording::{Readout, Recording, Sink, Source};
+use crate::recording::{Recording, Sink, Source};
 use std::fmt::Display;
 use std::io::{self, Read};
 use std::sync::OnceLock;
@@ -15,7 +15,7 @@ use std::sync::OnceLock;
 pub type Reader = fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError>;
 
 type Installed =
-    dyn Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Readout, FormatError> + Send + Sync;
+    dyn Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError> + Send + Sync;
 
 static READER: OnceLock<Box<Installed>> = OnceLock::new();
 
@@ -28,7 +28,7 @@ pub fn install(reader: Reader) {
 
 /// The same for a reader that keeps its remedies as values.
 pub fn install_for_readouts(
-    reader: impl Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Readout, FormatError>
+    reader: impl Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError>
     + Send
     + Sync
     + 'static,
@@ -54,10 +54,10 @@ pub fn file_of(format: Format) -> &'static str {
 ///
 /// # Errors
 /// If it cannot be read, or the program has no reader.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let Some(reader) = READER.get() else {
         let found = file_of(source.format);
-        return Err(ReadError::new(source.name, 0, 0, found, "a format that this program was built with")
+        return Err(FormatError::new(source.name, 0, 0, found, "a format that this program was built with")
             .kind(ErrorKind::UnknownFormat)
             .help("the program of the Python package reads it (in a clone: pip install './python[parquet]'), or save it as CSV"));
     };

@@ -6,7 +6,7 @@
 mod unknown;
 
 use crate::edn::Lexer;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::Format;
 use crate::input::{Input, LIMIT, SAMPLE, binary};
 use crate::json::Token;
@@ -57,7 +57,7 @@ const TABLE: &[(Format, Test)] = &[
 ///
 /// # Errors
 /// If the input cannot be read, or no format fits it.
-pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, ReadError> {
+pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, FormatError> {
     if let Some(format) = binary::format(input.peek(HEAD)?) {
         return Ok(format);
     }
@@ -84,7 +84,7 @@ pub(crate) fn detect(input: &mut Input<'_>, name: &str) -> Result<Format, ReadEr
 }
 
 /// Whether the input begins with an EDN map that is longer than the head and is no event, such as the results of a checker.
-fn is_long_map_without_event(input: &mut Input<'_>) -> Result<bool, ReadError> {
+fn is_long_map_without_event(input: &mut Input<'_>) -> Result<bool, FormatError> {
     let mut length = HEAD;
     loop {
         let head = input.peek(length)?;

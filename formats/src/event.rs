@@ -1,7 +1,7 @@
 //! A scanned event: which fields it has, and where they are.
 
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::format::Format;
 use crate::input::Position;
 use crate::json::Scanner;
@@ -227,7 +227,7 @@ impl<'a> Event<'a> {
 
     /// An error at a byte of the form.
     #[cold]
-    pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<Phrase>) -> ReadError {
+    pub(crate) fn error(&self, file: &str, at: usize, expected: impl Into<Phrase>) -> FormatError {
         let before = &self.bytes[..at];
         let (line, column) = match memchr::memrchr(b'\n', before) {
             Some(last) => {
@@ -235,7 +235,7 @@ impl<'a> Event<'a> {
             }
             None => (self.place.line, self.place.column + at as u64),
         };
-        ReadError::new(file, line, column, &found(&self.bytes[at..]), expected).kind(ErrorKind::Content)
+        FormatError::new(file, line, column, &found(&self.bytes[at..]), expected).kind(ErrorKind::Content)
     }
 }
 

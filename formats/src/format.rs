@@ -208,7 +208,6 @@ pub enum NilRead {
 
 /// What decides the order of events, where a history is a list of them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum EventOrder {
     /// Their position in the input.
     Position,
@@ -261,7 +260,6 @@ pub struct ReadOptions {
     /// Set by a reading whose records are invocations and responses.
     pub(crate) met_events: Option<Arc<AtomicBool>>,
     /// How many bytes of a stream stay in memory. Tests lower it.
-    #[doc(hidden)]
     pub spool_threshold: Option<usize>,
 }
 
@@ -308,21 +306,18 @@ impl ReadOptions {
     }
 
     /// Makes it an error, and not a warning, if `keyed` is true and a format has no such pairs.
-    #[doc(hidden)]
     #[must_use]
     pub fn insist_on_keys(self, insists_on_keys: bool) -> Self {
         Self { insists_on_keys, ..self }
     }
 
     /// Names the values that the caller will give the keys at first. A string among them is that string, and no word for nothing.
-    #[doc(hidden)]
     #[must_use]
     pub fn initial_values(self, initial: Vec<Datum>) -> Self {
         Self { initial, ..self }
     }
 
     /// Adds `overlap = true` to the mapping, unless it joins retries, which overlap other calls by themselves.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_overlap(mut self) -> Self {
         self.mapping.overlap |= !self.joins_retries();
@@ -330,13 +325,11 @@ impl ReadOptions {
     }
 
     /// Whether the mapping lets a client have several calls in flight.
-    #[doc(hidden)]
     pub fn allows_overlap(&self) -> bool {
         self.mapping.overlap
     }
 
     /// The name of an entry of the mapping that a stream cannot follow.
-    #[doc(hidden)]
     pub fn entry_for_whole_history(&self) -> Option<&'static str> {
         let entries = [
             ("overlap", self.allows_overlap()),

@@ -15,14 +15,14 @@ mod section;
 mod spool;
 
 pub use decompress::open as decompressed;
-pub use encoding::TextStream;
 pub(crate) use encoding::not_utf8;
+pub use encoding::{TextStream, decode_text, read_text};
 pub(crate) use line::{Line, LineEnd, is_gap};
 pub(crate) use part::Part;
 pub(crate) use spool::Spool;
 
-use crate::error::{ErrorKind, ReadError};
-use encoding::{BOM, Utf16, utf16_of};
+use crate::error::{ErrorKind, FormatError};
+use encoding::{BOM, Decoded};
 pub(crate) use file::{Counted, GoOn, sequential};
 use file::{Sequential, Whole};
 use memchr::{memchr, memchr_iter, memrchr};
@@ -84,12 +84,12 @@ pub(crate) struct Input<'r> {
 
 impl<'r> Input<'r> {
     /// Opens a source. gzip, zstd and UTF-16 are recognised by their first bytes and decoded.
-    pub(crate) fn new(reader: impl Read + 'r, name: &'r str) -> Result<Self, ReadError> {
+    pub(crate) fn new(reader: impl Read + 'r, name: &'r str) -> Result<Self, FormatError> {
         Self::begin(reader, name, None)
     }
 
     /// Opens a file at its current position. `go_on` is asked before bytes are read.
-    pub(crate) fn of_file(file: &'r File, name: &'r str, go_on: GoOn<'r>) -> Result<Self, ReadError> {
+    pub(crate) fn of_file(file: &'r File, name: &'r str, go_on: GoOn<'r>) -> Result<Self, FormatError> {
         match Whole::of(file, go_on) {
             Some(whole) => Self::begin(whole.reader(0, None), name, Some(whole)),
             None => Self::new(Sequential(file, go_on), name),
@@ -119,9 +119,9 @@ impl<'r> Input<'r> {
         }
     }
 
-    fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, ReadError> {
+    fn begin(reader: impl Read + 'r, file: &'r str, whole: Option<Whole<'r>>) -> Result<Self, FormatError> {
         let (reader, packed) =
-            decompress::open_either(Box::new(reader)).map_err(|error| ReadError::io(file, 0, &error))?;
+            decompress::open_either(Box::new(reader)).map_err(|error| FormatError::io(file, 0, &error))?;
         let mut input = Self::empty(reader, file);
         input.whole = whole.filter(|_| !packed);
         input.peek(HEAD)?;
@@ -133,8 +133,8 @@ impl<'r> Input<'r> {
             input.start += BOM.len();
             input.offset = BOM.len() as u64;
             input.line_start = input.offset;
-        } else if let Some(encoding) = utf16_of(head) {
-            input.decode(encoding)?;
+        } else if encoding_rs::Encoding::for_bom(head).is_some() {
+            input.decode()?;
         }
         if encoding::ends_lines_with_cr(input.bytes()) {
             input.whole = None;
@@ -148,11 +148,11 @@ impl<'r> Input<'r> {
 
     /// Continues by decoding the source as UTF-16.
     #[cold]
-    fn decode(&mut self, encoding: &'static encoding_rs::Encoding) -> Result<(), ReadError> {
+    fn decode(&mut self) -> Result<(), FormatError> {
         let raw = Cursor::new(self.bytes().to_vec());
         let reader = raw.chain(std::mem::replace(&mut self.reader, Box::new(std::io::empty())));
         (self.start, self.end, self.exhausted, self.whole) = (0, 0, false, None);
-        self.reader = Box::new(Utf16::new(reader, encoding));
+        self.reader = Box::new(Decoded::new(reader));
         self.more().map(|_| ())
     }
 
@@ -167,7 +167,7 @@ impl<'r> Input<'r> {
     }
 
     /// The first `length` bytes that are not consumed, or all that are left.
-    pub(crate) fn peek(&mut self, length: usize) -> Result<&[u8], ReadError> {
+    pub(crate) fn peek(&mut self, length: usize) -> Result<&[u8], FormatError> {
         while self.end - self.start < length && self.more()? {}
         let bytes = self.bytes();
         Ok(&bytes[..bytes.len().min(length)])
@@ -177,7 +177,7 @@ impl<'r> Input<'r> {
     ///
     /// # Errors
     /// If the source fails, or [`LIMIT`] bytes are there already.
-    pub(crate) fn more(&mut self) -> Result<bool, ReadError> {
+    pub(crate) fn more(&mut self) -> Result<bool, FormatError> {
         if self.exhausted {
             return Ok(false);
         }
@@ -216,7 +216,7 @@ impl<'r> Input<'r> {
                     }
                 }
                 Err(error) if error.kind() == IoKind::Interrupted => {}
-                Err(error) => return Err(ReadError::io(self.file, self.line, &error)),
+                Err(error) => return Err(FormatError::io(self.file, self.line, &error)),
             }
         }
     }
@@ -302,7 +302,7 @@ impl<'r> Input<'r> {
     }
 
     /// The next line; `None` at the end of the input.
-    pub(crate) fn next_line(&mut self) -> Result<Option<Line<'_>>, ReadError> {
+    pub(crate) fn next_line(&mut self) -> Result<Option<Line<'_>>, FormatError> {
         let mut searched = 0;
         let (length, end) = loop {
             let bytes = self.bytes();
@@ -334,7 +334,7 @@ impl<'r> Input<'r> {
     }
 
     /// Reads to the end of a line that does not fit, and returns its beginning.
-    fn pass_over_long_line(&mut self) -> Result<Line<'_>, ReadError> {
+    fn pass_over_long_line(&mut self) -> Result<Line<'_>, FormatError> {
         let (number, offset) = (self.line, self.offset);
         let beginning = self.bytes()[..CHUNK.min(self.bytes().len())].to_vec();
         loop {
@@ -356,9 +356,9 @@ impl<'r> Input<'r> {
     }
 
     /// The error of a line, or form, that exceeds [`LIMIT`].
-    pub(crate) fn too_long(&self, line: u64) -> ReadError {
+    pub(crate) fn too_long(&self, line: u64) -> FormatError {
         let expected = format!("at most {} MiB", LIMIT >> 20);
-        ReadError::new(self.file, line, 0, "a line (or form) that does not end", expected)
+        FormatError::new(self.file, line, 0, "a line (or form) that does not end", expected)
             .kind(ErrorKind::Limit)
             .help("is this a history?")
     }

@@ -7,8 +7,8 @@ use crate::format::Format;
 use crate::ledger::says_done;
 use crate::mapping::{Hint, Mapping, Questions, Test, inline_key, last_part, toml_test, toml_value};
 use crate::names::Member;
-use crate::recording::Readout;
-use crate::recording::{Parsed, Recording};
+use crate::recording::Parsed;
+use crate::recording::Recording;
 use crate::survey::{Found, ReadAs, Shape, Term};
 use crate::words::{is_no, says_done_by_name, says_found_by_name};
 use tribunal_history::history::{Datum, History, OpId, Outcome};
@@ -25,13 +25,9 @@ const OF_PROTOCOL: &str = "# It is read as the log of a protocol. If its records
 
 /// How a history was read.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Inspection {
     /// The history, or its error, as any other reading gives it.
     pub recording: Recording,
-    /// The same with its remedies as values.
-    #[doc(hidden)]
-    pub readout: Readout,
     /// The mapping that was given, with all that was inferred. `None` if the format has no named fields.
     pub mapping: Option<Mapping>,
     /// The fields of its records.
@@ -39,7 +35,6 @@ pub struct Inspection {
     /// The functions of its operations.
     pub functions: Vec<Term>,
     /// The shapes of its records, by function.
-    #[doc(hidden)]
     pub shapes: Vec<Shape>,
     missing: Vec<Member>,
     errors: Vec<(String, Test)>,
@@ -51,20 +46,12 @@ pub struct Inspection {
     pub(crate) nested: Option<Box<Self>>,
 }
 
-impl From<Recording> for Inspection {
-    fn from(recording: Recording) -> Self {
-        Self::without_records(recording.into())
-    }
-}
-
 impl Inspection {
     /// The inspection of a history whose format has no records.
-    #[doc(hidden)]
-    pub fn without_records(readout: Readout) -> Self {
+    pub fn without_records(recording: Recording) -> Self {
         let (fields, functions, shapes, missing) = Default::default();
         Self {
-            recording: readout.clone().into(),
-            readout,
+            recording,
             mapping: None,
             fields,
             functions,
@@ -77,26 +64,19 @@ impl Inspection {
         }
     }
 
-    /// Replaces its history and its notes.
-    #[doc(hidden)]
-    pub fn set_readout(&mut self, readout: Readout) {
-        self.recording = readout.clone().into();
-        self.readout = readout;
-    }
-
     pub(crate) fn new(parsed: Parsed, found: Option<Found>, given: &Mapping) -> Self {
         let (history, offers) = match &parsed.history {
             Ok(history) => (Some(history.clone()), Vec::new()),
             Err(error) => (None, error.advice.hints.clone()),
         };
 
-        let readout = parsed.inspected();
+        let recording = parsed.inspected();
         let Some(Found { mut mapping, fields, functions, shapes, missing, errors }) = found else {
-            return Self::without_records(readout);
+            return Self::without_records(recording);
         };
 
         // Results were inferred from records that were only half understood. Inference gets another try with the user's answers.
-        if readout.history.is_err() {
+        if recording.history.is_err() {
             mapping.rules.clone_from(&given.rules);
             mapping.is_complete = given.is_complete;
 
@@ -108,7 +88,7 @@ impl Inspection {
         }
 
         let mapping = Some(mapping);
-        let bare = Self::without_records(readout);
+        let bare = Self::without_records(recording);
         Self { mapping, fields, functions, shapes, missing, errors, offers, history, ..bare }
     }
 
@@ -192,13 +172,11 @@ impl Inspection {
     }
 
     /// Whether its draft makes the history readable as it stands.
-    #[doc(hidden)]
     pub fn is_read_by_draft(&self) -> bool {
         self.nested.as_deref().unwrap_or(self).recording.history.is_ok()
     }
 
     /// What its format is called. A text log is read like a table, but is none.
-    #[doc(hidden)]
     pub fn format_name(&self) -> &'static str {
         let has_pattern = self.mapping.as_ref().is_some_and(|mapping| !mapping.patterns.is_empty());
         match self.recording.format {

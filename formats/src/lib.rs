@@ -17,16 +17,15 @@
 //! assert_eq!(history.len(), 2);
 //! # Ok::<(), tribunal_formats::FormatError>(())
 //! ```
+#![expect(missing_docs, reason = "the crate is internal")]
 
 pub mod certificate;
-#[doc(hidden)]
 pub mod columnar;
 mod detect;
 mod edn;
 mod error;
 mod event;
 mod format;
-mod format_error;
 mod glance;
 mod header;
 mod history;
@@ -57,34 +56,23 @@ use language::{
     words,
 };
 
-#[doc(hidden)]
 pub use absent::AbsentCount;
+pub use error::{ErrorKind, FormatError, WriteError};
 pub use format::{EventOrder, Format, NilRead, ReadOptions};
-pub use format_error::{ErrorKind, FormatError, WriteError};
-#[doc(hidden)]
 pub use history::notation;
-#[doc(hidden)]
 pub use history::protocol::govector_files;
-#[doc(hidden)]
-pub use input::{TextStream, decompressed};
+pub use input::{TextStream, decode_text, decompressed, read_text};
 
-#[doc(hidden)]
 pub use assumption::{Alternative, Assumption, AssumptionKind};
 pub use inspection::Inspection;
-#[doc(hidden)]
 pub use lines::{Ids, Lines};
 pub use mapping::Mapping;
-#[doc(hidden)]
 pub use names::returns_value;
-#[doc(hidden)]
 pub use native::{Followed, Follower, Transcript, columns, native_order};
-#[doc(hidden)]
-pub use read::{Join, Reread, inspect_unknown, is_report, read_counted, readouts};
-pub use read::{inspect, read_bytes, read_file, read_path, read_stream};
+pub use read::{Join, Reread, inspect_unknown, is_report};
+pub use read::{RecordingSink, inspect, read_bytes, read_file, read_path, read_slice, read_stream};
 pub use recording::Recording;
 pub use survey::Term;
-#[doc(hidden)]
 pub use survey::{ReadAs, Shape};
-#[doc(hidden)]
 pub use value::parse_value;
 pub use write::write;

@@ -171,7 +171,8 @@ fn header(line: &str) -> Option<(u8, Vec<String>)> {
         return None;
     }
 
-    let separators = b",;\t|".iter().filter(|by| !line.contains('{') && line.as_bytes().contains(by));
+    let separators =
+        crate::table::SEPARATORS.iter().filter(|by| !line.contains('{') && line.as_bytes().contains(by));
     separators.map(|&by| (by, cells(line, by))).find(|(_, names)| names.iter().any(|name| is_id(name)))
 }
 

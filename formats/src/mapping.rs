@@ -16,7 +16,7 @@ pub(crate) use print::{Questions, inline_key, test as toml_test, value as toml_v
 pub(crate) use skeleton::Fit;
 pub(crate) use units::{DayOrder, Units};
 
-use crate::format_error::FormatError;
+use crate::error::FormatError;
 use crate::names::{self, Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::Datum;
@@ -369,7 +369,6 @@ impl Mapping {
     }
 
     /// Whether its rules give data types to some records. One input is then read as several histories.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_parts(&self) -> bool {
         self.rules.iter().any(|rule| rule.then.spec.is_some())

@@ -23,13 +23,13 @@ mod rules;
 mod stale;
 mod value;
 
-use tribunal_quorum::dialect::{Dialect, Extras};
+use tribunal_quorum::dialect::Dialect;
 use tribunal_quorum::{QuorumError, QuorumSystem, Requirements, Rules, Workload};
 
 use fields::Fields;
 pub use products::product_zones;
 pub use stale::Staleness;
-pub use value::{Notation, Value, text};
+pub use value::{Notation, Value};
 
 /// What a configuration describes.
 #[derive(Clone, Debug)]
@@ -41,7 +41,7 @@ pub enum Subject {
         /// The protocol's rules.
         rules: Rules,
     },
-    /// The settings of a product. [`product_zones`] reads its zones.
+    /// The settings of a product.
     Product(Dialect),
 }
 
@@ -50,6 +50,8 @@ pub enum Subject {
 pub struct QuorumConfig {
     /// What is checked.
     pub subject: Subject,
+    /// For a product: the zone of each replica, or none at all.
+    pub zones: Vec<String>,
     /// The workload, if a read fraction is given.
     pub workload: Option<Workload>,
     /// What must be met.
@@ -81,20 +83,14 @@ const SECTIONS: &[&str] =
 ///
 /// As [`read`].
 pub fn decode(value: &Value) -> Result<QuorumConfig, QuorumError> {
-    decode_with_extras(value).map(|(config, _)| config)
-}
-
-/// As [`decode`], with the settings of a product that [`QuorumConfig`] has no field for.
-#[doc(hidden)]
-pub fn decode_with_extras(value: &Value) -> Result<(QuorumConfig, Extras), QuorumError> {
     let value = value.clone().with_whole_numbers();
     let known: Vec<&str> = SECTIONS.iter().chain(products::SECTIONS).copied().collect();
     let top = Fields::of("", &value)?.only(&known)?;
     let down: Vec<String> = top.texts("down")?.unwrap_or_default().into_iter().map(str::to_owned).collect();
     let (workload, fail_p) = (demands::workload(&top)?, top.probability("fail_p")?);
 
-    let mut extras = Extras::default();
-    let subject = match products::decode(&top, &mut extras)? {
+    let mut zones = Vec::new();
+    let subject = match products::decode(&top)? {
         Some(subject) => subject,
         None => {
             let (system, rules) = quorums::decode(&top, nodes::decode(&top)?)?;
@@ -107,7 +103,7 @@ pub fn decode_with_extras(value: &Value) -> Result<(QuorumConfig, Extras), Quoru
             return Err(QuorumError::new("staleness", "it is known for equal votes only", mend));
         }
         Subject::Product(product) => {
-            extras.zones = product_zones(&value, product)?;
+            zones = product_zones(&value, product)?;
             (demands::requirements(&top, None)?, None)
         }
         Subject::System { system, .. } => {
@@ -115,7 +111,7 @@ pub fn decode_with_extras(value: &Value) -> Result<(QuorumConfig, Extras), Quoru
             (demands::requirements(&top, Some(system))?, stale::decode(&top, system)?)
         }
     };
-    Ok((QuorumConfig { subject, workload, require, down, fail_p, staleness }, extras))
+    Ok(QuorumConfig { subject, zones, workload, require, down, fail_p, staleness })
 }
 
 #[cfg(test)]

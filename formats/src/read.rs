@@ -1,24 +1,25 @@
 //! Reading: from a path, a stream or bytes to the histories they hold.
 
+mod entry_points;
 mod envelope;
 mod inspect;
 mod join;
 mod mapped;
 mod parts;
-pub mod readouts;
 mod reread;
 mod title;
 
+pub use entry_points::{RecordingSink, read_bytes, read_file, read_path, read_slice, read_stream};
 pub use inspect::{inspect, inspect_unknown};
 pub use join::Join;
 pub use reread::Reread;
 
-use crate::error::{ErrorKind, FormatError, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::etcd_report;
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, is_gap};
 use crate::language::hints;
-use crate::recording::{Mode, OrderNeeds, Parsed, Recording, Sink, Source};
+use crate::recording::{Mode, OrderNeeds, Parsed, Sink, Source};
 use crate::research::{chronos, fptlin, polylin, violin};
 use crate::sections;
 use crate::{
@@ -26,8 +27,6 @@ use crate::{
     sheet, table, usage,
 };
 
-use std::fs::File;
-use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -42,88 +41,14 @@ pub fn is_report(folder: &Path) -> bool {
     etcd_report::is_report(folder) || sheet::is_cobra_folder(folder)
 }
 
-/// Reads all histories of a file, or the one of a folder that is a [report](crate::is_report) or holds GoVector's
-/// logs.
-///
-/// # Errors
-/// If the file cannot be opened, read or decompressed, or no format fits it. A malformed history is not an error here, but a
-/// [`Recording`] whose `history` is an error.
-pub fn read_path(
-    path: &Path,
-    options: &ReadOptions,
-    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-) -> Result<(), FormatError> {
-    Ok(readouts::of_path(path, options, &mut |readout| sink(readout.into()))?)
-}
-
-/// As [`read_stream`], for a file at its current position. Several threads read parts of it at once, if its format allows that.
-/// Any of them may call `go_on` repeatedly. Its error ends the reading and is returned.
-///
-/// # Errors
-/// As [`read_path`].
-///
-/// # Examples
-/// ```no_run
-/// use std::fs::File;
-/// use std::ops::ControlFlow;
-/// use std::sync::atomic::{AtomicBool, Ordering};
-/// use tribunal_formats::{ReadOptions, read_file};
-///
-/// let stop = AtomicBool::new(false);
-/// let go_on = || if stop.load(Ordering::Relaxed) { Err(std::io::Error::other("stopped")) } else { Ok(()) };
-/// read_file(&File::open("trace.jsonl")?, "trace.jsonl", &ReadOptions::new(), &go_on, &mut |recording| {
-///     println!("{}", recording.name);
-///     ControlFlow::Continue(())
-/// })?;
-/// # Ok::<(), Box<dyn std::error::Error>>(())
-/// ```
-pub fn read_file(
-    file: &File,
-    name: &str,
-    options: &ReadOptions,
-    go_on: &(dyn Fn() -> io::Result<()> + Sync),
-    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-) -> Result<(), FormatError> {
-    read_counted(file, name, options, go_on, &|_| {}, sink)
-}
-
-/// As [`read_file`], and calls `count` with the size of each piece that is read, for a display of progress. Some files are read twice.
-///
-/// # Errors
-/// As [`read_path`].
-pub fn read_counted(
-    file: &File,
-    name: &str,
-    options: &ReadOptions,
-    go_on: &(dyn Fn() -> io::Result<()> + Sync),
-    count: &(dyn Fn(usize) + Sync),
-    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-) -> Result<(), FormatError> {
-    Ok(readouts::of_file(file, name, options, go_on, count, &mut |readout| sink(readout.into()))?)
-}
-
-/// Reads all histories of a stream, which needs no buffer of its own. `name` appears in recordings and errors, and its extension
-/// helps if the content fits several formats. Some histories are read twice, so a stream of more than 4 MiB is copied to a temporary file.
-///
-/// # Errors
-/// As [`read_path`].
-pub fn read_stream(
-    reader: impl Read,
-    name: &str,
-    options: &ReadOptions,
-    sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
-) -> Result<(), FormatError> {
-    Ok(readouts::of_stream(reader, name, options, &mut |readout| sink(readout.into()))?)
-}
-
 /// Reads an input of any kind. Each line is taken by itself, up to the first history whose records must be interpreted together.
 /// From there on, the input is read again.
 fn read_all<'i>(
-    open: &dyn Fn() -> Result<Input<'i>, ReadError>,
+    open: &dyn Fn() -> Result<Input<'i>, FormatError>,
     name: &str,
     options: &ReadOptions,
     sink: Sink<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let is_asked = AtomicBool::new(false);
     let (mut delivered, mut by_line) = (0, None);
     let first = read_input(open()?, Mode::First(&is_asked), name, options, &mut |parsed| {
@@ -159,7 +84,7 @@ fn needs_second_reading(parsed: &Parsed, is_asked: bool, options: &ReadOptions) 
     let is_exact = parsed.history.as_ref().is_ok_and(tribunal_history::history::History::is_of_run);
 
     // Responses that are whole operations become those in the records, whatever the data type.
-    let may_be_whole = parsed.history.as_ref().is_err_and(ReadError::may_be_of_whole_response);
+    let may_be_whole = parsed.history.as_ref().is_err_and(FormatError::may_be_of_whole_response);
 
     is_by_line
         && !is_exact
@@ -173,7 +98,7 @@ fn read_input(
     name: &str,
     options: &ReadOptions,
     sink: Sink<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     mapped::confirm(options)?;
     if options.part.is_none() && options.mapping.has_parts() {
         return parts::read(input, name, options, sink, &|input, options, sink| {
@@ -271,7 +196,7 @@ fn read_input(
 }
 
 /// The error of an input that fits no format, after its hints were tried on these bytes.
-fn with_tried_hints(mut error: ReadError, bytes: &[u8], options: &ReadOptions) -> ReadError {
+fn with_tried_hints(mut error: FormatError, bytes: &[u8], options: &ReadOptions) -> FormatError {
     // The trial of `each` must not try it again.
     if options.mapping.each.is_none() {
         let same = error.clone();
@@ -284,21 +209,13 @@ fn with_tried_hints(mut error: ReadError, bytes: &[u8], options: &ReadOptions) -
     error
 }
 
-/// Reads all histories in `bytes`.
-///
-/// # Errors
-/// As [`read_path`].
-pub fn read_bytes(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Recording>, FormatError> {
-    Ok(readouts::of_bytes(bytes, name, options)?.into_iter().map(Into::into).collect())
-}
-
-/// As [`read_bytes`], for the part of an input that follows this many `lines`.
+/// Like [`read_bytes`], for the part of an input that follows this many `lines`.
 pub(crate) fn read_behind(
     lines: u64,
     bytes: &[u8],
     name: &str,
     options: &ReadOptions,
-) -> Result<Vec<Parsed>, ReadError> {
+) -> Result<Vec<Parsed>, FormatError> {
     let input = || {
         Input::new(bytes, name).map(|mut input| {
             input.pass_lines(0, lines);

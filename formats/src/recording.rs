@@ -1,6 +1,6 @@
 //! The results of reading, and the context that every format's reader gets.
 
-use crate::error::{Cause, ErrorKind, FormatError, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::mapping::Warning;
 use crate::notes::Notes;
@@ -20,39 +20,15 @@ pub struct Recording {
     /// The history, or its first error.
     pub history: Result<History, FormatError>,
     /// Notes for the reader of the verdict: lines that were ignored, and choices that were made.
-    pub notes: Vec<String>,
-}
-
-/// A [`Recording`] whose error and notes are values.
-#[doc(hidden)]
-#[derive(Clone, Debug)]
-pub struct Readout {
-    pub name: String,
-    pub format: Format,
-    pub history: Result<History, ReadError>,
     pub notes: Vec<Notice>,
 }
 
-impl From<Readout> for Recording {
-    fn from(Readout { name, format, history, notes }: Readout) -> Self {
-        let notes = notes.iter().map(ToString::to_string).collect();
-        Self { name, format, history: history.map_err(Into::into), notes }
-    }
-}
-
-impl From<Recording> for Readout {
-    fn from(Recording { name, format, history, notes }: Recording) -> Self {
-        let notes = notes.into_iter().map(Notice::Text).collect();
-        Self { name, format, history: history.map_err(Into::into), notes }
-    }
-}
-
-/// A [`Readout`] while it is inside the reader, where the hints of its warnings have not been tried.
+/// A [`Recording`] while it is inside the reader, where the hints of its warnings have not been tried.
 #[derive(Clone, Debug)]
 pub(crate) struct Parsed {
     pub(crate) name: String,
     pub(crate) format: Format,
-    pub(crate) history: Result<History, ReadError>,
+    pub(crate) history: Result<History, FormatError>,
     pub(crate) notes: Notes,
     pub(crate) warnings: Vec<Warning>,
     pub(crate) needs: Option<OrderNeeds>,
@@ -67,14 +43,14 @@ pub(crate) enum OrderNeeds {
     Times,
 }
 
-impl From<Readout> for Parsed {
-    fn from(Readout { name, format, history, notes }: Readout) -> Self {
+impl From<Recording> for Parsed {
+    fn from(Recording { name, format, history, notes }: Recording) -> Self {
         Self { notes: Notes(notes), ..Self::new(name, format, history) }
     }
 }
 
 impl Parsed {
-    pub(crate) fn new(name: String, format: Format, history: Result<History, ReadError>) -> Self {
+    pub(crate) fn new(name: String, format: Format, history: Result<History, FormatError>) -> Self {
         Self { name, format, history, notes: Notes::default(), warnings: Vec::new(), needs: None }
     }
 
@@ -94,7 +70,7 @@ impl Parsed {
     /// Chooses between this recording of a whole history and the one that was read line by line. An error on a line is reported
     /// in the words of that line.
     pub(crate) fn or_by_line(self, by_line: Option<Self>) -> Self {
-        let is_broken = |error: &ReadError| {
+        let is_broken = |error: &FormatError| {
             matches!(
                 error.kind,
                 ErrorKind::Syntax | ErrorKind::Encoding | ErrorKind::Limit | ErrorKind::Io(_)
@@ -130,7 +106,7 @@ impl Parsed {
                 error.line <= first.line && !is_found
             }
             // The lines were understood, which the first reading did not manage.
-            (Err(ReadError { kind: ErrorKind::History(_), .. }), Err(first)) => {
+            (Err(FormatError { kind: ErrorKind::History(_), .. }), Err(first)) => {
                 matches!(first.kind, ErrorKind::History(_))
             }
             (Err(error), Err(_)) => error.kind != ErrorKind::Call,
@@ -216,12 +192,12 @@ impl<'a> Source<'a> {
     }
 
     /// A recording of this source; `name` is the history's name inside it, or empty.
-    pub(crate) fn recording(&self, name: &str, history: Result<History, ReadError>) -> Parsed {
+    pub(crate) fn recording(&self, name: &str, history: Result<History, FormatError>) -> Parsed {
         Parsed::new(self.name_of(name), self.format, history)
     }
 
     /// Finishes a history. The options override its header.
-    pub(crate) fn finish(&self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
+    pub(crate) fn finish(&self, mut builder: HistoryBuilder) -> Result<History, FormatError> {
         if let Some(spec) = &self.options.spec {
             builder.set_spec(spec);
         }
@@ -233,13 +209,13 @@ impl<'a> Source<'a> {
         let split = definition.map_or(Ok(()), |definition| split_waits(definition, &mut builder));
         let history = split.and_then(|()| builder.finish()).map_err(|error| {
             let line = error.line();
-            ReadError::history(self.name, line, error)
+            FormatError::history(self.name, line, error)
         })?;
         if definition.is_some_and(|of| of.is_own && of.waits()) && !history.is_timed() && !history.is_empty()
         {
             let expected = "\"start\" and \"end\", because an operation of this data type waits for others";
             return Err(
-                ReadError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
+                FormatError::new(self.name, 0, 0, "operations without times", expected).kind(ErrorKind::Call)
             );
         }
         Ok(history.with_guards(&self.options.mapping.guards))

@@ -1,6 +1,6 @@
 //! Where a reading leaves what it has found out about fields and functions, for [`inspect`](crate::inspect).
 
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::json::Token;
 use crate::mapping::{Mapping, Test};
 use crate::names::Member;
@@ -10,7 +10,6 @@ use tribunal_history::history::{Datum, History};
 
 /// A name in a recording, and what it means.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Term {
     /// The name as it was recorded; for a field inside another, its path.
     pub name: String,
@@ -23,10 +22,8 @@ pub struct Term {
     /// Its value there, for a field; that record, for a function.
     pub example: String,
     /// All values of a field, if they are a few words, codes or flags.
-    #[doc(hidden)]
     pub words: Vec<Datum>,
     /// Its meaning follows from its values, or has an alternative.
-    #[doc(hidden)]
     pub is_assumed: bool,
     pub(crate) status: Status,
 }
@@ -103,8 +100,8 @@ pub enum ReadAs {
     Refused(String),
 }
 
-impl From<ReadError> for ReadAs {
-    fn from(error: ReadError) -> Self {
+impl From<FormatError> for ReadAs {
+    fn from(error: FormatError) -> Self {
         Self::Refused(match error.kind {
             ErrorKind::History(_) if error.is(Cause::Lacks(Member::End.name())) => {
                 "expected an end, or the outcome info".into()
@@ -155,7 +152,6 @@ impl Survey {
 
 impl Term {
     /// Its standard name, if that is the same in all records.
-    #[doc(hidden)]
     pub fn standard_name(&self) -> Option<&str> {
         if let Status::Standard(name) = &self.status { Some(name) } else { None }
     }

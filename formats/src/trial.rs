@@ -76,7 +76,6 @@ impl Alternative {
 
     /// For the role of an unused field: what it makes of a part of the history, whose operations are
     /// ascending.
-    #[doc(hidden)]
     pub fn read_part(&self, part: &History, ops: &[OpId]) -> Option<History> {
         let other = match &self.method {
             Method::Role(role) if self.risk != Risk::LosesTimes => {
@@ -92,7 +91,6 @@ impl Alternative {
     }
 
     /// Whether it gives all reads other results, so that nothing was checked as it was recorded.
-    #[doc(hidden)]
     pub fn replaces_results(&self) -> bool {
         matches!(&self.method, Method::Role(role) if role.replaces_results)
     }
@@ -122,7 +120,6 @@ impl Alternative {
 
 impl Inspection {
     /// The text of its mapping, with a comment for each open question. The entries for times are tried first.
-    #[doc(hidden)]
     pub fn draft(&self) -> Option<String> {
         self.draft_with(hints_for_times)
     }

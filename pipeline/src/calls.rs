@@ -30,7 +30,7 @@ use tribunal_checker::limits::{Limits, Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SequentialSpec, SpecKind};
 use tribunal_checker::verdict::Verdict;
-use tribunal_explain::make::{explain_calls, in_own_words, justify_in_own_words, outline, remove_ranks};
+use tribunal_explain::make::{explain_calls, in_own_words, justify_in_own_words, outline, without_ranks};
 use tribunal_report::{Answer, Kind, Note, Outcome, WarningKind};
 
 /// The name of the history in its report.
@@ -128,17 +128,22 @@ fn unanswered_read(recording: &Recording<'_>, history: &History) -> Option<Note>
     let op = history
         .ops()
         .find(|&op| recording.calls[op.index()].ret.is_some() && history.micros(op).any(is_unanswered))?;
-    Some(Note::Unused(format!(
-        "a read of call {op} ({}) has no result, so it was not checked; record it with `Step::saw`",
-        recording.describe(op.index())
-    )))
+    Some(Note::Unused(
+        format!(
+            "a read of call {op} ({}) has no result, so it was not checked; record it with `Step::saw`",
+            recording.describe(op.index())
+        )
+        .into(),
+    ))
 }
 
 /// The warning about the first response that can be checked, but looks like a mistake of the harness.
 fn doubtful_response(recording: &Recording<'_>) -> Option<Note> {
     recording.calls.iter().enumerate().find_map(|(index, call)| {
         let doubt = recording.spec.doubt_about(&call.op, call.ret.as_ref()?)?;
-        Some(Note::Unused(format!("the response of call {index} ({}) {doubt}", recording.describe(index))))
+        Some(Note::Unused(
+            format!("the response of call {index} ({}) {doubt}", recording.describe(index)).into(),
+        ))
     })
 }
 
@@ -166,8 +171,10 @@ fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) 
     };
 
     for note in &mut outcome.notes {
-        if let (Note::Mistake(_, text), Some(explanation)) = (note, &outcome.explanation) {
-            remove_ranks(history, &explanation.operations, text);
+        if let (Note::Mistake(_, message), Some(explanation)) = (note, &outcome.explanation)
+            && message.is_plain()
+        {
+            *message = without_ranks(history, &explanation.operations, message).into();
         }
     }
 }
@@ -252,7 +259,7 @@ impl Typed<'_, '_> {
                 && !outcome.answer.is_bug()
                 && self.is_own_spec(outcome, history)
             {
-                outcome.notes.push(Note::Info(ABOUT_REGISTERS.into()));
+                outcome.notes.push(Note::info(ABOUT_REGISTERS));
             }
         }
     }
@@ -279,7 +286,7 @@ impl Typed<'_, '_> {
             let of_parts =
                 doubt_partition(recording, judgement.model, &judgement.verdict, &meter.rest_of(limits));
 
-            let warning = |doubt| Note::Warning(WarningKind::SpecDeclaration, doubt);
+            let warning = |doubt| Note::warn(WarningKind::SpecDeclaration, doubt);
             self.doubts
                 .borrow_mut()
                 .insert(task.model, of_step.into_iter().chain(of_parts).map(warning).collect());

@@ -2,7 +2,7 @@
 
 use crate::clocked::{clocked, uses_times};
 use tribunal_checker::advice::{Message, Setting, say};
-use tribunal_checker::engine::{Options, check_for};
+use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Limits, Purpose};
@@ -80,7 +80,7 @@ pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<Message> {
     let options = Options { spec: outcome.spec, settle: outcome.settle, limits };
     let holds = |part: &History, error: i64| {
         let part = part.clone().with_clock_error(error).widened();
-        match check_for(Purpose::VERDICT, &part, model, &options).ok()?.verdict {
+        match check(&part, model, Request::new(&options, Purpose::VERDICT)).ok()?.verdict {
             Verdict::Unknown(_) => None,
             verdict => Some(matches!(verdict, Verdict::Consistent(_))),
         }

@@ -88,7 +88,7 @@ impl Pipeline {
 
         for problem in recorded.into_iter().filter(|problem| !self.run_problems.contains(problem)) {
             if problem.kind == ProblemKind::RunIncomplete {
-                let note = Note::IncompleteRun(problem.message);
+                let note = Note::IncompleteRun(problem.message.into());
                 for outcome in outcomes.iter_mut().filter(|outcome| outcome.answer.kind() != Kind::Violated) {
                     if !outcome.notes.contains(&note) {
                         outcome.notes.push(note.clone());
@@ -143,7 +143,7 @@ impl Pipeline {
 
 /// Whether a profile has violated a model that it leads with, and none of those holds or may hold.
 fn violates_all_main_models(outcomes: &[Outcome]) -> bool {
-    let is_main = |outcome: &&Outcome| outcome.relevance == Some(Relevance::Main) && outcome.is_telling();
+    let is_main = |outcome: &&Outcome| outcome.relevance() == Some(Relevance::Main) && outcome.is_telling();
     let mut main = outcomes.iter().filter(is_main).peekable();
     main.peek().is_some() && main.all(|outcome| outcome.answer.kind() == Kind::Violated)
 }
@@ -240,8 +240,7 @@ impl Requirements {
         let warning = Note::warn(WarningKind::FewSuccesses, Message::new(say(few) + minimum));
         record.hardly_tested = true;
 
-        // A stored result has its warning as text alone.
-        let is_stored = record.notes.iter().any(|note| note.released() == warning.released());
+        let is_stored = record.notes.contains(&warning);
         if (record.strongest || !record.is_optional) && !is_stored {
             record.notes.push(warning);
         }
@@ -256,7 +255,7 @@ impl Requirements {
         };
         if records.iter().all(is_idle) && !records.iter().any(is_listed) {
             let checked = records.iter().position(|record| record.vacuous).unwrap_or(0);
-            let warning = Note::Warning(WarningKind::Vacuous, VACUOUS.into());
+            let warning = Note::warn(WarningKind::Vacuous, VACUOUS);
             records.iter_mut().skip(checked).take(1).for_each(|record| record.notes.push(warning.clone()));
         }
     }

@@ -1,6 +1,7 @@
 //! The second stage: the engine's answer, or the reason why there is none, as a result.
 
 use crate::clocked::clocked;
+use crate::killed::without_false_violation;
 use crate::pipeline::{Case, Pipeline};
 use crate::recorder_facts::RecorderFacts;
 use crate::supervisor::Task;
@@ -58,7 +59,8 @@ impl Pipeline {
             purpose: Purpose { wants_witness, ..purpose },
         };
 
-        let mut judgement = case.supervisor.decide(&task)?;
+        let check = |history: &History| case.supervisor.decide(&Task { history, ..task });
+        let mut judgement = without_false_violation(history, check(history)?, &check);
         if !self.trusts_engine {
             judgement = verified(history, model, settle, judgement, case.supervisor);
         }
@@ -141,15 +143,7 @@ pub fn fill(outcome: &mut Outcome, judgement: Judgement) {
     outcome.staleness = judgement.staleness;
     outcome.least_bound = judgement.least_bound;
     outcome.missing = judgement.missing;
-
-    // The released list of notes has each remark as text.
-    for (place, text) in judgement.notes.into_iter().enumerate() {
-        outcome.notes.push(match (judgement.remarks.get(&place), judgement.advice.get(&place)) {
-            (Some(remark), _) => Note::Observed(remark.clone()),
-            (_, Some(message)) => Note::info(message.clone()),
-            _ => Note::Info(text),
-        });
-    }
+    outcome.notes.extend(judgement.notes.iter().map(Note::from));
 
     outcome.answer = match judgement.verdict {
         Verdict::Consistent(witness) => Answer::Consistent(witness),
@@ -180,7 +174,7 @@ pub fn unreported(outcome: &Outcome, fault: &str) -> Outcome {
 
 /// The answer for an input that cannot be parsed. Its message lacks the place, which has fields of its own.
 #[cfg(feature = "formats")]
-pub fn unreadable(error: &tribunal_formats::readouts::ReadError) -> Answer {
+pub fn unreadable(error: &tribunal_formats::FormatError) -> Answer {
     Answer::Error { message: error.message(), line: error.line, column: error.column }
 }
 

@@ -151,7 +151,7 @@ impl Pipeline {
             let note = match stop {
                 Some(stop) => Some(Note::cut_short(case.supervisor.cause(stop))),
                 None if is_unfinished && !counterexample::has_proof(&explanation) => {
-                    Some(Note::Info(OUT_OF_STEPS.into()))
+                    Some(Note::info(OUT_OF_STEPS))
                 }
                 None => None,
             };

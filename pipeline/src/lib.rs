@@ -14,7 +14,7 @@
 //! that watches over the work does so as a [`Supervisor`].
 //!
 //! This crate is internal, and has no stable API.
-#![doc(hidden)]
+#![expect(missing_docs, reason = "the crate is internal")]
 
 mod at_most;
 mod bank;
@@ -27,6 +27,7 @@ mod concurrency;
 mod decide;
 mod explain;
 mod justify;
+mod killed;
 pub mod lengths;
 mod measure;
 mod overlap;

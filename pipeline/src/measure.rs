@@ -109,7 +109,7 @@ impl Pipeline {
         for (outcome, own) in outcomes.iter_mut().zip(own) {
             let line = match outcome.answer.kind() {
                 Kind::Consistent => warning(&all, &own, case.history),
-                _ => rates::sentence(&all, &own, case.history).map(Note::Anomalies),
+                _ => rates::sentence(&all, &own, case.history).map(|text| Note::Anomalies(text.into())),
             };
             if line.is_none() && bounded.is_empty() {
                 continue;
@@ -122,9 +122,8 @@ impl Pipeline {
                 continue;
             }
 
-            let uncounted =
-                rates::uncounted(&all).map(|text| Note::Warning(WarningKind::UncountedReads, text));
-            for note in uncounted.into_iter().chain(rates::lower_bounds(&all).map(Note::Info)) {
+            let uncounted = rates::uncounted(&all).map(|text| Note::warn(WarningKind::UncountedReads, text));
+            for note in uncounted.into_iter().chain(rates::lower_bounds(&all).map(Note::info)) {
                 add_note(outcome, note);
             }
         }
@@ -209,7 +208,7 @@ fn warning(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> O
         + Setting::AT_MOST
         + format!(" can forbid it; the first is {} ({place})", words(history, first));
     let message = Message::new(cause).with(set_up_advice(anomalies, kinds, history));
-    Some(Note::advised(Note::AllowedAnomalies, message))
+    Some(Note::AllowedAnomalies(message))
 }
 
 /// After its own write, a client may read another one's, but not the initial value. Many tests write that.

@@ -85,7 +85,7 @@ impl Pipeline {
 
         // For a vacuous result, the advice is the remedy, which belongs right below the reason.
         let at = if outcome.vacuous { 0 } else { outcome.notes.len() };
-        outcome.notes.insert(at, Note::Info(unpaired.advice()));
+        outcome.notes.insert(at, Note::info(unpaired.advice()));
 
         let (mut limits, _guard) = case.supervisor.begin();
         limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
@@ -96,7 +96,7 @@ impl Pipeline {
         if !self.trusts_engine
             && let Some(bug) = objection(&found, case.supervisor)
         {
-            return outcome.notes.push(Note::Info(format!("{pair} is unknown: {}", bug.progress)));
+            return outcome.notes.push(Note::info(format!("{pair} is unknown: {}", bug.progress)));
         }
 
         let mut violation =

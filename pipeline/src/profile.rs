@@ -7,6 +7,7 @@ use crate::pipeline::{Case, Pipeline};
 use crate::qualify::substance::without_pretence;
 use crate::remarks;
 use crate::supervisor::allowance_for;
+use tribunal_checker::advice::Notice;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
 use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer, ProfileBudget};
 use tribunal_checker::history::History;
@@ -38,8 +39,7 @@ impl Pipeline {
         };
         let unbounded = self.unbounded_models(case, required);
         let budget = unbounded.as_deref().map(|unbounded| ProfileBudget { unbounded, preferred: &CORE });
-        let result =
-            caught(|| engine::profile_within(case.history, required, &options, budget, &mut judged_beside));
+        let result = caught(|| engine::profile(case.history, required, &options, budget, &mut judged_beside));
         case.supervisor.leaving_open(&[]);
 
         let failed = match result {
@@ -113,7 +113,8 @@ impl Pipeline {
                     *outcome = self.decide(case, outcome.model);
                     let (strongest, weakest) =
                         (outcome.answer.kind() == Kind::Consistent, outcome.answer.kind() == Kind::Violated);
-                    outcome.standing = Some(Standing { because: None, strongest, weakest, evident: true });
+                    outcome.standing =
+                        Some(Standing { strongest, weakest, evident: true, ..Standing::default() });
                     self.qualify(outcome, case);
                 }
                 Ok(())
@@ -173,6 +174,7 @@ impl Pipeline {
             strongest: profile.strongest.contains(&model),
             weakest: profile.weakest.contains(&model),
             evident: true,
+            ..Standing::default()
         };
         let source = entry.because.and_then(|because| profile.entry(because)).unwrap_or(entry);
         match (&source.judgement, &entry.answer) {
@@ -197,7 +199,8 @@ impl Pipeline {
                 let spec = if own { judgement.spec } else { SpecKind::Register };
                 outcome.spec = Some(spec);
                 outcome.method = Some("lattice");
-                outcome.notes.extend(judgement.remarks.values().cloned().map(Note::Observed));
+                let remarks = judgement.notes.iter().filter(|note| matches!(note, Notice::Observed(_)));
+                outcome.notes.extend(remarks.map(Note::from));
                 // Only linearizable implies that no read is stale.
                 outcome.staleness = match (model, &judgement.verdict) {
                     (Model::KAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Versions(1)),
@@ -226,7 +229,9 @@ impl Pipeline {
 fn severity(outcomes: &[Outcome], required: &[Model]) -> Option<Severity> {
     let violated = outcomes.iter().filter(|outcome| outcome.answer.kind() == Kind::Violated);
     violated
-        .filter_map(|outcome| Severity::if_unexpected(required.contains(&outcome.model), outcome.relevance?))
+        .filter_map(|outcome| {
+            Severity::if_unexpected(required.contains(&outcome.model), outcome.relevance()?)
+        })
         .min()
 }
 
@@ -236,7 +241,7 @@ fn mark_relevance(outcomes: &mut [Outcome], history: &History) {
     let applicable = Vec::from_iter(applicable.map(|outcome| outcome.model));
     let features = ProfileFeatures::of(&applicable, has_locks(history));
     for outcome in outcomes {
-        outcome.relevance = Some(features.relevance(outcome.model));
+        outcome.standing.get_or_insert_default().relevance = features.relevance(outcome.model);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tribunal_formats::quorum_config::{QuorumConfig, Staleness, Subject, Value, decode_with_extras};
+use tribunal_formats::quorum_config::{QuorumConfig, Staleness, Subject, Value, decode};
 use tribunal_quorum::caveats::{Caveats, Figure, Side, accept_full_load};
 use tribunal_quorum::dialect::{self, Dialect, DialectReport};
 use tribunal_quorum::staleness::{fresh_after, t_visibility};
@@ -64,7 +64,7 @@ pub fn evaluate(
     request: Request,
     on_step: &dyn Fn(&str, Option<Duration>) -> Guard,
 ) -> Result<Outcome, QuorumError> {
-    let (config, extras) = &decode_with_extras(configuration)?;
+    let config = &decode(configuration)?;
     let work = Work { limits: Limits::within(request.timeout), on_step };
 
     match &config.subject {
@@ -103,9 +103,12 @@ pub fn evaluate(
         }
         Subject::Product(settings) => {
             let DialectReport { product, mut system, judgement, statements, pairs } =
-                work.step("checking the settings", |limits| dialect::judge_with(settings, extras, limits))?;
-            for replica in system.replicas_mut() {
+                work.step("checking the settings", |limits| dialect::judge(settings, limits))?;
+            for (index, replica) in system.replicas_mut().iter_mut().enumerate() {
                 replica.fail_p = config.fail_p;
+                if let Some(zone) = config.zones.get(index) {
+                    replica.zone = Some(zone.clone());
+                }
             }
 
             let (has_load, caveats) = (asks_for_load(config), settings.caveats());

@@ -83,14 +83,14 @@ impl RecorderFacts {
             let calls = count(self.open_calls, "call");
             let message =
                 format!("the recording ends with {calls} still in flight, whose outcome counts as unknown");
-            warnings.push(Note::Warning(WarningKind::OpenCalls, message));
+            warnings.push(Note::warn(WarningKind::OpenCalls, message));
         }
         if let Some(client) = &self.shared_client {
             let message = format!(
                 "the client {client} began a call while its last one was in flight, so a result or a part of \
                  its order was not checked; give each thread its own client"
             );
-            warnings.push(Note::Warning(WarningKind::SharedClient, message));
+            warnings.push(Note::warn(WarningKind::SharedClient, message));
         }
         warnings
     }

@@ -43,7 +43,7 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
         outcome.answer.kind() == Kind::Unknown && !outcome.is_left_open && !outcome.answer.is_bug()
     };
     for outcome in outcomes.iter_mut().filter(|outcome| has_failed(outcome)) {
-        outcome.notes.extend(what_would_help(history).map(Note::Info));
+        outcome.notes.extend(what_would_help(history).map(Note::info));
     }
 
     // In a profile, the other violations follow from the weakest. It takes no mistake to violate `strict`.
@@ -67,11 +67,11 @@ pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model
                 .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
         });
         let sign = sign.ok().flatten();
-        if !matches!(sign.as_ref().map(Note::released), Some(Note::Mistake(Mistake::InitialValues, _))) {
+        if !matches!(sign, Some(Note::Mistake(Mistake::InitialValues, _))) {
             let unmatched = caught(|| signs::unmatched::advice(history, spec)).ok().flatten();
-            outcome.notes.extend(unmatched.map(Note::Info));
+            outcome.notes.extend(unmatched.map(Note::info));
         }
-        outcome.notes.extend(signs::renamed::advice(history, &explanation.operations).map(Note::Info));
+        outcome.notes.extend(signs::renamed::advice(history, &explanation.operations).map(Note::info));
         let excuse = caught(|| clock_error::excuse(history, outcome)).ok().flatten();
 
         // The size of the error says more than the sign of one.
@@ -149,7 +149,7 @@ fn point_to_logs(outcomes: &mut [Outcome], history: &History) {
 
     for outcome in outcomes {
         if matches!(outcome.model, Model::Session(_)) && outcome.answer.kind() == Kind::Violated {
-            outcome.notes.push(Note::Info(format!(
+            outcome.notes.push(Note::info(format!(
                 "client-centric and its guarantees are checked against the logs of the replicas; \
                  {stronger} holds because it looks only at what clients wrote and read"
             )));

@@ -95,6 +95,6 @@ fn name_files(outcome: &mut Outcome, files: &Files) {
         *message = message.clone().in_files(files).after(place.unwrap_or_default());
     }
     for note in &mut outcome.notes {
-        *note = note.in_files(files);
+        note.name_files(files);
     }
 }

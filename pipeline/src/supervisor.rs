@@ -80,7 +80,7 @@ impl Task<'_> {
     /// # Errors
     /// If the model or the data type does not apply.
     pub fn run(&self, limits: Limits) -> Result<Judgement, CheckError> {
-        engine::check_for(self.purpose, self.history, self.model, &self.options(limits))
+        engine::check(self.history, self.model, engine::Request::new(&self.options(limits), self.purpose))
     }
 }
 

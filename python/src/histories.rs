@@ -10,28 +10,28 @@ use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
-use tribunal::checker::advice::Audience;
-use tribunal::formats::readouts::{self, ReadError, Readout};
+use tribunal_checker::advice::Audience;
+use tribunal_formats::{FormatError, Recording};
 use tribunal_pipeline::Concurrency;
 
 /// Histories that were read, to be checked once.
 #[pyclass(frozen, module = "tribunal._native")]
 pub(crate) struct Histories {
     /// The text that they were read from.
-    pub(crate) lines: Arc<tribunal::formats::Lines>,
-    recordings: Mutex<Vec<Readout>>,
+    pub(crate) lines: Arc<tribunal_formats::Lines>,
+    recordings: Mutex<Vec<Recording>>,
     /// The columns that tell the histories of one table apart, and their values in batches.
     keys: Option<(SchemaRef, Vec<RecordBatch>)>,
 }
 
 impl Histories {
     /// Histories that were read from no text.
-    pub(crate) fn of(recordings: Vec<Readout>) -> Self {
+    pub(crate) fn of(recordings: Vec<Recording>) -> Self {
         Self { recordings: Mutex::new(recordings), keys: None, lines: Arc::default() }
     }
 
     /// Takes the histories out.
-    pub(crate) fn take(&self) -> Vec<Readout> {
+    pub(crate) fn take(&self) -> Vec<Recording> {
         std::mem::take(&mut self.recordings.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
@@ -87,14 +87,14 @@ impl Histories {
 }
 
 /// Turns the error of an input without any history into one failed history.
-fn failed(name: &str, error: ReadError) -> Vec<Readout> {
-    let format = tribunal::formats::Format::Native;
-    vec![Readout { name: name.into(), format, history: Err(error), notes: Vec::new() }]
+fn failed(name: &str, error: FormatError) -> Vec<Recording> {
+    let format = tribunal_formats::Format::Native;
+    vec![Recording { name: name.into(), format, history: Err(error), notes: Vec::new() }]
 }
 
 /// The error of a table that holds no histories.
-pub(crate) fn raised(py: Python<'_>, error: &(impl Into<ReadError> + Clone)) -> PyErr {
-    let error: ReadError = error.clone().into();
+pub(crate) fn raised(py: Python<'_>, error: &(impl Into<FormatError> + Clone)) -> PyErr {
+    let error: FormatError = error.clone().into();
     let column = Some(error.column).filter(|&column| column > 0);
     let message = error.message().addressed_to(Audience::Python).to_string();
     let class = py.import("tribunal._errors").and_then(|errors| errors.getattr("HistoryError"));
@@ -115,10 +115,10 @@ pub(crate) fn parse(
     crate::files::install();
     let options = settings.0.read_options();
     let interrupt = Arc::new(AtomicBool::new(false));
-    let lines = Arc::<tribunal::formats::Lines>::default();
+    let lines = Arc::<tribunal_formats::Lines>::default();
     lines.keep(&data);
     let recordings = supervised::run(py, &interrupt, move || {
-        readouts::of_bytes(&data, &name, &options).unwrap_or_else(|error| failed(&name, error))
+        tribunal_formats::read_bytes(&data, &name, &options).unwrap_or_else(|error| failed(&name, error))
     })?;
     Ok(Histories { recordings: Mutex::new(recordings), keys: None, lines })
 }
@@ -136,9 +136,9 @@ pub(crate) fn read_table(
     let interrupt = Arc::new(AtomicBool::new(false));
     let stream = Stream::open(table, Arc::clone(&interrupt))?;
     let work = move || match by {
-        None => Ok((vec![tribunal_arrow::readout(stream, &name, &options)], None)),
-        Some(by) => match tribunal_arrow::group_readouts(stream, &by, &options) {
-            Ok(groups) => Ok((groups.readouts, Some((groups.schema, groups.keys)))),
+        None => Ok((vec![tribunal_arrow::read(stream, &name, &options)], None)),
+        Some(by) => match tribunal_arrow::read_groups(stream, &by, &options) {
+            Ok(groups) => Ok((groups.recordings, Some((groups.schema, groups.keys)))),
             Err(error) => Err(error),
         },
     };

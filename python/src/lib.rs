@@ -21,9 +21,9 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
-use tribunal::Model;
-use tribunal::cli::{Host, run};
-use tribunal::formats::columns::Heading;
+use tribunal_checker::model::Model;
+use tribunal_cli::{Host, run};
+use tribunal_formats::columns::Heading;
 use tribunal_pipeline::Kind;
 
 /// Checks recorded histories.
@@ -39,7 +39,8 @@ mod _native {
     use super::strings::verbatim_strings;
     #[pymodule_export]
     use super::{
-        Settings, call, check, has_parts, main, members, needs_times, returns_value, verdicts_by_gravity,
+        Settings, call, check, decode_text, has_parts, main, members, needs_times, returns_value,
+        verdicts_by_gravity,
     };
 }
 
@@ -50,16 +51,22 @@ fn main(py: Python<'_>, args: Vec<OsString>) -> i32 {
     py.detach(|| run(args, io::stdin(), &mut io::stdout(), &mut io::stderr()))
 }
 
+/// The text of a file's bytes, as the program decodes it.
+#[pyfunction]
+fn decode_text(bytes: &[u8]) -> PyResult<String> {
+    Ok(tribunal_formats::decode_text(bytes)?)
+}
+
 /// Whether the value of a function is what it returns.
 #[pyfunction]
 fn returns_value(function: &str) -> bool {
-    tribunal::formats::returns_value(function)
+    tribunal_formats::returns_value(function)
 }
 
 /// Whether the rules of a mapping give data types to some records. A wrong mapping has its error where it is used.
 #[pyfunction]
 fn has_parts(mapping: &str) -> bool {
-    tribunal::formats::Mapping::from_toml(mapping, "mapping").is_ok_and(|mapping| mapping.has_parts())
+    tribunal_formats::Mapping::from_toml(mapping, "mapping").is_ok_and(|mapping| mapping.has_parts())
 }
 
 /// The member of an operation that each column holds, found from the column's name.
@@ -126,7 +133,7 @@ fn hosted<'py>(
     files::install();
     let interrupt = Arc::new(AtomicBool::new(false));
     let mut host = Host::default();
-    host.readouts = histories.map_or_else(Vec::new, |histories| histories.get().take());
+    host.recordings = histories.map_or_else(Vec::new, |histories| histories.get().take());
     host.interrupt = Arc::clone(&interrupt);
     host.lines = histories.map(|histories| Arc::clone(&histories.get().lines)).unwrap_or_default();
     let line = Arc::<Mutex<String>>::default();

@@ -3,7 +3,8 @@
 use pyo3::prelude::*;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use tribunal::{Model, cli};
+use tribunal_checker::model::Model;
+use tribunal_cli as cli;
 use tribunal_pipeline::Question;
 
 /// How histories are read and checked.

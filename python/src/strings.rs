@@ -2,9 +2,9 @@
 
 use pyo3::prelude::*;
 use std::collections::BTreeSet;
-use tribunal::formats::columns::Cell;
-use tribunal::formats::columns::strings::{NullUsage, StringColumns};
-use tribunal::formats::{Mapping, ReadOptions};
+use tribunal_formats::columns::Cell;
+use tribunal_formats::columns::strings::{NullUsage, StringColumns};
+use tribunal_formats::{Mapping, ReadOptions};
 
 /// A cell, as far as the rule tells cells apart.
 #[derive(FromPyObject)]

@@ -74,6 +74,8 @@ pub struct Inequality {
     pub formula: String,
     /// The left side.
     pub lhs: Amount,
+    /// `>` or `>=`.
+    pub relation: &'static str,
     /// The right side.
     pub rhs: Amount,
     /// Whether it holds.
@@ -84,13 +86,13 @@ impl Inequality {
     /// `lhs > rhs`.
     #[must_use]
     pub fn more(formula: &str, lhs: Amount, rhs: Amount) -> Self {
-        Self { formula: formula.to_owned(), lhs, rhs, holds: lhs > rhs }
+        Self { formula: formula.to_owned(), lhs, relation: ">", rhs, holds: lhs > rhs }
     }
 
     /// `lhs >= rhs`.
     #[must_use]
     pub fn at_least(formula: &str, lhs: Amount, rhs: Amount) -> Self {
-        Self { formula: formula.to_owned(), lhs, rhs, holds: lhs >= rhs }
+        Self { formula: formula.to_owned(), lhs, relation: ">=", rhs, holds: lhs >= rhs }
     }
 }
 

@@ -52,7 +52,6 @@ impl Dialect {
     }
 
     /// What a report on these settings assumes, and what it cannot know.
-    #[doc(hidden)]
     #[must_use]
     pub fn caveats(&self) -> Caveats {
         let sides = Side::BOTH.into_iter().zip(self.outlives_replicas());
@@ -78,16 +77,6 @@ impl Dialect {
     }
 }
 
-/// The settings for which the released types of [`Dialect`] have no field.
-#[doc(hidden)]
-#[derive(Clone, Debug, Default)]
-pub struct Extras {
-    /// The zone of each replica, or none at all.
-    pub zones: Vec<String>,
-    /// Cassandra's level of reads was given as `SERIAL` or `LOCAL_SERIAL`.
-    pub has_serial_reads: bool,
-}
-
 /// The report on a product's settings.
 #[derive(Clone, Debug)]
 pub struct DialectReport {
@@ -97,13 +86,13 @@ pub struct DialectReport {
     pub system: QuorumSystem,
     /// The rules applied to it.
     pub judgement: Judgement,
-    /// What the settings mean and what the verdict assumes, in the product's words.
+    /// What the settings mean, in the product's words.
     pub statements: Vec<String>,
     /// For Cassandra: every pair of levels.
     pub pairs: Vec<Pair>,
 }
 
-/// Checks a product's settings.
+/// Checks a product's settings. [`Dialect::caveats`] has what the verdict assumes.
 ///
 /// # Errors
 ///
@@ -122,31 +111,15 @@ pub struct DialectReport {
 /// assert_eq!(report.judgement.checks[0].fix, ["discovery.zen.minimum_master_nodes: 2"]);
 /// ```
 pub fn judge(dialect: &Dialect, limits: &Limits) -> Result<DialectReport, QuorumError> {
-    let mut report = judge_with(dialect, &Extras::default(), limits)?;
-    let Caveats { assumptions, warnings, .. } = dialect.caveats();
-
-    report.statements.extend(warnings.iter().map(|warning| format!("Warning: {warning}.")));
-    report.statements.extend(assumptions.iter().map(|assumption| format!("This assumes that {assumption}.")));
-    Ok(report)
-}
-
-/// As [`judge`], for a caller that reports the [`Dialect::caveats`] itself.
-#[doc(hidden)]
-pub fn judge_with(dialect: &Dialect, extras: &Extras, limits: &Limits) -> Result<DialectReport, QuorumError> {
-    let mut report = match dialect {
-        Dialect::Cassandra(settings) => cassandra::judge(settings, extras.has_serial_reads, limits),
+    match dialect {
+        Dialect::Cassandra(settings) => cassandra::judge(settings, limits),
         Dialect::Riak(settings) => riak::judge(settings, limits),
         Dialect::Mongodb(settings) => mongodb::judge(settings, limits),
         Dialect::Kafka(settings) => kafka::judge(settings),
         Dialect::Zookeeper(settings) => elections::zookeeper(settings, limits),
         Dialect::Etcd(settings) => elections::etcd(settings, limits),
         Dialect::Elasticsearch(settings) => elections::elasticsearch(settings, limits),
-    }?;
-
-    for (replica, zone) in report.system.replicas_mut().iter_mut().zip(&extras.zones) {
-        replica.zone = Some(zone.clone());
     }
-    Ok(report)
 }
 
 fn report(

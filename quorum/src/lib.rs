@@ -25,8 +25,8 @@
 //! let witness = judgement.checks[0].witness.as_ref().unwrap();
 //! assert!(witness.quorums[0].members.is_disjoint(&witness.quorums[1].members));
 //! ```
+#![expect(missing_docs, reason = "the crate is internal")]
 
-#[doc(hidden)]
 pub mod caveats;
 mod check;
 mod diagram;
@@ -62,7 +62,6 @@ pub use num_rational::BigRational;
 pub use protocol::{FailProne, MembershipChange, Protocol, Rules, judge};
 pub use set::ReplicaSet;
 pub use shape::Shape;
-#[doc(hidden)]
 pub use stale_reads::{StaleRead, stale_reads};
 pub use system::{MAX_REPLICAS, QuorumSystem, Replica};
 pub use voting::{MAX_VOTES, Voting};

@@ -113,7 +113,7 @@ fn stored(picture: &str, look: &Look) -> String {
 pub(crate) fn notes<'a>(records: impl Iterator<Item = &'a Record> + Clone, look: &Look) -> String {
     let labels = records.clone().filter_map(|record| record.labelling_text.clone());
     let notes = records.flat_map(|record| open_notes(&record.notes, &record.problems)).cloned();
-    told_once(labels.map(Note::Info).chain(notes), look)
+    told_once(labels.map(Note::info).chain(notes), look)
 }
 
 /// The notes that the problems of their result do not supersede.
@@ -134,7 +134,7 @@ fn told_once(notes: impl Iterator<Item = Note>, look: &Look) -> String {
     let mut told: Vec<Note> = Vec::new();
     for note in notes {
         // A guess stands right below its verdict.
-        if !told.contains(&note) && !matches!(note.released(), Note::GuessedType(_)) {
+        if !told.contains(&note) && !matches!(note, Note::GuessedType(_)) {
             told.push(note);
         }
     }

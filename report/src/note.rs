@@ -5,20 +5,19 @@ use crate::warning::{Warning, WarningKind};
 use serde::{Serialize, Serializer};
 use std::fmt;
 use tribunal_base::limits::Stop;
-use tribunal_history::advice::{Audience, Message, Setting, say};
+use tribunal_history::advice::{Audience, Message, Notice, Setting, say};
 use tribunal_history::history::Files;
 use tribunal_history::remark::Remark;
 
-/// The marks by which stored results, and the notes of a recording, say how a note is shown.
+/// The marks by which stored results say how a note is shown.
 pub(crate) const WARNING: &str = "warning: ";
 pub(crate) const GUESSED: &str = "the data type was guessed to be ";
 
 /// What a result says beside its verdict. It displays and serialises as a sentence, whose wording may change.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Note {
     /// A part of the input or an option was not used, so the check may have missed something.
-    Unused(String),
+    Unused(Message),
     /// What the engine saw in the history, although the model allows it.
     Observed(Remark),
     /// In an excerpt, this many results depend on operations that are left out.
@@ -46,11 +45,10 @@ pub enum Note {
     /// Locks are taken, but none guards a key. These keys were used under these locks.
     Unguarded(Vec<(String, String)>),
     /// The data type was inferred, and the history is consistent as another one.
-    GuessedType(String),
+    GuessedType(Message),
     /// The violation looks like this mistake in recording. A real bug can look the same.
-    Mistake(Mistake, String),
+    Mistake(Mistake, Message),
     /// How much of the history is wrong, beyond the first counterexample.
-    #[non_exhaustive]
     Extent {
         /// The number of failing keys, or of separate anomalies.
         found: usize,
@@ -60,86 +58,66 @@ pub enum Note {
         more: Option<&'static str>,
     },
     /// An `expect:` line predicts another verdict.
-    UnmetExpectation(String),
+    UnmetExpectation(Message),
     /// The run that recorded the history did not reach its end.
-    IncompleteRun(String),
+    IncompleteRun(Message),
     /// How the history was read or checked, or advice.
-    Info(String),
+    Info(Message),
     /// The model orders reads by time alone, so the clock error also counted between the operations of one process.
     ClockErrorWithinProcess,
     /// This many processes end in a timeout before a new one begins, as when a recorder renames its clients.
     SplitClients(usize),
     /// How many reads are anomalies of the kinds that belong to the violated model.
-    Anomalies(String),
+    Anomalies(Message),
     /// Session guarantees hold, although some reads are anomalies of their kinds.
-    AllowedAnomalies(String),
+    AllowedAnomalies(Message),
     /// Any other warning, with its sentence.
-    Warning(WarningKind, String),
-    /// Another variant, with its remedies as values. The library hands out only that variant.
-    #[doc(hidden)]
-    Advised(Box<AdvisedNote>),
-}
-
-/// A note beside the message that its text was made from.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct AdvisedNote {
-    released: Note,
-    message: Message,
+    Warning(WarningKind, Message),
 }
 
 impl Note {
-    /// The note of this variant that says the message.
-    #[doc(hidden)]
-    pub fn advised(variant: impl FnOnce(String) -> Self, message: Message) -> Self {
-        let released = variant(message.to_string());
-        if message.is_plain() {
-            return released;
-        }
+    /// What is wrong if all operations share an instant.
+    pub const NO_REAL_TIME: &str = "no operation ends before another begins, so real time was not tested";
 
-        let message = if let Self::GuessedType(_) = released { message.after(GUESSED) } else { message };
-        released.saying(message)
+    /// A [`Note::Info`].
+    pub fn info(message: impl Into<Message>) -> Self {
+        Self::Info(message.into())
     }
 
-    #[doc(hidden)]
-    pub fn info(message: Message) -> Self {
-        Self::advised(Self::Info, message)
+    /// A [`Note::Warning`].
+    pub fn warn(kind: WarningKind, message: impl Into<Message>) -> Self {
+        Self::Warning(kind, message.into())
     }
 
-    #[doc(hidden)]
-    pub fn warn(kind: WarningKind, message: Message) -> Self {
-        Self::advised(|text| Self::Warning(kind, text), message)
+    /// A [`Note::GuessedType`]. `guess` begins with the name of the type.
+    pub fn guessed_type(guess: Message) -> Self {
+        Self::GuessedType(guess.after(GUESSED))
     }
 
-    /// The same note with this whole sentence.
+    /// The same note with another sentence. A variant whose sentence is fixed becomes the general one of its kind.
     pub(crate) fn saying(&self, message: Message) -> Self {
-        Self::Advised(Box::new(AdvisedNote { released: self.released().clone(), message }))
-    }
-
-    /// The variant that says what it is about.
-    #[doc(hidden)]
-    pub fn released(&self) -> &Self {
-        if let Self::Advised(advised) = self { &advised.released } else { self }
+        match self {
+            Self::Unused(_) => Self::Unused(message),
+            Self::GuessedType(_) => Self::GuessedType(message),
+            Self::Mistake(mistake, _) => Self::Mistake(*mistake, message),
+            _ => match self.warning_kind() {
+                Some(kind) => Self::Warning(kind, message),
+                None => Self::Info(message),
+            },
+        }
     }
 
     /// The same in the terms of this audience.
-    #[doc(hidden)]
     #[must_use]
     pub fn addressed_to(&self, audience: Audience) -> Self {
         let message = self.message();
         if message.is_plain() { self.clone() } else { self.saying(message.addressed_to(audience)) }
     }
 
-    /// The same with each line of a joined history named by its file and its line there.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn in_files(&self, files: &Files) -> Self {
-        let Self::Advised(advised) = self else { return self.clone() };
-        let message = advised.message.clone().in_files(files);
-        match advised.released {
-            Self::Unused(_) => Self::advised(Self::Unused, message),
-            Self::Info(_) => Self::info(message),
-            Self::Warning(kind, _) => Self::warn(kind, message),
-            _ => self.clone(),
+    /// Names each line of a joined history by its file and its line there.
+    pub fn name_files(&mut self, files: &Files) {
+        if let Self::Unused(message) | Self::Info(message) | Self::Warning(_, message) = self {
+            *message = std::mem::take(message).in_files(files);
         }
     }
 
@@ -153,7 +131,6 @@ impl Note {
     #[must_use]
     pub fn warning_kind(&self) -> Option<WarningKind> {
         Some(match self {
-            Self::Advised(advised) => return advised.released.warning_kind(),
             Self::Warning(kind, _) => *kind,
             Self::Unused(_) => WarningKind::UnusedInput,
             Self::Excused(_) => WarningKind::Excerpt,
@@ -180,29 +157,22 @@ impl Note {
         })
     }
 
-    #[doc(hidden)]
+    /// The warning that it is, if any.
     pub fn warning(&self) -> Option<Warning> {
         Some(Warning::new(self.warning_kind()?, self.message().to_string()))
     }
 
     /// The sentence as reports show it. That of a warning begins with its name.
-    #[doc(hidden)]
     pub fn labelled(&self) -> String {
         self.warning().map_or_else(|| self.to_string(), |warning| format!("{WARNING}{warning}"))
     }
 
     /// Says that the explanation of a violation has reached a limit.
-    #[doc(hidden)]
     pub fn cut_short(stop: Stop) -> Self {
-        Self::Info(format!(
+        Self::info(format!(
             "the explanation was cut short ({}); the verdict stands",
             limit_in_words(stop.reason())
         ))
-    }
-
-    #[doc(hidden)]
-    pub fn extent(found: usize, text: String, more: Option<&'static str>) -> Self {
-        Self::Extent { found, text, more }
     }
 }
 
@@ -212,6 +182,7 @@ pub(crate) fn limit_in_words(reason: &str) -> &str {
         "timeout" => "the time was up",
         "memory" => "the memory limit was reached",
         "budget" => "the search used up its steps",
+        "killed" => "the run was killed",
         "bug" => "a bug in tribunal",
         other => other,
     }
@@ -219,32 +190,27 @@ pub(crate) fn limit_in_words(reason: &str) -> &str {
 
 impl Note {
     /// Its sentence, without the mark of a warning.
-    #[doc(hidden)]
     pub fn message(&self) -> Message {
         match self {
-            Self::Advised(advised) => advised.message.clone(),
-            Self::Unused(text)
-            | Self::Mistake(_, text)
-            | Self::Warning(_, text)
-            | Self::UnmetExpectation(text)
-            | Self::IncompleteRun(text)
-            | Self::Info(text)
-            | Self::Anomalies(text)
-            | Self::AllowedAnomalies(text)
-            | Self::Extent { text, more: None, .. } => Message::new(text),
+            Self::Unused(message)
+            | Self::GuessedType(message)
+            | Self::Mistake(_, message)
+            | Self::Warning(_, message)
+            | Self::UnmetExpectation(message)
+            | Self::IncompleteRun(message)
+            | Self::Info(message)
+            | Self::Anomalies(message)
+            | Self::AllowedAnomalies(message) => message.clone(),
+            Self::Extent { text, more: None, .. } => Message::new(text),
             Self::Extent { text, more: Some(more), .. } => {
                 Message::new(text).help(Setting::of_program(more) + " shows an example of each")
             }
             Self::Observed(remark) => Message::new(remark.to_string()),
-            Self::GuessedType(text) => Message::new(format!("{GUESSED}{text}")),
             Self::Excused(results) => Message::new(format!(
                 "the excerpt leaves {} unchecked, or the part with values that no operation here wrote",
                 count(*results, "result")
             )),
-            Self::CoarseClock => {
-                Message::new("no operation ends before another begins, so real time was not tested")
-                    .help("record the times with a finer clock")
-            }
+            Self::CoarseClock => Message::new(Self::NO_REAL_TIME).help("record the times with a finer clock"),
             Self::NoOrder => Message::new(
                 "each process has one operation, and no times order them, so no order was tested",
             ),
@@ -295,6 +261,16 @@ impl Note {
     }
 }
 
+impl From<&Notice> for Note {
+    fn from(notice: &Notice) -> Self {
+        match notice.clone() {
+            Notice::Note(message) => Self::Info(message),
+            Notice::Warning(message) => Self::Unused(message),
+            Notice::Observed(remark) => Self::Observed(remark),
+        }
+    }
+}
+
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_warning() {
@@ -312,7 +288,6 @@ impl Serialize for Note {
 
 /// A mistake in recording. Of two that fit, the earlier one says more.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[non_exhaustive]
 pub enum Mistake {
     /// The order of the events contradicts their times.
     Order,

@@ -67,8 +67,6 @@ pub struct Outcome {
     pub settle: i64,
     /// In a profile: the position of this model among the others.
     pub standing: Option<Standing>,
-    /// In a profile: how much this model matters.
-    pub relevance: Option<Relevance>,
     /// It is part of a profile that does not require its model, so a violation fails nothing.
     pub is_optional: bool,
     /// How the times of the history were written.
@@ -99,6 +97,11 @@ impl Outcome {
             *message = message.addressed_to(audience);
         }
         outcome
+    }
+
+    /// In a profile: how much its model matters.
+    pub fn relevance(&self) -> Option<Relevance> {
+        self.standing.map(|standing| standing.relevance)
     }
 
     /// The model as the engine has checked it.
@@ -157,7 +160,6 @@ impl Outcome {
             missing: Vec::new(),
             settle: 0,
             standing: None,
-            relevance: None,
             is_optional: false,
             clock: Clock::Integers,
             ticks_per_second: None,
@@ -434,6 +436,8 @@ pub struct Standing {
     pub strongest: bool,
     /// It breaks, and implies no other one that breaks.
     pub weakest: bool,
+    /// How much it matters.
+    pub relevance: Relevance,
     /// The evidence is for this model itself.
     pub evident: bool,
 }

@@ -17,7 +17,6 @@ pub struct Problem {
 }
 
 impl Problem {
-    #[doc(hidden)]
     pub fn new(kind: ProblemKind, message: impl Into<Message>) -> Self {
         let source = message.into();
         Self { kind, message: source.to_string(), source: Some(source) }

@@ -63,13 +63,11 @@ pub fn percent(part: usize, whole: usize) -> String {
 }
 
 /// The sentence about the reads that could not be counted, if there are any.
-#[deny(clippy::wildcard_enum_match_arm)]
 pub fn uncounted(anomalies: &Anomalies) -> Option<String> {
     let reasons = anomalies.uncounted.keys().map(|reason| match reason {
         Uncounted::RepeatedValue => "written more than once",
         Uncounted::UnwrittenValue => "never written",
         Uncounted::NoResult => "not recorded",
-        _ => tribunal_base::unlisted_variant(),
     });
     let reasons = Vec::from_iter(reasons).join(", or ");
 
@@ -110,7 +108,6 @@ pub fn sentence(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History)
     (!parts.is_empty()).then(|| format!("{at_least}{}{rest}", parts.join(", ")))
 }
 
-#[deny(clippy::wildcard_enum_match_arm)]
 fn predicate(kind: AnomalyKind, reads: usize) -> String {
     let (are, miss) = if reads == 1 { ("is", "misses") } else { ("are", "miss") };
     match kind {
@@ -120,7 +117,6 @@ fn predicate(kind: AnomalyKind, reads: usize) -> String {
         AnomalyKind::MonotonicWrites => format!("{miss} an earlier write of an observed writer"),
         AnomalyKind::WritesFollowReads => format!("{miss} what an observed writer had read"),
         AnomalyKind::Causal => format!("{miss} a write in the client's causal past"),
-        _ => tribunal_base::unlisted_variant(),
     }
 }
 

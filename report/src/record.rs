@@ -411,7 +411,7 @@ impl Record {
             because: standing.because.map(|model| model.to_string()),
             strongest: standing.strongest,
             weakest: standing.weakest,
-            relevance: outcome.relevance,
+            relevance: outcome.relevance(),
             is_optional: outcome.is_optional,
             settle: Some(outcome.settle).filter(|&settle| settle != 0 && outcome.model == Model::Eventual),
             bound: outcome.bound,

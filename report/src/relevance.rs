@@ -22,12 +22,13 @@ const LEVELS: [&str; 5] =
     ["strict-serializable", "serializable", "snapshot-isolation", "read-committed", "read-uncommitted"];
 
 /// How much a model matters in a profile, unless it is required.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, Debug)]
 #[serde(rename_all = "lowercase")]
 pub enum Relevance {
     /// Headlines and tables show it, if it applies.
     Main,
     /// Only the whole lattice shows it. A word of a later release counts as this.
+    #[default]
     #[serde(other)]
     Minor,
 }

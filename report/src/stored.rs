@@ -10,24 +10,14 @@ use crate::upshot::{CaseFact, CaseNote, Stake, Upshot};
 use crate::warning::Warning;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tribunal_base::limits::Stop;
-use tribunal_history::advice::{Message, MessageParts, Notice};
+use tribunal_history::advice::{Message, MessageParts};
 
-impl From<&Notice> for Note {
-    fn from(notice: &Notice) -> Self {
-        match notice {
-            Notice::Note(message) => Self::info(message.clone()),
-            Notice::Warning(message) => Self::advised(Self::Unused, message.clone()),
-            Notice::Text(text) => note(text),
-        }
-    }
-}
-
-/// A note from a released form that has only text. It displays as that text.
+/// A note that was stored as text. It displays as that text.
 fn note(text: &str) -> Note {
-    match (text.strip_prefix(WARNING), text.strip_prefix(GUESSED)) {
-        (Some(warning), _) => Note::Unused(warning.into()),
-        (_, Some(guess)) => Note::GuessedType(guess.into()),
-        _ => Note::Info(text.into()),
+    match text.strip_prefix(WARNING) {
+        Some(warning) => Note::Unused(warning.into()),
+        None if text.starts_with(GUESSED) => Note::GuessedType(text.into()),
+        None => Note::info(text),
     }
 }
 
@@ -121,7 +111,15 @@ impl<'de> Deserialize<'de> for Stake {
 
 /// The limit that the `reason` of a result names.
 pub(crate) fn limit(reason: &str) -> Option<Stop> {
-    let limits = [Stop::Timeout, Stop::Memory, Stop::Interrupted, Stop::Budget, Stop::Forgotten, Stop::Bug];
+    let limits = [
+        Stop::Timeout,
+        Stop::Memory,
+        Stop::Interrupted,
+        Stop::Budget,
+        Stop::Forgotten,
+        Stop::Killed,
+        Stop::Bug,
+    ];
     limits.into_iter().find(|limit| limit.reason() == reason)
 }
 

@@ -19,7 +19,6 @@ macro_rules! kinds {
         }
 
         impl WarningKind {
-            #[doc(hidden)]
             pub const ALL: &[Self] = &[$(Self::$doubt,)+ $(Self::$advice,)+];
 
             /// The name in reports, and for `--allow`.
@@ -39,7 +38,6 @@ macro_rules! kinds {
             }
 
             /// Its meaning and its remedy, for the manual.
-            #[doc(hidden)]
             pub fn description(self) -> [&'static str; 2] {
                 match self {
                     $(Self::$doubt => [$meaning, $remedy],)+
@@ -159,7 +157,6 @@ const MERGED: [(&str, WarningKind); 3] = [
 
 impl WarningKind {
     /// Whether it says that no result could have failed. Another history of the same file makes up for that.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_lack_of_test(self) -> bool {
         matches!(self, Self::Untested | Self::Vacuous)

@@ -9,9 +9,9 @@ use super::erased::Boxed;
 use super::generating::Freedom;
 use super::orders::{Finishes, can_finish, can_finish_legally};
 use super::scenario::{Phase, Scenario};
-use crate::SequentialSpec;
 use std::collections::HashSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use tribunal_checker::spec::SequentialSpec;
 
 /// The number of generated scenarios from which a protocol is learned.
 const SAMPLES: u64 = 256;

@@ -5,12 +5,17 @@ use super::executor::{Executor, Job, MayWait, Run, Stop, Timed};
 use super::orders::{self, Finishes};
 use super::scenario::Scenario;
 use super::waiting;
-use crate::checker::engine::{CallFeatures, doubt_partition, with_recording};
 use crate::harness::finding::Finding;
-use crate::{Call, CallError, Failure, Model, OpId, SequentialSpec, Trial, Verdict, Witness};
+use crate::harness::{Failure, Trial};
+use crate::{Model, OpId};
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
 use std::time::Duration;
+use tribunal_checker::certificate::Witness;
+use tribunal_checker::engine::{Call, CallError};
+use tribunal_checker::engine::{CallFeatures, doubt_partition, with_recording};
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::verdict::Verdict;
 
 /// The configurations for each step after which the plain search leaves a run to the engine.
 const CONFIGURATIONS_EACH: usize = 64;

@@ -1,7 +1,7 @@
 //! The warnings of a whole test. One run is too short to prove much, so a lack counts only if all runs have it.
 
-use crate::report::{Note, WarningKind};
 use tribunal_report::Outcome;
+use tribunal_report::{Note, WarningKind};
 
 #[derive(Default)]
 pub(super) struct Doubts {
@@ -20,8 +20,7 @@ impl Doubts {
     /// Takes in the result of a run that has passed.
     pub(super) fn add(&mut self, outcome: &Outcome) {
         let find = |kind| outcome.notes.iter().find(|note| note.warning_kind() == Some(kind)).cloned();
-        let vacuous =
-            || Note::Warning(WarningKind::Vacuous, "no result of any run could have been wrong".into());
+        let vacuous = || Note::warn(WarningKind::Vacuous, "no result of any run could have been wrong");
 
         match find(WarningKind::Untested) {
             Some(untested) => self.untested = Some(untested),
@@ -42,13 +41,13 @@ impl Doubts {
     /// Takes in a declaration that refuses a run which the step accepts.
     pub(super) fn add_contradiction(&mut self, message: String) {
         self.is_tested = true;
-        self.of_spec = Some(Note::Warning(WarningKind::SpecDeclaration, message));
+        self.of_spec = Some(Note::warn(WarningKind::SpecDeclaration, message));
     }
 
     /// Looks for a doubt about the spec, unless there is one already.
     pub(super) fn ask_about_spec(&mut self, find: impl FnOnce() -> Option<String>) {
         if self.of_spec.is_none() {
-            self.of_spec = find().map(|message| Note::Warning(WarningKind::SpecDeclaration, message));
+            self.of_spec = find().map(|message| Note::warn(WarningKind::SpecDeclaration, message));
         }
     }
 

@@ -5,14 +5,14 @@
 use super::executor::{Batch, Executor, Job, MayWait, Run, Timed};
 use super::roles::Filter;
 use super::scenario::{Scenario, Step};
-use crate::SequentialSpec;
-use crate::checker::engine::Lens;
 use crate::spec::SpecValue;
 use std::any::{Any, type_name};
 use std::fmt::{self, Debug};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::mem::discriminant;
 use std::sync::Arc;
+use tribunal_checker::engine::Lens;
+use tribunal_checker::spec::SequentialSpec;
 
 /// An operation or a result of any type.
 #[derive(Clone)]

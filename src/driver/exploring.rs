@@ -11,11 +11,12 @@ use super::report;
 use super::scenario::{Phase, Scenario, describe};
 use super::shrinking::{Limit, Shrinker};
 use crate::announce::announce;
-use crate::checker::engine::Erased;
-use crate::{Failure, SequentialSpec};
+use crate::harness::Failure;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
+use tribunal_checker::engine::Erased;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A scenario is run in at most this many batches while none of its runs has overlapping operations.
 const BATCHES: usize = 4;

@@ -4,8 +4,8 @@ use super::erased::Boxed;
 use super::orders::{Finishes, can_finish};
 use super::roles::Filter;
 use super::scenario::{Phase, Scenario, Step};
-use crate::SequentialSpec;
 use tribunal_base::sort::Sort;
+use tribunal_checker::spec::SequentialSpec;
 
 /// The operations before and after the parallel phase. With roles, each thread has some after it.
 const BEFORE: usize = 2;

@@ -6,10 +6,10 @@
 
 use super::executor::Run;
 use super::scenario::Scenario;
-use crate::SequentialSpec;
-use crate::checker::engine::ByParts;
 use std::collections::HashSet;
 use tribunal_base::sort::Sort;
+use tribunal_checker::engine::ByParts;
+use tribunal_checker::spec::SequentialSpec;
 
 /// The budget of [`explore`].
 const CONFIGURATIONS: usize = 20_000;

@@ -4,15 +4,17 @@ use super::checking::Failed;
 use super::erased::Boxed;
 use super::scenario::describe;
 use super::source;
-use crate::checker::spec::BuiltInType;
 use crate::harness::replay::save_run;
+use crate::harness::{Failure, Trial};
 use crate::spec::{
     BoundedQueueOp, BoundedQueueRet, ChannelOp, ChannelRet, CounterOp, LockOp, MapOp, PriorityQueueOp,
     QueueOp, RegistersOp, RegistersRet, RwLockOp, SemaphoreOp, SetOp, StackOp,
 };
-use crate::{Call, Failure, SequentialSpec, Trial};
 use serde_json::Value;
 use std::any::Any;
+use tribunal_checker::engine::Call;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// The variable that holds the seed of a run to repeat.
 pub(super) const SEED: &str = "TRIBUNAL_SEED";

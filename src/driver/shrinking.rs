@@ -8,11 +8,12 @@ use super::erased::Boxed;
 use super::generating::{Draft, Entry, Rules};
 use super::orders::Finishes;
 use super::scenario::{Lane, Phase, Scenario, Step};
-use crate::{Failure, SequentialSpec};
+use crate::harness::Failure;
 use std::collections::HashMap;
 use std::fmt;
 use std::time::{Duration, Instant};
 use tribunal_base::sort::Sort;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A race may show rarely. So a smaller scenario gets at least this many batches in a quick pass and in a thorough one, and more if
 /// the last failure took long.

@@ -7,12 +7,13 @@ use super::Driver;
 use super::executor::{Batch, Executor, Job, Log, Run, Stop, panicked};
 use super::roles::{BlockOn, Factory, Filter, Handle, Role, Roles, Shared};
 use super::scenario::Scenario;
-use crate::{Failure, SequentialSpec};
+use crate::harness::Failure;
 use shuttle::scheduler::{Schedule, Scheduler, Task, TaskId};
 use shuttle::{Config, FailurePersistence, Runner};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use tribunal_checker::spec::SequentialSpec;
 
 /// The schedules of a batch.
 const SCHEDULES: usize = 64;

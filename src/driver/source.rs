@@ -13,7 +13,7 @@ pub(super) fn scenario(scenario: &Scenario<Boxed>) -> String {
         _ = writeln!(code, "        use tribunal::spec::{name}::*;");
     }
 
-    code.push_str("        tribunal::Scenario::new()\n");
+    code.push_str("        tribunal::testing::Scenario::new()\n");
     for lane in scenario.lanes() {
         let method = match lane.phase {
             Phase::Before => "before",

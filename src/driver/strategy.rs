@@ -3,10 +3,10 @@
 use super::Driver;
 use super::erased::Boxed;
 use super::generating::Drawn;
-use crate::SequentialSpec;
 use crate::spec::SpecValue;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use tribunal_checker::spec::SequentialSpec;
 
 impl<S: SequentialSpec<Op: 'static, Ret: 'static>> Driver<S> {
     /// A driver that draws each operation from a strategy, which also shrinks it. It needs the feature `proptest`.

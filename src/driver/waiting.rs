@@ -6,9 +6,11 @@
 use super::executor::{NEVER, Run};
 use super::orders::{self, TooLong};
 use super::scenario::Scenario;
-use crate::{Call, Model, Outcome, SequentialSpec};
+use crate::{Model, Outcome};
 use std::fmt::Write as _;
 use tribunal_base::sort::Sort;
+use tribunal_checker::engine::Call;
+use tribunal_checker::spec::SequentialSpec;
 use tribunal_explain::call_text;
 
 /// The budget of the search.

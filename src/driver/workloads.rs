@@ -1,7 +1,6 @@
 //! Random operations for the typed specs.
 
 use super::generating::Request;
-use crate::SequentialSpec;
 use crate::spec::{
     BoundedQueue, BoundedQueueOp, Channel, ChannelOp, Counter, CounterOp, Lock, LockOp, Map, MapOp,
     PriorityQueue, PriorityQueueOp, Queue, QueueOp, Registers, RegistersOp, RwLock, RwLockOp, Semaphore,
@@ -9,6 +8,7 @@ use crate::spec::{
 };
 use fastrand::Rng;
 use std::collections::HashSet;
+use tribunal_checker::spec::SequentialSpec;
 use tribunal_runner::{Generator, Operation, Session, Workload as Kind};
 
 /// A scenario is short, so its operations meet only if there are few keys.

@@ -1,11 +1,13 @@
 //! Typed calls, as a recorder or a file gives them.
 
 use super::context::{Annotation, Context};
-use crate::checker::engine::{Recording, with_recording};
-use crate::checker::history::OperationLevel;
-use crate::{Call, CallCrash, Outcome, SequentialSpec};
+use crate::Outcome;
 use std::fmt;
 use tribunal_base::sort::Sort;
+use tribunal_checker::engine::{Call, CallCrash};
+use tribunal_checker::engine::{Recording, with_recording};
+use tribunal_checker::history::OperationLevel;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A call and its version: its position in the order, as the system reports it.
 pub(super) type Versioned<S> = (Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret>, Option<i64>);
@@ -42,7 +44,7 @@ impl<S: SequentialSpec> Calls<S> {
         Self { calls, context }
     }
 
-    /// Calls that were recorded by other means, with the versions that the system reported. See [`ok_at`](crate::Pending::ok_at).
+    /// Calls that were recorded by other means, with the versions that the system reported. See [`ok_at`](crate::record::Pending::ok_at).
     #[must_use]
     pub fn versioned(calls: Vec<Versioned<S>>) -> Self {
         let mut context = Context::default();
@@ -70,7 +72,7 @@ impl<S: SequentialSpec> Calls<S> {
     }
 
     /// Sets the consistency level that each call requested, in the order of the calls. Calls without an entry are linearizable.
-    /// See [`at`](crate::Pending::at).
+    /// See [`at`](crate::record::Pending::at).
     #[must_use]
     pub fn with_levels(mut self, levels: Vec<OperationLevel>) -> Self {
         self.context.set_levels(levels);

@@ -6,9 +6,11 @@
 //! the slots up to the first empty one. Nothing is ever moved.
 
 use super::clock::Stamp;
-use crate::checker::history::OperationLevel;
-use crate::{Call, Outcome, SequentialSpec};
+use crate::Outcome;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use tribunal_checker::engine::Call;
+use tribunal_checker::history::OperationLevel;
+use tribunal_checker::spec::SequentialSpec;
 
 /// The sizes of a client's first chunk, and of its largest.
 const FIRST: usize = 16;

@@ -1,11 +1,11 @@
 //! What is recorded beside calls: names, versions, levels, crashes and annotations.
 
-use crate::checker::engine::CallFeatures;
-use crate::checker::history::OperationLevel;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 use std::ops::{Bound, RangeBounds};
 use tribunal_base::sort::Sort;
+use tribunal_checker::engine::CallFeatures;
+use tribunal_checker::history::OperationLevel;
 use tribunal_pipeline::RecorderFacts;
 
 /// All that was recorded beside the calls. It does not depend on their types.

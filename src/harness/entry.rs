@@ -1,13 +1,13 @@
 //! The one way from recorded calls into the pipeline. `Check`, `Trial` and `Driver` all take it.
 
 use super::context::Context;
-use crate::Limits;
-use crate::checker::engine::Recording;
-use crate::report::Note;
 use std::thread;
 use tribunal_base::limits::watched;
 use tribunal_base::threads::on_large_stack;
+use tribunal_checker::engine::Recording;
+use tribunal_checker::limits::Limits;
 use tribunal_pipeline::{CallFacts, HistoryReport, INLINE, Pipeline};
+use tribunal_report::Note;
 
 /// Results that could have been wrong are counted at least up to `enough_telling`.
 pub(crate) fn report(
@@ -20,7 +20,7 @@ pub(crate) fn report(
     recording.annotations =
         context.annotations.iter().map(|annotation| (annotation.start, annotation.line())).collect();
 
-    let mut notes = Vec::from_iter(context.warnings.iter().cloned().map(Note::Unused));
+    let mut notes = Vec::from_iter(context.warnings.iter().cloned().map(|text| Note::Unused(text.into())));
     notes.extend(context.facts.warnings());
     pipeline.calls(recording, &notes, enough_telling, limits)
 }

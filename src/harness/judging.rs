@@ -9,13 +9,18 @@ use super::statistics::Census;
 use super::trial::{Failure, Passed, Place, Trial};
 use super::{SavedSpec, message};
 use crate::announce::warn;
-use crate::checker::advice::Audience;
-use crate::checker::engine::Recording;
-use crate::report::{Note, ProblemKind, WarningKind};
-use crate::{CallError, CheckError, Model, SequentialSpec, SpecKind, Stop, Unknown, Verdict, Witness};
+use crate::{Model, SpecKind};
+use tribunal_checker::advice::Audience;
+use tribunal_checker::certificate::Witness;
+use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::{CallError, CheckError};
 use tribunal_checker::history::units::Length;
+use tribunal_checker::limits::Stop;
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::verdict::{Unknown, Verdict};
 use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
 use tribunal_report::{Answer, Outcome};
+use tribunal_report::{Note, ProblemKind, WarningKind};
 
 impl Trial {
     /// Checks a history; nothing is written anywhere. Prefer [`Check::calls`](crate::Check::calls), unless

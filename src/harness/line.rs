@@ -5,11 +5,11 @@
 //! added member by member. Any other result is `value`, or `ret` if the operation has a `value`.
 
 use crate::Outcome;
-use crate::checker::history::OperationLevel;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::fmt::Write as _;
 use std::io::Write as _;
+use tribunal_checker::history::OperationLevel;
 
 /// The reserved names: the other members of a line.
 const TAKEN: &[&str] = &[

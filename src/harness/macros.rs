@@ -5,7 +5,7 @@
 /// Prefer it to [`Check`](crate::Check) only if a failure should save its history, so that you can replay it.
 ///
 /// Write `assert_consistent!(history, spec, model)`, or `assert_consistent!(history, spec, model, trial)` with a
-/// [`Trial`](crate::Trial) for limits and requirements. It returns a [`Passed`](crate::Passed). `history` is an expression of
+/// [`Trial`](crate::testing::Trial) for limits and requirements. It returns a [`Passed`](crate::testing::Passed). `history` is an expression of
 /// type [`Calls`](crate::Calls), or a reference to them. Ideally this expression runs the system. With `TRIBUNAL_REPLAY=path` in
 /// the environment it is not evaluated, and the saved history at `path` is checked instead. The warnings of a pass go to
 /// standard error.
@@ -38,12 +38,15 @@
 #[macro_export]
 macro_rules! assert_consistent {
     ($history:expr, $spec:expr, $model:expr $(,)?) => {
-        $crate::assert_consistent!($history, $spec, $model, $crate::Trial::new())
+        $crate::assert_consistent!($history, $spec, $model, $crate::testing::Trial::new())
     };
     ($history:expr, $spec:expr, $model:expr, $trial:expr $(,)?) => {{
         let (spec, trial) = (&$spec, $trial);
-        let place = $crate::Place { package: ::core::env!("CARGO_PKG_NAME"), module: ::core::module_path!() };
-        let calls = match $crate::replay(spec, &place) {
+        let place = $crate::macro_support::Place {
+            package: ::core::env!("CARGO_PKG_NAME"),
+            module: ::core::module_path!(),
+        };
+        let calls = match $crate::macro_support::replay(spec, &place) {
             ::core::option::Option::Some(saved) => saved,
             ::core::option::Option::None => $crate::Calls::from($history),
         };

@@ -2,10 +2,11 @@
 
 use super::context::Annotation;
 use super::statistics::Census;
-use crate::checker::engine::Recording;
-use crate::checker::limits::Stop;
-use crate::{History, Model, OpId, Outcome, Unknown};
+use crate::{History, Model, OpId, Outcome};
 use std::fmt::Write as _;
+use tribunal_checker::engine::Recording;
+use tribunal_checker::limits::Stop;
+use tribunal_checker::verdict::Unknown;
 use tribunal_explain::{Explanation, call_text};
 use tribunal_report::{Look, Note, WarningKind, draw, draw_proof, who, wrap};
 
@@ -50,7 +51,7 @@ pub(super) fn violation(
 /// The doubts about a violation. Those `of_recorder` are added to every kind of failure later.
 pub(super) fn warnings(notes: &[Note], of_recorder: &[String]) -> String {
     let is_doubt = |note: &&Note| match note {
-        Note::Unused(text) => !of_recorder.contains(text),
+        Note::Unused(text) => !of_recorder.iter().any(|own| own == &**text),
         note => note.warning_kind() == Some(WarningKind::SpecDeclaration),
     };
     let lines = notes.iter().filter(is_doubt).flat_map(|note| wrap(&note.labelled(), WIDTH - 2));

@@ -10,8 +10,8 @@
 //! linearizable has no linearizable continuation. Termination: each extension uses one of finitely many calls. Memory: the
 //! pending calls and at most [`CONFIGURATIONS`]. The set is exponential in the pending calls, or the monitor gives up.
 
-use crate::SequentialSpec;
 use std::collections::{BTreeMap, HashSet};
+use tribunal_checker::spec::SequentialSpec;
 
 /// The most configurations that are followed at a time.
 const CONFIGURATIONS: usize = 1 << 16;

@@ -12,8 +12,7 @@ use super::clock::{Clock, Stamp, Strict};
 use super::context::Annotation;
 use super::saved::Layout;
 use super::stream::{FileSink, Sink};
-use crate::checker::history::OperationLevel;
-use crate::{Outcome, SequentialSpec};
+use crate::Outcome;
 use serde_json::Value;
 use std::fmt;
 use std::io;
@@ -23,6 +22,8 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use surroundings::Surroundings;
+use tribunal_checker::history::OperationLevel;
+use tribunal_checker::spec::SequentialSpec;
 
 /// Records the calls of one test run. Clones record the same run.
 ///
@@ -364,7 +365,7 @@ impl<S: SequentialSpec> Pending<'_, S> {
     ///
     /// # Examples
     /// ```
-    /// use tribunal::checker::history::OperationLevel;
+    /// use tribunal_checker::history::OperationLevel;
     /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
     /// use tribunal::{Check, Model, Recorder};
     ///

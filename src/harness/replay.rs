@@ -6,8 +6,6 @@ use super::context::Context;
 use super::finding::{Finding, Violation};
 use super::saved::{Layout, Savable};
 use super::trial::{Place, Trial};
-use crate::checker::spec::BuiltInType;
-use crate::{Call, SequentialSpec};
 use serde_json::Value;
 use std::env;
 use std::fmt::Write as _;
@@ -15,6 +13,9 @@ use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+use tribunal_checker::engine::Call;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 use tribunal_explain::text::shell_word;
 
 /// A saved history to check instead of running the system.

@@ -9,8 +9,8 @@ use super::calls::Calls;
 use super::context::Context;
 use super::finding::Violation;
 use super::line::{self, Answer, Json};
+use crate::Outcome;
 use crate::announce::warn;
-use crate::{Call, Outcome};
 pub(super) use layout::Layout;
 use layout::{LaidOut, TYPED};
 use loss::Loss;
@@ -21,6 +21,7 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::path::Path;
 use thiserror::Error;
+use tribunal_checker::engine::Call;
 use tribunal_report::{Warning, WarningKind};
 
 /// Why a file of calls cannot be read.
@@ -250,8 +251,8 @@ impl<S: SavedSpec> Calls<S> {
     /// # Errors
     /// If a line is not in the native format, or the history is malformed.
     #[cfg(feature = "formats")]
-    pub fn history(&self) -> Result<crate::History, crate::formats::FormatError> {
-        use crate::formats::{Format, FormatError, ReadOptions, read_bytes};
+    pub fn history(&self) -> Result<crate::History, tribunal_formats::FormatError> {
+        use tribunal_formats::{Format, FormatError, ReadOptions, read_bytes};
         let mut bytes = Vec::new();
         self.savable().write(&mut bytes, None).map_err(|error| FormatError::io("calls", 0, &error))?;
         let options = ReadOptions::new().format(Format::Native);

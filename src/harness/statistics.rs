@@ -1,9 +1,10 @@
 //! What a history is made of, and whether it can prove anything.
 
 use super::calls::Calls;
-use crate::checker::engine::Recording;
-use crate::{Outcome, SequentialSpec};
+use crate::Outcome;
 use std::collections::HashSet;
+use tribunal_checker::engine::Recording;
+use tribunal_checker::spec::SequentialSpec;
 use tribunal_pipeline::{Concurrency, TimedCall};
 
 /// Counts of a history.

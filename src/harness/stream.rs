@@ -10,12 +10,12 @@ use super::chunk::Answered;
 use super::context::Annotation;
 use super::saved::Layout;
 use super::{SavedSpec, line, saved};
-use crate::SequentialSpec;
 use serde_json::Value;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::path::Path;
 use std::sync::OnceLock;
+use tribunal_checker::spec::SequentialSpec;
 
 /// Where events go besides memory. `text` is a buffer of the client's own.
 pub(super) trait Sink<S: SequentialSpec>: Send + Sync {

@@ -1,12 +1,14 @@
 //! How a test checks a recorded history, and the result. Anything but a well-founded yes is a failure.
 
 use super::statistics::{Census, Require};
-use crate::report::{Note, WarningKind};
-use crate::{CallError, Limits, Verdict};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 use thiserror::Error;
+use tribunal_checker::engine::CallError;
+use tribunal_checker::limits::Limits;
+use tribunal_checker::verdict::Verdict;
+use tribunal_report::{Note, WarningKind};
 
 /// The default limits. Without them a hard history would hang its test.
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -1,11 +1,12 @@
 //! The result of one history and one model.
 
-use super::{Note, Problem};
-use crate::{Certificate, History, Model, OpId, SpecKind, Witness};
+use super::{Problem, WarningKind};
+use crate::{History, Model, OpId, SpecKind};
 use std::fmt;
+use tribunal_checker::certificate::{Certificate, Witness};
 use tribunal_report::{Answer, NOTHING, Outcome};
 
-/// What a check came to.
+/// Whether a history satisfies a model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Verdict {
@@ -23,19 +24,11 @@ pub enum Verdict {
     Inapplicable,
 }
 
-/// Lets `verdict == tribunal::Verdict::Consistent` compile, although that variant of the engine's verdict holds a witness.
-impl<Consistent: Fn(Witness) -> crate::Verdict> PartialEq<Consistent> for Verdict {
-    fn eq(&self, _: &Consistent) -> bool {
-        matches!(self, Self::Consistent)
-    }
-}
-
 /// The result of one history and one model.
 #[derive(Clone, Copy)]
 pub struct ModelResult<'a> {
     pub(super) outcome: &'a Outcome,
     pub(super) history: Option<&'a History>,
-    pub(super) notes: &'a [Note],
 }
 
 impl<'a> ModelResult<'a> {
@@ -102,10 +95,10 @@ impl<'a> ModelResult<'a> {
         }
     }
 
-    /// Warnings and remarks. They change the exit code only under [`deny_warnings`](crate::Check::deny_warnings).
+    /// Warnings and remarks. A warning that is a [doubt](WarningKind::is_doubt) makes a pass inconclusive.
     #[must_use]
-    pub fn notes(&self) -> &'a [Note] {
-        self.notes
+    pub fn notes(&self) -> Vec<Note<'a>> {
+        self.outcome.notes.iter().map(Note).collect()
     }
 
     /// Why this is no pass, whatever the verdict.
@@ -185,5 +178,35 @@ impl<'a> Explanation<'a> {
 impl fmt::Display for Explanation<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0.text())
+    }
+}
+
+/// A warning or a remark. It displays as a sentence, whose wording may change.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Note<'a>(&'a tribunal_report::Note);
+
+impl Note<'_> {
+    /// Whether it is a reason to trust the verdict less.
+    #[must_use]
+    pub fn is_warning(self) -> bool {
+        self.0.is_warning()
+    }
+
+    /// Its kind, if it is a warning.
+    #[must_use]
+    pub fn warning_kind(self) -> Option<WarningKind> {
+        self.0.warning_kind()
+    }
+}
+
+impl fmt::Display for Note<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self.0, f)
+    }
+}
+
+impl fmt::Debug for Note<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self.0, f)
     }
 }

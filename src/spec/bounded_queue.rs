@@ -1,13 +1,13 @@
 //! A queue of fixed capacity that starts empty.
 
 use super::field;
-use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A first-in, first-out queue that rejects a value only when it is full, such as a ring buffer. No call waits. For a queue that
 /// blocks, use [`Channel`](super::Channel).

@@ -1,19 +1,19 @@
 //! A specification whose state is a map of cells, with a footprint for each operation.
 
-use crate::SequentialSpec;
-use crate::checker::limits::Stop;
-use crate::checker::spec::{CellMachine, Footprints};
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::OnceLock;
+use tribunal_checker::limits::Stop;
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{CellMachine, Footprints};
 
 /// Like [`Plain`](super::Plain), for a state that is a map from `K` to `V`. Each operation says which cells it touches, and
 /// footprints may overlap. Linearizability then costs about two steps for each operation, however many clients run,
 /// as long as few concurrent operations touch the same cells.
 ///
-/// An operation that reaches outside its footprint makes the check fail with [`CallError::Spec`](crate::CallError::Spec), which names
+/// An operation that reaches outside its footprint makes the check fail with [`CallError::Spec`](crate::record::CallError::Spec), which names
 /// the operation and the cell. Calls whose footprints say that they cannot matter are run too, to check that claim.
 ///
 /// # Examples

@@ -1,13 +1,13 @@
 //! A channel that starts empty and open.
 
 use super::field;
-use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A first-in, first-out channel with blocking calls and `close`. Messages that were sent before it closed can still be received.
 ///

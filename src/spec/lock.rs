@@ -1,8 +1,9 @@
 //! A lock that starts free.
 
-use crate::checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
-use crate::{Datum, Function, SequentialSpec, SpecKind};
+use crate::{Datum, Function, SpecKind};
 use serde::{Deserialize, Serialize};
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
 
 /// A lock with an owner. It is not reentrant, and each operation returns whether it succeeded.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

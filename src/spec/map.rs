@@ -2,13 +2,14 @@
 
 use super::names::Names;
 use super::{field, part};
-use crate::checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
-use crate::{Datum, Function, SequentialSpec, SpecKind};
+use crate::{Datum, Function, SpecKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
 
 /// A map whose operations return what the key held before, as those of [`BTreeMap`] do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

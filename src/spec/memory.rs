@@ -2,13 +2,13 @@
 
 use super::registers::Held;
 use super::{RegisterCall, RegisterCalls, field, part, wants_code};
-use crate::SequentialSpec;
-use crate::checker::spec::{BuiltInType, LockDetails};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, LockDetails};
 
 /// Registers and locks, for [`Model::Release`](crate::Model::Release) and
 /// [`Model::Entry`](crate::Model::Entry). A key that holds nothing reads as `None`.

@@ -1,10 +1,10 @@
 //! A plain sequential implementation, or a closure, as a specification.
 
 use super::{RegisterCall, RegisterCalls, part};
-use crate::SequentialSpec;
 use std::fmt;
 use std::fmt::Debug;
 use std::hash::Hash;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A specification made of closures, over states of type `T`.
 ///
@@ -124,7 +124,7 @@ impl<T, Op, Ret> Plain<T, Op, Ret> {
         self
     }
 
-    /// Which operations leave every state as it is. Calls with [versions](crate::Pending::ok_at) need this, because
+    /// Which operations leave every state as it is. Calls with [versions](crate::record::Pending::ok_at) need this, because
     /// each other operation must create a version.
     #[must_use]
     pub fn reads(mut self, reads: impl Fn(&Op) -> bool + Send + Sync + 'static) -> Self {

@@ -1,13 +1,13 @@
 //! Registers by key: the key-value store that most tests are about.
 
 use super::{RegisterCall, RegisterCalls, field, part};
-use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A key-value store with reads, writes and compare-and-set; a key that holds nothing reads as `None`, and writing `None`
 /// deletes it.

@@ -1,15 +1,15 @@
 //! A read-write lock that starts free.
 
-use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A lock for many readers or one writer. Each operation returns whether it succeeded. With `Write` and `Unlock` alone it is a
 /// blocking mutex; see [`Driver::only`](crate::Driver::only).
 ///
 /// It is not reentrant: an owner that holds it must unlock before it locks again. `TryRead` and `TryWrite` may always fail, because
-/// most locks give way to a thread that waits. For the same reason, a hand-written [`Scenario`](crate::Scenario) should release its
+/// most locks give way to a thread that waits. For the same reason, a hand-written [`Scenario`](crate::testing::Scenario) should release its
 /// read locks: the spec does not let a reader wait for ever behind a waiting writer.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 #[non_exhaustive]

@@ -1,8 +1,8 @@
 //! A counting semaphore.
 
-use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
 use serde::{Deserialize, Serialize};
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A counting semaphore. Permits have no owner, so any thread may add one. Each operation returns whether it succeeded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,13 +2,14 @@
 
 use super::names::Names;
 use super::{field, part};
-use crate::checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
-use crate::{Function, SequentialSpec, SpecKind};
+use crate::{Function, SpecKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
 
 /// A set whose operations return what those of [`BTreeSet`] do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,14 +1,14 @@
 //! Transactions on registers and lists, for testing databases.
 
 use super::{RegisterCalls, TransactionStep, field};
-use crate::SequentialSpec;
-use crate::checker::spec::BuiltInType;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
+use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::spec::SequentialSpec;
 
 /// A store with transactions: each reads and writes registers, and appends to lists. A key is a register or a list, never both;
 /// at first registers read as `None`, and lists are empty.

@@ -83,7 +83,7 @@ fn reading_ends_at_the_timeout() {
     ] {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         let args = [&["tribunal"], command, &["--timeout", "1ms"]].concat();
-        let code = tribunal::cli::Host::default().run(args, Endless(0), &mut out, &mut err);
+        let code = tribunal_cli::Host::default().run(args, Endless(0), &mut out, &mut err);
         let text = String::from_utf8([out, err].concat()).unwrap();
         assert!(code == 3 && text.contains("not read to its end"), "{command:?}: {code}: {text}");
     }

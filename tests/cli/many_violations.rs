@@ -5,8 +5,9 @@ use std::cell::Cell;
 use std::fs;
 use std::time::Duration;
 use tempfile::TempDir;
-use tribunal::checker::limits::Limits;
-use tribunal::{Model, formats};
+use tribunal::Model;
+use tribunal_checker::limits::Limits;
+use tribunal_formats as formats;
 use tribunal_pipeline::{Case, Guard, Pipeline, Question, Supervisor};
 use tribunal_report::Severity;
 

@@ -400,8 +400,8 @@ fn a_clock_that_contradicts_the_stream_is_told() {
 #[test]
 fn streams_come_in_the_encodings_of_files() {
     let utf16 = |text: &str| -> Vec<u8> { text.encode_utf16().flat_map(u16::to_le_bytes).collect() };
-    let marked = [&b"\xff\xfe"[..], &utf16(STALE)].concat();
-    for bytes in [marked, utf16(STALE)] {
+    let marked = format!("\u{feff}{STALE}");
+    for bytes in [utf16(&marked), marked.into_bytes()] {
         let output = tribunal(&["monitor"]).write_stdin(bytes).output().expect("the program runs");
         assert_eq!(output.status.code(), Some(1));
         assert!(String::from_utf8_lossy(&output.stdout).contains("line 8 proves it"));

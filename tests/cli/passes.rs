@@ -6,7 +6,8 @@ mod replay;
 use crate::schema::valid;
 use crate::support::{CONSISTENT, folder, holds, objects, run_in};
 use std::path::Path;
-use tribunal::{Check, Model, Witness};
+use tribunal::{Check, Model};
+use tribunal_checker::certificate::Witness;
 use tribunal_explain::make::{JUSTIFIED, justify};
 
 #[test]

@@ -264,16 +264,6 @@ fn drawings_fit_the_terminal() {
     assert!(checks.lines().count() > 20 && checks.lines().all(|line| line.len() <= 40), "{text}");
 }
 
-/// The items of `tribunal-quorum` have older paths, which programs use. Each leads to the same types.
-#[test]
-fn older_paths_lead_to_the_crate() {
-    use tribunal::checker::quorum::{Limits, QuorumSystem, Verdict, judge};
-
-    let system: tribunal_checker::quorum::QuorumSystem = QuorumSystem::majority(3).unwrap();
-    let rules = tribunal_quorum::Protocol::Register.into();
-    assert_eq!(judge(&system, &rules, &Limits::default()).unwrap().verdict, Verdict::Safe);
-}
-
 #[test]
 fn a_zone_that_is_spelt_in_two_ways_is_a_warning() {
     for (zone, warns) in [("US_West", true), ("us-west", false), ("us-east", false)] {

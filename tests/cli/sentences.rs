@@ -23,7 +23,7 @@ use tribunal_tiers::{by_tier, cases};
 fn run(command: &str, input: String) -> Vec<Value> {
     let mut out = Vec::new();
     let args = ["tribunal"].into_iter().chain(command.split_whitespace());
-    tribunal::cli::Host::default().run(args, std::io::Cursor::new(input), &mut out, &mut Vec::new());
+    tribunal_cli::Host::default().run(args, std::io::Cursor::new(input), &mut out, &mut Vec::new());
     objects(&String::from_utf8(out).unwrap())
 }
 

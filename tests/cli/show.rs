@@ -4,7 +4,8 @@ use crate::support::{VIOLATED, folder, run_in};
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tribunal::spec::Plain;
-use tribunal::{Model, Recorder, Trial, assert_consistent};
+use tribunal::testing::Trial;
+use tribunal::{Model, Recorder, assert_consistent};
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, serde::Serialize, serde::Deserialize)]
 enum Op {

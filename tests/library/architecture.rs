@@ -161,8 +161,7 @@ fn entry_points_get_their_verdicts_from_the_pipeline() {
 
     let commands =
         ["check", "profile", "shrink", "merge", "run"].map(|name| format!("cli/src/commands/{name}"));
-    let own_checks =
-        ["engine::check", "engine::answer", "engine::profile", "explain::make", "try_get_matches_from"];
+    let own_checks = ["engine::check", "engine::profile", "explain::make", "try_get_matches_from"];
     assert_never_names(&commands.each_ref().map(String::as_str), &own_checks, "use the pipeline");
 }
 
@@ -233,19 +232,6 @@ fn debug_and_release_builds_run_the_same_checks() {
 
     let next_to_users = ["src", "formats/src", "checker/rhai/src", "checker/src/problem/calls"];
     assert_never_names(&next_to_users, &["debug_assert"], "check input and specs in every build");
-}
-
-#[test]
-fn a_match_on_every_variant_is_held_to_that() {
-    for file in crates().values().flat_map(|one| sources(&one.folder.join("src"))) {
-        let text = fs::read_to_string(&file).expect("a source");
-        let has_last_arm = text.contains("_ => tribunal_base::unlisted_variant()");
-        assert!(
-            !has_last_arm || text.contains("#[deny(clippy::wildcard_enum_match_arm)]"),
-            "{}",
-            file.display()
-        );
-    }
 }
 
 /// What a recording may contain besides operations and their times. `problem` turns it into windows and orders, and the checking

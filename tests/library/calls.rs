@@ -3,17 +3,17 @@
 use crate::simulation::{Shape, simulate};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::report::{Note, Verdict, WarningKind};
+use tribunal::record::{Call, SavedSpec};
+use tribunal::report::{Verdict, WarningKind};
 use tribunal::spec::{
     BoundedQueue, BoundedQueueRet, Cells, Channel, ChannelOp, ChannelRet, Counter, Footprint, Lock, Map,
     Plain, PriorityQueue, Queue, RegisterCall, Registers, RegistersOp, RegistersRet, RwLock, RwLockOp,
     Semaphore, SemaphoreOp, Set, Stack, Step, Transaction, Transactions,
 };
-use tribunal::{
-    Call, Calls, Check, Failure, Limits, Log, Model, Outcome, Recorder, Report, Require, SavedSpec, SpecKind,
-    Trial, Workload,
-};
+use tribunal::testing::{Failure, Limits, Require, Trial, Workload};
+use tribunal::{Calls, Check, Log, Model, Outcome, Recorder, Report, SpecKind};
+use tribunal_checker::advice::Notice;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 const CORE: [Model; 11] = [
@@ -75,14 +75,14 @@ fn make_stale<S: SavedSpec>(spec: &S, calls: &mut [Call<S::Op, S::Ret>], results
 
 /// The verdicts, notes, problems and exit code. A file names an operation by its line, and calls by its index. The notes about
 /// how a file was read do not count, nor that about ignored locks, which the steps of a spec do check.
-fn answers(report: &Report, of_reader: &[String], has_hints: bool) -> (Vec<String>, u8) {
+fn answers(report: &Report, of_reader: &[Notice], has_hints: bool) -> (Vec<String>, u8) {
     let place = regex_lite::Regex::new(r"((on|in) )?(line|operation) \d+").unwrap();
     let results = report.results().map(|result| {
-        let notes = result.notes().iter().filter(|_| result.verdict() != Verdict::Error);
-        let notes = notes.filter(|note| has_hints || !matches!(note, Note::Mistake(..)));
-        let notes = notes
-            .map(Note::to_string)
-            .filter(|note| !of_reader.contains(note) && !note.contains("--spec mutex"));
+        let notes = result.notes().into_iter().filter(|_| result.verdict() != Verdict::Error);
+        let notes = notes.filter(|note| has_hints || !format!("{note:?}").starts_with("Mistake"));
+        let notes = notes.map(|note| note.to_string()).filter(|note| {
+            !of_reader.iter().any(|own| own.to_string() == *note) && !note.contains("--spec mutex")
+        });
         let notes = Vec::from_iter(notes.map(|note| place.replace_all(&note, "").into_owned()));
         let problems = Vec::from_iter(result.problems().iter().map(|problem| problem.kind));
         format!("{}: {:?} {problems:?} {notes:?}", result.model(), result.verdict())
@@ -263,8 +263,12 @@ fn steps_that_only_a_result_has_are_checked() {
                 "{calls:?}"
             );
 
-            let bare = tribunal::check(&calls, &spec, model, &Limits::default()).unwrap();
-            assert_eq!(matches!(bare, tribunal::Verdict::Violated(_)), expected == 1, "{calls:?}");
+            let bare = tribunal::testing::check(&calls, &spec, model, &Limits::default()).unwrap();
+            assert_eq!(
+                matches!(bare, tribunal_checker::verdict::Verdict::Violated(_)),
+                expected == 1,
+                "{calls:?}"
+            );
             codes.push(expected);
         }
     }
@@ -431,8 +435,13 @@ fn a_session_survives_timeouts_and_a_pass_counts_the_split_clients() {
         for report in [check.calls(&recorder.finish(), &Store::new()), check.file(&path)] {
             for result in report.results() {
                 let is_split = !is_session && timeouts > 0;
-                assert_eq!(result.verdict() == tribunal::Verdict::Consistent, is_split, "{report}");
-                assert_eq!(result.notes().contains(&Note::SplitClients(timeouts)), is_split, "{report}");
+                assert_eq!(result.verdict() == Verdict::Consistent, is_split, "{report}");
+                let split = format!("warning: {timeouts} timeout");
+                assert_eq!(
+                    result.notes().iter().any(|note| note.to_string().starts_with(&split)),
+                    is_split,
+                    "{report}"
+                );
             }
         }
     }
@@ -479,7 +488,9 @@ fn a_vacuous_model_is_not_among_the_strongest() {
     let report = Check::profile().calls(&calls, &memory());
     let history = report.results().find_map(|result| result.history()).unwrap();
 
-    let profile = tribunal::checker::engine::profile(history, &[], &tribunal::Options::default()).unwrap();
+    let profile =
+        tribunal_checker::testing::full_profile(history, &[], &tribunal_checker::engine::Options::default())
+            .unwrap();
     assert!(!profile.strongest.contains(&Model::MONOTONIC_WRITES));
     assert!(
         report

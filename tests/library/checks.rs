@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
-use tribunal::checker::history::Datum;
-use tribunal::formats::{Format, Mapping, ReadOptions, read_bytes};
 use tribunal::report::{AnomalyKind, ModelResult, Note, ProblemKind, Verdict, WarningKind};
 use tribunal::spec::{Queue, QueueOp, Registers, RegistersOp, RegistersRet};
 use tribunal::{Check, Log, Model, Outcome, Recorder, Report, SpecKind, quorum};
+use tribunal_checker::history::Datum;
+use tribunal_formats::{Format, Mapping, ReadOptions, read_bytes};
 
 type Store = Registers<String, u32>;
 

@@ -1,6 +1,7 @@
 //! The verifier of claims about typed calls.
 
-use tribunal::{Outcome, SequentialSpec};
+use tribunal::Outcome;
+use tribunal::spec::SequentialSpec;
 use tribunal_claims::Fault;
 use tribunal_claims::calls::{CallOrder, Recorded};
 

@@ -3,10 +3,12 @@
 mod parts;
 
 use crate::simulation::{Shape, simulate};
-use tribunal::checker::history::OperationLevel;
+use tribunal::record::{Call, CallCrash};
 use tribunal::report::{Verdict, WarningKind};
 use tribunal::spec::{Plain, RegisterCall};
-use tribunal::{Call, CallCrash, Calls, Check, Limits, Model, Outcome, Recorder, Report, check};
+use tribunal::testing::{Limits, check};
+use tribunal::{Calls, Check, Model, Outcome, Recorder, Report};
+use tribunal_checker::history::OperationLevel;
 use tribunal_tiers::cases;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

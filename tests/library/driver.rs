@@ -18,11 +18,11 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicI64, AtomicU32};
 use std::thread::yield_now;
 use std::time::Duration;
-use tribunal::Failure;
 use tribunal::spec::{
     Counter, CounterOp, Lock, LockOp, Map, MapOp, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, Set,
     SetOp, Stack, StackOp,
 };
+use tribunal::testing::Failure;
 use tribunal_tiers::by_tier;
 
 /// How far a test shrinks must not depend on the load of the machine.

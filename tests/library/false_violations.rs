@@ -7,7 +7,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use tribunal::record::Calls;
 use tribunal::spec::SequentialSpec;
 use tribunal::testing::{Limits, Require, Trial, check};
-use tribunal::{Check, Model, Recorder, Verdict, assert_consistent};
+use tribunal::{Check, Model, Recorder, assert_consistent};
+use tribunal_checker::verdict::Verdict;
 
 const BUG: &str = "bug in tribunal";
 

@@ -4,10 +4,13 @@ use crate::simulation::{Shape, simulate};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashSet};
 use std::process::Command;
+use tribunal::record::{Call, CallError, Seen};
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Cells, Footprint, View};
-use tribunal::{
-    Call, CallError, Limits, Model, Outcome, Recorder, Seen, SequentialSpec, Verdict, Witness, check,
-};
+use tribunal::testing::{Limits, check};
+use tribunal::{Model, Outcome, Recorder};
+use tribunal_checker::certificate::Witness;
+use tribunal_checker::verdict::Verdict;
 use tribunal_tiers::{by_tier, cases};
 
 /// A function, two names and a value.

@@ -3,8 +3,11 @@
 use crate::simulation::{Shape, simulate};
 use fastrand::Rng;
 use tribunal::record::{Call, Calls, Outcome};
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Map, MapOp, Queue, QueueOp, Registers, RegistersOp, RegistersRet, SpecValue};
-use tribunal::{Check, Datum, Limits, Model, SequentialSpec, Verdict, check};
+use tribunal::testing::{Limits, check};
+use tribunal::{Check, Datum, Model};
+use tribunal_checker::verdict::Verdict;
 use tribunal_tiers::cases;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -2,9 +2,7 @@
 
 #![expect(unused_imports, reason = "importing a name shows that it exists")]
 
-use tribunal::checker::certificate::rules;
 use tribunal::checker::engine::check_calls;
-use tribunal::checker::model::clocks;
 #[cfg(feature = "formats")]
 use tribunal::formats::{Mapping, read_path};
 #[cfg(feature = "quorum")]

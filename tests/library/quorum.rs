@@ -4,7 +4,8 @@ mod guarantees;
 mod register;
 
 use std::process::{Command, Output};
-use tribunal::quorum::{MAX_REPLICAS, check};
+use tribunal::quorum::check;
+use tribunal_quorum::MAX_REPLICAS;
 
 fn program(n: u64, r: u64, w: u64, format: &str) -> Output {
     let arguments = format!("quorum -n {n} -r {r} -w {w} --format {format}");

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use tribunal::record::{Call, SavedSpec};
 use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, Registers, RegistersOp, RegistersRet, Step, Transaction, Transactions};
 use tribunal::spec::{Queue, QueueOp};
-use tribunal::{Call, Calls, Check, Log, Model, Outcome, Report, SavedSpec};
+use tribunal::{Calls, Check, Log, Model, Outcome, Report};
 
 const CONSISTENT: u8 = 0;
 const VIOLATED: u8 = 1;

@@ -3,14 +3,15 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::formats::Mapping;
-use tribunal::report::{Note, ProblemKind, Verdict, WarningKind};
+use tribunal::report::{ProblemKind, Verdict, WarningKind};
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
+use tribunal::testing::{Failure, Require, Trial};
 use tribunal::{
-    Check, Datum, Failure, Function, History, HistoryBuilder, Micro, Model, OpId, Operation, Recorder,
-    Report, Require, SpecKind, Trial,
+    Check, Datum, Function, History, HistoryBuilder, Micro, Model, OpId, Operation, Recorder, Report,
+    SpecKind,
 };
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_formats::Mapping;
 
 /// One process writes each of 1 to 3, and after each write another reads the next of these values.
 fn serial(reads: [i64; 3]) -> History {
@@ -110,7 +111,12 @@ fn only_a_model_with_real_time_asks_for_overlap() {
 
     for (model, asks) in [(Model::Linearizable, true), (Model::Sequential, false), (Model::Causal, false)] {
         let report = Check::new(model).history(&serial([1, 2, 3]));
-        assert_eq!(report.results().next().unwrap().notes().contains(&Note::NoOverlap), asks, "{model}");
+        let notes = report.results().next().unwrap().notes();
+        assert_eq!(
+            notes.iter().any(|note| note.warning_kind() == Some(tribunal::report::WarningKind::NoOverlap)),
+            asks,
+            "{model}"
+        );
 
         let passed = Trial::new().check(&calls, &Registers::new(), model);
         assert_eq!(passed.is_err(), asks, "{model}");

@@ -1,6 +1,8 @@
 //! Histories of a simulated object that is linearizable, unless a result is falsified.
 
-use tribunal::{Call, Outcome, SequentialSpec};
+use tribunal::Outcome;
+use tribunal::record::Call;
+use tribunal::spec::SequentialSpec;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Shape {

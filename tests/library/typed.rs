@@ -3,10 +3,12 @@
 use crate::simulation::{Shape, simulate};
 use std::collections::VecDeque;
 use std::time::Duration;
+use tribunal::record::Call;
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Counter, Lock, Map, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, Set, Stack};
-use tribunal::{
-    Call, Calls, Failure, Limits, Model, Require, SequentialSpec, Trial, Verdict, Workload, check,
-};
+use tribunal::testing::{Failure, Limits, Require, Trial, Workload, check};
+use tribunal::{Calls, Model};
+use tribunal_checker::verdict::Verdict;
 use tribunal_tiers::{by_tier, cases};
 
 /// Checks random histories with a spec, and with its steps alone.

@@ -4,8 +4,10 @@ use crate::simulation::{Shape, simulate};
 use fastrand::Rng;
 use regex_lite::Regex;
 use std::collections::{BTreeMap, BTreeSet};
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Lock, Map, Memory, MemoryOp, MemoryRet, Plain, PriorityQueue, PriorityQueueOp};
-use tribunal::{Calls, Check, Model, Report, SequentialSpec, Workload};
+use tribunal::testing::Workload;
+use tribunal::{Calls, Check, Model, Report};
 use tribunal_tiers::cases;
 
 const THREADS: [u32; 9] = [1, 2, 3, 1, 2, 3, 1, 2, 3];

@@ -5,8 +5,11 @@
 
 use serde::{Deserialize, Serialize};
 use std::path::Path;
+use tribunal::record::{Call, SavedSpec};
 use tribunal::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use tribunal::{Call, Calls, Limits, Model, Outcome, Recorder, SavedSpec, Verdict, check};
+use tribunal::testing::{Limits, check};
+use tribunal::{Calls, Model, Outcome, Recorder};
+use tribunal_checker::verdict::Verdict;
 
 /// What is done with the files in a folder.
 #[derive(Clone, Copy)]

@@ -1,10 +1,10 @@
 //! The verifier translates certificates of an earlier numbering. No forged certificate passes that way.
 
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::certificate::{Certificate, Refutation, Witness};
-use tribunal::checker::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Value};
-use tribunal::checker::model::Model;
-use tribunal::checker::spec::SpecKind;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::certificate::{Certificate, Refutation, Witness};
+use tribunal_checker::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Value};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
 
 /// Enqueues 1 and 2, and then drains.
 fn drained(taken: &[i64]) -> History {

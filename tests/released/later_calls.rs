@@ -1,8 +1,8 @@
 //! Saved calls with transactions, versions, levels and crashes, which the oldest release lacks.
 
 use crate::calls::{Files, Store};
-use tribunal::checker::history::OperationLevel;
 use tribunal::spec::{RegistersOp, RegistersRet, Step, Transaction, Transactions};
+use tribunal_checker::history::OperationLevel;
 
 pub(crate) fn hold(files: Files<'_>) {
     files.hold("transactions", &Transactions::<String, u32>::new(), "serializable", |recorder| {

@@ -19,7 +19,8 @@ use calls::{Files, Store};
 use deltas::releases;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use tribunal::{Calls, Model, Trial, assert_consistent};
+use tribunal::testing::Trial;
+use tribunal::{Calls, Model, assert_consistent};
 
 fn command(folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_tribunal"));

@@ -1,11 +1,12 @@
 //! Saved calls of the specs for collections, counters and locks, which came with `Driver`.
 
 use crate::calls::Files;
+use tribunal::Recorder;
+use tribunal::record::SavedSpec;
 use tribunal::spec::{
     Counter, CounterOp, Lock, LockOp, Map, MapOp, PriorityQueue, PriorityQueueOp, Queue, QueueOp, Set, SetOp,
     Stack, StackOp,
 };
-use tribunal::{Recorder, SavedSpec};
 
 /// Records calls that do not overlap.
 fn in_turn<S: SavedSpec, const N: usize>(recorder: &Recorder<S>, calls: [(S::Op, S::Ret); N]) {

@@ -36,7 +36,7 @@ fn a_malformed_script_gets_an_error_with_its_line() {
     ] {
         replay(&lab, format!("{TABLE}{lines}"), "").assert(2, error);
     }
-    replay(&lab, b"-- a\n-- \xff\xff\xff", "").assert(2, "s.sql:2: this is neither UTF-8");
+    replay(&lab, b"-- a\n-- \xff\xff\xff", "").assert(2, "s.sql: line 2 is not valid UTF-8");
 }
 
 #[test]

@@ -2,8 +2,11 @@
 
 use serde::Deserialize;
 use std::error::Error;
+use tribunal::record::Call;
 use tribunal::spec::{Cells, Footprint, Plain, View};
-use tribunal::{Call, Limits, Model, Outcome, Verdict, check};
+use tribunal::testing::{Limits, check};
+use tribunal::{Model, Outcome};
+use tribunal_checker::verdict::Verdict;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]

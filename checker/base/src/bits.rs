@@ -56,6 +56,7 @@ pub type Slots = u128;
 
 /// A set that fits in one integer. `&`, `|` and `!` intersect, join and invert such sets.
 pub trait Small: Copy + Eq + BitAnd<Output = Self> + BitOr<Output = Self> + Not<Output = Self> {
+    /// The set without members.
     const EMPTY: Self;
 
     /// The set with this member alone.

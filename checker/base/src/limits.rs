@@ -9,26 +9,16 @@ mod purpose;
 mod saved;
 mod scope;
 
-#[doc(hidden)]
 pub use allowance::Allowance;
-#[doc(hidden)]
 pub use asked::{Premise, applies, ask_for_answer, is_left_out, is_used, search_by, try_ask};
-#[doc(hidden)]
 pub use guard::in_time;
-#[doc(hidden)]
 pub use guard::{GRACE, watched};
-#[doc(hidden)]
 pub use procedures::{Asked, Procedures};
-#[doc(hidden)]
 pub use purpose::Purpose;
-#[doc(hidden)]
 pub use saved::Running;
-#[doc(hidden)]
 pub use saved::SavedSearches;
-#[doc(hidden)]
 pub use scope::apart;
 pub(crate) use scope::is_alone;
-#[doc(hidden)]
 pub use scope::{Here, ask, ask_at, ask_for, within};
 
 use std::fmt;
@@ -64,6 +54,8 @@ pub enum Stop {
     Budget,
     /// A stream continued with something that cannot be checked without operations that were already dropped.
     Forgotten,
+    /// Only the last calls of a killed run show a violation, and its history lacks the calls that were in flight.
+    Killed,
     /// The engine found a violation that the verifier refutes.
     Bug,
 }
@@ -78,6 +70,7 @@ impl Stop {
             Self::Interrupted => "interrupted",
             Self::Budget => "budget",
             Self::Forgotten => "forgotten",
+            Self::Killed => "killed",
             Self::Bug => "bug",
         }
     }
@@ -91,7 +84,6 @@ impl fmt::Display for Stop {
 
 /// The clock and the interruption of a [`Meter`].
 #[derive(Clone, Default, Debug)]
-#[doc(hidden)]
 pub struct Watch {
     deadline: Option<Instant>,
     interrupt: Option<Arc<AtomicBool>>,
@@ -105,7 +97,6 @@ impl Watch {
     }
 
     /// The limit that is reached, if any.
-    #[doc(hidden)]
     pub fn over(&self) -> Option<Stop> {
         if self.interrupt.as_ref().is_some_and(|flag| flag.load(Ordering::Relaxed)) {
             return Some(Stop::Interrupted);
@@ -143,7 +134,6 @@ impl Rank {
 
 /// What a check has spent: shared by its threads.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Meter {
     watch: Watch,
     memory: u64,
@@ -180,7 +170,6 @@ impl Meter {
     }
 
     /// The same limits for a procedure that may do only so much work. A unit is about one look at a state.
-    #[doc(hidden)]
     pub fn with_work(&self, most: u64) -> Self {
         Self {
             watch: self.watch.clone(),
@@ -200,7 +189,6 @@ impl Meter {
     ///
     /// # Errors
     /// Also [`Stop::Budget`], if the work is used up.
-    #[doc(hidden)]
     pub fn spend(&self, work: usize) -> Result<(), Stop> {
         self.work.0.fetch_add(work as u64, Ordering::Relaxed);
         if self.worked() > self.work.1 { Err(Stop::Budget) } else { self.check() }
@@ -208,7 +196,6 @@ impl Meter {
 
     /// Tells the [`Allowance`] of work in steps of a search that has few operations in flight. A look must
     /// follow.
-    #[doc(hidden)]
     pub fn report_steps(&self, steps: usize) {
         if let Some(allowance) = &self.allowance {
             allowance.take_steps(steps);
@@ -216,37 +203,31 @@ impl Meter {
     }
 
     /// The work that was [spent](Self::spend).
-    #[doc(hidden)]
     pub fn worked(&self) -> u64 {
         self.work.0.load(Ordering::Relaxed)
     }
 
     /// The work that may still be [spent](Self::spend).
-    #[doc(hidden)]
     pub fn work_left(&self) -> u64 {
         self.work.1.saturating_sub(self.worked())
     }
 
     /// The same meter for a check with another purpose.
-    #[doc(hidden)]
     pub fn for_purpose(self, purpose: Purpose) -> Self {
         Self { purpose, ..self }
     }
 
     /// What the caller needs of the check.
-    #[doc(hidden)]
     pub fn purpose(&self) -> Purpose {
         self.purpose
     }
 
     /// The same meter, with a place where long searches save their state.
-    #[doc(hidden)]
     pub fn saving(self, saved: Option<&Arc<SavedSearches>>) -> Self {
         Self { saved: saved.cloned(), ..self }
     }
 
     /// Where long searches save their state.
-    #[doc(hidden)]
     pub fn saved(&self) -> Option<&SavedSearches> {
         self.saved.as_deref()
     }
@@ -282,7 +263,6 @@ impl Meter {
     }
 
     /// A watch for time and interruption only, for work that does not need the rest of the meter.
-    #[doc(hidden)]
     pub fn watch(&self) -> Watch {
         self.watch.clone()
     }
@@ -294,7 +274,6 @@ impl Meter {
     }
 
     /// What is left of the limits with which the meter started.
-    #[doc(hidden)]
     pub fn rest_of(&self, limits: &Limits) -> Limits {
         Limits { timeout: self.left(), ..limits.clone() }
     }
@@ -325,7 +304,6 @@ impl Meter {
     ///
     /// # Errors
     /// As [`charge`](Self::charge).
-    #[doc(hidden)]
     pub fn recharge(&self, charged: &mut usize, now: usize) -> Result<(), Stop> {
         let before = std::mem::replace(charged, now);
         if now > before {
@@ -336,13 +314,11 @@ impl Meter {
     }
 
     /// Records that some tables have grown or shrunk, without checking the limit.
-    #[doc(hidden)]
     pub fn shift(&self, before: u64, now: u64) {
         self.add_bytes(now.wrapping_sub(before));
     }
 
     /// Whether more is taken than the limit allows.
-    #[doc(hidden)]
     pub fn is_full(&self) -> bool {
         self.spent() > self.memory
     }
@@ -361,7 +337,6 @@ impl Meter {
 
 /// The bytes that a procedure's tables take. They are refunded when it ends.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Charged<'a> {
     meter: &'a Meter,
     bytes: usize,
@@ -369,7 +344,6 @@ pub struct Charged<'a> {
 
 impl<'a> Charged<'a> {
     /// Starts with no bytes charged.
-    #[doc(hidden)]
     pub fn new(meter: &'a Meter) -> Self {
         Self { meter, bytes: 0 }
     }
@@ -378,7 +352,6 @@ impl<'a> Charged<'a> {
     ///
     /// # Errors
     /// If that is over the limit.
-    #[doc(hidden)]
     pub fn now(&mut self, bytes: usize) -> Result<(), Stop> {
         let before = std::mem::replace(&mut self.bytes, bytes);
         if bytes > before {

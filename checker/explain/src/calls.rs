@@ -5,7 +5,7 @@ mod outline;
 mod refuted;
 mod scene;
 
-pub use encoded::{justify_in_own_words, remove_ranks};
+pub use encoded::{justify_in_own_words, without_ranks};
 pub use outline::{Outline, OutlinedCall, outline, saved_explanation};
 pub use refuted::has_legal_order;
 

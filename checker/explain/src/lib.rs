@@ -6,7 +6,7 @@
 //! timeout can make a message depend on the clock.
 //!
 //! This crate is internal, and has no stable API.
-#![doc(hidden)]
+#![expect(missing_docs, reason = "the crate is internal")]
 
 mod calls;
 mod census;
@@ -44,7 +44,7 @@ pub use tribunal_checker::engine::{Labelling, Lattice, Missing};
 /// Makes explanations.
 pub mod make {
     pub use crate::calls::{
-        explain_calls, has_legal_order, in_own_words, justify_in_own_words, outline, remove_ranks,
+        explain_calls, has_legal_order, in_own_words, justify_in_own_words, outline, without_ranks,
     };
     pub use crate::census::Census;
     pub use crate::explain::explain;

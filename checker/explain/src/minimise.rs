@@ -3,7 +3,7 @@
 use crate::subject::Subject;
 use crate::used_up;
 use tribunal_checker::certificate::{OneStep, Refutation};
-use tribunal_checker::engine::{Options, check_for, crashed};
+use tribunal_checker::engine::{Options, Request, check, crashed};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome};
 use tribunal_checker::isolation::has_counts;
 use tribunal_checker::limits::{Limits, Meter, Purpose};
@@ -187,7 +187,7 @@ pub(crate) fn part_of_steps(subject: Subject<'_>, steps: &Steps, limits: &Limits
 
     let (prefix, options) = (history.subset(&steps.operations, &pending), bounded(subject, limits));
     let Verdict::Violated(refutation) =
-        check_for(Purpose::FULL.briefly(), &prefix, model, &options.check).ok()?.verdict
+        check(&prefix, model, Request::new(&options.check, Purpose::FULL.briefly())).ok()?.verdict
     else {
         return None;
     };

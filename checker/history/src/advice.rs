@@ -9,6 +9,7 @@ mod setting;
 pub use phrase::{Phrase, at_line, say};
 pub use setting::Setting;
 
+use crate::remark::Remark;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::ops::Deref;
@@ -17,7 +18,7 @@ use tribunal_base::files::Files;
 /// Who reads a message.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub enum Audience {
-    /// A user of the command line. JSON and the released types always have this wording.
+    /// A user of the command line. JSON always has this wording.
     #[default]
     Program,
     /// A caller of `Check`.
@@ -53,6 +54,12 @@ impl Remedy {
         Self { cases, ..self }
     }
 
+    /// Puts some words in front of it, such as the file that it is about.
+    #[must_use]
+    pub fn after(self, opening: impl Into<Phrase>) -> Self {
+        Self { action: opening.into() + self.action, ..self }
+    }
+
     /// Some remedies on one line. An audience gets only those that it can follow.
     pub fn inline(remedies: &[Self], audience: Audience) -> String {
         let mut line = String::new();
@@ -82,7 +89,7 @@ pub struct Message {
     cause: Phrase,
     remedies: Vec<Remedy>,
     audience: Audience,
-    /// All of it on one line, because released functions lend that text.
+    /// All of it on one line, which it dereferences to.
     line: String,
 }
 
@@ -186,15 +193,15 @@ impl MessageParts {
     }
 }
 
-/// What a reader says about a history that it could read.
+/// What a reader or the engine says about a history, beside its verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notice {
-    /// How the input was read.
+    /// How the input was read or checked.
     Note(Message),
     /// A part of the input, or an option, was not used.
     Warning(Message),
-    /// One of the notes of a `Recording` that a caller has made.
-    Text(String),
+    /// What the engine saw in the history, although the model allows it.
+    Observed(Remark),
 }
 
 impl<T: Into<Message>> From<T> for Notice {
@@ -203,13 +210,13 @@ impl<T: Into<Message>> From<T> for Notice {
     }
 }
 
-/// This is its form among the notes of a `Recording`.
+/// Checkpoints identify a history by this text too, so it must not change.
 impl fmt::Display for Notice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Note(message) => f.write_str(message),
             Self::Warning(message) => write!(f, "warning: {message}"),
-            Self::Text(text) => f.write_str(text),
+            Self::Observed(remark) => remark.fmt(f),
         }
     }
 }

@@ -26,14 +26,12 @@ pub struct Anomalies {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lower_bounds: bool,
     /// The reads that ended before their write began, beyond the clock error. Only in a result of this run.
-    #[doc(hidden)]
     #[serde(skip)]
     pub early_reads: usize,
     /// Why a kind could not be measured. The wording may change.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unmeasured: BTreeMap<AnomalyKind, String>,
     /// Those reasons that have remedies. Only in a result of this run.
-    #[doc(hidden)]
     #[serde(skip)]
     pub unmeasured_advice: BTreeMap<AnomalyKind, Message>,
     /// The first read of each kind that occurs, as its 0-based position among the operations.
@@ -46,21 +44,18 @@ pub struct Anomalies {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_unit: Option<String>,
     /// Only in a profile of this run.
-    #[doc(hidden)]
     #[serde(skip)]
     pub breakdown: Breakdown,
 }
 
 impl Anomalies {
     /// Says why a kind could not be measured.
-    #[doc(hidden)]
     pub fn leave_unmeasured(&mut self, kind: AnomalyKind, why: &Message) {
         self.unmeasured.insert(kind, why.to_string());
         self.unmeasured_advice.insert(kind, why.clone());
     }
 
     /// Why a kind could not be measured.
-    #[doc(hidden)]
     pub fn why_unmeasured(&self, kind: AnomalyKind) -> Option<Message> {
         let text = self.unmeasured.get(&kind)?;
         Some(self.unmeasured_advice.get(&kind).cloned().unwrap_or_else(|| Message::new(text)))
@@ -82,7 +77,6 @@ impl Anomalies {
 /// The newer write that a read has missed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Debug)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum AnomalyKind {
     /// A successful write that ended before the read began.
     Stale,
@@ -99,7 +93,6 @@ pub enum AnomalyKind {
 }
 
 impl AnomalyKind {
-    #[doc(hidden)]
     pub const ALL: [Self; 6] = [
         Self::Stale,
         Self::ReadYourWrites,
@@ -132,7 +125,6 @@ impl fmt::Display for AnomalyKind {
 /// Why the value of a read does not name one write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Debug)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Uncounted {
     /// Several writes have the value. The initial value is a write, and a delete writes `null`.
     RepeatedValue,
@@ -159,7 +151,6 @@ pub struct StalenessDistribution {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cdf: Vec<(f64, usize)>,
     /// The times are no measurements, as in a textbook figure. Reports for people leave such a staleness out.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub made_up: bool,
 }

@@ -3,7 +3,6 @@
 //! All evidence uses operation ids. An `info` operation appears everywhere in a certificate (it happened) or nowhere.
 
 mod cases;
-#[doc(hidden)]
 pub mod json;
 pub mod rules;
 mod visibility;
@@ -17,7 +16,6 @@ use crate::model::Model;
 use tribunal_base::sort::Sort;
 
 /// A core of at most this many operations can be checked by enumerating orders. Larger cores are marked as exhausted.
-#[doc(hidden)]
 pub const ENUMERABLE: usize = 12;
 
 /// Evidence for either verdict.
@@ -34,7 +32,6 @@ pub type ReadsFrom = Vec<(OpId, Option<OpId>)>;
 
 /// Evidence of consistency.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Witness {
     /// One view of all operations: strict, linearizable, sequential.
     View(Vec<OpId>),
@@ -140,7 +137,6 @@ pub struct View {
 
 /// Evidence of violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Refutation {
     /// Forced orders that form a cycle.
     Cycle {
@@ -211,13 +207,11 @@ impl Refutation {
     }
 
     /// Operations that violate the model by themselves.
-    #[doc(hidden)]
     pub fn core(operations: Vec<OpId>, exhausted: bool) -> Self {
         Self::Core { operations, pending: Vec::new(), stuck: None, longest: Vec::new(), exhausted }
     }
 
     /// The same refutation with other ids.
-    #[doc(hidden)]
     pub fn renamed(&self, name: &dyn Fn(OpId) -> OpId) -> Self {
         let all = |ops: &[OpId]| -> Vec<OpId> { ops.iter().map(|&op| name(op)).collect() };
         let edge = |edge: &Edge| {
@@ -262,7 +256,6 @@ impl Refutation {
     }
 
     /// The operations that it names, ascending.
-    #[doc(hidden)]
     pub fn named(&self) -> Vec<OpId> {
         let mut ops: Vec<OpId> = Vec::new();
         match self {
@@ -283,7 +276,6 @@ impl Refutation {
 
 /// The rules that one operation can break by itself.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum OneStep {
     /// It read a value that nothing wrote.
     ThinAir,
@@ -366,7 +358,6 @@ impl OneStep {
 
     /// Whether it counts operations throughout a history. The count is then the whole proof: the operations
     /// that it names lack the writes of the other values that they saw, so they are no counterexample.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_count(self) -> bool {
         self == Self::UsedUp
@@ -386,7 +377,6 @@ pub struct Edge {
 
 /// Why one operation must come before another.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Why {
     /// Same process, earlier in its program order.
     ProgramOrder,

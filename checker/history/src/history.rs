@@ -27,52 +27,40 @@ mod impossible;
 mod lanes;
 mod lines;
 mod machines;
-#[doc(hidden)]
 pub mod mention;
 mod names;
 mod operation;
-#[doc(hidden)]
 pub mod orders;
 mod provenance;
 mod recorded;
 mod subset;
 mod ties;
 mod value;
-#[doc(hidden)]
 pub mod versions;
 mod wire;
 
-#[doc(hidden)]
 pub use answers::Drain;
 pub use answers::OperationLevel;
 pub use builder::{HistoryBuilder, Response};
 pub use columns::MicroOp;
-#[doc(hidden)]
 pub use columns::{RegisterCounts, Singles};
 pub use crashes::Crash;
 pub(crate) use custom::Defined;
-#[doc(hidden)]
 pub use custom::custom_call;
 pub use custom::{CallTimes, CustomCall, CustomFault, CustomType};
 pub use datum::Datum;
-#[doc(hidden)]
 pub use effect::Effect;
 pub use error::HistoryError;
-#[doc(hidden)]
 pub use event::units;
 pub use event::{Clock, Event, EventKind, LogLine, Span, Stamp, Timestamp};
-#[doc(hidden)]
 pub use fingerprint::Mixer;
 pub use function::{Function, Outcome};
 pub use ids::{KeyId, LockId, OpId, ProcessId, ReplicaId};
-#[doc(hidden)]
 pub use lanes::lane_name;
-#[doc(hidden)]
 pub use machines::{Files, MadeUpTimes};
 pub use operation::{Micro, Operation};
 pub use orders::EventOrder;
 pub use value::{Value, Values};
-#[doc(hidden)]
 pub use versions::Clash;
 
 use columns::{Columns, ProgramOrder};
@@ -167,7 +155,6 @@ impl History {
     }
 
     /// A key that sorts the operations of one process into program order.
-    #[doc(hidden)]
     #[inline]
     pub fn program_rank(&self, op: OpId) -> (i64, i64, OpId, bool) {
         let (start, end) = (self.start(op), self.end(op));
@@ -237,7 +224,6 @@ impl History {
     }
 
     /// The same history, whose times were written in this way.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_written_clock(mut self, clock: Clock) -> Self {
         self.written = clock;
@@ -254,7 +240,6 @@ impl History {
     }
 
     /// Whether operations of different processes start at one time. In a figure, they share a column.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_shared_start(&self) -> bool {
         let mut owners = rustc_hash::FxHashMap::default();
@@ -262,7 +247,6 @@ impl History {
     }
 
     /// The same operations, ordered only by their processes.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_times(mut self) -> Self {
         self.columns.start.clear();

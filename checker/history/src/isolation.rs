@@ -5,7 +5,6 @@
 //! counts as a transaction of one step. A cas reads and writes.
 
 mod bridge;
-#[doc(hidden)]
 pub mod counted;
 mod earlier;
 mod evidence;
@@ -13,23 +12,15 @@ mod levels;
 mod prepared;
 mod stamped;
 
-#[doc(hidden)]
 pub use bridge::{Bridge, Choice, Look, Rows, bits, counts_fit, declaring, has_cursors, has_looks};
-#[doc(hidden)]
 pub use earlier::Positions;
-#[doc(hidden)]
 pub use evidence::{explains, refutes};
-#[doc(hidden)]
 pub use levels::{has_lists, has_transactions, level_of, meant_by};
-#[doc(hidden)]
 pub use prepared::Prepared;
-#[doc(hidden)]
 pub use stamped::{Committed, Stamped};
 
 pub use bridge::NotTransactions;
-#[doc(hidden)]
 pub use bridge::{has_counts, has_key, is_count, name_of};
-#[doc(hidden)]
 pub use counted::counts_by_answers;
 pub use evidence::{Refuted, Witnessed};
 pub use tribunal_transactions::anomaly::Anomaly;

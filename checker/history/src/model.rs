@@ -1,6 +1,5 @@
 //! The consistency models: what must be ordered, never how to search for it.
 
-#[doc(hidden)]
 pub mod clocks;
 mod constants;
 mod guarantees;
@@ -8,7 +7,6 @@ mod lattice;
 mod list;
 mod parse;
 mod protocols;
-#[doc(hidden)]
 pub mod unfit;
 
 pub use guarantees::Guarantees;

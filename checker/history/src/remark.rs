@@ -4,7 +4,6 @@ use std::fmt;
 
 /// What a check saw in a history, beside its verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Remark {
     /// Balances below zero were read. The text names the first account and its balance.
     Overdraft(String),

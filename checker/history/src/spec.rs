@@ -18,18 +18,15 @@ mod dispatch;
 mod footprint;
 mod infer;
 mod kind;
-#[doc(hidden)]
 pub mod lock_rules;
 mod machine;
 mod multi_register;
 mod mutex;
-#[doc(hidden)]
 pub mod named;
 mod priority_queue;
 mod queue;
 mod register;
 mod registers;
-#[doc(hidden)]
 pub mod replicated;
 mod semaphore;
 mod set;
@@ -37,75 +34,43 @@ mod simplest;
 mod stack;
 mod table;
 
-#[doc(hidden)]
 pub use append_list::content_is_known;
-#[doc(hidden)]
 pub use append_list::{AppendList, AppendListOp, AppendListRet, Piece, Sequence};
-#[doc(hidden)]
 pub use built_in::{BuiltInCall, BuiltInCalls, BuiltInType, Literal};
-#[doc(hidden)]
 pub use cells::bounded_queue::places;
-#[doc(hidden)]
 pub use cells::mv_register::shown as values_shown;
-#[doc(hidden)]
 pub use cells::{Cells, CellsOp, CellsRet};
-#[doc(hidden)]
-#[doc(hidden)]
 pub use concern::has_result;
 pub use concern::{Concern, concerns, kept, object_of};
-#[doc(hidden)]
 pub use concern::{converges, judged_as, not_of_type};
-#[doc(hidden)]
 pub use counter::{Counter, CounterOp, CounterRet};
-#[doc(hidden)]
 pub use custom::{Custom, CustomOp};
-#[doc(hidden)]
 pub use custom::{as_register, only as only_cells};
 pub use decode::SpecError;
-#[doc(hidden)]
 pub use decode::{Decoder, Element, Object};
-#[doc(hidden)]
 pub use dispatch::Contents;
-#[doc(hidden)]
 pub use dispatch::Snapshot;
-#[doc(hidden)]
 pub use dispatch::SpecVisitor;
-#[doc(hidden)]
 pub use dispatch::any::{AnyOp, AnySpec, AnyState};
-#[doc(hidden)]
 pub use footprint::{CellMachine, Footprints, Held, Touch};
 pub use infer::infer;
 pub use kind::SpecKind;
-#[doc(hidden)]
 pub use machine::{Interned, Machine, NextStates, Token};
-#[doc(hidden)]
 pub use multi_register::{Access, MultiRegister, MultiRegisterOp, MultiRegisterRet};
-#[doc(hidden)]
 pub use mutex::{Hold, Mutex, MutexOp};
-#[doc(hidden)]
 pub use named::Named;
-#[doc(hidden)]
 pub use priority_queue::{Priority, PriorityQueue, PriorityQueueOp, PriorityQueueRet};
-#[doc(hidden)]
 pub use queue::{Queue, QueueOp, QueueRet};
-#[doc(hidden)]
 pub use register::{Register, RegisterOp, RegisterRet};
 pub use registers::one_writer::NotOneWriter;
-#[doc(hidden)]
 pub use registers::one_writer::one_writer;
-#[doc(hidden)]
 pub use registers::{LockDetails, RegisterName};
 pub use registers::{RegisterCall, RegisterCalls, TransactionStep};
-#[doc(hidden)]
 pub use semaphore::{Semaphore, SemaphoreOp};
-#[doc(hidden)]
 pub use set::{Set, SetOp, SetRet};
-#[doc(hidden)]
 pub use simplest::as_registers;
-#[doc(hidden)]
 pub use stack::{Stack, StackOp, StackRet};
 use table::functions;
-#[doc(hidden)]
 pub use table::{Answer, Row, answers};
 
 use crate::history::{Function, History, OpId};
@@ -204,13 +169,11 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// Whether its partition, reads and registers are known to mean what its step does. Those of a user are checked against it.
-    #[doc(hidden)]
     fn has_exact_declarations(&self) -> bool {
         false
     }
 
     /// What a result of `op` must look like, if `ret` is none in any state.
-    #[doc(hidden)]
     fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
         let _ = (op, ret);
         None
@@ -218,7 +181,6 @@ pub trait SequentialSpec: Send + Sync {
 
     /// Why `ret` may be a mistake of the harness, although it can be checked. The text continues "the
     /// response".
-    #[doc(hidden)]
     fn doubt_about(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
         let _ = (op, ret);
         None
@@ -232,13 +194,11 @@ pub trait SequentialSpec: Send + Sync {
 
     /// Whether a search may treat `op` as a read, and so drop it unseen if it has no result. A spec that checks its user's claims in
     /// [`step`](Self::step) needs to see it.
-    #[doc(hidden)]
     fn is_trusted_read(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
         self.observes(op, ret)
     }
 
     /// The actions as operations on cells, if each has a footprint. The machine must mean the same as [`step`](Self::step).
-    #[doc(hidden)]
     fn cell_machine<'a>(
         &'a self,
         actions: &'a [(Self::Op, Option<Self::Ret>)],
@@ -248,14 +208,12 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// The calls as those of a built-in data type that means the same, one for one. A result is `None` if it is not known.
-    #[doc(hidden)]
     fn built_in(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<BuiltInCalls> {
         let _ = calls;
         None
     }
 
     /// Which of the library's own specs this is. A recorder knows only the type of its spec.
-    #[doc(hidden)]
     #[must_use]
     fn built_in_type() -> Option<BuiltInType>
     where
@@ -265,7 +223,6 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// For a [`BuiltInType::RankedQueue`]: the rank of each call's value among all values.
-    #[doc(hidden)]
     #[must_use]
     fn ranks(calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Vec<Option<i64>>
     where
@@ -276,14 +233,12 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// The part of a state that is in the footprint of `op`, if it has one.
-    #[doc(hidden)]
     fn focus(&self, state: &Self::State, op: &Self::Op) -> Option<Self::State> {
         let _ = (state, op);
         None
     }
 
     /// The first error in the specification itself, if a step has met one. Then no verdict is valid.
-    #[doc(hidden)]
     fn fault(&self) -> Option<String> {
         None
     }
@@ -291,7 +246,6 @@ pub trait SequentialSpec: Send + Sync {
 
 /// What counts as one [`Object`] of a data type in a history. A local model checks each object separately.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[doc(hidden)]
 pub enum Scope {
     /// Each key is an object of its own.
     Key,
@@ -302,7 +256,6 @@ pub enum Scope {
 }
 
 /// A data type whose operations appear in recorded histories.
-#[doc(hidden)]
 pub trait RecordedSpec: SequentialSpec + Sized + 'static {
     /// Its entry in the list of data types.
     const KIND: SpecKind;

@@ -26,7 +26,6 @@ pub struct Unknown {
 }
 
 /// What a check of k-atomic or delta-atomic knew of the least bound when it reached a limit.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LeastBound {
     Versions { at_least: u32, at_most: Option<u32> },

@@ -4,7 +4,6 @@ use crate::links::Links;
 use crate::log::{Action, Log, NONE};
 use crate::messages::{self, Messages};
 use crate::promise::{Promise, Promises, Topic};
-use crate::reason::Reason;
 use crate::verdict::{Checked, Halt, Options, Report, Unfit, Verdict, Violation};
 use crate::{checkpoints, commit, election, exclusion, schedule, wal};
 use rustc_hash::FxHashSet;
@@ -84,18 +83,6 @@ pub fn usual(log: &Log) -> Promises {
 /// O(n log n) for n events. Causal order, total order, vector clocks, snapshots and the votes in messages also grow with the number of processes. View
 /// serializability is NP-complete.
 pub fn check(log: &Log, promises: Promises, options: &Options<'_>) -> Result<Report, Unfit> {
-    check_with_reason(log, promises, options).map(|(report, _)| report)
-}
-
-/// Like [`check`], with the reason of a violation as data.
-///
-/// # Errors
-/// As for [`check`].
-pub fn check_with_reason(
-    log: &Log,
-    promises: Promises,
-    options: &Options<'_>,
-) -> Result<(Report, Option<Reason>), Unfit> {
     promises.iter().try_for_each(|promise| applies(log, promise))?;
     let mut run =
         Run { log, promises, options, messages: None, links: None, order: Vec::new(), notes: Vec::new() };
@@ -118,7 +105,7 @@ pub fn check_with_reason(
     };
     let mut seen = FxHashSet::default();
     run.notes.retain(|note| seen.insert(note.clone()));
-    Ok((Report { verdict, vacuous, notes: run.notes }, reason))
+    Ok(Report { verdict, reason, vacuous, notes: run.notes })
 }
 
 /// State that the checks of several promises share.

@@ -11,7 +11,6 @@ const SNAPSHOTS: usize = 8;
 
 /// What reports draw of a log.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Diagram {
     figure: Figure,
     /// For each mark, whether its process saves its state.

@@ -24,13 +24,10 @@
 mod check;
 mod checkpoints;
 mod commit;
-#[doc(hidden)]
 pub mod definition;
-#[doc(hidden)]
 pub mod diagram;
 mod election;
 mod exclusion;
-#[doc(hidden)]
 pub mod figure;
 mod graph;
 mod links;
@@ -40,7 +37,6 @@ mod names;
 mod outages;
 mod promise;
 mod real_time;
-#[doc(hidden)]
 pub mod reason;
 mod roles;
 mod schedule;
@@ -48,18 +44,12 @@ mod verdict;
 mod wal;
 mod words;
 
-#[doc(hidden)]
-pub use check::check_with_reason;
 pub use check::{applies, check, usual};
-#[doc(hidden)]
 pub use checkpoints::recovery_line;
-#[doc(hidden)]
 pub use log::NONE;
 pub use log::{Action, Event, Log};
-#[doc(hidden)]
 pub use promise::{About, Topic};
 pub use promise::{Promise, Promises};
-#[doc(hidden)]
 pub use real_time::{Ranked, inversion};
 pub use roles::Roles;
 pub use verdict::{Options, Report, Unfit, Verdict, Violation};

@@ -16,7 +16,6 @@ pub const NONE: u32 = u32::MAX;
 
 /// What happens in an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum Action {
     /// Something inside one process.
     Local,
@@ -185,7 +184,6 @@ impl Hash for JoinedFiles {
 
 impl Log {
     /// Says which files its lines are in.
-    #[doc(hidden)]
     pub fn set_files(&mut self, files: Arc<Files>) {
         self.files = JoinedFiles(Some(files));
     }
@@ -201,13 +199,11 @@ impl Log {
     }
 
     /// The number of one more message with a name that others have too.
-    #[doc(hidden)]
     pub fn fresh_name(&mut self, name: &str) -> u32 {
         self.names.push(name)
     }
 
     /// Changes an event. The log still [has](Self::has) the old action.
-    #[doc(hidden)]
     pub fn replace(&mut self, at: u32, event: Event) {
         self.push(event);
         self.events.swap_remove(at as usize);
@@ -334,7 +330,6 @@ impl Log {
     }
 
     /// The recorded start and end of an event.
-    #[doc(hidden)]
     pub fn time(&self, event: u32) -> Option<(i64, i64)> {
         *self.times.get(event as usize)?
     }

@@ -10,7 +10,6 @@ use std::hash::{Hash, Hasher};
 
 /// What a promise is about.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Topic {
     /// Which messages arrive, and in which order.
     Delivery,
@@ -37,7 +36,6 @@ macro_rules! promises {
     ($($topic:ident { $($promise:ident = $name:literal $(| $other:literal)*: $line:literal,)+ })+) => {
         /// One thing that a protocol may promise.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-        #[non_exhaustive]
         pub enum Promise {
             $($(#[doc = concat!("`", $name, "`: ", $line, ".")] $promise,)+)+
         }

@@ -8,7 +8,6 @@ const OTHERS: u32 = u32::MAX;
 
 /// The roles of processes in transactions, by the name of the transaction. The entry of `u32::MAX` applies to all others.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Roles {
     /// The process that decides without a vote of its own.
     pub coordinators: BTreeMap<u32, u32>,

@@ -26,6 +26,8 @@ impl Default for Options<'_> {
 pub struct Report {
     /// The verdict.
     pub verdict: Verdict,
+    /// For a violation in a log: its reason, as data.
+    pub reason: Option<Reason>,
     /// No event could have broken the promises.
     pub vacuous: bool,
     /// Additional notes for the reader.

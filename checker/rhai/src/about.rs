@@ -6,7 +6,6 @@ use tribunal_history::history::Datum;
 
 /// What `calls()` and `examples()` of a definition give.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-#[non_exhaustive]
 pub struct About {
     /// The name of each call, and what it does and answers.
     pub calls: Vec<(String, String)>,

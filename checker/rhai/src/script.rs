@@ -13,7 +13,6 @@ use tribunal_history::spec::named::Definition;
 /// A definition that cannot be read.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[error("{}{message}", place(name, *line, *column))]
-#[non_exhaustive]
 pub struct ScriptError {
     /// The file's name.
     pub name: String,
@@ -61,7 +60,6 @@ pub struct Script {
     pub(crate) program: Arc<Program>,
 }
 
-#[doc(hidden)]
 impl Script {
     /// Raise this when a spec may get other verdicts than before. The results and searches in checkpoints are then checked again.
     pub const EVALUATOR_REVISION: u32 = 2;

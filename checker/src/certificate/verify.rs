@@ -12,9 +12,7 @@ use crate::spec::SpecKind;
 use crate::verdict::Verdict;
 use tribunal_verify::certificate::verify::{SWAPS_OWN_WRITES, Unchecked, verify_as_given};
 
-#[doc(inline)]
 pub use tribunal_verify::certificate::verify::{Verification, VerifyError, VerifyOptions};
-#[doc(hidden)]
 pub use tribunal_verify::certificate::verify::{after_crashes, sum_bounds};
 
 /// Checks a certificate of a history and a model. `spec` is the data type that the history was checked as.

@@ -5,48 +5,23 @@ use super::judgement::{CheckError, Judgement, Options};
 use super::{linearizable, total_order};
 use crate::evidence::Witness;
 use crate::history::History;
-use crate::limits::{self, Meter, Purpose, SavedSearches};
+use crate::limits::{self, Meter};
 use crate::model::Model;
 use crate::problem::plan::Plan;
 use crate::problem::{fit, ignored};
 use crate::spec::{SpecKind, infer};
 use crate::verdict::{Unknown, Verdict};
-use std::sync::Arc;
 
-/// Checks a history against a model.
+/// Checks a history against a model. Bare [`Options`] ask for the verdict with all its evidence.
 ///
 /// # Errors
 /// If it cannot be checked: the model needs times and there are none, or operations do not fit the data type.
-pub fn check(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
-    check_for(Purpose::FULL, history, model, options)
-}
-
-/// Like [`check`], for callers that need only the answer. For a consistent history it may return sooner, with
-/// [`Witness::Omitted`].
-///
-/// # Errors
-/// As [`check`].
-///
-/// # Complexity
-/// O(n) if the values written to registers are small numbers, each written once.
-pub fn answer(history: &History, model: Model, options: &Options) -> Result<Judgement, CheckError> {
-    check_for(Purpose::ANSWER, history, model, options)
-}
-
-/// Like [`check`], with as much evidence and work as a purpose needs.
-///
-/// # Errors
-/// As [`check`].
-pub fn check_for(
-    purpose: Purpose,
+pub fn check<'a>(
     history: &History,
     model: Model,
-    options: &Options,
+    request: impl Into<Request<'a>>,
 ) -> Result<Judgement, CheckError> {
-    let decide = if purpose.wants_witness { decide } else { decide_without_witness };
-    in_time(history, model, options, move |history, options| {
-        decide(history, model, Request { options, purpose, saved: None })
-    })
+    in_time(history, model, request.into())
 }
 
 /// Tries the pass over the columns of registers, which makes no witness, before the whole check.
@@ -63,53 +38,22 @@ fn decide_without_witness(
     decide(history, model, request)
 }
 
-/// Like [`check`], but long searches continue from their state in `saved`. They store their state there when they reach a limit
-/// or when the caller [asks](SavedSearches::ask).
-///
-/// The judgement is the one that [`check`] gives.
-///
-/// # Errors
-/// As [`check`].
-pub fn resume(
-    history: &History,
-    model: Model,
-    options: &Options,
-    saved: &Arc<SavedSearches>,
-) -> Result<Judgement, CheckError> {
-    resume_for(Purpose::FULL, history, model, options, saved)
-}
-
-/// Like [`resume`], with as much evidence as a purpose needs.
-///
-/// # Errors
-/// As [`check`].
-pub fn resume_for(
-    purpose: Purpose,
-    history: &History,
-    model: Model,
-    options: &Options,
-    saved: &Arc<SavedSearches>,
-) -> Result<Judgement, CheckError> {
-    let saved = Arc::clone(saved);
-    in_time(history, model, options, move |history, options| {
-        decide(history, model, Request { options, purpose, saved: Some(&saved) })
-    })
-}
-
 /// Runs the check, and returns soon after a limit is reached, whatever the procedures do. Every procedure runs inside this
 /// function, and gets its history only from here.
-fn in_time(
-    history: &History,
-    model: Model,
-    options: &Options,
-    judge: impl FnOnce(&History, &Options) -> Result<Judgement, CheckError> + Send + 'static,
-) -> Result<Judgement, CheckError> {
+fn in_time(history: &History, model: Model, request: Request<'_>) -> Result<Judgement, CheckError> {
+    let Request { options, purpose, saved } = request;
     if let Some(judgement) = super::impossible::judge(history, model, options) {
         return Ok(judgement);
     }
 
-    let own = (history.clone(), options.clone());
-    let work = move || limits::within(&own.1.limits, || judge(&own.0, &own.1));
+    // The thread that works may outlive this call.
+    let owned = (history.clone(), options.clone(), saved.cloned());
+    let work = move || {
+        let (history, options, saved) = &owned;
+        let request = Request { options, purpose, saved: saved.as_ref() };
+        let decide = if purpose.wants_witness { decide } else { decide_without_witness };
+        limits::within(&options.limits, || decide(history, model, request))
+    };
     let mut judgement = match limits::in_time(&options.limits, work) {
         Ok(Ok(judged)) => judged?,
         Ok(Err(reason)) | Err(reason) => {
@@ -138,7 +82,7 @@ fn decide(history: &History, model: Model, request: Request<'_>) -> Result<Judge
 
     let ignored = ignored::count(history, model, judgement.spec);
     judgement.vacuous |= !history.is_empty() && ignored == history.len();
-    judgement.add_messages(ignored::notes(history, model, judgement.spec, ignored));
+    judgement.add_notes(ignored::notes(history, model, judgement.spec, ignored));
     Ok(judgement)
 }
 

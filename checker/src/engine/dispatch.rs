@@ -53,14 +53,28 @@ pub(super) fn route(model: Model, spec: SpecKind) -> Route {
 
 /// What the caller of a check wants.
 #[derive(Clone, Copy)]
-pub(super) struct Request<'a> {
-    pub(super) options: &'a Options,
-    pub(super) purpose: Purpose,
-    /// Where long searches keep their state, if anywhere.
-    pub(super) saved: Option<&'a Arc<SavedSearches>>,
+pub struct Request<'a> {
+    /// The data type and the limits.
+    pub options: &'a Options,
+    /// How much evidence and work is needed.
+    pub purpose: Purpose,
+    /// Long searches continue from their state here. They store it when they reach a limit, or when the caller
+    /// [asks](SavedSearches::ask). That never changes the result.
+    pub saved: Option<&'a Arc<SavedSearches>>,
 }
 
-impl Request<'_> {
+impl<'a> From<&'a Options> for Request<'a> {
+    fn from(options: &'a Options) -> Self {
+        Self::new(options, Purpose::FULL)
+    }
+}
+
+impl<'a> Request<'a> {
+    /// A request whose searches are not saved.
+    pub fn new(options: &'a Options, purpose: Purpose) -> Self {
+        Self { options, purpose, saved: None }
+    }
+
     fn meter(&self) -> Meter {
         Meter::start(&self.options.limits).for_purpose(self.purpose)
     }
@@ -80,7 +94,7 @@ pub(super) fn follow(plan: Plan<'_>, request: Request<'_>) -> Result<Judgement, 
             Plan::Clocked(task) => (solve_with_clocks(&task, with_witness)?, task),
             Plan::Supposed(task) => (solve_by_supposing(&task, with_witness)?, task),
         };
-        judgement.notes.extend(task.notes);
+        judgement.add_notes(task.notes);
         Ok(judgement)
     })
 }
@@ -169,19 +183,21 @@ fn solve_registers(
         || if model.is_synchronised() { release::notes(history, model) } else { Vec::new() },
     );
 
-    Ok(match decided {
+    let mut judgement = match decided {
         Ok(finding) => {
             let verdict = finding.evidence.map_or_else(Verdict::Violated, Verdict::Consistent);
             let judgement = Judgement::new(model, spec, verdict, finding.method);
             notes.extend(finding.notes);
-            Judgement { vacuous: finding.vacuous, labelling: finding.labelling, notes, ..judgement }
+            Judgement { vacuous: finding.vacuous, labelling: finding.labelling, ..judgement }
         }
         Err(reason) => {
             let progress = format!("{} operations, {} bytes of tables", history.len(), meter.spent());
             let verdict = Verdict::Unknown(Unknown { reason, progress });
-            Judgement { notes, ..Judgement::new(model, spec, verdict, "search") }
+            Judgement::new(model, spec, verdict, "search")
         }
-    })
+    };
+    judgement.add_notes(notes);
+    Ok(judgement)
 }
 
 /// Checks registers by an encoding of their vector clocks, or without them if they do not count.

@@ -7,8 +7,7 @@ use crate::limits::Limits;
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::verdict::{LeastBound, Verdict};
-use std::collections::BTreeMap;
-use tribunal_history::advice::Message;
+use tribunal_history::advice::Notice;
 use tribunal_history::remark::Remark;
 
 pub use crate::problem::error::CheckError;
@@ -26,7 +25,6 @@ pub struct Options {
 
 /// The result of checking one history against one model.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Judgement {
     /// The model.
     pub model: Model,
@@ -43,25 +41,17 @@ pub struct Judgement {
     /// k-atomic, delta-atomic: the least bound that the history keeps, if it is consistent.
     pub staleness: Option<Staleness>,
     /// k-atomic, delta-atomic: what is known of that bound, if the verdict is unknown.
-    #[doc(hidden)]
     pub least_bound: Option<LeastBound>,
     /// eventual, for sets: elements that were added but missing. Lost ones come first, then those that were missing longest.
     pub missing: Vec<Missing>,
     /// Further notes for the reader of the report: operations set aside, odd lock use.
-    pub notes: Vec<String>,
-    /// Those of the notes that callers act on, as data, by their places.
-    #[doc(hidden)]
-    pub remarks: BTreeMap<usize, Remark>,
-    /// Those of the notes that name options, by their places.
-    #[doc(hidden)]
-    pub advice: BTreeMap<usize, Message>,
+    pub notes: Vec<Notice>,
     /// The order of typed calls came from no search, and the step of their spec has accepted it part by part.
     pub(super) is_replayed: bool,
 }
 
 /// How long something was missing that had been there, or should have been.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Missing {
     /// The operation that had put it there.
     pub change: OpId,
@@ -81,37 +71,21 @@ impl Judgement {
             Verdict::Consistent(_) => Verdict::Consistent(Witness::Omitted),
             verdict => verdict.clone(),
         };
-        let (missing, notes) = (self.missing.clone(), self.notes.clone());
-        Self { verdict, missing, notes, remarks: self.remarks.clone(), advice: self.advice.clone(), ..*self }
+        Self { verdict, missing: self.missing.clone(), notes: self.notes.clone(), ..*self }
     }
 
     /// Adds the notes that it does not have yet.
-    pub(super) fn add_notes(&mut self, mut notes: Vec<String>) {
-        notes.retain(|note| !self.notes.contains(note));
-        self.notes.extend(notes);
-    }
-
-    /// The same for notes that may name options.
-    pub(super) fn add_messages(&mut self, messages: Vec<Message>) {
-        for message in messages {
-            let text = message.to_string();
-            if self.notes.contains(&text) {
-                continue;
+    pub(super) fn add_notes(&mut self, notes: impl IntoIterator<Item: Into<Notice>>) {
+        for note in notes.into_iter().map(Into::into) {
+            if !self.notes.contains(&note) {
+                self.notes.push(note);
             }
-            if !message.is_plain() {
-                self.advice.insert(self.notes.len(), message);
-            }
-            self.notes.push(text);
         }
     }
 
-    /// Adds remarks, each with its note.
+    /// The same with these remarks.
     pub(super) fn with_remarks(mut self, remarks: impl IntoIterator<Item = Remark>) -> Self {
-        for remark in remarks {
-            let place = self.notes.len();
-            self.notes.push(remark.to_string());
-            self.remarks.insert(place, remark);
-        }
+        self.notes.extend(remarks.into_iter().map(Notice::Observed));
         self
     }
 
@@ -124,14 +98,12 @@ impl Judgement {
             verdict,
             method,
             is_replayed: false,
-            advice: BTreeMap::new(),
             vacuous: false,
             labelling: None,
             staleness: None,
             least_bound: None,
             missing: Vec::new(),
             notes: Vec::new(),
-            remarks: BTreeMap::new(),
         }
     }
 }

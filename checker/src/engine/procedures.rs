@@ -4,7 +4,6 @@
 
 /// A procedure that answers some questions, and leaves the others to later procedures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Procedure {
     /// Its name.
     pub name: &'static str,
@@ -240,7 +239,6 @@ pub const PROCEDURES: &[Procedure] = &[
 ];
 
 /// Procedures that releases had. `--without` still accepts their names.
-#[doc(hidden)]
 pub const RETIRED: &[Procedure] = &[retired("deadlines"), retired("greedy")];
 
 const fn retired(name: &'static str) -> Procedure {

@@ -10,13 +10,12 @@ mod rounds;
 
 pub use rounds::ProfileBudget;
 
-use super::check::{applies, check_for};
+use super::check::applies;
 use super::judgement::{CheckError, Judgement, Options};
 use super::weaken::weaken;
 use crate::evidence::Certificate;
 use crate::history::History;
 use crate::isolation::{has_transactions, level_of, meant_by};
-use crate::limits::Purpose;
 use crate::model::{Guarantees, Model};
 use crate::problem::contains::Lattice;
 use crate::problem::crashes;
@@ -98,37 +97,6 @@ const ORDER: &[Model] = &[
 /// From this length on, linearizable comes first: it takes one pass over most recordings, and nearly all models follow from it.
 const LONG: usize = 10_000;
 
-/// Checks a history against every named model, against the crash models if it records crashes, and against `others` (sets of
-/// guarantees). The limits apply to each model separately.
-///
-/// # Errors
-/// If the history does not fit its data type.
-///
-/// # Examples
-/// ```
-/// use tribunal_checker::engine::{Options, profile};
-/// use tribunal_checker::history::{Function, HistoryBuilder, Micro, Operation};
-/// use tribunal_checker::model::Model;
-///
-/// let mut builder = HistoryBuilder::new();
-/// let (process, x, one) = (builder.process_int(0), builder.key_text("x"), builder.int(1));
-/// builder.push(&Operation::new(process, Function::Write, &[Micro::new(Function::Write, x, one)]))?;
-/// let found = profile(&builder.finish()?, &[], &Options::default())?;
-/// assert!(found.strongest.contains(&Model::Sequential) && found.weakest.is_empty());
-/// # Ok::<(), Box<dyn std::error::Error>>(())
-/// ```
-pub fn profile(history: &History, others: &[Model], options: &Options) -> Result<Profile, CheckError> {
-    let mut profile = profile_by(history, others, options, &mut |model| {
-        let is_brief = is_aside(history, model, others, options);
-        check_for(Purpose { is_brief, ..Purpose::FULL }, history, model, options)
-    })?;
-
-    let judgements = profile.entries.iter().filter_map(|entry| entry.judgement.as_ref());
-    let vacuous = Vec::from_iter(judgements.filter(|one| one.vacuous).map(|one| one.model));
-    profile.strongest.retain(|model| !vacuous.contains(model));
-    Ok(profile)
-}
-
 /// Whether a profile should check a model only briefly. A hard counter is hard for nine weak models, so only those that were `asked`
 /// for get their whole budget.
 #[must_use]
@@ -138,27 +106,15 @@ pub fn is_aside(history: &History, model: Model, asked: &[Model], options: &Opti
         && applies(history, model, options).is_ok_and(|spec| replicated::applies(model, spec))
 }
 
-/// Like [`profile`], but `judge` checks each model, so the caller can give each one its own limits. It is asked up to three
-/// times for a hard model.
+/// Checks a history against every named model, against the crash models if it records crashes, and against `others` (sets of
+/// guarantees).
+///
+/// `judge` checks each model, so the caller can give each one its own limits. It is asked up to three times for a hard model. A model
+/// that uses up its budget is left unknown, with [`Stop::Budget`](crate::limits::Stop::Budget).
 ///
 /// # Errors
 /// If the history does not fit its data type.
-pub fn profile_by(
-    history: &History,
-    others: &[Model],
-    options: &Options,
-    judge: &mut dyn FnMut(Model) -> Result<Judgement, CheckError>,
-) -> Result<Profile, CheckError> {
-    profile_within(history, others, options, None, &mut |model, _| judge(model))
-}
-
-/// Like [`profile_by`], but a model that uses up its budget is left unknown, with
-/// [`Stop::Budget`](crate::limits::Stop::Budget). `judge` is also told the other models that have proved hard
-/// and are still open.
-///
-/// # Errors
-/// If the history does not fit its data type.
-pub fn profile_within(
+pub fn profile(
     history: &History,
     others: &[Model],
     options: &Options,
@@ -302,6 +258,7 @@ mod tests {
     use crate::engine::check;
     use crate::limits::{Meter, Stop};
     use crate::spec::SpecKind;
+    use crate::testing::full_profile;
     use crate::testing::{Registers, history, registers};
     use proptest::prelude::*;
     use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -309,9 +266,12 @@ mod tests {
     #[test]
     fn a_history_between_the_models() {
         // Two processes see two writes in different orders.
-        let found =
-            profile(&history("A: W(x)1\nB: W(x)2\nC: R(x)1 R(x)2\nD: R(x)2 R(x)1"), &[], &Options::default())
-                .unwrap();
+        let found = full_profile(
+            &history("A: W(x)1\nB: W(x)2\nC: R(x)1 R(x)2\nD: R(x)2 R(x)1"),
+            &[],
+            &Options::default(),
+        )
+        .unwrap();
         assert_eq!(found.entries.len(), Model::NAMED.len());
         assert!(found.strongest.contains(&Model::Causal), "{:?}", found.strongest);
         assert!(found.weakest.contains(&Model::Session(Guarantees::MONOTONIC_READS)), "{:?}", found.weakest);
@@ -322,7 +282,7 @@ mod tests {
 
     #[test]
     fn models_of_registers_say_nothing_of_queues() {
-        let found = profile(&history("A: enqueue(q)1 dequeue(q)1"), &[], &Options::default());
+        let found = full_profile(&history("A: enqueue(q)1 dequeue(q)1"), &[], &Options::default());
         let found = found.unwrap();
         assert_eq!(found.entry(Model::Sequential).unwrap().answer, Answer::Holds);
         let causal = &found.entry(Model::Causal).unwrap().answer;
@@ -333,7 +293,7 @@ mod tests {
     fn sets_can_be_asked_for() {
         let set = Model::Session(Guarantees::MONOTONIC_READS | Guarantees::READ_YOUR_WRITES);
         let text = "A: W(x)1 R(x)NIL";
-        let found = profile(&history(text), &[set, Model::Causal], &Options::default()).unwrap();
+        let found = full_profile(&history(text), &[set, Model::Causal], &Options::default()).unwrap();
         assert_eq!(found.entries.len(), Model::NAMED.len() + 1);
         assert_eq!(found.entries.last().map(|entry| entry.model), Some(set));
         assert_eq!(found.entry(set).unwrap().answer, Answer::Breaks);
@@ -343,7 +303,7 @@ mod tests {
     fn a_hard_model_waits_until_another_one_settles_it() {
         let (history, options) = (history("A: W(x)1\nB: R(x)1"), Options::default());
         let mut asked = 0;
-        let mut judge = |model| {
+        let mut judge = |model, _: &[Model]| {
             if model != Model::Cache {
                 return check(&history, model, &options);
             }
@@ -354,7 +314,7 @@ mod tests {
             Ok(Judgement::new(model, SpecKind::Register, verdict, "endless"))
         };
 
-        let found = profile_by(&history, &[], &options, &mut judge).unwrap();
+        let found = profile(&history, &[], &options, None, &mut judge).unwrap();
         let cache = found.entry(Model::Cache).unwrap();
         assert_eq!((&cache.answer, cache.because, asked), (&Answer::Holds, Some(Model::Sequential), 1));
     }
@@ -379,7 +339,7 @@ mod tests {
             };
             Ok(Judgement::new(model, SpecKind::Register, verdict, "endless"))
         };
-        let found = profile_within(&history, &[], &options, Some(budget), &mut judge).unwrap();
+        let found = profile(&history, &[], &options, Some(budget), &mut judge).unwrap();
         (found, asked)
     }
 
@@ -416,7 +376,7 @@ mod tests {
         ) {
             let options = Options { spec: Some(SpecKind::Register), ..Options::default() };
             for history in [&history, &plain] {
-                let found = profile(history, &[], &options).unwrap();
+                let found = full_profile(history, &[], &options).unwrap();
                 for entry in found.entries.iter().filter(|entry| entry.because.is_some()) {
                     let judged = judge(entry.model, &mut |model| check(history, model, &options)).unwrap();
                     prop_assert_eq!(&judged.answer, &entry.answer, "{}", entry.model);

@@ -39,9 +39,7 @@ mod values;
 mod window;
 mod written;
 
-#[doc(hidden)]
 pub use linearizable::Frontier;
-#[doc(hidden)]
 pub use status::Unexplained;
 pub use status::{OnlineError, Standing, Step, Token, Violation};
 
@@ -71,7 +69,7 @@ enum Judge {
 /// # Examples
 /// ```
 /// use tribunal_checker::engine::Options;
-/// use tribunal_checker::engine::online::{Online, Standing};
+/// use tribunal_checker::engine::stream::{Online, Standing};
 /// use tribunal_checker::history::{Function, HistoryBuilder, Micro, Operation, Outcome, Response};
 /// use tribunal_checker::model::Model;
 ///
@@ -134,7 +132,6 @@ pub struct Online {
 
 impl Online {
     /// Answered operations are dropped when there are this many, unless the whole history is needed.
-    #[doc(hidden)]
     pub const ROWS: usize = 1 << 16;
 
     /// A checker without any events.
@@ -178,14 +175,12 @@ impl Online {
     }
 
     /// Replaces [`ROWS`](Self::ROWS), so that a test needs no long stream.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_rows(self, rows: usize) -> Self {
         Self { rows, ..self }
     }
 
     /// Sets the steps that the search for linearizability has at first, so that a test needs no hard stream.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_steps(self, steps: usize) -> Self {
         Self { steps, ..self }
@@ -219,7 +214,6 @@ impl Online {
     }
 
     /// The operation that has made the verdict unknown, if one has.
-    #[doc(hidden)]
     #[must_use]
     pub fn unexplained(&self) -> Option<Unexplained> {
         match &self.judge {
@@ -229,7 +223,6 @@ impl Online {
     }
 
     /// The place of the first event that waits for a batch.
-    #[doc(hidden)]
     #[must_use]
     pub fn first_unchecked(&self) -> Option<u64> {
         match &self.judge {
@@ -242,7 +235,6 @@ impl Online {
 
     /// The number of operations in the builder at which the answered ones are dropped, unless the whole
     /// history is needed.
-    #[doc(hidden)]
     #[must_use]
     pub fn capacity(&self) -> usize {
         // Calls that stay open must not make that happen ever more often.
@@ -280,7 +272,6 @@ impl Online {
     }
 
     /// Checks the events that wait for their batch to fill, because the caller is about to give up the stream or its text.
-    #[doc(hidden)]
     pub fn catch_up(&mut self, stream: &mut HistoryBuilder) -> Standing {
         self.check_window(stream, Window::check);
         if self.standing.is_fine() && self.is_certain() {

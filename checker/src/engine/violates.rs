@@ -1,6 +1,7 @@
 //! Whether a history is violated, without evidence: what a shrinker asks again and again.
 
-use super::check::check_for;
+use super::check::check;
+use super::dispatch::Request;
 use super::dispatch::{Route, route};
 use super::judgement::Options;
 use super::reads_from;
@@ -94,7 +95,7 @@ pub(crate) fn violates_at_length(
     meter.check().ok()?;
     let options = Options { spec: Some(spec), limits: meter.rest_of(&options.limits), ..options.clone() };
     let purpose = Purpose { is_brief: meter.purpose().is_brief, ..Purpose::VERDICT };
-    match check_for(purpose, history, model, &options).ok()?.verdict {
+    match check(history, model, Request::new(&options, purpose)).ok()?.verdict {
         Verdict::Violated(_) => Some(true),
         Verdict::Consistent(_) => Some(false),
         Verdict::Unknown(_) => None,

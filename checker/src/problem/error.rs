@@ -9,7 +9,6 @@ use thiserror::Error;
 
 /// Why a history cannot be checked against a model.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
-#[non_exhaustive]
 pub enum CheckError {
     /// The model needs times, and the history has none.
     #[error("{}", unfit::no_times(.model))]
@@ -18,7 +17,6 @@ pub enum CheckError {
         model: Model,
     },
     /// `strict` orders operations by their instants, and the recorder knows only intervals.
-    #[doc(hidden)]
     #[error(
         "strict needs the instant of each operation, and a client sees only its start and its end; ask for linearizable"
     )]
@@ -113,7 +111,6 @@ pub enum CheckError {
     #[error(transparent)]
     Spec(#[from] SpecError),
     /// The model is about registers, and the spec of typed calls does not say which ones they use.
-    #[doc(hidden)]
     #[error("{0}")]
     NotDeclared(String),
 }
@@ -127,7 +124,6 @@ impl CheckError {
     }
 
     /// What it says about this history, whose operations it names by their lines.
-    #[doc(hidden)]
     pub fn message(&self, history: &History) -> String {
         match self {
             Self::Transactions(error) => error.message(Some(history)),

@@ -19,14 +19,12 @@ pub(crate) enum After {
 }
 
 /// What an operation comes after, in one order of everything.
-#[deny(clippy::wildcard_enum_match_arm)]
 pub(crate) fn after(history: &History, op: OpId) -> After {
     match history.held_to(op) {
         OperationLevel::Linearizable => After::Ended,
         OperationLevel::Sequential => After::Own,
         OperationLevel::MonotonicReads => After::Seen,
         OperationLevel::Eventual => After::Nothing,
-        _ => tribunal_base::unlisted_variant(),
     }
 }
 

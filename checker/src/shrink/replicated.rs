@@ -1,7 +1,7 @@
 //! Shrinks a violation of a weak model on sets, lists or counters.
 
 use super::{ShrinkOptions, Shrunk};
-use crate::engine::{Options, check_for, violates_at_length};
+use crate::engine::{Options, Request, check, violates_at_length};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Purpose};
@@ -37,7 +37,9 @@ pub(super) fn shrink(
     // Without its updates, a part would be taken for one of registers.
     let part = history.subset(&operations, &[]).with_spec(spec.name());
     let options = Options { spec: Some(spec), ..options.check.clone() };
-    let judgement =
-        kept.is_empty().then(|| check_for(Purpose::FULL.briefly(), &part, model, &options).ok()).flatten();
+    let judgement = kept
+        .is_empty()
+        .then(|| check(&part, model, Request::new(&options, Purpose::FULL.briefly())).ok())
+        .flatten();
     Some(Shrunk { operations, pending: Vec::new(), history: part, judgement, minimal })
 }

@@ -14,7 +14,7 @@
 //! times those of the verdict. When they are used up, the smallest part so far is the result.
 
 use super::{ShrinkOptions, Shrunk};
-use crate::engine::{Options, check_for};
+use crate::engine::{Options, Request, check};
 use crate::evidence::Refutation;
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::isolation::{Level, Prepared, Proof, meant_by};
@@ -47,11 +47,13 @@ pub(super) fn shrink(
     let meter = Meter::start(&options.check.limits);
     let judge = |part: &History| {
         let limits = meter.rest_of(&options.check.limits);
-        check_for(
-            Purpose::FULL.briefly(),
+        check(
             part,
             model,
-            &Options { spec: Some(spec), limits, ..options.check.clone() },
+            Request::new(
+                &Options { spec: Some(spec), limits, ..options.check.clone() },
+                Purpose::FULL.briefly(),
+            ),
         )
         .ok()
     };

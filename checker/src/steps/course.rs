@@ -14,7 +14,6 @@ const STATES: usize = 64;
 
 /// A state of an object.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Held {
     /// The operation that left it.
     pub after: OpId,
@@ -23,7 +22,6 @@ pub struct Held {
     /// What it held: several states, if an operation of unknown outcome leaves that open.
     pub contents: Vec<Contents>,
     /// The same, typed.
-    #[doc(hidden)]
     pub snapshots: Vec<Snapshot>,
 }
 

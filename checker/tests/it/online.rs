@@ -5,7 +5,7 @@ mod effort;
 
 use proptest::prelude::*;
 use std::num::NonZeroU32;
-use tribunal_checker::engine::online::{Online, OnlineError, Standing};
+use tribunal_checker::engine::stream::{Online, OnlineError, Standing};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{
     Function, History, HistoryBuilder, KeyId, LockId, Micro, OpId, Operation, Outcome, Response, Value,

@@ -7,7 +7,6 @@ macro_rules! anomalies {
     ($($(#[$doc:meta])* $variant:ident = $name:literal, $refutes:ident, $words:literal;)+) => {
         /// An anomaly.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-        #[non_exhaustive]
         pub enum Anomaly { $($(#[$doc])* $variant),+ }
 
         impl Anomaly {

@@ -100,7 +100,6 @@ impl<'a> Trial<'a> {
     }
 
     /// The same trial for a caller that may need less evidence.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_purpose(self, purpose: Purpose) -> Self {
         Self { purpose, ..self }
@@ -150,14 +149,12 @@ impl<'a> Trial<'a> {
     }
 
     /// Like [`judge`](Self::judge), by the complete search for a serial order alone. It refutes only the levels that have one.
-    #[doc(hidden)]
     #[must_use]
     pub fn search(&self, level: Level, limits: Limits<'_>) -> Verdict {
         self.explained(level, limits, |trial| trial.searched(level, limits))
     }
 
     /// Whether the level is violated, if that is found within the limits, and how much work it took. No evidence is made smaller.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_violated(&self, level: Level, limits: Limits<'_>) -> (Option<bool>, u64) {
         if let Some(found) = self.without_misses(level)

@@ -8,7 +8,6 @@ mod builder;
 mod count;
 
 pub use builder::{Builder, HistoryError};
-#[doc(hidden)]
 pub use count::Count;
 
 use rustc_hash::{FxHashMap, FxHashSet};

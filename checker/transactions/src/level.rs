@@ -6,7 +6,6 @@ use std::fmt;
 
 /// What a level requires of a transaction's view of the others, regardless of sessions and times.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[non_exhaustive]
 pub enum Isolation {
     /// Committed transactions have one order. Reads may return any value that was written (Adya's PL-1).
     ReadUncommitted,

@@ -12,7 +12,6 @@ pub mod engine;
 mod graph;
 pub mod history;
 pub mod level;
-#[doc(hidden)]
 pub mod naive;
 mod search;
 mod sources;

@@ -85,7 +85,6 @@ pub fn violation(history: &History, level: Level, violation: &Violation) -> Resu
 ///
 /// # Errors
 /// The reason why the evidence is wrong, or that it is too large.
-#[doc(hidden)]
 pub fn polled(
     history: &History,
     level: Level,
@@ -149,7 +148,6 @@ pub fn polled(
 }
 
 /// Whether some order explains the reads of the `named` transactions. `None` if that takes more than `steps`.
-#[doc(hidden)]
 #[must_use]
 pub fn has_order(history: &History, level: Level, named: &[u32], steps: u64) -> Option<bool> {
     let named: FxHashSet<u32> = named.iter().copied().collect();
@@ -163,7 +161,6 @@ pub fn has_order(history: &History, level: Level, named: &[u32], steps: u64) -> 
 ///
 /// # Errors
 /// If the history satisfies the level, or the search is too large.
-#[doc(hidden)]
 pub fn no_order(
     history: &History,
     level: Level,

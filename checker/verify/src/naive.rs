@@ -93,7 +93,6 @@ impl NaiveVerdict {
 
 /// Why a history cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
-#[non_exhaustive]
 pub enum NaiveError {
     /// More operations than can be enumerated.
     #[error("{operations} operations are too many to enumerate (at most {limit})")]

@@ -23,13 +23,11 @@
 
 #![forbid(unsafe_code)]
 
-#[doc(hidden)]
 pub mod claims;
 mod describe;
 mod history;
 mod judge;
 pub mod log;
-#[doc(hidden)]
 pub mod naive;
 mod plain;
 mod refute;
@@ -42,7 +40,6 @@ pub use history::{
     Query, Range, Request, Response, Revision, Step, Value, Watch,
 };
 pub use judge::{Doubt, Limits, Verdict, judge};
-#[doc(hidden)]
 pub use refute::facts;
 pub use refute::refute;
 pub use verify::verify;

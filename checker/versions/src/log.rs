@@ -178,7 +178,6 @@ pub struct Log {
 
 impl Log {
     /// The same log, in which these operations had no effect.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_failed(&self, numbers: impl Iterator<Item = usize>) -> Self {
         let mut log = self.clone();
@@ -246,20 +245,17 @@ impl Log {
     }
 
     /// The offsets that operations committed, or else fetched. The value of each record is the name of the group.
-    #[doc(hidden)]
     pub fn group_offsets(&self, is_commit: bool) -> impl Iterator<Item = (usize, Record)> {
         self.offsets.iter().filter(move |one| one.is_commit == is_commit).map(|one| (one.operation, one.at))
     }
 
     /// The partition of that name.
-    #[doc(hidden)]
     #[must_use]
     pub fn find_partition(&self, name: &str) -> Option<Partition> {
         self.partitions.find(name.as_bytes()).map(Partition)
     }
 
     /// The value with this text.
-    #[doc(hidden)]
     #[must_use]
     pub fn find_value(&self, text: &str) -> Option<Value> {
         self.values.find(text.as_bytes()).map(Value)
@@ -303,7 +299,6 @@ impl Builder {
     }
 
     /// The number of the client with this name.
-    #[doc(hidden)]
     pub fn client(&mut self, name: &str) -> i64 {
         self.log.values.client(name)
     }

@@ -132,7 +132,6 @@ pub struct Stream {
 
 impl Stream {
     /// The same stream, in which these operations had no effect.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_failed(&self, numbers: impl Iterator<Item = usize>) -> Self {
         let mut stream = self.clone();
@@ -191,7 +190,6 @@ impl Builder {
     }
 
     /// The number of the client with this name.
-    #[doc(hidden)]
     pub fn client(&mut self, name: &str) -> i64 {
         self.stream.tokens.client(name)
     }

@@ -5,7 +5,6 @@ use crate::history::{Answer, Entry, History, Key, Outcome, Range, Request, Revis
 
 /// How an answer differs from what the store held.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Mismatch {
     /// An entry does not exist, or differs.
     Entry {
@@ -68,7 +67,6 @@ impl Mismatch {
 
 /// The promise to a watcher that was broken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Broken {
     /// Events come in the order of revisions.
     Order,
@@ -90,7 +88,6 @@ pub enum Broken {
 
 /// The kind of violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Fault {
     /// An answer without a revision, or with one that no store has.
     NoRevision,

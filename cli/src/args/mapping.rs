@@ -4,7 +4,7 @@ use std::sync::Arc;
 use tribunal_formats::Mapping;
 
 pub(super) fn of_file(path: &str) -> Result<Arc<Mapping>, String> {
-    let text = std::fs::read_to_string(path).map_err(|error| format!("cannot read {path}: {error}"))?;
+    let text = tribunal_formats::read_text(path).map_err(|error| format!("cannot read {path}: {error}"))?;
     Mapping::from_toml(&text, path).map(Arc::new).map_err(|error| error.to_string())
 }
 

@@ -23,8 +23,8 @@ use tribunal_checker::history::History;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
+use tribunal_formats::Recording;
 use tribunal_formats::certificate;
-use tribunal_formats::readouts::{self, Readout};
 use tribunal_pipeline::{as_checked, clocked};
 
 // The arguments of `certify`.
@@ -157,7 +157,7 @@ impl Session<'_> {
         }
         let (path, name) = split(&self.args.history);
         let (path, name) = (path.to_owned(), name.map(str::to_owned));
-        let wanted = |recording: &Readout| {
+        let wanted = |recording: &Recording| {
             name.as_ref().is_none_or(|name| recording.name.strip_prefix(&path) == Some(&format!("#{name}")))
         };
         let inputs = self.inputs(Path::new(&path));
@@ -205,8 +205,8 @@ impl Session<'_> {
         inputs::expand(&paths, folders, &self.args.output).collect()
     }
 
-    fn recording(&self, recording: Readout, emit: Emit<'_>) -> ControlFlow<()> {
-        let Readout { name, history, .. } = recording;
+    fn recording(&self, recording: Recording, emit: Emit<'_>) -> ControlFlow<()> {
+        let Recording { name, history, .. } = recording;
         let model = self.args.model;
         let history = match history {
             Ok(history) => self.args.read.reader().adapt(history),
@@ -250,14 +250,14 @@ impl Session<'_> {
         options.spec = Some(spec.name().to_owned());
 
         let mut found = None;
-        let mut keep = |recording: Readout| {
+        let mut keep = |recording: Recording| {
             if recording.name != name {
                 return ControlFlow::Continue(());
             }
             found = recording.history.ok();
             ControlFlow::Break(())
         };
-        readouts::of_path(path, &options, &mut keep).ok()?;
+        tribunal_formats::read_path(path, &options, &mut keep).ok()?;
         found.map(|history| self.args.read.reader().adapt(history))
     }
 

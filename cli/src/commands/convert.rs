@@ -13,7 +13,7 @@ use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::advice::Message;
-use tribunal_formats::readouts::Readout;
+use tribunal_formats::Recording;
 use tribunal_formats::{Format, WriteError, write};
 
 // The arguments of `convert`.
@@ -128,12 +128,12 @@ impl From<WriteError> for Trouble {
 
 /// Writes one history. With several inputs, each history is named after its input, because their own names may clash.
 fn convert(
-    recording: Readout,
+    recording: Recording,
     args: &ConvertArgs,
     several: bool,
     output: &mut Output<'_>,
 ) -> Result<(), Trouble> {
-    let Readout { name, history, .. } = recording;
+    let Recording { name, history, .. } = recording;
     let history = args.read.reader().adapt(history.map_err(|error| Trouble::Input(error.placed_message()))?);
     let history = if several { history.with_name(&name) } else { history };
     if args.format == Format::Native {

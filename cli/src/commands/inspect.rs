@@ -17,7 +17,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::history::{Clock, History, Outcome};
 use tribunal_checker::spec::infer;
-use tribunal_formats::readouts::{self, ReadError};
+use tribunal_formats::FormatError;
 use tribunal_formats::{
     Alternative, Assumption, AssumptionKind, ErrorKind, Inspection, ReadOptions, inspect_unknown,
 };
@@ -82,7 +82,7 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
     let mut output = Output::open_for(purpose, &args.output, console)?;
     output.print(&text)?;
     output.finish()?;
-    let errors = inspections.iter().filter_map(|inspection| inspection.readout.history.as_ref().err());
+    let errors = inspections.iter().filter_map(|inspection| inspection.recording.history.as_ref().err());
     Ok(errors.fold(exit, |_, error| console.complain(error.placed_message())))
 }
 
@@ -92,11 +92,11 @@ fn read(
     options: &ReadOptions,
     console: &mut Console<'_>,
     found: &mut Vec<Inspection>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let name = input.name();
     let of_bytes = |bytes: io::Result<Vec<u8>>| {
-        let bytes = bytes.map_err(|error| ReadError::io(&name, 0, &error))?;
-        match readouts::inspections(&bytes, &name, options) {
+        let bytes = bytes.map_err(|error| FormatError::io(&name, 0, &error))?;
+        match tribunal_formats::inspect(&bytes, &name, options) {
             // A folder may hold other files than histories.
             Err(error) if error.kind == ErrorKind::UnknownFormat && !matches!(input, Input::Listed(..)) => {
                 Ok(vec![inspect_unknown(&bytes, options, &error).ok_or(error)?])
@@ -113,15 +113,13 @@ fn read(
         Input::Listed(path, _, folder) => {
             let read = of_bytes(std::fs::read(path)).map(|mut own| {
                 for inspection in &mut own {
-                    let mut readout = inspection.readout.clone();
-                    folder.admit(path, &mut readout);
-                    inspection.set_readout(readout);
+                    folder.admit(path, &mut inspection.recording);
                 }
                 found.extend(own);
             });
             folder.settle(path, read)?;
         }
-        Input::Report(path) => readouts::of_path(path, options, &mut |recording| {
+        Input::Report(path) => tribunal_formats::read_path(path, options, &mut |recording| {
             found.push(Inspection::without_records(recording));
             ControlFlow::Continue(())
         })?,
@@ -141,15 +139,15 @@ fn read(
 fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Option<String> {
     let first = inspections.first()?;
     if let Some(other) = inspections.iter().find(|other| other.mapping != first.mapping) {
-        let (first, other) = (&first.readout.name, &other.readout.name);
+        let (first, other) = (&first.recording.name, &other.recording.name);
         console.warn(&format!("this is the mapping of {first}; {other} is read by another"));
     }
 
-    let mut text = format!("# How tribunal reads {}.\n", clean(&first.readout.name).replace('\n', " "));
-    for note in &first.readout.notes {
+    let mut text = format!("# How tribunal reads {}.\n", clean(&first.recording.name).replace('\n', " "));
+    for note in &first.recording.notes {
         _ = writeln!(text, "# {}", clean(&note.to_string()).replace('\n', " "));
     }
-    let assumptions = first.readout.history.iter().flat_map(Assumption::all);
+    let assumptions = first.recording.history.iter().flat_map(Assumption::all);
     for guess in assumptions.filter(|assumption| !assumption.others.is_empty()) {
         let state = match guess.kind {
             AssumptionKind::Failure | AssumptionKind::Version => "Left to inference",
@@ -168,7 +166,7 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
             clean(&guess.meaning().to_string()).replace('\n', " ")
         );
     }
-    if let Err(error) = &first.readout.history {
+    if let Err(error) = &first.recording.history {
         let state = if first.is_read_by_draft() { "without this mapping" } else { "yet" };
         _ = writeln!(text, "# Not readable {state}: {}", clean(&error.to_string()).replace('\n', " "));
     }
@@ -178,7 +176,7 @@ fn mapping(inspections: &mut Vec<Inspection>, console: &mut Console<'_>) -> Opti
 }
 
 fn describe(inspection: &Inspection, read: &ReadArgs, text: &mut String) {
-    let Inspection { readout: recording, fields, functions, shapes, .. } = inspection;
+    let Inspection { recording, fields, functions, shapes, .. } = inspection;
     let history = recording.history.clone().ok().map(|history| read.reader().adapt(history));
     let mut facts = vec![("format", inspection.format_name().to_owned())];
     facts.extend(history.iter().flat_map(self::facts));
@@ -196,7 +194,7 @@ fn describe(inspection: &Inspection, read: &ReadArgs, text: &mut String) {
         .iter()
         .map(Note::from)
         // These count only the lines before an error, and the tables have all.
-        .filter(|note| history.is_some() || !matches!(note.released(), Note::Unused(_)))
+        .filter(|note| history.is_some() || !matches!(note, Note::Unused(_)))
         .chain(history.iter().flat_map(self::remarks))
         .collect();
     if !remarks.is_empty() {

@@ -36,14 +36,13 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 use tail::Anew;
 use trial::Trial;
-use tribunal_checker::advice::Notice;
 use tribunal_checker::engine::Options;
-use tribunal_checker::engine::online::Online;
+use tribunal_checker::engine::stream::Online;
 use tribunal_checker::history::OpId;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::readouts::ReadError;
-use tribunal_formats::{EventOrder, Followed, Follower, FormatError, Transcript};
+use tribunal_formats::FormatError;
+use tribunal_formats::{EventOrder, Followed, Follower, Transcript};
 use tribunal_pipeline::{HistoryReport, Pipeline, Question, conclusion, unreadable};
 
 /// How often we look at signals and limits while we wait.
@@ -366,7 +365,7 @@ impl<'a> Monitor<'a, '_> {
             }
         }
 
-        match read.map_err(ReadError::from) {
+        match read {
             // An error before the first line is about the options.
             Err(error) if self.has_lines() && self.follower.line_number() > 0 => {
                 let is_foreign = self.kept.is_none() && self.trial.is_none() && kept::is_malformed(&error);
@@ -541,14 +540,14 @@ impl<'a> Monitor<'a, '_> {
             outcome = Outcome { answer, vacuous: false, hardly_tested: false, notes: Vec::new(), ..outcome };
         } else if outcome.answer.kind() == Kind::Violated {
             history = self.trial.as_ref().and_then(|trial| trial.add_evidence(judge, &mut outcome));
-            outcome.notes.extend(self.follower.is_timed().then(|| Note::Info(kept::AS_THEY_CAME.into())));
+            outcome.notes.extend(self.follower.is_timed().then(|| Note::info(kept::AS_THEY_CAME)));
         } else if outcome.answer.kind() == Kind::Error {
             self.tell_doubt();
         }
         if let Some(trial) = &self.trial {
             trial.add_notes(self.follower.stream(), &mut outcome);
         }
-        outcome.notes.extend(self.follower.notes().into_iter().map(|note| Note::from(&Notice::Text(note))));
+        outcome.notes.extend(self.follower.notes().iter().map(Note::from));
 
         let recorded = self.follower.stream().lend(conclusion::read);
         self.tell(vec![judge.pipeline.conclude_with(vec![outcome], history, recorded)])
@@ -596,7 +595,7 @@ impl<'a> Monitor<'a, '_> {
         Ok(())
     }
 
-    fn tell_fault(&mut self, error: &ReadError) -> Result<(), Failure> {
+    fn tell_fault(&mut self, error: &FormatError) -> Result<(), Failure> {
         self.tell_error(&unreadable(error))
     }
 

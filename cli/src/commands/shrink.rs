@@ -24,7 +24,7 @@ use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::readouts::Readout;
+use tribunal_formats::Recording;
 use tribunal_formats::{Format, ReadOptions, WriteError, read_bytes, write};
 use tribunal_pipeline::{Case, Detail, Pipeline, Question, Supervisor, Violation, clocked};
 use tribunal_report::error_lines;
@@ -171,7 +171,7 @@ impl Session<'_> {
     }
 
     /// Shrinks one history. An error affects only this history.
-    fn part(&mut self, recording: Readout, output: &mut Output<'_>) -> Result<(), Failure> {
+    fn part(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
         let name = recording.name.clone();
         caught(|| self.recording(recording, output)).unwrap_or_else(|fault| {
             self.error(format!("{name}: {fault}"));
@@ -180,8 +180,8 @@ impl Session<'_> {
     }
 
     /// Checks a history, and shrinks it if it is violated.
-    fn recording(&mut self, recording: Readout, output: &mut Output<'_>) -> Result<(), Failure> {
-        let Readout { name, history, notes, .. } = recording;
+    fn recording(&mut self, recording: Recording, output: &mut Output<'_>) -> Result<(), Failure> {
+        let Recording { name, history, notes, .. } = recording;
         let pipeline = &self.judge.pipeline;
         let history = match history {
             Ok(history) => pipeline.reader.adapt(history),

@@ -1,20 +1,9 @@
 //! Temporary files that no signal can leave behind: a draft has no name until it is complete.
 
-use std::fs::{self, File};
-use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU32, Ordering};
-
-/// The name of a temporary file, which is removed with this value. Listings of input folders skip it.
-#[derive(Debug)]
-pub(super) struct Name(pub(super) PathBuf);
-
-impl Drop for Name {
-    fn drop(&mut self) {
-        // If the file was moved, nothing is left to remove.
-        _ = fs::remove_file(&self.0);
-    }
-}
+use std::fs::File;
+use std::io;
+use std::path::Path;
+use tempfile::{Builder, NamedTempFile, TempPath};
 
 /// Creates a file without a name, on the file system of a folder.
 pub(super) fn unnamed(folder: &Path) -> io::Result<File> {
@@ -22,23 +11,13 @@ pub(super) fn unnamed(folder: &Path) -> io::Result<File> {
 }
 
 /// Creates a file with an unused name.
-pub(super) fn named(folder: &Path) -> io::Result<(File, Name)> {
+pub(super) fn named(folder: &Path) -> io::Result<(File, TempPath)> {
     with_unused_name(folder, |path| File::create_new(path))
 }
 
-fn with_unused_name<T>(folder: &Path, create: impl Fn(&Path) -> io::Result<T>) -> io::Result<(T, Name)> {
-    static NUMBER: AtomicU32 = AtomicU32::new(0);
-
-    // In WebAssembly processes have no numbers.
-    let process = if cfg!(target_os = "wasi") { 0 } else { std::process::id() };
-    loop {
-        let number = NUMBER.fetch_add(1, Ordering::Relaxed);
-        let path = folder.join(format!(".tribunal-{process}-{number}.tmp"));
-        match create(&path) {
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            created => return created.map(|created| (created, Name(path))),
-        }
-    }
+/// Listings of input folders skip such a name.
+fn with_unused_name<T>(folder: &Path, create: impl Fn(&Path) -> io::Result<T>) -> io::Result<(T, TempPath)> {
+    Builder::new().prefix(".tribunal-").suffix(".tmp").make_in(folder, create).map(NamedTempFile::into_parts)
 }
 
 /// Creates a file that [`link`] can give a name.
@@ -55,7 +34,7 @@ fn linkable(folder: &Path) -> io::Result<File> {
 /// # Errors
 /// On most systems but Linux, and on some of its file systems. The content must then be copied.
 #[cfg(target_os = "linux")]
-pub(super) fn link(file: &File, folder: &Path) -> io::Result<Name> {
+pub(super) fn link(file: &File, folder: &Path) -> io::Result<TempPath> {
     use rustix::fs::{AtFlags, CWD, linkat};
     use std::os::fd::AsRawFd;
 
@@ -66,10 +45,10 @@ pub(super) fn link(file: &File, folder: &Path) -> io::Result<Name> {
 
 #[cfg(not(target_os = "linux"))]
 fn linkable(_folder: &Path) -> io::Result<File> {
-    Err(ErrorKind::Unsupported.into())
+    Err(io::ErrorKind::Unsupported.into())
 }
 
 #[cfg(not(target_os = "linux"))]
-pub(super) fn link(_file: &File, _folder: &Path) -> io::Result<Name> {
-    Err(ErrorKind::Unsupported.into())
+pub(super) fn link(_file: &File, _folder: &Path) -> io::Result<TempPath> {
+    Err(io::ErrorKind::Unsupported.into())
 }

@@ -5,11 +5,12 @@
 //! is a mount point, or it has another owner or other names. Then the content is replaced at the end. A target that is not a
 //! file, such as a pipe, is written to directly.
 
-use super::draft::{self, Name};
+use super::draft;
 use super::ownership::{HEAD, Purpose, may_replace};
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Seek, Write};
 use std::path::{Path, PathBuf};
+use tempfile::TempPath;
 
 /// A longer chain of links counts as a loop.
 const LINKS: usize = 40;
@@ -100,7 +101,7 @@ impl NewFile {
 
         // Even if it cannot move, it gets a name: while the target is overwritten, it is the only whole copy.
         let (name, is_alike) = self.name(&folder, fs::metadata(&target).ok().as_ref(), purpose)?;
-        if is_alike && folder == folder_of(&target) && fs::rename(&name.0, &target).is_ok() {
+        if is_alike && folder == folder_of(&target) && fs::rename(&name, &target).is_ok() {
             return Ok(());
         }
 
@@ -112,7 +113,12 @@ impl NewFile {
     }
 
     /// Gives a draft a temporary name. Also returns whether it can take the place of the `old` file, and not only of its content.
-    fn name(&mut self, folder: &Path, old: Option<&Metadata>, purpose: Purpose) -> io::Result<(Name, bool)> {
+    fn name(
+        &mut self,
+        folder: &Path,
+        old: Option<&Metadata>,
+        purpose: Purpose,
+    ) -> io::Result<(TempPath, bool)> {
         let prepare = |file: &File| old.is_none_or(|old| takes_after(file, old));
         // The old file cannot be made again, so after a power loss one of the two must be there.
         let sync = |file: &File| if purpose.is_update() { file.sync_data() } else { Ok(()) };

@@ -11,10 +11,11 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use tribunal_checker::advice::Remedy;
 use tribunal_checker::advice::{Setting, say};
 use tribunal_formats::ErrorKind;
-use tribunal_formats::readouts::{self, ReadError, Readout};
-use tribunal_formats::{FormatError, ReadOptions, returns_value};
+use tribunal_formats::{FormatError, Recording};
+use tribunal_formats::{ReadOptions, returns_value};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;
@@ -35,7 +36,7 @@ struct Seen {
     /// One of the files is a history, or should be.
     history: bool,
     /// Files that are not histories, each with advice if there is any.
-    others: Vec<(PathBuf, Option<String>)>,
+    others: Vec<(PathBuf, Vec<Remedy>)>,
     /// Those of the files that are histories.
     extensions: BTreeSet<String>,
 }
@@ -75,7 +76,7 @@ fn has_known_format(file: &Path) -> bool {
     if !file.is_file() {
         return false;
     }
-    let read = readouts::of_path(file, &ReadOptions::new(), &mut |_| ControlFlow::Break(()));
+    let read = tribunal_formats::read_path(file, &ReadOptions::new(), &mut |_| ControlFlow::Break(()));
     !read.is_err_and(|error| error.kind == ErrorKind::UnknownFormat)
 }
 
@@ -84,7 +85,7 @@ impl Folder {
     pub(super) fn open(path: &Path, written: &[PathBuf], args: FolderArgs) -> (Self, Files) {
         let mut listing = Listing::of(path, written, args.recursive);
         let files = std::mem::take(&mut listing.files);
-        let others = listing.others.drain(..).map(|path| (path, None)).collect();
+        let others = listing.others.drain(..).map(|path| (path, Vec::new())).collect();
         let seen = Seen { history: !listing.reports.is_empty(), others, extensions: BTreeSet::new() };
         (Self { path: path.into(), listing, seen: Mutex::new(seen), is_strict: args.is_strict }, files)
     }
@@ -104,7 +105,7 @@ impl Folder {
     }
 
     /// Takes a history of one of the files.
-    pub(crate) fn admit(&self, file: &Path, recording: &mut Readout) {
+    pub(crate) fn admit(&self, file: &Path, recording: &mut Recording) {
         self.has_history();
         self.seen().extensions.insert(extension(file));
         recording.notes.extend(self.note(file).map(Into::into));
@@ -114,7 +115,7 @@ impl Folder {
             recording.history.as_ref().is_ok_and(|history| history.is_empty() && !history.is_protocol());
         if is_whole_file && is_empty && self.is_strict {
             let expected = say("a history in each file").aside(Setting::STRICT);
-            let error = ReadError::new(&recording.name, 0, 0, "no operations", expected);
+            let error = FormatError::new(&recording.name, 0, 0, "no operations", expected);
             recording.history = Err(error.kind(ErrorKind::Content));
         }
     }
@@ -133,10 +134,10 @@ impl Folder {
     }
 
     /// Handles the result of reading a file, which need not be a history.
-    pub(crate) fn settle(&self, file: &Path, read: Result<(), ReadError>) -> Result<(), ReadError> {
+    pub(crate) fn settle(&self, file: &Path, read: Result<(), FormatError>) -> Result<(), FormatError> {
         match read {
             Err(error) if error.kind == ErrorKind::UnknownFormat && !self.must_be_history(file) => {
-                self.seen().others.push((file.into(), FormatError::from(error).help));
+                self.seen().others.push((file.into(), error.remedies()));
                 Ok(())
             }
             Err(error) => {
@@ -152,9 +153,9 @@ impl Folder {
     }
 
     /// Why the folder could not be listed, was not read whole under `--strict`, or has nothing to check, once all its files were read.
-    pub(crate) fn fault(&self) -> Option<ReadError> {
+    pub(crate) fn fault(&self) -> Option<FormatError> {
         let seen = self.seen();
-        let error = |why: String| ReadError::io(&self.name(), 0, &io::Error::other(why));
+        let error = |why: String| FormatError::io(&self.name(), 0, &io::Error::other(why));
         if self.listing.error.is_some() || seen.history {
             let skipped = if self.is_strict { self.subfolders(&seen) } else { None };
             return self.listing.error.clone().or(skipped).map(error);
@@ -169,12 +170,17 @@ impl Folder {
         // The error of the best candidate helps most, such as Jepsen's own store.
         let best =
             seen.others.iter().min_by_key(|(path, _)| (path.extension() != Some("jepsen".as_ref()), path));
-        let help = best.and_then(|(path, help)| Some(format!("{}: {}", self.list([path]), help.as_ref()?)));
         let skipped = &self.listing.skipped;
         let inner = skipped.iter().find(|path| path.ends_with("latest")).or(skipped.last());
-        let inner =
-            inner.map(|path| format!("name a subfolder, such as {}, or add --recursive", path.display()));
-        Some(error([Some(found), inner, help].into_iter().flatten().collect::<Vec<_>>().join("; ")))
+        let mut remedies = Vec::from_iter(inner.map(|path| {
+            Remedy::new(format!("name a subfolder, such as {}, or add --recursive", path.display()))
+        }));
+        if let Some((path, own)) = best {
+            let mut own = own.iter().cloned();
+            remedies.extend(own.next().map(|first| first.after(format!("{}: ", self.list([path])))));
+            remedies.extend(own);
+        }
+        Some(error(found).remedied(remedies))
     }
 
     /// Sentences that name the ignored files and subfolders which may hold histories, if others were read.

@@ -11,10 +11,10 @@ use std::sync::mpsc::{Sender, channel};
 use std::time::Duration;
 use tribunal_checker::limits::Stop;
 use tribunal_formats::ReadOptions;
-use tribunal_formats::readouts::{ReadError, Readout};
+use tribunal_formats::{FormatError, Recording};
 
 /// A history, or the error of an input.
-type Item = Result<Readout, ReadError>;
+type Item = Result<Recording, FormatError>;
 
 /// Passes each history, or the error of an input, to `sink`. A break stops the reading. Returns remarks about folders.
 pub(crate) fn read(

@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
 use tribunal_checker::advice::Notice;
-use tribunal_formats::readouts::{ReadError, Readout};
+use tribunal_formats::{FormatError, Recording};
 use tribunal_formats::{Join, ReadOptions};
 
 #[derive(Debug)]
@@ -45,7 +45,7 @@ impl Joined {
         stdin: &mut Option<Stdin>,
         options: &ReadOptions,
         timer: &Timer,
-    ) -> Result<Join, ReadError> {
+    ) -> Result<Join, FormatError> {
         self.folders.iter().find_map(|folder| folder.fault()).map_or(Ok(()), Err)?;
 
         let mut open = |at: usize| -> io::Result<Box<dyn Read>> {
@@ -71,9 +71,9 @@ impl Joined {
         stdin: &mut Option<Stdin>,
         options: &ReadOptions,
         timer: &Timer,
-        sink: &mut dyn FnMut(Readout) -> ControlFlow<()>,
-    ) -> Result<(), ReadError> {
-        let mut pass_on = |mut recording: Readout| {
+        sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
+    ) -> Result<(), FormatError> {
+        let mut pass_on = |mut recording: Recording| {
             let skipped = self.folders.iter().flat_map(|folder| folder.skipped_histories());
             recording.notes.extend(skipped.map(|remark| Notice::Warning(remark.into())));
             sink(recording)

@@ -7,7 +7,7 @@ use std::fs::File;
 use std::ops::ControlFlow;
 use std::path::Path;
 use tribunal_formats::ReadOptions;
-use tribunal_formats::readouts::{self, ReadError, Readout};
+use tribunal_formats::{FormatError, Recording};
 
 pub(super) type Sink<'a, T> = &'a mut dyn FnMut(T) -> ControlFlow<()>;
 
@@ -21,15 +21,15 @@ impl Input {
         stdin: &mut Option<Stdin>,
         options: &ReadOptions,
         (timer, meter): (&Timer, &Meter),
-        sink: Sink<'_, Readout>,
-    ) -> Result<(), ReadError> {
+        sink: Sink<'_, Recording>,
+    ) -> Result<(), FormatError> {
         let (name, count) = (self.name(), meter.bytes(self.length()));
-        let read_file = |path: &Path, sink: Sink<'_, Readout>| {
-            let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
+        let read_file = |path: &Path, sink: Sink<'_, Recording>| {
+            let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
             if self.length().is_some() || path.is_file() {
-                readouts::of_file(&file, &name, options, &|| timer.go_on(), &count, sink)
+                tribunal_formats::read_file(&file, &name, options, &|| timer.go_on(), &count, sink)
             } else {
-                readouts::of_stream(timer.pipe(file), &name, options, sink)
+                tribunal_formats::read_stream(timer.pipe(file), &name, options, sink)
             }
         };
         let read = match self {
@@ -44,7 +44,7 @@ impl Input {
                 });
                 folder.settle(path, read)
             }
-            Self::Report(path) => readouts::of_path(path, options, sink),
+            Self::Report(path) => tribunal_formats::read_path(path, options, sink),
             Self::Joined(joined) => joined.read(stdin, options, timer, sink),
             Self::End(_) => return Ok(()),
         };

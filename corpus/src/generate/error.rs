@@ -7,7 +7,6 @@ use tribunal_checker::spec::SpecKind;
 
 /// Why nothing was generated.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub enum GenerateError {
     /// A share that is not between 0 and 1.
     NotAShare {

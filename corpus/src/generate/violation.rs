@@ -26,7 +26,6 @@ macro_rules! violations {
         /// A violation that can be planted. "Before" means the order that the model must respect: real time, or program order if
         /// the model uses only that.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-        #[non_exhaustive]
         pub enum Violation {
             $($(#[$doc])* $variant,)+
         }

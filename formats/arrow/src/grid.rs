@@ -7,10 +7,10 @@ use crate::{Rows, strings};
 use arrow_array::RecordBatch;
 use rustc_hash::FxHashMap;
 use std::cell::OnceCell;
+use tribunal_formats::Recording;
 use tribunal_formats::columns::outline::digest_of_bytes;
 use tribunal_formats::columns::strings::{NullUsage, StringColumns, VerbatimStrings};
 use tribunal_formats::columns::{self, Cell, Heading, Pass};
-use tribunal_formats::readouts::Readout;
 use tribunal_formats::{FormatError, ReadOptions};
 
 /// Where a row is in a [`Grid`].
@@ -153,14 +153,19 @@ impl<'a> Grid<'a> {
     }
 
     /// Reads some rows as one history.
-    pub fn read(&self, title: &str, rows: &[GridRow], options: &ReadOptions) -> Result<Readout, FormatError> {
+    pub fn read(
+        &self,
+        title: &str,
+        rows: &[GridRow],
+        options: &ReadOptions,
+    ) -> Result<Recording, FormatError> {
         let once = |pass: Pass<'_>| {
             let mut heading = Heading::new(self.members.iter().copied());
             let wanted = Vec::from_iter((0..self.names.len()).filter(|&at| pass.needs(&heading, at)));
             let mut table = pass.table(title);
             table.reserve(rows.len());
             self.visit(rows, &wanted, |row, cells| table.push(&mut heading, self.number(row), cells))?;
-            Ok((vec![table.into_readout(&heading)], ()))
+            Ok((vec![table.finish(&heading)], ()))
         };
         columns::read(options, once).map(|(mut recordings, ())| recordings.remove(0))
     }

@@ -9,27 +9,18 @@ use arrow_data::transform::MutableArrayData;
 use arrow_schema::{ArrowError, Schema, SchemaRef};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
+use tribunal_formats::Recording;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
-use tribunal_formats::readouts::Readout;
-use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
+use tribunal_formats::{ErrorKind, FormatError, ReadOptions};
 
 /// The histories of a table.
 #[derive(Debug)]
 pub struct Groups {
-    /// One row for each history, with its values in the grouping columns.
-    pub keys: RecordBatch,
-    /// The histories, in the same order, which is the order of their first rows. Each is named by its values.
-    pub recordings: Vec<Recording>,
-}
-
-/// The same as [`Groups`], with the keys in several batches.
-#[derive(Debug)]
-pub struct GroupsInParts {
-    /// The columns of the keys.
+    /// The grouping columns.
     pub schema: SchemaRef,
-    /// A row for each history, batch after batch.
+    /// A row for each history, with its values in those columns, batch after batch.
     pub keys: Vec<RecordBatch>,
-    /// The histories, in the same order.
+    /// The histories, in the same order, which is the order of their first rows. Each is named by its values.
     pub recordings: Vec<Recording>,
 }
 
@@ -38,55 +29,21 @@ pub struct GroupsInParts {
 ///
 /// # Errors
 /// If a column is missing, or the source of the table fails.
-#[cfg(feature = "concat")]
 pub fn read_groups(
     batches: impl RecordBatchReader,
     by: &[String],
     options: &ReadOptions,
 ) -> Result<Groups, FormatError> {
-    let GroupsInParts { schema, keys, recordings } = read_groups_in_parts(batches, by, options)?;
-    let keys = arrow_select::concat::concat_batches(&schema, &keys).map_err(|error| broken(NAME, &error))?;
-    Ok(Groups { keys, recordings })
-}
-
-/// The same as `read_groups`, but it does not join the batches of keys.
-///
-/// # Errors
-/// If a column is missing, or the source of the table fails.
-pub fn read_groups_in_parts(
-    batches: impl RecordBatchReader,
-    by: &[String],
-    options: &ReadOptions,
-) -> Result<GroupsInParts, FormatError> {
-    let GroupReadouts { schema, keys, readouts } = group_readouts(batches, by, options)?;
-    Ok(GroupsInParts { schema, keys, recordings: readouts.into_iter().map(Into::into).collect() })
-}
-
-/// [`GroupsInParts`] with remedies as values.
-#[doc(hidden)]
-#[derive(Debug)]
-pub struct GroupReadouts {
-    pub schema: SchemaRef,
-    pub keys: Vec<RecordBatch>,
-    pub readouts: Vec<Readout>,
-}
-
-#[doc(hidden)]
-pub fn group_readouts(
-    batches: impl RecordBatchReader,
-    by: &[String],
-    options: &ReadOptions,
-) -> Result<GroupReadouts, FormatError> {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let apart = by.iter().map(|name| place(&names, name)).collect::<Result<Vec<usize>, _>>()?;
     let parts = parts(batches, NAME).collect::<Result<Vec<Part>, _>>()?;
     let verbatim = strings::verbatim(&names, parts.iter().map(|part| &part.rows), options);
     let rows = Rows { names: &names, name: NAME, verbatim: &verbatim };
-    let (readouts, keys) =
+    let (recordings, keys) =
         columns::read(options, |pass| read_once(rows, &schema, &parts, &apart, pass, options))?;
     let own = Schema::new(apart.iter().map(|&at| schema.field(at).clone()).collect::<Vec<_>>());
-    Ok(GroupReadouts { schema: Arc::new(own), keys, readouts })
+    Ok(Groups { schema: Arc::new(own), keys, recordings })
 }
 
 /// One reading of all parts: the histories, and their values in the columns `apart`.
@@ -97,7 +54,7 @@ fn read_once(
     apart: &[usize],
     pass: Pass<'_>,
     options: &ReadOptions,
-) -> Result<(Vec<Readout>, Vec<RecordBatch>), FormatError> {
+) -> Result<(Vec<Recording>, Vec<RecordBatch>), FormatError> {
     let names = rows.names;
     // A grouping column does not have to be a member of an operation.
     let heading = || {
@@ -130,12 +87,12 @@ fn read_once(
         in_parallel(shares.into_iter(), Share::finish).into_iter().map(Vec::into_iter).collect();
     let threads = shares.len();
     let recordings = owners.titles.into_iter().enumerate().map(|(at, title)| {
-        let mut readout = shares[at % threads].next().expect("each history has a table");
+        let mut recording = shares[at % threads].next().expect("each history has a table");
         let name = if title.is_empty() { NAME.into() } else { title };
-        if let Err(error) = &mut readout.history {
+        if let Err(error) = &mut recording.history {
             error.file.clone_from(&name);
         }
-        Readout { name: name.into(), ..readout }
+        Recording { name: name.into(), ..recording }
     });
     Ok((recordings.collect(), owners.firsts))
 }
@@ -183,8 +140,10 @@ pub(crate) fn place(names: &[&str], wanted: &str) -> Result<usize, FormatError> 
     names.iter().position(|name| *name == wanted).ok_or_else(|| {
         let expected = format!("a column {wanted}, by which histories are to be told apart");
         let found = format!("the columns {}", names.join(", "));
-        let error = FormatError::new(NAME, 0, 0, "", expected).kind(ErrorKind::Content);
-        FormatError { found, ..error }
+        let mut error = FormatError::new(NAME, 0, 0, "", expected).kind(ErrorKind::Content);
+        // The constructor would shorten it.
+        error.found = found;
+        error
     })
 }
 
@@ -212,8 +171,8 @@ impl Share<'_> {
         }
     }
 
-    fn finish(self) -> Vec<Readout> {
-        self.tables.into_iter().map(|table| table.into_readout(&self.heading)).collect()
+    fn finish(self) -> Vec<Recording> {
+        self.tables.into_iter().map(|table| table.finish(&self.heading)).collect()
     }
 }
 

@@ -25,26 +25,21 @@
 
 mod cells;
 mod files;
-#[doc(hidden)]
 pub mod grid;
 mod groups;
 mod strings;
 
 pub use files::install;
-#[cfg(feature = "concat")]
-pub use groups::read_groups;
-#[doc(hidden)]
-pub use groups::{GroupReadouts, group_readouts};
-pub use groups::{Groups, GroupsInParts, read_groups_in_parts};
+pub use groups::{Groups, read_groups};
 
 use arrow_array::{RecordBatch, RecordBatchReader, new_empty_array};
 use arrow_schema::{ArrowError, FieldRef, Schema};
 use cells::Column;
 use std::convert::Infallible;
+use tribunal_formats::Recording;
 use tribunal_formats::columns::strings::VerbatimStrings;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
-use tribunal_formats::readouts::Readout;
-use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
+use tribunal_formats::{ErrorKind, FormatError, ReadOptions};
 
 /// The number of rows in a part. It limits the memory for columns that must be converted.
 const ROWS: usize = 1 << 16;
@@ -52,12 +47,6 @@ const ROWS: usize = 1 << 16;
 /// Reads a table as one history. `name` appears in results and errors. The line of an error is the row number, from 1.
 #[must_use]
 pub fn read(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Recording {
-    readout(batches, name, options).into()
-}
-
-/// As [`read`], with remedies as values.
-#[doc(hidden)]
-pub fn readout(batches: impl RecordBatchReader, name: &str, options: &ReadOptions) -> Readout {
     let schema = batches.schema();
     let names: Vec<&str> = schema.fields().iter().map(|field| field.name().as_str()).collect();
     let parts: Vec<_> = parts(batches, name).collect();
@@ -76,7 +65,7 @@ fn read_once(
     parts: &[Result<Part, FormatError>],
     pass: Pass<'_>,
     options: &ReadOptions,
-) -> Readout {
+) -> Recording {
     let Rows { names, name, .. } = rows;
     let mut heading = Heading::new(names.iter().copied());
     let mut table = pass.table(name);
@@ -122,7 +111,7 @@ fn read_once(
     if let Err(error) = take() {
         table.reject(error);
     }
-    table.into_readout(&heading)
+    table.finish(&heading)
 }
 
 /// Which columns a pass reads. One that no member needs is left out if its type has no value in a history.
@@ -219,7 +208,9 @@ impl Rows<'_> {
     fn strange(&self, at: usize, what: &str) -> FormatError {
         let found = format!("the column {} of type {what}", self.names[at]);
         let expected = "numbers, texts, times, yes and no, or lists and structs of them";
-        let error = FormatError::new(self.name, 0, at as u64 + 1, "", expected).kind(ErrorKind::Content);
-        FormatError { found, ..error }
+        let mut error = FormatError::new(self.name, 0, at as u64 + 1, "", expected).kind(ErrorKind::Content);
+        // The constructor would shorten it.
+        error.found = found;
+        error
     }
 }

@@ -5,7 +5,6 @@ use tribunal_history::evidence::rules;
 
 /// A text that is not a certificate for a history.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum CertificateError {
     /// Not JSON, or not of a certificate's shape.
     #[error("this is no certificate: {0}")]

@@ -1,6 +1,6 @@
 //! The error for an input that is not a history. It says what the input is, if that is known, and what to give instead.
 
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::mapping::{Hint, Mapping, see_inspect};
 use crate::table;
 use tribunal_base::shell::shell_word;
@@ -105,14 +105,14 @@ const KNOWN: &[(Test, &str, &str)] = &[
 ];
 
 /// The error for an input that begins with these bytes and fits no format. `extension` is the extension of its name.
-pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> ReadError {
+pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
     if let Some(error) = wrapped(name, head).filter(|_| !is_packed(head)) {
         return error;
     }
     let known = KNOWN.iter().find(|(is, ..)| is(head));
     let found = known.map_or_else(|| found(head), |(_, what, _)| (*what).to_owned());
     let remedies = known.map_or_else(|| advice(extension, head), |(.., help)| vec![Remedy::new(*help)]);
-    ReadError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).remedied(remedies)
+    FormatError::new(name, 1, 0, &found, "a history").kind(ErrorKind::UnknownFormat).remedied(remedies)
 }
 
 /// For an input that is none of the known other things.
@@ -155,8 +155,8 @@ fn advice(extension: &str, head: &[u8]) -> Vec<Remedy> {
 }
 
 /// For operations that are wrapped in something else: what the wrapper is, and how to extract them.
-fn wrapped(file: &str, head: &[u8]) -> Option<ReadError> {
-    let error = |what| ReadError::new(file, 1, 0, what, "operations alone").kind(ErrorKind::UnknownFormat);
+fn wrapped(file: &str, head: &[u8]) -> Option<FormatError> {
+    let error = |what| FormatError::new(file, 1, 0, what, "operations alone").kind(ErrorKind::UnknownFormat);
     let line = first_line(head);
     if let Some(at) = line.find("{\"").filter(|&at| at > 0 && !head.starts_with(b"["))
         && super::is_line(&super::first_members(&head[at..]))

@@ -8,7 +8,7 @@
 //! - The logs of the etcd test that porcupine is tested with begin with `INFO  jepsen.util - `. There is one register, and a
 //!   `:fail` of a cas is its answer "mismatch"; a `:fail` of anything else (a read that timed out) did not happen.
 
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::event::{Event, Form, Name};
 use crate::format::Format;
 use crate::input::{Input, Position};
@@ -27,7 +27,7 @@ const DASH: &[u8] = b" - ";
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let rules = match source.format {
         Format::EtcdLog => Rules { failed_cas_is_mismatch: true, plain: true, ..Rules::default() },
         _ => Rules::default(),
@@ -43,7 +43,7 @@ pub(crate) fn is_event(line: &[u8]) -> bool {
 }
 
 /// Takes the text of an event, its position and its offset.
-type Take<'t> = &'t mut dyn FnMut(&[u8], Position, u64) -> Result<(), ReadError>;
+type Take<'t> = &'t mut dyn FnMut(&[u8], Position, u64) -> Result<(), FormatError>;
 
 /// Passes on the events of a log, and returns a note about its other lines.
 ///
@@ -53,13 +53,13 @@ pub(crate) fn events(
     input: &mut Input<'_>,
     source: &Source<'_>,
     take: Take<'_>,
-) -> Result<Option<String>, ReadError> {
+) -> Result<Option<String>, FormatError> {
     let mut others = 0_u64;
     while let Some(line) = input.next_line()? {
         let text = line.text(source.name)?.as_bytes();
         let Some(bytes) = payload(text, source.format).or_else(|| after_any_prefix(text)) else {
             if looks_like_event(text) {
-                let error = ReadError::new(
+                let error = FormatError::new(
                     source.name,
                     line.number,
                     0,
@@ -77,7 +77,7 @@ pub(crate) fn events(
     Ok((others > 0).then(|| format!("{others} lines that are not events were ignored")))
 }
 
-fn lines(input: &mut Input<'_>, source: &Source<'_>, mapper: &mut Mapper<'_>) -> Result<(), ReadError> {
+fn lines(input: &mut Input<'_>, source: &Source<'_>, mapper: &mut Mapper<'_>) -> Result<(), FormatError> {
     let (file, mut form) = (source.name, Form::default());
     let others = events(input, source, &mut |bytes, place, offset| {
         // An action of the nemesis is a remark, whatever its syntax.
@@ -87,7 +87,7 @@ fn lines(input: &mut Input<'_>, source: &Source<'_>, mapper: &mut Mapper<'_>) ->
         }
         scan(bytes, source.format, &mut form).map_err(|stop| match stop {
             Stop::Incomplete => {
-                ReadError::new(file, place.line, place.column, "the end of the line", EXPECTED)
+                FormatError::new(file, place.line, place.column, "the end of the line", EXPECTED)
             }
             stop => {
                 let at = Position { column: place.column + stop.at() as u64, ..place };
@@ -95,7 +95,7 @@ fn lines(input: &mut Input<'_>, source: &Source<'_>, mapper: &mut Mapper<'_>) ->
             }
         })?;
         if form.field(Name::Value).is_none() {
-            return Err(ReadError::new(file, place.line, 0, "a line that is cut off", EXPECTED)
+            return Err(FormatError::new(file, place.line, 0, "a line that is cut off", EXPECTED)
                 .kind(ErrorKind::Content));
         }
         mapper.event(&Event { bytes, form: &form, place, offset })

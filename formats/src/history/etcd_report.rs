@@ -12,7 +12,7 @@ mod object;
 mod picture;
 mod request;
 
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::format::Format;
 use crate::input::{Input, Position};
 use crate::json::Token;
@@ -34,7 +34,7 @@ pub(crate) const HEADER: &[u8] = br#"{"tribunal":1,"spec":"versioned-store","run
 ///
 /// # Errors
 /// If the source fails. An invalid operation is an error of the recording.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut report = Report::new(true);
     let history = report.add(input, source.name).and_then(|()| report.finish(source.name));
     let _ = sink(source.recording("", history));
@@ -54,14 +54,14 @@ pub(crate) fn is_report(folder: &Path) -> bool {
 ///
 /// # Errors
 /// If the folder or one of its files cannot be read. An invalid operation is an error of the recording.
-pub(crate) fn read_folder(folder: &Path, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read_folder(folder: &Path, sink: Sink<'_>) -> Result<(), FormatError> {
     let name = folder.to_string_lossy();
     let mut report = Report::new(false);
-    let fault = |error: &io::Error| ReadError::io(&name, 0, error);
+    let fault = |error: &io::Error| FormatError::io(&name, 0, error);
     for path in files(folder).map_err(|error| fault(&error))? {
         let file_name = path.to_string_lossy();
         report.translator.folder = path.parent().and_then(number).unwrap_or(0);
-        let file = File::open(&path).map_err(|error| ReadError::io(&file_name, 0, &error))?;
+        let file = File::open(&path).map_err(|error| FormatError::io(&file_name, 0, &error))?;
         if let Err(error) = report.add(&mut Input::new(file, &file_name)?, &file_name) {
             let _ = sink(recording(&name, Err(error)));
             return Ok(());
@@ -71,7 +71,7 @@ pub(crate) fn read_folder(folder: &Path, sink: Sink<'_>) -> Result<(), ReadError
     Ok(())
 }
 
-fn recording(name: &str, history: Result<History, ReadError>) -> Parsed {
+fn recording(name: &str, history: Result<History, FormatError>) -> Parsed {
     Parsed::new(name.into(), Format::EtcdReport, history)
 }
 
@@ -111,7 +111,7 @@ impl Report {
     }
 
     /// Reads all objects of a file.
-    fn add(&mut self, input: &mut Input<'_>, file: &str) -> Result<(), ReadError> {
+    fn add(&mut self, input: &mut Input<'_>, file: &str) -> Result<(), FormatError> {
         while let Some(length) = next(input, file)? {
             let line = input.place().line;
             let bytes = &input.bytes()[..length];
@@ -120,7 +120,7 @@ impl Report {
                 let line = line + error.line().saturating_sub(1) as u64;
                 let why = error.to_string();
                 let why = why.split(" at line ").next().unwrap_or_default();
-                ReadError::new(
+                FormatError::new(
                     file,
                     line,
                     error.column() as u64,
@@ -136,9 +136,9 @@ impl Report {
             }
 
             let shown = if self.lines { line } else { 0 };
-            self.translator
-                .add(&object, &mut self.picture, shown)
-                .map_err(|why| ReadError::new(file, line, 0, &found(bytes), why).kind(ErrorKind::Content))?;
+            self.translator.add(&object, &mut self.picture, shown).map_err(|why| {
+                FormatError::new(file, line, 0, &found(bytes), why).kind(ErrorKind::Content)
+            })?;
             input.consume(length);
         }
         Ok(())
@@ -156,14 +156,15 @@ impl Report {
         true
     }
 
-    fn finish(self, file: &str) -> Result<History, ReadError> {
-        let picture = self.picture.finish().map_err(|error| ReadError::history(file, error.line(), error))?;
+    fn finish(self, file: &str) -> Result<History, FormatError> {
+        let picture =
+            self.picture.finish().map_err(|error| FormatError::history(file, error.line(), error))?;
         Ok(picture.with_store(Arc::new(self.translator.finish())))
     }
 }
 
 /// Skips blanks and reads until the next object is complete. Returns its length.
-fn next(input: &mut Input<'_>, file: &str) -> Result<Option<usize>, ReadError> {
+fn next(input: &mut Input<'_>, file: &str) -> Result<Option<usize>, FormatError> {
     loop {
         let blank = input.bytes().iter().take_while(|byte| byte.is_ascii_whitespace()).count();
         input.consume(blank);
@@ -176,7 +177,7 @@ fn next(input: &mut Input<'_>, file: &str) -> Result<Option<usize>, ReadError> {
     }
     let error = |input: &Input<'_>, at: usize, expected: &str| {
         let Position { line, column } = input.locate(at);
-        ReadError::new(file, line, column, &found(&input.bytes()[at..]), expected)
+        FormatError::new(file, line, column, &found(&input.bytes()[at..]), expected)
     };
     if input.bytes()[0] != b'{' {
         return Err(error(input, 0, "an object: {\"ClientId\": 1, \"Input\": …}"));

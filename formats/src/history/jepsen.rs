@@ -27,7 +27,7 @@ pub(crate) use mapper::{Mapper, Rules};
 pub(crate) use stream::fault;
 pub(crate) use write::write;
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 
@@ -35,7 +35,11 @@ use crate::recording::{Sink, Source};
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read_edn(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read_edn(
+    input: &mut Input<'_>,
+    source: &Source<'_>,
+    sink: Sink<'_>,
+) -> Result<(), FormatError> {
     read_edn_events(input, source, sink, Mapper::new(source, Rules::default()))
 }
 
@@ -48,7 +52,7 @@ pub(crate) fn read_edn_events(
     source: &Source<'_>,
     sink: Sink<'_>,
     mapper: Mapper<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     stream::read(input, source, sink, edn::Edn::default(), mapper)
 }
 
@@ -56,7 +60,11 @@ pub(crate) fn read_edn_events(
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read_json(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read_json(
+    input: &mut Input<'_>,
+    source: &Source<'_>,
+    sink: Sink<'_>,
+) -> Result<(), FormatError> {
     stream::read(input, source, sink, json::Events::default(), Mapper::new(source, Rules::default()))
 }
 
@@ -64,9 +72,9 @@ pub(crate) fn read_json(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'
 pub(crate) fn deliver(
     source: &Source<'_>,
     sink: Sink<'_>,
-    events: Result<(), ReadError>,
+    events: Result<(), FormatError>,
     mapper: Mapper<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let recording = match events {
         Ok(()) => mapper.finish(),
         Err(error) if matches!(error.kind, crate::error::ErrorKind::Io(_)) => return Err(error),

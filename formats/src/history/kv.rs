@@ -1,7 +1,7 @@
 //! The key-value text files that porcupine is tested with: EDN events with a `:key`, whose functions are get, put and
 //! append on texts that begin empty.
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::ReadOptions;
 use crate::input::Input;
 use crate::jepsen::{Mapper, Rules, read_edn_events};
@@ -18,7 +18,7 @@ use tribunal_history::spec::named::Definition;
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mapper = Mapper::new(source, Rules { plain: true, begins_empty: true, ..Rules::default() });
     read_edn_events(input, source, sink, mapper)
 }

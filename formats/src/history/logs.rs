@@ -21,7 +21,7 @@ mod streams;
 mod tests;
 
 use crate::clock::{Typed, Unit};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::Format;
 use crate::input::Input;
 use crate::of_run;
@@ -156,10 +156,10 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     if source.options.mapping.needs_all_records() {
         let expected = "no each, txn, request, zeros or spec in a rule, which do not apply to logs";
-        let error = ReadError::new(source.name, 0, 0, "a mapping that joins or splits records", expected);
+        let error = FormatError::new(source.name, 0, 0, "a mapping that joins or splits records", expected);
         return Err(error
             .kind(ErrorKind::Unexplained)
             .help("leave out the data type, so that the records are read as a queue's"));

@@ -8,7 +8,6 @@ pub mod columns;
 mod custom;
 mod follow;
 mod ids;
-mod kept;
 mod layouts;
 mod line;
 mod mapped;
@@ -28,7 +27,7 @@ pub(crate) use rows::Rows;
 pub use writer::native_order;
 pub(crate) use writer::write;
 
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::input::{Input, Line, LineEnd, is_gap};
 use crate::json::object;
 use crate::recording::{Sink, Source};
@@ -63,7 +62,7 @@ impl<'s, 'k> Reader<'s, 'k> {
     }
 
     /// Processes all remaining lines of an input.
-    fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, ReadError> {
+    fn lines(&mut self, input: &mut Input<'_>) -> Result<ControlFlow<()>, FormatError> {
         loop {
             let (length, lines) =
                 self.draft.plain(input.bytes(), (input.place().line, input.offset()), &mut self.scratch);
@@ -92,7 +91,7 @@ impl<'s, 'k> Reader<'s, 'k> {
                 return self.begin_with(Err(*error));
             }
             Err(Fault { error, torn, .. }) => {
-                if !torn || !self.draft.set_aside(line, false) {
+                if !torn || !self.draft.set_aside(line) {
                     self.draft.reject(*error);
                 }
             }
@@ -144,7 +143,7 @@ impl<'s, 'k> Reader<'s, 'k> {
     }
 
     /// Delivers a history, and begins the next one or the error that replaces it.
-    fn begin_with(&mut self, next: Result<Draft<'s>, ReadError>) -> ControlFlow<()> {
+    fn begin_with(&mut self, next: Result<Draft<'s>, FormatError>) -> ControlFlow<()> {
         let next = next.unwrap_or_else(|error| {
             let mut next = Draft::new(*self.source, "");
             next.reject(error);
@@ -175,7 +174,7 @@ fn names_history(line: &[u8]) -> bool {
 
 /// A line that cannot be scanned.
 struct Fault {
-    error: Box<ReadError>,
+    error: Box<FormatError>,
     /// The input ends within the line, because its writer was interrupted.
     torn: bool,
     /// Another object, or a comma, follows a complete object.
@@ -196,7 +195,7 @@ fn scan<'a>(line: &Line<'a>, source: &Source<'a>, scratch: &mut Scratch) -> Resu
         if text.trim_ascii().is_empty() || is_gap(text.as_bytes()) {
             return Ok(None);
         }
-        let error: ReadError = fault.error(source.name, line.number, 0, text);
+        let error: FormatError = fault.error(source.name, line.number, 0, text);
         let open = text.starts_with('{') && !text.trim_ascii_end().ends_with('}');
         let torn = cut && (text.len() <= fault.at || open || text.bytes().all(|byte| byte == 0));
         let error = if text.starts_with("//") || text.starts_with('#') {
@@ -222,7 +221,7 @@ fn scan<'a>(line: &Line<'a>, source: &Source<'a>, scratch: &mut Scratch) -> Resu
 }
 
 /// The name on a line that begins a history.
-fn name(row: &Row<'_>) -> Result<String, ReadError> {
+fn name(row: &Row<'_>) -> Result<String, FormatError> {
     if row.get(Field::History).text().is_ok_and(|name| name.is_some()) && row.has(Field::Tribunal) {
         return Err(row
             .wrong(Field::History, "a history, or `{\"history\":NAME}` with the header on a line of its own")
@@ -234,7 +233,7 @@ fn name(row: &Row<'_>) -> Result<String, ReadError> {
     }
 }
 
-fn duplicate(row: &Row<'_>, earlier: u64) -> ReadError {
+fn duplicate(row: &Row<'_>, earlier: u64) -> FormatError {
     let expected = format!("a name that no other history has (line {earlier} has it)");
     row.wrong(Field::History, expected).kind(ErrorKind::DuplicateName)
 }

@@ -26,7 +26,7 @@ mod writer;
 
 pub(crate) use writer::write;
 
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 use figure::Figure;
@@ -53,7 +53,6 @@ pub fn expectations(history: &History) -> &[Expectation] {
 }
 
 /// Whether a history was read from this notation.
-#[doc(hidden)]
 pub fn is_figure(history: &History) -> bool {
     history.doubts::<Vec<Expectation>>().is_some()
 }
@@ -121,7 +120,7 @@ pub(crate) fn are_lines<'a>(lines: impl Iterator<Item = &'a str>) -> bool {
 }
 
 /// Reads all histories of the input.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut names: FxHashMap<String, u64> = FxHashMap::default();
     let mut figure = Figure::new("");
     while let Some(line) = input.next_line()? {
@@ -153,9 +152,9 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-fn duplicate(source: &Source<'_>, line: u64, name: &str, earlier: u64) -> ReadError {
+fn duplicate(source: &Source<'_>, line: u64, name: &str, earlier: u64) -> FormatError {
     let expected = format!("a name that no other history has (line {earlier} has it)");
-    ReadError::new(source.name, line, 1, &format!("history `{name}`"), expected)
+    FormatError::new(source.name, line, 1, &format!("history `{name}`"), expected)
         .kind(ErrorKind::DuplicateName)
 }
 
@@ -178,9 +177,9 @@ impl Wrong {
     }
 
     /// The error of a line that reads `text`.
-    fn error(self, file: &str, line: u64, text: &str) -> ReadError {
+    fn error(self, file: &str, line: u64, text: &str) -> FormatError {
         let rest = text.get(self.at..).unwrap_or("");
-        let error = ReadError::new(file, line, self.at as u64 + 1, &found(rest.as_bytes()), self.expected);
+        let error = FormatError::new(file, line, self.at as u64 + 1, &found(rest.as_bytes()), self.expected);
         error.remedied(self.help.map(Remedy::new))
     }
 }

@@ -5,7 +5,7 @@
 
 pub(crate) mod edn;
 
-use crate::error::{Cause, ErrorKind, ReadError, found};
+use crate::error::{Cause, ErrorKind, FormatError, found};
 use crate::format::Format;
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::Fault;
@@ -34,7 +34,7 @@ pub(crate) fn are_spread(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut rows = Rows::new(source, "");
     let mut objects = Objects { input, file: source.name, last: 0, place: Place::Before };
     let mut operations = porcupine::Operations::new(source.options);
@@ -80,7 +80,7 @@ pub(crate) fn each(
     input: &mut Input<'_>,
     file: &str,
     take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     walk(Objects { input, file, last: 0, place: Place::Anywhere }, take)
 }
 
@@ -92,14 +92,14 @@ pub(crate) fn each_of_list(
     input: &mut Input<'_>,
     file: &str,
     take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     walk(Objects { input, file, last: 0, place: Place::Before }, take)
 }
 
 fn walk(
     mut objects: Objects<'_, '_>,
     take: &mut dyn FnMut(u64, &str) -> Result<bool, Fault>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let file = objects.file;
     while let Some(object) = objects.next()? {
         let taken = take(object.line, object.text).map_err(|fault| {
@@ -113,7 +113,7 @@ fn walk(
     }
 
     let Place::Inside(from) = objects.place else { return Ok(()) };
-    Err(ReadError::new(file, from.line, from.column, "an array that is not closed", "`]`")
+    Err(FormatError::new(file, from.line, from.column, "an array that is not closed", "`]`")
         .help("was its writer cut off?"))
 }
 
@@ -128,7 +128,7 @@ struct Object<'a> {
 
 impl Object<'_> {
     /// Converts the column of an error from a position in the object to a position in the file.
-    fn relocate(&self, error: &mut ReadError) {
+    fn relocate(&self, error: &mut FormatError) {
         let Some(at) = usize::try_from(error.column).ok().and_then(|column| column.checked_sub(1)) else {
             return;
         };
@@ -169,7 +169,7 @@ struct Objects<'i, 'r> {
 
 impl Objects<'_, '_> {
     /// The next object; `None` at the end of the input.
-    fn next(&mut self) -> Result<Option<Object<'_>>, ReadError> {
+    fn next(&mut self) -> Result<Option<Object<'_>>, FormatError> {
         self.input.consume(std::mem::take(&mut self.last));
         let length = loop {
             let bytes = self.input.bytes();
@@ -199,7 +199,7 @@ impl Objects<'_, '_> {
                         _ => "an operation: an object such as {\"process\":0,\"f\":\"read\",…}",
                     };
                     let Position { line, column } = self.input.place();
-                    return Err(ReadError::new(
+                    return Err(FormatError::new(
                         self.file,
                         line,
                         column,
@@ -223,16 +223,16 @@ impl Objects<'_, '_> {
     }
 
     /// Reads on; false at the end of the input.
-    fn more(&mut self) -> Result<bool, ReadError> {
+    fn more(&mut self) -> Result<bool, FormatError> {
         // Request at least twice as much each time. Otherwise long objects would be scanned again and again.
         let have = self.input.bytes().len();
         Ok(self.input.peek((2 * have).clamp(AHEAD, LIMIT.max(have + 1)))?.len() > have)
     }
 
     /// The error for an input that ends inside an object.
-    fn cut_off(&self, from: Position) -> ReadError {
+    fn cut_off(&self, from: Position) -> FormatError {
         let expected = "the rest of the object that begins here";
-        ReadError::new(self.file, from.line, from.column, "the end of the input", expected)
+        FormatError::new(self.file, from.line, from.column, "the end of the input", expected)
             .cause(Cause::Unfinished)
             .help("the file is cut off: was it still being written?")
     }

@@ -15,7 +15,7 @@ mod table;
 mod textbook;
 mod wal;
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, binary};
 use crate::recording::{Sink, Source};
@@ -69,7 +69,7 @@ fn is_composed(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut draft = Draft::new(source, sink);
     match source.format {
         Format::ShiViz => shiviz::read(input, &mut draft),
@@ -85,6 +85,6 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-fn read_events(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+fn read_events(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     if wal::begins(input.peek(4 << 10)?) { wal::read(input, draft) } else { lines::read(input, draft) }
 }

@@ -7,7 +7,7 @@ mod one_object;
 pub(crate) mod polylin;
 pub(crate) mod violin;
 
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::format::ReadOptions;
 use crate::json::Token;
 use crate::mapping::Mapping;
@@ -27,8 +27,8 @@ fn add(rows: &mut Rows<'_>, line: u64, fields: Fields<'_>) {
 fn deliver(
     source: &Source<'_>,
     sink: Sink<'_>,
-    fill: impl FnOnce(&mut Rows<'_>) -> Result<(), ReadError>,
-) -> Result<(), ReadError> {
+    fill: impl FnOnce(&mut Rows<'_>) -> Result<(), FormatError>,
+) -> Result<(), FormatError> {
     // The rows are tribunal's own, so nothing that the user says about records applies to them.
     let options =
         ReadOptions { keyed: None, is_mapped: false, mapping: Mapping::default(), ..source.options.clone() };
@@ -43,8 +43,8 @@ fn deliver(
 }
 
 /// The error for a line that has this text.
-fn wrong(file: &str, line: u64, text: &str, expected: &str) -> ReadError {
-    ReadError::new(file, line, 0, &found(text.as_bytes()), expected).kind(ErrorKind::Content)
+fn wrong(file: &str, line: u64, text: &str, expected: &str) -> FormatError {
+    FormatError::new(file, line, 0, &found(text.as_bytes()), expected).kind(ErrorKind::Content)
 }
 
 /// The lines of a head that are neither blank nor comments.

@@ -4,7 +4,7 @@
 //! isolation levels they also form transactions: a read returns the last written value, and versions are installed in the order
 //! of the last writes. Where steps have values, an item starts with the value that a read finds and no earlier step can have written.
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::notes::Notes;
 use crate::recording::{Parsed, Sink, Source};
@@ -100,15 +100,16 @@ pub(crate) fn is_schedule(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let bytes = input.rest()?;
     let text = respelled(&String::from_utf8_lossy(&bytes));
     let lines: Vec<(&str, u32)> =
         text.lines().zip(1..).filter(|line| words(line.0).next().is_some()).collect();
     for lines in lines.chunk_by(|_, next| !next.0.starts_with(['S', 'H'])) {
         let read = |word, line: u32| {
-            let wrong =
-                || ReadError::new(source.name, line.into(), 0, word, "a step such as r1(A), w2(B), c1 or a2");
+            let wrong = || {
+                FormatError::new(source.name, line.into(), 0, word, "a step such as r1(A), w2(B), c1 or a2")
+            };
             step(word).map(|step| (step, line)).ok_or_else(wrong)
         };
         let steps: Result<Vec<_>, _> =
@@ -171,7 +172,7 @@ fn value_of(builder: &mut HistoryBuilder, text: &str) -> Value {
     if let Ok(int) = text.parse() { builder.int(int) } else { builder.text(text) }
 }
 
-fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<History, ReadError> {
+fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<History, FormatError> {
     let (mut builder, mut log) = (HistoryBuilder::new(), Log::default());
     let initial = infer_values(&mut steps);
     let mut numbers: Vec<u32> = steps.iter().map(|step| step.0.transaction).collect();
@@ -186,7 +187,7 @@ fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<Histo
         if std::mem::replace(&mut all[own].is_over, !is_access) {
             let found = format!("a step of T{} behind its commit or abort", step.transaction);
             let expected = "a new number for a transaction that starts again";
-            return Err(ReadError::new(source.name, line.into(), 0, &found, expected));
+            return Err(FormatError::new(source.name, line.into(), 0, &found, expected));
         }
         let subject = if is_access { log.name(step.item) } else { NONE };
         log.push(Event { subject, line, ..Event::new(step.action, own as u32) });
@@ -228,7 +229,7 @@ fn history(mut steps: Vec<(Step<'_>, u32)>, source: &Source<'_>) -> Result<Histo
             Operation::new(builder.process_text(log.process_name(number)), Function::Txn, &one.micros);
         let operation =
             Operation { outcome, start: Some(start), end: Some(one.last), line: line.into(), ..plain };
-        builder.push(&operation).map_err(|error| ReadError::history(source.name, line.into(), error))?;
+        builder.push(&operation).map_err(|error| FormatError::history(source.name, line.into(), error))?;
     }
     builder.set_made_up_times(MadeUpTimes::Positions);
     source.finish(builder).map(|history| if log.is_schedule() { history.with_protocol(log) } else { history })

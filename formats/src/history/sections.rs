@@ -1,7 +1,7 @@
 //! JSON Lines with several named histories. Operations on objects, operations on logs and events of protocols have a reader each, and
 //! each history goes to the reader that it would get alone.
 
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::recording::{Parsed, Sink, Source};
@@ -54,12 +54,12 @@ fn format_of(head: &[u8], before: Format) -> Option<Format> {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let (mut names, is_over) = (FxHashSet::default(), Cell::new(false));
     let mut deliver = |mut recording: Parsed, line: u64| {
         if !names.insert(recording.name.clone()) && recording.history.is_ok() {
             let error =
-                ReadError::new(source.name, line, 0, &recording.name, "a name that no other history has");
+                FormatError::new(source.name, line, 0, &recording.name, "a name that no other history has");
             recording.history = Err(error.kind(ErrorKind::DuplicateName));
         }
         let flow = sink(recording);
@@ -85,7 +85,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
     Ok(())
 }
 
-fn read_log(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+fn read_log(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let own = name(input.peek(HEAD)?).and_then(|(name, _)| serde_json::from_slice::<String>(name).ok());
     let mut prefix = source.name.to_owned();
     if let Some(own) = own {

@@ -17,7 +17,7 @@ pub(crate) use dbcop_json::is_dbcop as is_dbcop_json;
 pub(crate) use dbcop_text::is_dbcop as is_dbcop_text;
 pub(crate) use plume::{is_plume, read as read_plume};
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::recording::{Sink, Source};
 use std::collections::{BTreeMap, HashSet};
 use tribunal_history::history::{Function, HistoryBuilder, KeyId, Micro, Operation, Outcome, Value};
@@ -100,7 +100,7 @@ impl Sheet {
     }
 
     /// Delivers the history.
-    fn finish(self, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+    fn finish(self, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
         let initial = self.initial();
         let mut builder = HistoryBuilder::new();
         let zero = builder.int(0);
@@ -133,7 +133,7 @@ impl Sheet {
             let operation = Operation { outcome: transaction.outcome, line: transaction.line, ..operation };
             builder
                 .push(&operation)
-                .map_err(|error| ReadError::history(source.name, transaction.line, error))?;
+                .map_err(|error| FormatError::history(source.name, transaction.line, error))?;
         }
         _ = sink(source.recording("", source.finish(builder)));
         Ok(())

@@ -14,7 +14,7 @@
 mod skipped;
 mod text;
 
-use crate::error::{Cause, ErrorKind, ReadError, found};
+use crate::error::{Cause, ErrorKind, FormatError, found};
 use crate::input::{Input, LIMIT, Position, not_utf8};
 use crate::json::{Token, typed};
 use crate::mapping::{Mapping, TXN, Test};
@@ -29,7 +29,7 @@ use std::ops::Range;
 use tribunal_history::advice::{Notice, Setting, say};
 
 /// The possible separators, the most likely first.
-const SEPARATORS: &[u8] = b",;\t|";
+pub(crate) const SEPARATORS: &[u8] = b",;\t|";
 
 /// At most this many lines may come before the header.
 const ABOVE: usize = 30;
@@ -256,7 +256,7 @@ impl Body for Rows<'_> {
 ///
 /// # Errors
 /// If the input cannot be read, or the pattern of the mapping matches none of its lines.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut rows = Rows::new(source, "");
     match scan(input, source, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_) | ErrorKind::UnknownFormat) => return Err(error),
@@ -276,14 +276,16 @@ pub(crate) fn scan(
     input: &mut Input<'_>,
     source: &Source<'_>,
     rows: &mut impl Body,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     if source.options.has_pattern() {
         return text::scan(input, source, rows);
     }
 
     let head = input.peek(CHUNK)?;
     let Some(Header { separator, offset, above }) = header_by(head, &source.options.mapping) else {
-        return Err(ReadError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP));
+        return Err(
+            FormatError::new(source.name, 1, 0, &found(head), "a header that names columns").help(HELP)
+        );
     };
     input.consume(offset);
     if above > 0 {
@@ -314,7 +316,7 @@ pub(crate) fn scan(
                 return Ok(());
             }
             Err(error) => {
-                return Err(raw.error.take().unwrap_or_else(|| ReadError::io(file, 0, &error.into())));
+                return Err(raw.error.take().unwrap_or_else(|| FormatError::io(file, 0, &error.into())));
             }
         }
         raw.copy(begin.byte()..end, &mut bytes);
@@ -334,7 +336,7 @@ pub(crate) fn scan(
             && raw.is_over(end)?
         {
             let found = "the end of the input in a quoted cell";
-            return Err(ReadError::new(file, line, 0, found, "a closing `\"`")
+            return Err(FormatError::new(file, line, 0, found, "a closing `\"`")
                 .cause(Cause::Unfinished)
                 .help("a quote inside a quoted cell is written twice"));
         }
@@ -354,7 +356,7 @@ pub(crate) fn scan(
             {
                 let near = nearly(Member::Process, names.iter().map(String::as_str));
                 let found = "no column for the process";
-                let error = ReadError::new(file, line, 0, found, "such a column: process, client, worker");
+                let error = FormatError::new(file, line, 0, found, "such a column: process, client, worker");
                 let error = error.kind(ErrorKind::Content);
                 return Err(match near {
                     Some(near) => error.help(near),
@@ -436,11 +438,11 @@ fn cells<'a>(
     Ok(cells)
 }
 
-fn refuse_rounded(cells: &[Cell<'_>], file: &str, line: u64, text: &str) -> Result<(), ReadError> {
+fn refuse_rounded(cells: &[Cell<'_>], file: &str, line: u64, text: &str) -> Result<(), FormatError> {
     let Some(cell) = cells.iter().find(|cell| is_rounded(cell)) else { return Ok(()) };
     let rest = &text.as_bytes()[cell.at..];
     let expected = "a time with all its digits: this one was rounded";
-    Err(ReadError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
+    Err(FormatError::new(file, line, cell.at as u64 + 1, &found(rest), expected)
         .kind(ErrorKind::Content)
         .help("spreadsheets keep 15 digits of a number; export the table again without one"))
 }
@@ -474,9 +476,9 @@ fn width(text: &[u8], separator: u8) -> usize {
 }
 
 /// The error for a cell after the last column.
-fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> ReadError {
+fn surplus(file: &str, at: Position, rest: &str, columns: usize) -> FormatError {
     let expected = format!("{columns} cells, as many as the header names");
-    ReadError::new(file, at.line, at.column, &found(rest.trim_end().as_bytes()), expected)
+    FormatError::new(file, at.line, at.column, &found(rest.trim_end().as_bytes()), expected)
         .kind(ErrorKind::Content)
         .help("a value that holds the separator stands in double quotes, which follow the last separator at once")
 }
@@ -488,7 +490,7 @@ struct Raw<'i, 'r> {
     /// The offset of the first byte that is kept.
     from: u64,
     /// Why reading failed.
-    error: Option<ReadError>,
+    error: Option<FormatError>,
 }
 
 impl Raw<'_, '_> {
@@ -505,11 +507,11 @@ impl Raw<'_, '_> {
     }
 
     /// Whether the input ends there.
-    fn is_over(&mut self, offset: u64) -> Result<bool, ReadError> {
+    fn is_over(&mut self, offset: u64) -> Result<bool, FormatError> {
         Ok(self.from + self.kept.len() as u64 == offset && self.input.peek(1)?.is_empty())
     }
 
-    fn more(&mut self) -> Result<&[u8], ReadError> {
+    fn more(&mut self) -> Result<&[u8], FormatError> {
         if self.kept.len() >= LIMIT {
             return Err(self.input.too_long(self.input.place().line));
         }

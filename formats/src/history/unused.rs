@@ -1,6 +1,6 @@
 //! Unused fields of records that are not operations on objects: headers, events of protocols, and the objects of Chronos.
 
-use crate::error::{ReadError, shorten};
+use crate::error::{FormatError, shorten};
 use crate::ledger::Ledger;
 use crate::recording::Source;
 use std::collections::BTreeMap;
@@ -24,14 +24,14 @@ impl Unused {
     ///
     /// # Errors
     /// If there is such a field, and the options are strict.
-    pub(crate) fn warnings(&self, source: &Source<'_>) -> Result<Vec<Notice>, ReadError> {
+    pub(crate) fn warnings(&self, source: &Source<'_>) -> Result<Vec<Notice>, FormatError> {
         let mut fields: Vec<_> = self.0.iter().collect();
         fields.sort_by_key(|(_, (line, _))| line);
 
         let mut ledger = Ledger::default();
         for (name, &(line, count)) in fields {
             let found = format!("the unused field {}", Datum::text(&shorten(name)));
-            ledger.column(source, name, count).map_err(|error| ReadError { line, found, ..error })?;
+            ledger.column(source, name, count).map_err(|error| FormatError { line, found, ..error })?;
         }
         Ok(ledger.warnings().iter().map(|warning| warning.note(|_| true)).collect())
     }

@@ -1,31 +1,43 @@
 //! Converts UTF-16, which `PowerShell` and spreadsheets write, to UTF-8. Also converts lone carriage returns to line feeds.
 //!
-//! UTF-16 is recognized by a byte order mark or, without one, by a zero next to the first character. This works because every
-//! history begins with ASCII, and no text has zeros. UTF-8 input only pays for a look at its first bytes.
+//! The byte order mark names the encoding, and text without one is UTF-8. Malformed text is an error, because a replacement
+//! character could make two values equal.
 
 use super::Position;
-use crate::error::{ReadError, found};
-use encoding_rs::{DecoderResult, Encoding, UTF_16BE, UTF_16LE};
+use crate::error::{FormatError, found};
+use encoding_rs::{DecoderResult, Encoding, UTF_8};
 use memchr::{memchr, memchr2};
 use std::fmt;
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, BufRead, Cursor, ErrorKind, Read};
+use std::path::Path;
 
 /// The byte order mark of UTF-8.
 pub(super) const BOM: &[u8] = b"\xef\xbb\xbf";
 
-/// The byte order of a text that begins with these bytes; `None` if it is not UTF-16.
-#[inline]
-pub(super) fn utf16_of(head: &[u8]) -> Option<&'static Encoding> {
-    match head {
-        // The mark of UTF-32, which nobody writes, begins with that of UTF-16.
-        [0xff, 0xfe, 0, 0, ..] => None,
-        [0xff, 0xfe, ..] | [b'\t'..=b'~', 0, b'\t'..=b'~', 0, ..] => Some(UTF_16LE),
-        [0xfe, 0xff, ..] | [0, b'\t'..=b'~', 0, b'\t'..=b'~', ..] => Some(UTF_16BE),
-        _ => None,
+/// The text of a whole file, such as a mapping or a script.
+///
+/// # Errors
+/// If it is malformed. The error names the line.
+pub fn decode_text(bytes: &[u8]) -> io::Result<String> {
+    let (text, encoding, is_malformed) = UTF_8.decode(bytes);
+    if is_malformed {
+        let line =
+            1 + text.chars().take_while(|&c| c != char::REPLACEMENT_CHARACTER).filter(|&c| c == '\n').count();
+        let message = format!("line {line} is not valid {}", encoding.name());
+        return Err(io::Error::new(ErrorKind::InvalidData, message));
     }
+    Ok(text.into_owned())
 }
 
-/// UTF-16 that comes piece by piece. What is malformed is an error, because a replacement character could make two values equal.
+/// Reads a file and [decodes](decode_text) it.
+///
+/// # Errors
+/// If it cannot be read, or is malformed.
+pub fn read_text(path: impl AsRef<Path>) -> io::Result<String> {
+    decode_text(&std::fs::read(path)?)
+}
+
+/// UTF-16 that comes piece by piece.
 struct Decoder {
     decoder: encoding_rs::Decoder,
     /// How many bytes were read, for errors.
@@ -33,8 +45,9 @@ struct Decoder {
 }
 
 impl Decoder {
-    fn new(encoding: &'static Encoding) -> Self {
-        Self { decoder: encoding.new_decoder_with_bom_removal(), offset: 0 }
+    /// For the bytes that follow a mark of this length.
+    fn new(encoding: &'static Encoding, mark: usize) -> Self {
+        Self { decoder: encoding.new_decoder_without_bom_handling(), offset: mark as u64 }
     }
 
     /// Appends a piece as UTF-8. `last` means that nothing follows it.
@@ -63,47 +76,37 @@ impl fmt::Debug for Decoder {
 }
 
 /// Bytes of UTF-16 that are decoded at a time.
-const CHUNK: usize = 16 << 10;
+const CHUNK: u64 = 16 << 10;
 
-/// The text of `reader` in UTF-8.
-pub(super) struct Utf16<R> {
+/// The text of a reader in UTF-8.
+pub(super) struct Decoded<R> {
     reader: R,
-    decoder: Decoder,
-    /// UTF-8 that was not handed out, from `at` on.
-    text: Vec<u8>,
-    at: usize,
-    raw: Vec<u8>,
-    /// The decoder has seen the end, and must not be called again.
-    is_done: bool,
+    stream: TextStream,
+    /// UTF-8 that was not handed out.
+    text: Cursor<Vec<u8>>,
 }
 
-impl<R: Read> Utf16<R> {
-    pub(super) fn new(reader: R, encoding: &'static Encoding) -> Self {
-        Self {
-            reader,
-            decoder: Decoder::new(encoding),
-            text: Vec::new(),
-            at: 0,
-            raw: Vec::new(),
-            is_done: false,
-        }
+impl<R: Read> Decoded<R> {
+    pub(super) fn new(reader: R) -> Self {
+        Self { reader, stream: TextStream::new(), text: Cursor::default() }
     }
 }
 
-impl<R: Read> Read for Utf16<R> {
+impl<R: Read> Read for Decoded<R> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
-        while self.at == self.text.len() && !self.is_done {
-            self.text.clear();
-            self.at = 0;
-            self.raw.clear();
-            self.is_done = self.reader.by_ref().take(CHUNK as u64).read_to_end(&mut self.raw)? < CHUNK;
-            self.decoder.push(&self.raw, self.is_done, &mut self.text)?;
+        while self.text.fill_buf()?.is_empty() {
+            let (mut raw, mut text) = (Vec::new(), Vec::new());
+            let count = self.reader.by_ref().take(CHUNK).read_to_end(&mut raw)?;
+            self.stream.push(&raw, &mut text)?;
+            if count == 0 {
+                self.stream.finish(&mut text)?;
+            }
+            self.text = Cursor::new(text);
+            if count == 0 {
+                break;
+            }
         }
-        let rest = &self.text[self.at..];
-        let length = rest.len().min(out.len());
-        out[..length].copy_from_slice(&rest[..length]);
-        self.at += length;
-        Ok(length)
+        self.text.read(out)
     }
 }
 
@@ -160,13 +163,14 @@ impl TextStream {
             Stage::Utf16(decoder) => decoder.push(piece, false, text)?,
             Stage::Begin(head) => {
                 head.extend_from_slice(piece);
-                if head.len() < 2 || head.len() < 4 && head.iter().any(|byte| !matches!(byte, 1..=0x7f)) {
+                if head.len() < BOM.len() && !head.is_ascii() || head.is_empty() {
                     return Ok(());
                 }
                 let head = std::mem::take(head);
+                let (encoding, mark) = Encoding::for_bom(&head).unwrap_or((UTF_8, 0));
                 self.0 =
-                    utf16_of(&head).map_or(Stage::Plain, |encoding| Stage::Utf16(Decoder::new(encoding)));
-                self.push(head.strip_prefix(BOM).unwrap_or(&head), text)?;
+                    if encoding == UTF_8 { Stage::Plain } else { Stage::Utf16(Decoder::new(encoding, mark)) };
+                self.push(&head[mark..], text)?;
             }
         }
         Ok(())
@@ -181,7 +185,7 @@ impl TextStream {
             Stage::Plain => Ok(()),
             Stage::Utf16(mut decoder) => decoder.push(&[], true, text),
             Stage::Begin(head) => {
-                text.extend_from_slice(head.strip_prefix(BOM).unwrap_or(&head));
+                text.extend_from_slice(decode_text(&head)?.as_bytes());
                 Ok(())
             }
         }
@@ -234,9 +238,9 @@ impl<R: Read> Read for LineFeeds<R> {
     }
 }
 /// The error for bytes that are not text. `rest` is the remaining input.
-pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> ReadError {
+pub(crate) fn not_utf8(file: &str, at: Position, rest: &[u8]) -> FormatError {
     let (bad, behind) = (rest.first().copied().unwrap_or_default(), rest.get(1..).unwrap_or_default());
-    ReadError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")
+    FormatError::new(file, at.line, at.column, &format!("byte 0x{bad:02x}"), "UTF-8")
         .kind(crate::error::ErrorKind::Encoding)
         .help(format!(
             "it stands before {}; a file in another encoding, such as Windows-1252, is to be saved as UTF-8",

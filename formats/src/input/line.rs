@@ -1,7 +1,7 @@
 //! One line of an input.
 
 use super::{LIMIT, Position, encoding::not_utf8};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 
 /// One line of the input, without its end.
 #[derive(Clone, Copy, Debug)]
@@ -32,11 +32,11 @@ impl<'a> Line<'a> {
     ///
     /// # Errors
     /// If it is too long, or not UTF-8: then with the column of the first bad byte.
-    pub(crate) fn text(&self, file: &str) -> Result<&'a str, ReadError> {
+    pub(crate) fn text(&self, file: &str) -> Result<&'a str, FormatError> {
         if self.end == LineEnd::TooLong {
             let what = format!("a line of more than {} MiB", LIMIT >> 20);
             return Err(
-                ReadError::new(file, self.number, 0, &what, "one operation a line").kind(ErrorKind::Limit)
+                FormatError::new(file, self.number, 0, &what, "one operation a line").kind(ErrorKind::Limit)
             );
         }
         std::str::from_utf8(self.bytes).map_err(|error| {

@@ -2,7 +2,7 @@
 
 use super::file::Whole;
 use super::{Input, SPARE};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use memchr::{memchr, memrchr};
 use std::io::{self, ErrorKind, Read};
 use std::ops::Range;
@@ -67,11 +67,11 @@ impl<'r> Input<'r> {
 
     /// The next whole lines: about `size` bytes, and at least one line. `None` at the end of the input, and before a line that is
     /// longer than that. The lines are not counted here. The caller reports their [number](Self::count) after reading them.
-    pub(crate) fn part(&mut self, size: usize) -> Result<Option<Part<'r>>, ReadError> {
+    pub(crate) fn part(&mut self, size: usize) -> Result<Option<Part<'r>>, FormatError> {
         let offset = self.offset;
         if let Some(whole) = self.whole {
             let end = line_end(whole, offset, size as u64);
-            let to = match end.map_err(|error| ReadError::io(self.file, self.line, &error))? {
+            let to = match end.map_err(|error| FormatError::io(self.file, self.line, &error))? {
                 End::Line(to) => Some(to),
                 End::Input if self.exhausted => return Ok(None),
                 End::Input => None,

@@ -1,7 +1,7 @@
 //! The lines up to some marker line, as an input of their own that keeps their line numbers.
 
 use super::{CHUNK, Input};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use memchr::{memmem, memrchr};
 use std::io::{self, Read};
 
@@ -18,8 +18,8 @@ impl Input<'_> {
         &mut self,
         marker: &str,
         is_end: &mut dyn FnMut(&[u8]) -> bool,
-        read: impl FnOnce(&mut Input<'_>) -> Result<(), ReadError>,
-    ) -> Result<(), ReadError> {
+        read: impl FnOnce(&mut Input<'_>) -> Result<(), FormatError>,
+    ) -> Result<(), FormatError> {
         let (file, offset, line, line_start) = (self.file, self.offset, self.line, self.line_start);
         let needle = format!("\n{marker}");
         let finder = memmem::Finder::new(&needle);
@@ -41,11 +41,11 @@ struct Lines<'a, 'r> {
     /// The offset of the first line.
     first: u64,
     is_over: bool,
-    error: Option<ReadError>,
+    error: Option<FormatError>,
 }
 
 impl Lines<'_, '_> {
-    fn take(&mut self, out: &mut [u8]) -> Result<usize, ReadError> {
+    fn take(&mut self, out: &mut [u8]) -> Result<usize, FormatError> {
         let may_end = self.input.offset == self.input.line_start && self.input.offset > self.first;
         let head = self.input.peek(AHEAD)?;
         self.is_over =

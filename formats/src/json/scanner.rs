@@ -1,7 +1,7 @@
 //! Scans JSON value by value, and reports the byte at which it is invalid.
 
 use super::{DEPTH, Token};
-use crate::format_error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, FormatError, found};
 
 /// What is expected where a value ended.
 const NOTHING: &str = "nothing behind the value";

@@ -39,7 +39,6 @@ fn hints() -> [Hint; 2] {
 }
 
 /// The absent results of a stream. They are counted as they come, because its operations may be forgotten.
-#[doc(hidden)]
 #[derive(Clone, Copy, Default, Debug)]
 pub struct AbsentCount {
     pub reads: usize,

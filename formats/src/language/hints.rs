@@ -1,7 +1,7 @@
 //! A [`Hint`] is tried before anybody sees it: some records are read with its entries, and the [`Complaint`] must be gone.
 
 use crate::assumption::{Assumption, AssumptionKind, is_unused};
-use crate::error::{Advice, Cause, ErrorKind, ReadError};
+use crate::error::{Advice, Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::language::count;
 use crate::mapping::{Hint, Mapping, is_below, is_within};
@@ -18,7 +18,7 @@ const OFFERED: usize = 4;
 /// What a hint is offered for.
 #[derive(Clone, Copy)]
 pub(crate) enum Complaint<'a> {
-    Error(&'a ReadError),
+    Error(&'a FormatError),
     /// This history does not use the field.
     Unused {
         name: &'a str,
@@ -69,7 +69,7 @@ impl Complaint<'_> {
 }
 
 /// Leaves in an error only the hints that help. `read` reads the same input with more entries.
-pub(crate) fn keep_helpful(error: &mut ReadError, read: &dyn Fn(&Mapping) -> Parsed) {
+pub(crate) fn keep_helpful(error: &mut FormatError, read: &dyn Fn(&Mapping) -> Parsed) {
     let role = |hint: &Hint| hint.mapping.fields.first().map(|place| place.role.clone());
     for hint in std::mem::take(&mut error.advice.hints) {
         let rivals = error
@@ -92,7 +92,7 @@ pub(crate) fn keep_helpful(error: &mut ReadError, read: &dyn Fn(&Mapping) -> Par
 }
 
 /// Offers the entries for calls on two lines. `after` is the reading with them.
-pub(crate) fn offer_two_lines(error: &mut ReadError, hint: Hint, after: &Parsed) {
+pub(crate) fn offer_two_lines(error: &mut FormatError, hint: Hint, after: &Parsed) {
     if Complaint::Error(error).is_settled(&hint, after) {
         // Any other remedy would take each line for an operation.
         *error.advice = Advice { hints: vec![hint], ..Advice::default() };
@@ -109,7 +109,7 @@ pub(crate) fn offer_two_lines(error: &mut ReadError, hint: Hint, after: &Parsed)
 }
 
 /// Replaces the advice of an error that comes from several runs in one file. No entry can separate them.
-pub(crate) fn advise_to_split(error: &mut ReadError, restarts: &[u64], format: Format) {
+pub(crate) fn advise_to_split(error: &mut FormatError, restarts: &[u64], format: Format) {
     let [first, later @ ..] = restarts else { return };
     let more = match later.len() as u64 {
         0 => String::new(),
@@ -129,7 +129,7 @@ pub(crate) fn advise_to_split(error: &mut ReadError, restarts: &[u64], format: F
 
 /// Adds the roles of an unused field to its error, because ignoring it could cause a false alarm. Strict
 /// options stop at the first such field, so only a `lenient` reading has seen its values.
-pub(crate) fn offer_roles(error: &mut ReadError, lenient: &Parsed) {
+pub(crate) fn offer_roles(error: &mut FormatError, lenient: &Parsed) {
     let Some(ignoring) = error.advice.hints.pop() else { return };
     let paths = Vec::from_iter(ignoring.mapping.all_paths());
     let about_field = lenient.history.iter().flat_map(Assumption::all).filter(|assumption| {
@@ -151,7 +151,7 @@ fn has_suspect_field(history: &History) -> bool {
 }
 
 /// Adds the entries `overlap` and `abandoned` to an error about two calls of one client.
-pub(crate) fn offer_overlap(error: &mut ReadError, options: &ReadOptions) {
+pub(crate) fn offer_overlap(error: &mut FormatError, options: &ReadOptions) {
     if !is_overlap(error) || options.mapping.overlap {
         return;
     }
@@ -174,7 +174,7 @@ pub(crate) fn offer_overlap(error: &mut ReadError, options: &ReadOptions) {
 }
 
 /// Whether two readings stop for the same reason.
-pub(crate) fn is_same(one: &ReadError, other: &ReadError) -> bool {
+pub(crate) fn is_same(one: &FormatError, other: &FormatError) -> bool {
     one.line == other.line && one.found == other.found && one.expected == other.expected
 }
 
@@ -206,11 +206,11 @@ fn mixes_objects(history: &History) -> bool {
     !written.is_empty() && !read.is_empty() && written.is_disjoint(&read)
 }
 
-fn is_wrong_response(error: &ReadError) -> bool {
+fn is_wrong_response(error: &FormatError) -> bool {
     matches!(&error.kind, ErrorKind::History(error) if matches!(**error, HistoryError::WrongResponse { .. }))
 }
 
-pub(crate) fn is_overlap(error: &ReadError) -> bool {
+pub(crate) fn is_overlap(error: &FormatError) -> bool {
     let ErrorKind::History(error) = &error.kind else { return false };
     matches!(**error, HistoryError::Overlap { .. } | HistoryError::StillInFlight { .. })
 }

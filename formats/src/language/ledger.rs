@@ -30,7 +30,7 @@ pub(crate) use fields::{
 };
 
 use crate::assumption::{Assumption, Example};
-use crate::error::{ReadError, shorten};
+use crate::error::{FormatError, shorten};
 use crate::mapping::{TXN, Warning, see_inspect};
 use crate::names::{Member, Verb, is_request_id};
 use crate::recording::Source;
@@ -185,7 +185,7 @@ impl Ledger {
         record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         let at = self.entry(source, name);
         let Entry { class, is_word, .. } = self.entries[at];
         let Site { op, line, function, succeeded, .. } = record;
@@ -365,7 +365,7 @@ impl Ledger {
     }
 
     /// Decides about a field of records that are no operations, such as a header.
-    pub(crate) fn column(&mut self, source: &Source<'_>, name: &str, rows: u64) -> Result<(), ReadError> {
+    pub(crate) fn column(&mut self, source: &Source<'_>, name: &str, rows: u64) -> Result<(), FormatError> {
         let at = self.entry(source, name);
         match self.entries[at].class {
             Class::Ignored => {}
@@ -447,7 +447,7 @@ impl Ledger {
     }
 
     /// Makes sure that the transactions do not ask for different isolation levels, which no model could honour.
-    pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), ReadError> {
+    pub(crate) fn close(&self, source: &Source<'_>, has_header: bool) -> Result<(), FormatError> {
         if self.has_odd_nulls(has_header) {
             source.ask_for_all_records();
         }

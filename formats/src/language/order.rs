@@ -106,6 +106,10 @@ pub(crate) struct Clock {
     before: Vec<Option<i64>>,
     /// The greatest amount by which an answer was too old, and its line.
     worst: Option<(i64, u64)>,
+    /// The latest time of a call.
+    latest_call: Option<i64>,
+    /// An answer was older than a call before it.
+    adds_order: bool,
     /// Set if the events have an index, which stands if the clocks of the clients only differ.
     offsets: Option<Offsets>,
 }
@@ -136,7 +140,11 @@ impl Clock {
             if is_call {
                 self.before.resize(self.before.len().max(place + 1), None);
                 self.before[place] = latest;
-            } else if let Some(before) = self.before.get(place).copied().flatten() {
+                self.latest_call = self.latest_call.max(Some(time));
+            } else {
+                self.adds_order |= Some(time) < self.latest_call;
+            }
+            if !is_call && let Some(before) = self.before.get(place).copied().flatten() {
                 let late = before.saturating_sub(time);
                 self.worst = self.worst.filter(|&(worst, _)| worst >= late).or(Some((late, line)));
             }
@@ -168,23 +176,40 @@ impl Clock {
 
     /// The line that contradicts the order, if one does. `unit` is the one that the recording states.
     pub(crate) fn contradicts(&self, unit: Option<i64>) -> Option<u64> {
-        let ((first, last), (late, line)) = (self.span?, self.worst?);
-        let tolerance = By::tolerated_between([first, last], self.unit.clock(), unit);
-        let mut times = Disagreement { lateness: late, tolerance, ..Disagreement::default() };
+        let (_, line) = self.worst?;
+        (self.choice(unit)?.taken == By::Time).then_some(line)
+    }
+
+    /// Whether a check of the whole history would also try the order of the times, and let that overturn this verdict.
+    pub(crate) fn puts_in_doubt(&self, is_violated: bool, unit: Option<i64>) -> bool {
+        match self.choice(unit).and_then(|choice| choice.other) {
+            Some((By::Time, Doubt::Open)) => true,
+            Some((By::Time, Doubt::Slight)) => !is_violated,
+            _ => false,
+        }
+    }
+
+    /// `None` if times cannot order the events.
+    fn choice(&self, unit: Option<i64>) -> Option<Choice> {
+        let (first, last) = self.span.filter(|_| !self.off)?;
+        let mut times = Disagreement {
+            lateness: self.worst.map_or(0, |(late, _)| late),
+            tolerance: By::tolerated_between([first, last], self.unit.clock(), unit),
+            adds_order: self.adds_order,
+            ..Disagreement::default()
+        };
         let mut index = Index::Absent;
         if let Some(offsets) = &self.offsets {
             offsets.explain(&mut times);
             index = Index::CountsLines;
         }
-
-        let choice = Orders { is_joined: false, index, times: Some(times) }.choose(None);
-        (!self.off && choice.taken == By::Time).then_some(line)
+        Some(Orders { is_joined: false, index, times: Some(times) }.choose(None))
     }
 
     #[cold]
     fn rescale(&mut self, by: i64) {
         let scale = |time: &mut i64| *time = time.saturating_mul(by);
-        self.before.iter_mut().flatten().for_each(scale);
+        self.before.iter_mut().flatten().chain(&mut self.latest_call).for_each(scale);
         if let Some((first, last)) = &mut self.span {
             scale(first);
             scale(last);

@@ -87,7 +87,7 @@ pub(crate) use times::{
 pub(crate) use triggers::{could_tell_more, has_odd_results, omits_flags, returns_words};
 pub(crate) use two_lines::come_in_twos;
 
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::json::{Cell, Fault, Scanner, Token};
@@ -210,7 +210,7 @@ impl Usage {
         (header, initial): (Option<&Header>, Vec<Datum>),
         history: &str,
         read_alone: survey::ReadAlone<'_>,
-    ) -> Result<Interpretation, ReadError> {
+    ) -> Result<Interpretation, FormatError> {
         self.rows = self.repeats.restore(self.rows, &..);
         if let Some(path) = &source.options.mapping.each {
             self.rows = reshape::nested(self.rows, path, &mut self.layouts, source)?;
@@ -265,12 +265,16 @@ impl Usage {
 ///
 /// # Errors
 /// If the record needs others to be understood, or values are to be pairs and its value is none.
-pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str>) -> Result<(), ReadError> {
+pub(crate) fn map_alone(
+    row: &mut Record,
+    source: &Source<'_>,
+    spec: Option<&str>,
+) -> Result<(), FormatError> {
     let mapping = &source.options.mapping;
     if mapping.needs_all_records() {
         let expected = "no each, txn, request, zeros or spec in a rule, because these need all records";
         let error =
-            ReadError::new(source.name, row.line, 0, "a mapping that joins or splits records", expected);
+            FormatError::new(source.name, row.line, 0, "a mapping that joins or splits records", expected);
         return Err(error
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));
@@ -286,7 +290,7 @@ pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str
         return Ok(());
     }
     if reshape::instant(row) {
-        let error = ReadError::new(
+        let error = FormatError::new(
             source.name,
             row.line,
             0,
@@ -326,7 +330,7 @@ pub(crate) fn map_alone(row: &mut Record, source: &Source<'_>, spec: Option<&str
     if is_plain && !(results::settle_alone(row, spec) && (is_standard || !mapping.is_complete)) {
         let expected = "a record that the mapping explains by itself";
         let error =
-            ReadError::new(source.name, row.line, 0, &crate::error::found(row.text.as_bytes()), expected);
+            FormatError::new(source.name, row.line, 0, &crate::error::found(row.text.as_bytes()), expected);
         return Err(error
             .kind(ErrorKind::Content)
             .help("`tribunal check` takes it when the history is whole"));

@@ -4,7 +4,7 @@ use super::{
     DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule, TXN, Test,
     is_built_in, is_function,
 };
-use crate::format_error::{ErrorKind, FormatError, shorten};
+use crate::error::{ErrorKind, FormatError, shorten};
 use crate::json;
 use crate::names::Member;
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! The settings of products: one section each, in the product's own words.
 
 use tribunal_quorum::dialect::{
-    Acks, Cassandra, ConsistencyLevel, Dialect, Elasticsearch, Etcd, Extras, Kafka, Level, Mongodb, Riak,
+    Acks, Cassandra, ConsistencyLevel, Dialect, Elasticsearch, Etcd, Kafka, Level, Mongodb, Riak,
     WriteConcern, Zookeeper,
 };
 use tribunal_quorum::{MAX_REPLICAS, Protocol, QuorumError, QuorumSystem, Replica};
@@ -14,7 +14,7 @@ pub(super) const SECTIONS: &[&str] =
     &["cassandra", "scylla", "riak", "dynamo", "mongodb", "kafka", "zookeeper", "etcd", "elasticsearch"];
 
 /// The product, where the configuration describes one instead of a quorum system.
-pub(super) fn decode(top: &Fields<'_>, extras: &mut Extras) -> Result<Option<Subject>, QuorumError> {
+pub(super) fn decode(top: &Fields<'_>) -> Result<Option<Subject>, QuorumError> {
     let mut present = SECTIONS.iter().filter(|section| top.get(section).is_some());
     let Some(section) = present.next() else { return Ok(None) };
     if let Some(other) =
@@ -25,7 +25,7 @@ pub(super) fn decode(top: &Fields<'_>, extras: &mut Extras) -> Result<Option<Sub
     }
     let Some(fields) = top.table(section)? else { return Ok(None) };
     Ok(Some(Subject::Product(match *section {
-        "cassandra" | "scylla" => Dialect::Cassandra(cassandra(fields, *section == "scylla", extras)?),
+        "cassandra" | "scylla" => Dialect::Cassandra(cassandra(fields, *section == "scylla")?),
         "dynamo" => return dynamo(top, fields).map(Some),
         "riak" => Dialect::Riak(riak(fields)?),
         "mongodb" => Dialect::Mongodb(mongodb(fields)?),
@@ -77,7 +77,7 @@ fn needed(fields: &Fields<'_>, key: &str) -> Result<usize, QuorumError> {
     fields.require(key, fields.count(key)?, "a whole number")
 }
 
-fn cassandra(fields: Fields<'_>, scylla: bool, extras: &mut Extras) -> Result<Cassandra, QuorumError> {
+fn cassandra(fields: Fields<'_>, scylla: bool) -> Result<Cassandra, QuorumError> {
     let fields = fields.only(&["replication", "write", "read"])?;
     let expected = "the factor of each data centre, such as { dc1 = 3, dc2 = 3 }";
     let table = fields.require("replication", fields.table("replication")?, expected)?;
@@ -85,16 +85,13 @@ fn cassandra(fields: Fields<'_>, scylla: bool, extras: &mut Extras) -> Result<Ca
         .entries()
         .map(|(centre, _)| Ok((centre.to_owned(), needed(&table, centre)?)))
         .collect::<Result<_, QuorumError>>()?;
-    Ok(Cassandra {
-        scylla,
-        replication,
-        write: level(&fields, "write", extras)?,
-        read: level(&fields, "read", extras)?,
-    })
+    let (write, _) = level(&fields, "write")?;
+    let (read, has_serial_reads) = level(&fields, "read")?;
+    Ok(Cassandra { scylla, replication, write, read, has_serial_reads })
 }
 
-/// `"QUORUM"` or `{ cl = "LOCAL_QUORUM", dc = "dc1" }`.
-fn level(fields: &Fields<'_>, key: &str, extras: &mut Extras) -> Result<Level, QuorumError> {
+/// `"QUORUM"` or `{ cl = "LOCAL_QUORUM", dc = "dc1" }`. Also returns whether it is a serial level.
+fn level(fields: &Fields<'_>, key: &str) -> Result<(Level, bool), QuorumError> {
     let expected = "ANY, ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM or EACH_QUORUM";
     let (name, centre) = match fields.get(key) {
         Some(Value::Text(name)) => (name.as_str(), None),
@@ -125,8 +122,7 @@ fn level(fields: &Fields<'_>, key: &str, extras: &mut Extras) -> Result<Level, Q
         return Err(QuorumError::new(fields.at(key), problem, mend));
     }
 
-    extras.has_serial_reads |= is_serial;
-    Ok(Level { level, centre: centre.map(str::to_owned) })
+    Ok((Level { level, centre: centre.map(str::to_owned) }, is_serial))
 }
 
 fn riak(fields: Fields<'_>) -> Result<Riak, QuorumError> {

@@ -46,7 +46,6 @@ impl Value {
     ///
     /// When it is not in the notation, or an object has one field twice.
     pub fn read(text: &str, notation: Notation) -> Result<Self, QuorumError> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let error = |name: &str, message: String| {
             let mend = match message.contains("trailing comma") {
                 true => format!("{name} has none: leave it out"),
@@ -121,31 +120,6 @@ impl Value {
             Self::Table(_) => "a table".to_owned(),
         }
     }
-}
-
-/// The text of a file: UTF-8, or UTF-16 as Windows writes it, with or without a byte order mark.
-///
-/// # Errors
-///
-/// When the bytes are neither; the error names the place.
-pub fn text(bytes: &[u8]) -> Result<String, QuorumError> {
-    let error = |problem: String| QuorumError::new("the file", problem, "save it as UTF-8");
-    // TOML and JSON begin with a character of one byte, whose other half is zero in UTF-16.
-    let unit: fn([u8; 2]) -> u16 = match bytes {
-        [0xff, 0xfe, ..] | [1..=255, 0, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] | [0, 1..=255, ..] => u16::from_be_bytes,
-        _ => {
-            let text = std::str::from_utf8(bytes).map_err(|found| {
-                let line = bytes[..found.valid_up_to()].iter().filter(|&&byte| byte == b'\n').count() + 1;
-                let byte = bytes.get(found.valid_up_to()).copied().unwrap_or_default();
-                error(format!("line {line} has the byte {byte:#04x}, which is no UTF-8"))
-            })?;
-            return Ok(text.to_owned());
-        }
-    };
-    let (pairs, []) = bytes.as_chunks::<2>() else { return Err(error("UTF-16 of an odd length".to_owned())) };
-    let units: Vec<u16> = pairs.iter().map(|&pair| unit(pair)).collect();
-    String::from_utf16(&units).map_err(|_| error("broken UTF-16".to_owned()))
 }
 
 impl<'de> Deserialize<'de> for Value {

@@ -1,7 +1,7 @@
 //! A file that is one JSON object, with the list of its records somewhere inside. That list is read as if it stood alone.
 
 use super::mapped;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, LIMIT};
 use crate::json::{Token, object};
@@ -29,9 +29,9 @@ pub(super) struct Leaf<'t> {
 /// The text of an input, if it is one object that is no record itself.
 pub(super) fn text<'t>(
     input: &'t mut Input<'_>,
-    detected: &Result<Format, ReadError>,
+    detected: &Result<Format, FormatError>,
     options: &ReadOptions,
-) -> Result<Option<&'t str>, ReadError> {
+) -> Result<Option<&'t str>, FormatError> {
     let may_be_one = match detected {
         Ok(format) => matches!(format, Format::Native | Format::JepsenJson | Format::Porcupine),
         Err(error) => error.kind == ErrorKind::UnknownFormat,
@@ -66,7 +66,7 @@ pub(super) fn open<'t>(
     text: &'t str,
     name: &'t str,
     options: &ReadOptions,
-) -> Result<Option<Envelope<'t>>, ReadError> {
+) -> Result<Option<Envelope<'t>>, FormatError> {
     let mapping = &options.mapping;
     let leaves = leaves(text, 0, "").into_iter().filter(|leaf| !mapping.ignores(&leaf.path));
     let (lists, others): (Vec<_>, Vec<_>) =

@@ -2,12 +2,11 @@
 
 use super::envelope::{self, Leaf};
 use super::read_behind;
-use crate::error::{FormatError, ReadError};
+use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, LIMIT};
 use crate::inspection::Inspection;
 use crate::json::object;
-use crate::recording::Readout;
 use crate::survey::Survey;
 use crate::{detect, table};
 use std::borrow::Cow;
@@ -29,11 +28,6 @@ use tribunal_history::advice::{Setting, say};
 /// # Ok::<(), tribunal_formats::FormatError>(())
 /// ```
 pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
-    Ok(inspections(bytes, name, options)?)
-}
-
-/// As [`inspect`], with an error whose remedies are values.
-pub fn inspections(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, ReadError> {
     let mut inspections = survey(bytes, name, options)?;
 
     // A draft is about the first history.
@@ -53,8 +47,8 @@ pub fn inspections(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Ve
     Ok(inspections)
 }
 
-fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, ReadError> {
-    let read = |survey: Survey| -> Result<_, ReadError> {
+fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+    let read = |survey: Survey| -> Result<_, FormatError> {
         let survey = Arc::new(survey);
         let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
         Ok((read_behind(0, bytes, name, &options)?, survey))
@@ -78,12 +72,11 @@ fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspect
 }
 
 /// Like [`inspect`], for records in JSON, EDN or a table whose names show no format. `error` says that, and stays their error.
-#[doc(hidden)]
-pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &ReadError) -> Option<Inspection> {
+pub fn inspect_unknown(bytes: &[u8], options: &ReadOptions, error: &FormatError) -> Option<Inspection> {
     let mut inspection = as_records(bytes, &error.file, options)?;
     let help = say("it needs a mapping, which ") + Setting::of_program("--format toml") + " drafts";
     let error = error.clone().without_advice().help(help);
-    inspection.set_readout(Readout { history: Err(error), ..inspection.readout.clone() });
+    inspection.recording.history = Err(error);
     Some(inspection)
 }
 

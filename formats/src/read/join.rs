@@ -5,14 +5,14 @@
 
 mod records;
 
-use super::inspect::inspections;
+use super::inspect::inspect;
 use super::read_all;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::inspection::Inspection;
 use crate::notes::Notes;
-use crate::recording::Readout;
+use crate::recording::Recording;
 use records::Records;
 use std::collections::BTreeSet;
 use std::io::{self, Read};
@@ -57,17 +57,17 @@ impl Join {
         open: Open<'_, '_>,
         options: &ReadOptions,
         go_on: GoOn<'_>,
-    ) -> Result<Self, ReadError> {
+    ) -> Result<Self, FormatError> {
         let mut records = Records::new(options);
         let mut seen = BTreeSet::new();
 
         for (at, (name, process)) in names.iter().zip(processes(names)).enumerate() {
             if !seen.insert(Path::new(name).canonicalize().unwrap_or_else(|_| name.into())) {
-                return Err(ReadError::new(name, 0, 0, "this file twice", "each file once")
+                return Err(FormatError::new(name, 0, 0, "this file twice", "each file once")
                     .kind(ErrorKind::DuplicateName));
             }
 
-            let file = open(at).map_err(|error| ReadError::io(name, 0, &error))?;
+            let file = open(at).map_err(|error| FormatError::io(name, 0, &error))?;
             records.add(&mut Input::new(Watched(file, go_on), name)?, name, process)?;
         }
 
@@ -88,8 +88,8 @@ impl Join {
 
     /// What stands for the history if one of its files cannot be read. It has the name of that file.
     #[must_use]
-    pub fn failed(error: ReadError) -> Readout {
-        Readout {
+    pub fn failed(error: FormatError) -> Recording {
+        Recording {
             name: error.file.to_string(),
             format: Format::Native,
             history: Err(error),
@@ -105,8 +105,8 @@ impl Join {
         &self,
         name: &str,
         go_on: GoOn<'_>,
-        sink: &mut dyn FnMut(Readout) -> ControlFlow<()>,
-    ) -> Result<(), ReadError> {
+        sink: &mut dyn FnMut(Recording) -> ControlFlow<()>,
+    ) -> Result<(), FormatError> {
         let input = || Input::new(Watched(self.text.as_bytes(), go_on), "");
         read_all(&input, "", &self.options, &mut |parsed| sink(self.located(parsed.into(), name)))
             .map_err(|error| self.located_error(error, name))
@@ -116,11 +116,11 @@ impl Join {
     ///
     /// # Errors
     /// If the records are no history.
-    pub fn inspect(&self, name: &str) -> Result<Vec<Inspection>, ReadError> {
-        let mut found = inspections(self.text.as_bytes(), "", &self.options)
+    pub fn inspect(&self, name: &str) -> Result<Vec<Inspection>, FormatError> {
+        let mut found = inspect(self.text.as_bytes(), "", &self.options)
             .map_err(|error| self.located_error(error, name))?;
         for inspection in &mut found {
-            inspection.set_readout(self.located(inspection.readout.clone(), name));
+            inspection.recording = self.located(inspection.recording.clone(), name);
             let terms =
                 inspection.fields.iter_mut().chain(&mut inspection.functions).map(|term| &mut term.line);
             for line in terms.chain(inspection.shapes.iter_mut().map(|shape| &mut shape.line)) {
@@ -131,30 +131,30 @@ impl Join {
     }
 
     /// The recording with the names and lines of its files.
-    fn located(&self, recording: Readout, name: &str) -> Readout {
-        let Readout { name: part, format, history, mut notes } = recording;
+    fn located(&self, recording: Recording, name: &str) -> Recording {
+        let Recording { name: part, format, history, mut notes } = recording;
         let history = history.map(|history| history.with_files(Arc::clone(&self.files)));
         let history = history.map_err(|error| self.located_error(error, name));
 
         notes.extend_from_slice(&self.notes);
         notes.extend(history.as_ref().ok().and_then(shared_process).map(Into::into));
         let name = history.as_ref().map_or_else(|error| error.file.to_string(), |_| format!("{name}{part}"));
-        Readout { name, format: self.format.unwrap_or(format), history, notes }
+        Recording { name, format: self.format.unwrap_or(format), history, notes }
     }
 
-    fn located_error(&self, error: ReadError, name: &str) -> ReadError {
+    fn located_error(&self, error: FormatError, name: &str) -> FormatError {
         let (file, line) = self.files.locate(error.line).unwrap_or((name, 0));
         let message = error.message().in_files(&self.files);
         let error = match &error.kind {
             // Its message has more lines in it, which its released kind cannot name by their files.
             ErrorKind::History(_) => {
                 let invalid = io::Error::new(io::ErrorKind::InvalidData, message.parts().cause);
-                ReadError::io(file, line, &invalid)
+                FormatError::io(file, line, &invalid)
             }
-            _ => ReadError { expected: error.expected.in_files(&self.files), ..error.without_advice() },
+            _ => FormatError { expected: error.expected.in_files(&self.files), ..error.without_advice() },
         };
         let error = error.remedied(message.into_remedies());
-        ReadError { file: file.into(), line, column: 0, ..error }
+        FormatError { file: file.into(), line, column: 0, ..error }
     }
 }
 

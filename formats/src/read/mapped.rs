@@ -2,7 +2,7 @@
 
 use crate::assumption::is_unused;
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, SAMPLE};
 use crate::json::object;
@@ -37,7 +37,7 @@ pub(super) fn needs_records(format: Format, options: &ReadOptions) -> bool {
 }
 
 /// Makes sure that the names of a mapping belong to some data type. Those of logs pass until the format is known.
-pub(super) fn confirm(options: &ReadOptions) -> Result<(), ReadError> {
+pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
     if options.mapping.unconfirmed.is_empty() {
         return Ok(());
     }
@@ -71,7 +71,7 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     let Ok(history) = &recording.history else { return recording };
     let has_offsets = options.spec.is_none() && is_unused(history, "offset");
     if let Some(line) = has_offsets.then(|| logs::late_poll(history)).flatten() {
-        let error = ReadError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
+        let error = FormatError::new(&recording.name, line, 0, "offsets and records", "an item of a queue");
         let error = error.kind(ErrorKind::Call).help(say("add ") + Setting::spec_named("log"));
         let error = error.or(say("name the data type with ") + Setting::SPEC);
         return Parsed { history: Err(error), ..recording };
@@ -80,14 +80,14 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
     let is_log = history.log().is_some() || history.stream().is_some();
     if is_log && has_several_units(history.recorded_times()) {
         let error =
-            ReadError::new(&recording.name, 0, 0, "times since 1970 in several units", "one unit in a log");
+            FormatError::new(&recording.name, 0, 0, "times since 1970 in several units", "one unit in a log");
         return Parsed { history: Err(error.kind(ErrorKind::Content)), ..recording };
     }
     if options.keyed == Some(true) && (is_log || !has_fields) {
         let what = if is_log { "logs and streams".into() } else { format!("the format {format}") };
         if options.insists_on_keys || options.is_strict {
             let expected = say("[key value] pairs").aside(Setting::keyed(true));
-            let error = ReadError::new(&recording.name, 0, 0, &what, expected);
+            let error = FormatError::new(&recording.name, 0, 0, &what, expected);
             recording.history = Err(error
                 .kind(ErrorKind::Content)
                 .help("leave the option out: this input names its keys itself"));
@@ -99,7 +99,7 @@ pub(super) fn noted(mut recording: Parsed, options: &ReadOptions) -> Parsed {
 }
 
 /// Whether the pattern of the mapping applies. The same mapping may be in force for the files that we write.
-fn is_text_log(input: &mut Input<'_>, options: &ReadOptions) -> Result<bool, ReadError> {
+fn is_text_log(input: &mut Input<'_>, options: &ReadOptions) -> Result<bool, FormatError> {
     if !options.has_pattern() || options.format.is_some() {
         return Ok(options.has_pattern() && options.format == Some(Format::Table));
     }
@@ -111,7 +111,7 @@ pub(super) fn detect(
     input: &mut Input<'_>,
     name: &str,
     options: &ReadOptions,
-) -> Result<Option<Format>, ReadError> {
+) -> Result<Option<Format>, FormatError> {
     if is_text_log(input, options)? {
         return Ok(Some(Format::Table));
     }

@@ -1,6 +1,6 @@
 //! An input whose objects are of several data types, as the rules of a mapping say. Each type is a history of its own.
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::{Part, ReadOptions};
 use crate::input::Input;
 use crate::recording::{Parsed, Sink};
@@ -15,8 +15,8 @@ pub(super) fn read(
     name: &str,
     options: &ReadOptions,
     sink: Sink<'_>,
-    read: &dyn Fn(Input<'_>, &ReadOptions, Sink<'_>) -> Result<(), ReadError>,
-) -> Result<(), ReadError> {
+    read: &dyn Fn(Input<'_>, &ReadOptions, Sink<'_>) -> Result<(), FormatError>,
+) -> Result<(), FormatError> {
     let mut bytes = Vec::new();
     while !input.peek(1)?.is_empty() {
         bytes.extend_from_slice(input.bytes());

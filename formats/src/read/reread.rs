@@ -1,20 +1,19 @@
 //! Reads the lines of a followed history again, as a file.
 
 use super::read_behind;
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::format::ReadOptions;
 use crate::lines::Lines;
 use crate::native::Transcript;
-use crate::recording::Readout;
+use crate::recording::Recording;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// What some lines hold if they are read as a file.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Reread {
     /// Usually one. A mapping may split a history by data type.
-    pub recordings: Result<Vec<Readout>, ReadError>,
+    pub recordings: Result<Vec<Recording>, FormatError>,
     /// The lines are invocations and responses.
     pub has_events: bool,
     /// They end inside a list or a record.

@@ -1,6 +1,6 @@
 //! A title above a write-ahead log or a schedule, as exercises and exports have it.
 
-use crate::error::{ReadError, found};
+use crate::error::{FormatError, found};
 use crate::format::Format;
 use crate::input::Input;
 use crate::{protocol, schedule};
@@ -32,7 +32,7 @@ fn may_be_record(line: &[u8]) -> bool {
 pub(super) fn skip(
     input: &mut Input<'_>,
     asked: Option<Format>,
-) -> Result<Option<(Format, String)>, ReadError> {
+) -> Result<Option<(Format, String)>, FormatError> {
     let head = input.peek(HEAD)?;
     let head = &head[..head.len().min(HEAD)];
     let lines = head.split_inclusive(|&byte| byte == b'\n').filter(|line| !line.trim_ascii().is_empty());

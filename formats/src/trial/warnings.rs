@@ -5,14 +5,14 @@ use crate::assumption::{ALL_LINES, Assumption, Assumptions, Example, Method, is_
 use crate::error::ErrorKind;
 use crate::language::hints::Complaint;
 use crate::mapping::{Hint, Mapping, Warning, see_inspect};
-use crate::recording::{Parsed, Readout};
+use crate::recording::{Parsed, Recording};
 use tribunal_history::advice::Message;
 use tribunal_history::history::{History, OpId};
 
 /// A hint is tried on this many operations first. They may lack what it needs, so it then gets all of them.
 const SAMPLE: usize = 256;
 
-impl From<Parsed> for Readout {
+impl From<Parsed> for Recording {
     fn from(mut parsed: Parsed) -> Self {
         if let Err(error) = &mut parsed.history
             && parsed.format.has_records()
@@ -31,14 +31,14 @@ impl From<Parsed> for Readout {
 
 impl Parsed {
     /// The recording for `inspect`, whose errors need not point to it.
-    pub(crate) fn inspected(self) -> Readout {
+    pub(crate) fn inspected(self) -> Recording {
         let Self { name, format, history, mut notes, warnings, .. } = self;
         for warning in &warnings {
             notes.push(
                 warning.note(|hint| history.as_ref().is_ok_and(|history| helps(hint, warning, history))),
             );
         }
-        Readout { name, format, history, notes: notes.0 }
+        Recording { name, format, history, notes: notes.0 }
     }
 }
 

@@ -153,7 +153,7 @@ proptest! {
         for text in syntaxes(&records) {
             let entry = format!("ignore = [\"{name}\"]");
             let notes = read(&text, "spec = 'log'", false).notes;
-            prop_assert_eq!(notes.iter().any(|note| note.ends_with(&entry)), value != 0, "{:?}\n{}", notes, text);
+            prop_assert_eq!(notes.iter().any(|note| note.to_string().ends_with(&entry)), value != 0, "{:?}\n{}", notes, text);
             prop_assert!(read(&text, "spec = 'log'", true).history.unwrap_err().to_string().ends_with(&entry));
             let mapping = format!("spec = 'log'\n{entry}");
             prop_assert!(is_consistent(&text, &mapping));

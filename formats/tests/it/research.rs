@@ -161,7 +161,7 @@ proptest! {
         prop_assert_eq!((history.len(), holds(&history, "timestamped-snapshot-isolation")), (keys.len(), wrong.is_none()));
         prop_assert!(recording(text.trim_end_matches(']').as_bytes()).history.is_err());
         all[keys.len() - 1]["ops"][1]["aborted"] = json!(true);
-        prop_assert!(recording(all.to_string().as_bytes()).notes.concat().contains("aborted"));
+        prop_assert!(recording(all.to_string().as_bytes()).notes.iter().any(|note| note.to_string().contains("aborted")));
     }
 }
 

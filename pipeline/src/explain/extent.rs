@@ -118,8 +118,9 @@ impl Survey {
 
         let part = part();
         let meter = Meter::start(&self.options.limits);
-        let verdict = engine::check_for(Purpose::ANSWER.briefly(), &part, self.model, &self.options)
-            .map(|judgement| judgement.verdict);
+        let verdict =
+            engine::check(&part, self.model, engine::Request::new(&self.options, Purpose::ANSWER.briefly()))
+                .map(|judgement| judgement.verdict);
         self.options.limits.timeout = meter.left();
         match verdict {
             Ok(Verdict::Violated(refutation)) => return Some((part, refutation)),
@@ -189,8 +190,9 @@ impl Survey {
         }
         let allowance = Allowance::new(MOST_LOOKS).alone();
         let part = history.subset(failed, &[]);
-        _ = allowance
-            .during(|| engine::check_for(Purpose::ANSWER.briefly(), &part, self.model, &self.options));
+        _ = allowance.during(|| {
+            engine::check(&part, self.model, engine::Request::new(&self.options, Purpose::ANSWER.briefly()))
+        });
         (MOST_LOOKS - allowance.left()).max(LEAST_LOOKS)
     }
 
@@ -240,6 +242,6 @@ impl Survey {
     fn note(&self, found: usize, kinds: usize, text: &str) -> Note {
         let bound = if self.is_partial { "at least " } else { "" };
         let has_more = self.look.is_none() && (kinds > 1 || self.is_partial);
-        Note::extent(found, format!("{bound}{text}"), has_more.then_some("--all"))
+        Note::Extent { found, text: format!("{bound}{text}"), more: has_more.then_some("--all") }
     }
 }

@@ -16,7 +16,6 @@ mod values;
 
 use crate::times;
 use tribunal_base::sort::Sort;
-use tribunal_checker::advice::Message;
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
@@ -43,7 +42,7 @@ impl Sign {
         if self.mistake == Mistake::Clocks && !times::are_measured(history) {
             return None;
         }
-        Some(Note::Mistake(self.mistake, self.sentence))
+        Some(Note::Mistake(self.mistake, self.sentence.into()))
     }
 }
 
@@ -80,7 +79,8 @@ pub fn of_history(history: &History, spec: Option<SpecKind>) -> Vec<Note> {
     let operations: Vec<OpId> = history.ops().collect();
     let signs = Signs::of(history, spec, &operations).0.into_iter().filter_map(|sign| sign.note(history));
 
-    let order = order::against_times(history, &operations).map(|message| note(Mistake::Order, message));
+    let order =
+        order::against_times(history, &operations).map(|message| Note::Mistake(Mistake::Order, message));
     order.into_iter().chain(signs).collect()
 }
 
@@ -95,10 +95,10 @@ pub(crate) fn of_violation(
     if model.needs_times()
         && let Some(message) = order::against_times(history, &explanation.operations)
     {
-        return Some(note(Mistake::Order, message));
+        return Some(Note::Mistake(Mistake::Order, message));
     }
     if let Some(sentence) = columns::advice(history, model, spec) {
-        return Some(Note::Mistake(Mistake::Columns, sentence));
+        return Some(Note::Mistake(Mistake::Columns, sentence.into()));
     }
     if explanation.has_near_miss {
         return None;
@@ -117,14 +117,10 @@ pub(crate) fn of_violation(
     if sign.as_ref().is_none_or(|sign| sign.mistake >= Mistake::OldData)
         && let Some(advice) = initial::advice(history, model, spec, &wrong)
     {
-        return Some(note(Mistake::InitialValues, advice));
+        return Some(Note::Mistake(Mistake::InitialValues, advice));
     }
     let sign = sign.or_else(|| model.needs_times().then(|| clocks_differ(history))?)?;
     sign.note(history)
-}
-
-fn note(mistake: Mistake, message: Message) -> Note {
-    Note::advised(|text| Note::Mistake(mistake, text), message)
 }
 
 fn clocks_differ(history: &History) -> Option<Sign> {

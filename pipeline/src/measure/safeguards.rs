@@ -35,7 +35,7 @@ impl Pipeline {
                 "{} ended before the write of the value began, so the clocks disagree and the counts may be wrong",
                 count(anomalies.early_reads, "read")
             );
-            warnings.push(Note::Warning(WarningKind::SkewedClocks, message));
+            warnings.push(Note::warn(WarningKind::SkewedClocks, message));
         }
         let mut kept = bounds.iter().filter(|bound| bound.problem(Some(anomalies), Some(history)).is_none());
         let Some(bound) = kept.clone().next() else { return warnings };

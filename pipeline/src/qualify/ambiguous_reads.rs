@@ -75,7 +75,7 @@ impl AmbiguousReads {
         }
         let message = "most reads could have seen any of several writes of the same value, so a stale read \
                        would probably pass; unique values would test more";
-        Some(Note::Warning(WarningKind::FewValues, message.into()))
+        Some(Note::warn(WarningKind::FewValues, message))
     }
 }
 

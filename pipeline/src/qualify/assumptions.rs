@@ -208,7 +208,7 @@ fn check(purpose: Purpose, history: &History, model: Model, options: &Options) -
     let budget = TABLES + TABLES_PER_OPERATION * history.len() as u64;
     let memory = Some(options.limits.memory.map_or(budget, |memory| memory.min(budget)));
     let options = Options { limits: Limits { memory, ..options.limits.clone() }, ..options.clone() };
-    engine::check_for(purpose, history, model, &options).ok()
+    engine::check(history, model, engine::Request::new(&options, purpose)).ok()
 }
 
 fn finding(judgement: &Judgement, history: &History, model: Model) -> Option<Finding> {

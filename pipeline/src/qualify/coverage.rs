@@ -57,8 +57,7 @@ pub(crate) fn coarse_clock(history: &History) -> Option<Note> {
     }
 
     // The doubt is the same, but there is no clock to replace.
-    let doubt = "no operation ends before another begins, so real time was not tested";
-    Some(Note::Warning(WarningKind::CoarseClock, doubt.into()))
+    Some(Note::warn(WarningKind::CoarseClock, Note::NO_REAL_TIME))
 }
 
 /// The warnings about orders that a clock error, or calls in flight, have kept a model from testing.

@@ -46,7 +46,8 @@ pub(crate) fn warn_of_unmatched(
         Some(false) => Some(format!("the guard {key}={lock} has no effect, because nobody acquires {lock}")),
         None => Some(format!("the guard {key}={lock} matches no key, and the key {unguarded} has no guard")),
     });
-    let warning = warning.map(Note::Unused).filter(|warning| !outcome.notes.contains(warning));
+    let warning =
+        warning.map(|text| Note::Unused(text.into())).filter(|warning| !outcome.notes.contains(warning));
     outcome.notes.extend(warning);
 }
 
@@ -111,7 +112,7 @@ pub(crate) fn unchecked_locks(history: &History, model: Model) -> Option<Note> {
             "the history has no lock, so {model} orders no operations of different clients; record the \
              acquires and releases"
         );
-        return Some(Note::Warning(WarningKind::UncheckedLocks, message));
+        return Some(Note::warn(WarningKind::UncheckedLocks, message));
     }
     if model != Model::Entry {
         return None;

@@ -70,14 +70,14 @@ impl LostOrder {
         match has_bound.then(|| history.tied_reads()).flatten() {
             Some((tied, reads)) if tied < FEWEST || tied * UNORDERED_ONE_IN < reads => None,
             _ if times::are_measured(history) => Self::of(history).warning(),
-            _ => Some(Note::Warning(WarningKind::CoarseClock, Self::of(history).doubt()?)),
+            _ => Some(Note::warn(WarningKind::CoarseClock, Self::of(history).doubt()?)),
         }
     }
 
     /// The warning for a pass of a model that needs times.
     pub(crate) fn warning(self) -> Option<Note> {
         let message = format!("{}; record the times with a finer clock", self.doubt()?);
-        Some(Note::Warning(WarningKind::CoarseClock, message))
+        Some(Note::warn(WarningKind::CoarseClock, message))
     }
 
     /// What such a pass may hide.

@@ -28,7 +28,7 @@ pub(crate) fn warning(history: &History, model: Model, labelling: Option<Labelli
     let [a, b] = [a, b].map(|op| format!("{} ({})", words(history, op), mention::place(Some(history), op)));
     let message =
         format!("under {model}, no synchronisation orders {a} and {b}, so stale reads of that key may pass");
-    Some(Note::Warning(WarningKind::DataRace, message))
+    Some(Note::warn(WarningKind::DataRace, message))
 }
 
 /// Names the first use of a shared key under locks of which none is its guard.

@@ -90,7 +90,7 @@ impl StreamCoverage {
         let kind = WarningKind::AllowedAnomalies;
         let text =
             format!("the earlier lines are no longer kept, so the warning {kind} could not be looked for");
-        Some(Note::Info(text)).filter(|_| matches!(model, Model::Session(_)))
+        Some(Note::Info(text.into())).filter(|_| matches!(model, Model::Session(_)))
     }
 
     /// Adds to the pass of the whole stream what it did not test.

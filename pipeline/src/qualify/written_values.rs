@@ -31,8 +31,7 @@ impl WrittenValues {
     pub(crate) fn warning(self) -> Option<Note> {
         let message = "all writes of a key have the same value, so a stale read would pass; write and record \
                        unique values";
-        (self.varied == 0 && self.repeated >= FEWEST)
-            .then(|| Note::Warning(WarningKind::Untested, message.into()))
+        (self.varied == 0 && self.repeated >= FEWEST).then(|| Note::warn(WarningKind::Untested, message))
     }
 }
 

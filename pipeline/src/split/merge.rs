@@ -132,7 +132,7 @@ fn warnings_of_parts(gravest: &Record, parts: &[PartFacts]) -> Vec<Note> {
         }));
         for warning in new {
             let scope = if matches!(warning.name, Untested | Vacuous) { "" } else { "on some of the keys: " };
-            notes.push(Note::Warning(warning.name, format!("{scope}{}", warning.message)));
+            notes.push(Note::warn(warning.name, format!("{scope}{}", warning.message)));
             kinds.push(warning.name);
         }
         // If the gravest part lacks these, so does the whole.

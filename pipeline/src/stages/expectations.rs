@@ -37,7 +37,7 @@ impl Pipeline {
         if self.reader.is_strict {
             push_once(&mut outcome.problems, Problem::new(ProblemKind::UnmetExpectation, message));
         } else {
-            push_once(&mut outcome.notes, Note::UnmetExpectation(message));
+            push_once(&mut outcome.notes, Note::UnmetExpectation(message.into()));
         }
     }
 }

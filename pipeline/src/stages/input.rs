@@ -12,10 +12,10 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use tribunal_checker::limits::{Limits, Meter, Stop};
-use tribunal_formats::readouts::{self, ReadError, Readout, ReadoutSink};
+use tribunal_formats::{FormatError, Recording, RecordingSink};
 use tribunal_formats::{Join, Lines, ReadOptions};
 
-type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, ReadoutSink<'_>) -> Result<(), ReadError>;
+type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, RecordingSink<'_>) -> Result<(), FormatError>;
 
 impl Pipeline {
     /// The reports of the histories in a file, or of a folder that is one history.
@@ -25,10 +25,10 @@ impl Pipeline {
 
         self.input(&name, &Arc::new(lines), supervisor, &|options, timer, sink| {
             if path.is_dir() {
-                return readouts::of_path(path, options, sink);
+                return tribunal_formats::read_path(path, options, sink);
             }
-            let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
-            readouts::of_file(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
+            let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
+            tribunal_formats::read_file(&file, &name, options, &|| timer.go_on(), &|_| {}, sink)
         })
     }
 
@@ -53,7 +53,7 @@ impl Pipeline {
         lines.keep(bytes);
 
         self.input(name, &Arc::new(lines), supervisor, &|options, timer, sink| {
-            readouts::of_slice(bytes, name, options, &|| timer.go_on(), sink)
+            tribunal_formats::read_slice(bytes, name, options, &|| timer.go_on(), sink)
         })
     }
 
@@ -94,11 +94,11 @@ impl Pipeline {
     /// The report of what a parser has found in these lines.
     pub fn recording(
         &self,
-        recording: Readout,
+        recording: Recording,
         lines: &Arc<Lines>,
         supervisor: &dyn Supervisor,
     ) -> HistoryReport {
-        let Readout { name, history, notes, .. } = recording;
+        let Recording { name, history, notes, .. } = recording;
         let history = match history {
             Ok(history) => history,
             Err(error) => return self.without_history(&name, &unreadable(&error)),

@@ -7,6 +7,7 @@ import os
 from collections.abc import Mapping
 from typing import Any, Union
 
+from tribunal import _native
 from tribunal._errors import UsageError
 
 #: The entries of the ``[read]`` table as a dict, a path of a TOML file, or the text of one in several lines.
@@ -20,8 +21,8 @@ def as_toml(mapping: MappingSource) -> str:
         return "".join(f"{_string(name)} = {_value(value)}\n" for name, value in entries.items())
     if isinstance(mapping, str) and ("\n" in mapping or ("=" in mapping and not os.path.exists(mapping))):
         return mapping
-    with open(mapping, encoding="utf-8") as file:
-        return file.read()
+    with open(mapping, "rb") as file:
+        return _native.decode_text(file.read())
 
 
 def _string(name: object) -> str:

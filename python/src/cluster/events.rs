@@ -5,7 +5,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
-use tribunal::formats::EventOrder;
+use tribunal_formats::EventOrder;
 
 /// What orders the events of a history.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,9 +4,9 @@ use super::events::{Carried, EventsBy};
 use super::sizes::Packing;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
-use tribunal::formats::columns::outline::{Outline, RowKind};
-use tribunal::formats::{FormatError, ReadOptions};
 use tribunal_arrow::grid::{Grid, GridHistory};
+use tribunal_formats::columns::outline::{Outline, RowKind};
+use tribunal_formats::{FormatError, ReadOptions};
 
 /// One shuffle of a table. Histories go by their ids.
 #[derive(Serialize, Deserialize)]

@@ -10,10 +10,10 @@ use pyo3::prelude::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use tribunal::Model;
-use tribunal::formats::EventOrder;
-use tribunal::formats::columns::outline::Outline;
-use tribunal::formats::columns::strings::NullUsage;
+use tribunal_checker::model::Model;
+use tribunal_formats::EventOrder;
+use tribunal_formats::columns::outline::Outline;
+use tribunal_formats::columns::strings::NullUsage;
 use tribunal_pipeline::Requirements;
 use tribunal_pipeline::split::{self, Obstacle};
 

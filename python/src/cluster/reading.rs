@@ -7,13 +7,13 @@ use crate::histories::{Histories, raised};
 use crate::settings::{Settings, one_model};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
-use tribunal::History;
-use tribunal::checker::history::{Datum, NEVER, OpId};
-use tribunal::checker::spec::SpecKind;
-use tribunal::formats::columns::outline::{Outline, RowKind, digest};
-use tribunal::formats::readouts::Readout;
-use tribunal::formats::{EventOrder, Format, FormatError, ReadOptions};
 use tribunal_arrow::grid::{Grid, GridHistory, GridRow};
+use tribunal_checker::history::History;
+use tribunal_checker::history::{Datum, NEVER, OpId};
+use tribunal_checker::spec::SpecKind;
+use tribunal_formats::Recording;
+use tribunal_formats::columns::outline::{Outline, RowKind, digest};
+use tribunal_formats::{EventOrder, Format, FormatError, ReadOptions};
 use tribunal_pipeline::split::{self, Obstacle, PartFacts, Slicer, UniqueName};
 
 /// A whole history, or some keys of one.
@@ -24,7 +24,7 @@ pub(crate) struct PartHistory {
     /// The number of one of its rows.
     #[pyo3(get)]
     row: Option<u64>,
-    recording: Readout,
+    recording: Recording,
     share: Option<KeyShare>,
 }
 
@@ -110,7 +110,7 @@ impl KeyShare {
         history: &GridHistory,
         order: EventsBy,
         options: &ReadOptions,
-    ) -> Result<Readout, FormatError> {
+    ) -> Result<Recording, FormatError> {
         let mut events = marked(grid, &history.rows, options)?;
         if matches!(order, EventsBy::Index | EventsBy::Sorting) {
             let indices = events.iter().filter_map(|row| row.index);
@@ -154,7 +154,7 @@ impl KeyShare {
 }
 
 impl PartHistory {
-    fn new(grid: &Grid<'_>, history: &GridHistory, recording: Readout, share: Option<KeyShare>) -> Self {
+    fn new(grid: &Grid<'_>, history: &GridHistory, recording: Recording, share: Option<KeyShare>) -> Self {
         let row = history.rows.first().map(|&row| grid.number(row));
         Self { id: history.id, row, recording, share }
     }
@@ -194,7 +194,7 @@ impl PartHistory {
         let history = if needs_clock { history.by_clock() } else { history.clone() };
 
         let recordings = py.detach(|| {
-            for_each_key(&history, spec, |ops| Readout {
+            for_each_key(&history, spec, |ops| Recording {
                 name: self.recording.name.clone(),
                 format: Format::Table,
                 history: Ok(history.subset(ops, &[]).with_spec(spec).with_written_clock(history.clock())),

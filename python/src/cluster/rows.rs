@@ -17,9 +17,9 @@ use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
-use tribunal::formats::columns::strings::NullUsage;
-use tribunal::formats::{FormatError, ReadOptions};
 use tribunal_arrow::grid::Grid;
+use tribunal_formats::columns::strings::NullUsage;
+use tribunal_formats::{FormatError, ReadOptions};
 use tribunal_pipeline::split::SliceFacts;
 
 /// Rows of a table, with their numbers.

@@ -3,9 +3,9 @@
 use super::events::{Carried, EventSurvey, EventsBy};
 use super::sizes::Sizes;
 use serde::{Deserialize, Serialize};
-use tribunal::formats::columns::outline::{Outline, RowKind};
-use tribunal::formats::{EventOrder, FormatError, ReadOptions};
 use tribunal_arrow::grid::{Grid, GridRow};
+use tribunal_formats::columns::outline::{Outline, RowKind};
+use tribunal_formats::{EventOrder, FormatError, ReadOptions};
 
 /// The number of sampled rows for each slice of time.
 const SAMPLES: u64 = 64;

@@ -6,8 +6,8 @@ use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 use std::io::Read;
 use std::sync::Arc;
-use tribunal::formats::readouts::Readout;
-use tribunal::formats::{Format, FormatError, ReadOptions, columnar};
+use tribunal_formats::Recording;
+use tribunal_formats::{Format, FormatError, ReadOptions, columnar};
 
 /// Reads the table of a file as one history.
 pub(super) fn read(
@@ -15,7 +15,7 @@ pub(super) fn read(
     name: &str,
     format: Format,
     options: &ReadOptions,
-) -> Result<Readout, FormatError> {
+) -> Result<Recording, FormatError> {
     let mut bytes = Vec::new();
     input.read_to_end(&mut bytes).map_err(|error| FormatError::io(name, 0, &error))?;
     let stream = Python::attach(|py| {
@@ -30,5 +30,5 @@ pub(super) fn read(
         }
         columnar::broken(name, format, &error)
     })?;
-    Ok(Readout { format, ..tribunal_arrow::readout(stream, name, options) })
+    Ok(Recording { format, ..tribunal_arrow::read(stream, name, options) })
 }

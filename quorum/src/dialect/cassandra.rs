@@ -113,6 +113,8 @@ pub struct Cassandra {
     pub write: Level,
     /// The level of reads.
     pub read: Level,
+    /// That level was given as `SERIAL` or `LOCAL_SERIAL`.
+    pub has_serial_reads: bool,
 }
 
 /// One pair of levels: do reads at the one always see writes at the other?
@@ -199,11 +201,7 @@ pub(super) fn declare(settings: &Cassandra, caveats: &mut Caveats) {
     }
 }
 
-pub(super) fn judge(
-    settings: &Cassandra,
-    has_serial_reads: bool,
-    limits: &Limits,
-) -> Result<DialectReport, QuorumError> {
+pub(super) fn judge(settings: &Cassandra, limits: &Limits) -> Result<DialectReport, QuorumError> {
     let replicas = replicas(settings)?;
     if !settings.reads_at(settings.read.level) {
         let problem = format!("{} refuses reads at {}", settings.product(), settings.read.level.name());
@@ -236,7 +234,7 @@ pub(super) fn judge(
     }
 
     let system = QuorumSystem::new(replicas, read, write)?;
-    let statements = statements(settings, has_serial_reads, &system, limits);
+    let statements = statements(settings, &system, limits);
     Ok(DialectReport { pairs, ..report(settings.product(), system, vec![check], statements) })
 }
 
@@ -411,13 +409,8 @@ fn fixes(settings: &Cassandra, pairs: &[Pair]) -> Vec<String> {
     fixes
 }
 
-fn statements(
-    settings: &Cassandra,
-    has_serial_reads: bool,
-    system: &QuorumSystem,
-    limits: &Limits,
-) -> Vec<String> {
-    let read_name = match (has_serial_reads, settings.read.level.is_local(), &settings.read.centre) {
+fn statements(settings: &Cassandra, system: &QuorumSystem, limits: &Limits) -> Vec<String> {
+    let read_name = match (settings.has_serial_reads, settings.read.level.is_local(), &settings.read.centre) {
         (false, ..) => settings.read.to_string(),
         (true, false, _) => "SERIAL".to_owned(),
         (true, true, None) => "LOCAL_SERIAL".to_owned(),
@@ -437,7 +430,7 @@ fn statements(
         }
     }
 
-    if has_serial_reads {
+    if settings.has_serial_reads {
         statements.push(
             "Serial reads are linearizable only if all writes are lightweight transactions.".to_owned(),
         );

@@ -15,6 +15,7 @@ fn level(text: &str) -> Level {
 
 fn cassandra(replication: &[(&str, usize)], write: &str, read: &str) -> Dialect {
     Dialect::Cassandra(Cassandra {
+        has_serial_reads: false,
         scylla: false,
         replication: replication.iter().map(|(dc, factor)| ((*dc).to_owned(), *factor)).collect(),
         write: level(write),

@@ -124,7 +124,6 @@ fn reason(history: &History, edge: &Edge) -> String {
                 false => format!("{rule}: {}", because.join(", ")),
             }
         }
-        _ => "forced".into(),
     }
 }
 

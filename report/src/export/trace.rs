@@ -99,7 +99,6 @@ fn flow(history: &History, clock: &Clock, edge: &Edge, number: usize) -> [Value;
         Why::ReadsFrom => "read",
         Why::Sync => "synchronisation",
         Why::Derived { rule, .. } => rule,
-        _ => "forced",
     };
     let (from, to) = (clock.start(history, edge.from), clock.start(history, edge.to));
     let (first, last, name) = match from <= to {

@@ -123,7 +123,6 @@ fn arrow(history: &History, edge: &Edge, ends: (usize, usize)) -> Arrow {
         Why::ReadsFrom => ("read by", "the second returned what the first wrote".to_owned()),
         Why::Sync => ("synchronised", "synchronisation puts them in this order".to_owned()),
         Why::Derived { rule, because } => derived(rule, because, &from, &to, &said),
-        _ => ("forced", "it is forced".to_owned()),
     };
     Arrow {
         ends,

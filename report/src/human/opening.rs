@@ -196,7 +196,7 @@ fn about_violation(record: &Record, look: &Look) -> String {
     if record.verdict != Kind::Violated {
         return String::new();
     }
-    let guesses = record.notes.iter().filter(|note| matches!(note.released(), Note::GuessedType(_)));
+    let guesses = record.notes.iter().filter(|note| matches!(note, Note::GuessedType(_)));
     let guesses = guesses.map(|note| paragraph(&clean(&note.to_string()), "  ", look, Role::Doubt));
     known(record, look) + &String::from_iter(guesses)
 }

@@ -111,8 +111,7 @@ fn proof(check: &Check) -> Option<&Inequality> {
     check.inequality.as_ref().filter(|inequality| inequality.holds && check.exact == Ok(true))
 }
 
-fn numbers(Inequality { formula, lhs, rhs, .. }: &Inequality) -> String {
-    let relation = if formula.contains(">=") { ">=" } else { ">" };
+fn numbers(Inequality { formula, lhs, relation, rhs, .. }: &Inequality) -> String {
     format!("{formula}: {lhs} {relation} {rhs}")
 }
 

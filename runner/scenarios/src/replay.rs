@@ -18,10 +18,11 @@ use std::sync::Arc;
 use std::time::Instant;
 use tribunal_drivers::sql::Database;
 
-/// Runs a script against a store. An error of the report begins with its line, if it has one.
+/// Runs a script against a store. Errors about its lines name it as `file`.
 pub fn replay(
     database: &Arc<Database>,
     script: &Script,
+    file: &str,
     settings: &Settings,
     checker: &dyn Checker,
     watch: Watch<'_>,
@@ -29,7 +30,7 @@ pub fn replay(
     let mut player = Player::new(database, settings.timeout);
     (player.may_wait, player.stops_at_mistake) = (true, true);
     let catalog = Catalog::probe(&mut player, database);
-    let mut stage = Stage::new(database, &catalog, player);
+    let mut stage = Stage::new(database, &catalog, file, player);
 
     let mut replays = Replays {
         database,
@@ -85,7 +86,7 @@ impl Replays<'_> {
             };
             if let Some((line, error)) = attempt.errors().find(|(line, error)| script.is_mistake(line, error))
             {
-                return Err(line.error(&one_line(&error.to_string())));
+                return Err(line.error(stage.file, &one_line(&error.to_string())));
             }
 
             let mut failure = None;

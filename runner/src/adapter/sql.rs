@@ -78,7 +78,6 @@ impl SqlSession {
     }
 
     /// Whether a statement has timed out since this was last asked.
-    #[doc(hidden)]
     pub fn take_timeout(&mut self) -> bool {
         std::mem::take(&mut self.has_timed_out)
     }

@@ -1,8 +1,8 @@
 //! Remarks about a span of time.
 
 use super::Recorder;
-use crate::SequentialSpec;
 use std::fmt;
+use tribunal_checker::spec::SequentialSpec;
 
 /// An annotated span of time. It ends when this value is dropped.
 #[must_use = "the remark is about the time until this is dropped"]

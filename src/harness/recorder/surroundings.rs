@@ -1,10 +1,11 @@
 //! What a recorder keeps beside its calls, and how that becomes their context.
 
+use crate::Outcome;
 use crate::harness::chunk::Copied;
 use crate::harness::clock::Stamp;
 use crate::harness::context::{Annotation, Context, Names};
-use crate::{CallCrash, Outcome};
 use tribunal_base::sort::Sort;
+use tribunal_checker::engine::CallCrash;
 
 #[derive(Default)]
 pub(super) struct Surroundings {

@@ -4,10 +4,11 @@
 //! program then infers nothing. Files of earlier releases, and those of other specs, have the calls as serde
 //! gives them.
 
-use crate::checker::spec::BuiltInType;
 use crate::harness::line::Json;
-use crate::{Call, Outcome, SpecKind};
+use crate::{Outcome, SpecKind};
 use serde_json::{Map, Value, json};
+use tribunal_checker::engine::Call;
+use tribunal_checker::spec::BuiltInType;
 
 /// The field of a header that says so.
 pub(in crate::harness) const TYPED: &str = "typed";

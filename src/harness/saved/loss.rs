@@ -2,10 +2,11 @@
 
 use super::reader::{self, Typed};
 use super::{Savable, SavedError};
+use crate::Outcome;
 use crate::harness::{Calls, SavedSpec};
-use crate::{Call, Outcome};
 use thiserror::Error;
 use tribunal_base::sort::sorted;
+use tribunal_checker::engine::Call;
 
 /// What a file does not keep. It displays as a clause.
 #[derive(Debug, Error)]

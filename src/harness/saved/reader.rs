@@ -1,16 +1,17 @@
 //! Reads a file of calls. Only [`Typed`] is compiled for each spec.
 
 use super::{Layout, SavedError};
-use crate::checker::history::OperationLevel;
+use crate::Outcome;
 use crate::harness::context::{Annotation, Context, Detail, Names};
 use crate::harness::{Saved, line};
-use crate::{Call, CallCrash, Outcome};
 use serde_json::{Map, Value};
 use std::collections::HashMap;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use tribunal_base::sort::Sort;
+use tribunal_checker::engine::{Call, CallCrash};
+use tribunal_checker::history::OperationLevel;
 
 /// The number of the first process that has a name. Those of a recorder count from 0.
 const NAMED: u64 = 1 << 62;

@@ -1,10 +1,11 @@
 use super::*;
-use crate::checker::history::OperationLevel;
 use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use crate::{Outcome, Recorder, SequentialSpec};
+use crate::{Outcome, Recorder};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use tempfile::TempPath;
+use tribunal_checker::history::OperationLevel;
+use tribunal_checker::spec::SequentialSpec;
 
 type Store = Registers<String, u64>;
 

@@ -1,7 +1,10 @@
 use super::super::monitor::{Monitor, Step};
 use super::*;
 use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use crate::{Call, Calls, Limits, Model, Verdict, check_calls};
+use crate::{Calls, Model};
+use tribunal_checker::engine::{Call, check_calls};
+use tribunal_checker::limits::Limits;
+use tribunal_checker::verdict::Verdict;
 
 type Store = Registers<u8, u8>;
 

@@ -1,8 +1,8 @@
 //! Paths and holds, drawn from explanations that no prover made.
 
 use crate::support::holds;
-use tribunal::checker::certificate::{Edge, Why};
 use tribunal::{Check, History, Model, OpId, SpecKind};
+use tribunal_checker::certificate::{Edge, Why};
 use tribunal_explain::{Explanation, Lane, State};
 use tribunal_report::{Look, draw, svg};
 

@@ -2,7 +2,7 @@
 
 use crate::schema::valid;
 use crate::support::{folder, holds, objects, run_in};
-use tribunal::checker::protocols::Promise;
+use tribunal_checker::protocols::Promise;
 use tribunal_tiers::by_tier;
 
 const WRITE_AND_READ: &str = r#"{"process":"a","f":"write","key":"x","value":1,"clock":{"a":1}}

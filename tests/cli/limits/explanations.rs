@@ -4,9 +4,10 @@ use crate::support::{folder, objects, run_in, tribunal};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::time::Duration;
-use tribunal::checker::engine::{CheckError, Judgement};
-use tribunal::checker::limits::Limits;
-use tribunal::{Model, formats};
+use tribunal::Model;
+use tribunal_checker::engine::{CheckError, Judgement};
+use tribunal_checker::limits::Limits;
+use tribunal_formats as formats;
 use tribunal_pipeline::{Case, Guard, Pipeline, Question, Supervisor, Task};
 use tribunal_tiers::by_tier;
 

@@ -123,6 +123,32 @@ fn a_doubt_beyond_the_bound_is_unknown() {
 }
 
 #[test]
+fn times_that_first_contradict_the_lines_beyond_the_bound_are_no_pass() {
+    let event = |kind: &str, process: u32, f: &str, value: u32| {
+        format!(r#"{{"type":"{kind}","process":{process},"f":"{f}","key":"cart","value":{value}}}"#)
+    };
+    // By the lines the read overlaps the write. By the times it begins after the write has ended.
+    let end =
+        [("invoke", 1, "write", 6), ("invoke", 2, "read", 5), ("ok", 1, "write", 6), ("ok", 2, "read", 5)];
+    let text =
+        long(&plain()) + &end.map(|(kind, process, f, value)| event(kind, process, f, value)).join("\n");
+    let count = text.lines().count();
+
+    for has_index in [false, true] {
+        for (swaps, codes) in [(false, (0, 0)), (true, (4, 3))] {
+            let stamped = |(index, line): (usize, &str)| {
+                let time = if swaps && index == count - 2 { 10 * index - 15 } else { 10 * index };
+                let index = if has_index { format!(r#","index":{index}"#) } else { String::new() };
+                line.replace('}', &format!(r#","time":{time}{index}}}"#)) + "\n"
+            };
+            let text = String::from_iter(text.lines().enumerate().map(stamped));
+            assert_eq!((ending(&["check"], &[], &text).0, ending(&["monitor"], &[], &text).0), codes);
+            assert_eq!(ending(&["monitor"], &["--order", "position"], &text).0, 0);
+        }
+    }
+}
+
+#[test]
 fn an_error_beyond_the_bound_passes_only_if_it_is_no_result() {
     let failed = |f: &str, fields: &str, error: &str| {
         call(f, fields, &format!(r#","error":"{error}""#)).replace(r#""type":"ok""#, r#""type":"info""#)

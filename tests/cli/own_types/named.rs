@@ -3,8 +3,8 @@
 use crate::support::{Ran, folder, objects, run_in};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
-use tribunal::checker::spec::SpecKind;
-use tribunal::checker::spec::named::Example;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::spec::named::Example;
 use tribunal_tiers::by_tier;
 
 fn run(args: &[&str], text: &str) -> Ran {

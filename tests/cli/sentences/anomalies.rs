@@ -3,7 +3,7 @@
 use super::run;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal::checker::isolation::Level;
+use tribunal_checker::isolation::Level;
 use tribunal_tiers::{by_tier, cases};
 
 /// A few transactions on a store that commits one after the other, but reads from any earlier state.

@@ -4,8 +4,8 @@ use super::forged::checked;
 use super::run;
 use super::violations::{VIOLATIONS, Violation, jsonl};
 use serde_json::{Value, json};
-use tribunal::checker::history::{Function, OpId, Outcome};
-use tribunal::checker::spec::SpecKind;
+use tribunal_checker::history::{Function, OpId, Outcome};
+use tribunal_checker::spec::SpecKind;
 use tribunal_claims::Claim;
 
 /// Whether an operation has a result without which the engine finds the counterexample consistent.

@@ -5,7 +5,7 @@ mod truth;
 use super::violations::VIOLATIONS;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal::checker::certificate::verify::VerifyOptions;
+use tribunal_checker::certificate::verify::VerifyOptions;
 use tribunal_claims::{Claim, Verifier};
 
 /// A place in a claim.

@@ -65,9 +65,9 @@ fn staleness_has_a_unit() {
 fn first_progress(
     command: &'static str,
     word: &str,
-    mut out: impl tribunal::cli::Terminal + Send + 'static,
+    mut out: impl tribunal_cli::Terminal + Send + 'static,
 ) -> String {
-    let (mut host, line) = (tribunal::cli::Host::default(), Arc::<Mutex<String>>::default());
+    let (mut host, line) = (tribunal_cli::Host::default(), Arc::<Mutex<String>>::default());
     host.progress = Some(Arc::clone(&line));
     let work =
         std::thread::spawn(move || host.run(command.split(' '), std::io::empty(), &mut out, &mut Vec::new()));
@@ -95,7 +95,7 @@ impl std::io::Write for Stalls {
     }
 }
 
-impl tribunal::cli::Terminal for Stalls {}
+impl tribunal_cli::Terminal for Stalls {}
 
 #[test]
 #[ignore = "slow: progress is shown only after a second"]
@@ -116,7 +116,7 @@ fn quorum_shows_its_step() {
 #[test]
 #[ignore = "slow: progress is shown only after a second"]
 fn progress_names_the_count_and_the_procedure() {
-    let (mut host, line) = (tribunal::cli::Host::default(), Arc::<Mutex<String>>::default());
+    let (mut host, line) = (tribunal_cli::Host::default(), Arc::<Mutex<String>>::default());
     host.progress = Some(Arc::clone(&line));
     let (interrupt, input) = (Arc::clone(&host.interrupt), std::io::Cursor::new(slow()));
     let args = ["tribunal", "check", "--timeout", "1m", "-"];

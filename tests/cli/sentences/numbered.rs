@@ -65,12 +65,7 @@ struct System {
 /// The operations that a report for people lists: the number of each line, and its text.
 fn listed(format: &str, text: &str) -> Vec<(usize, String)> {
     let (args, mut out) = (["tribunal", "check", "--threads=1", "--input-format", format, "-"], Vec::new());
-    tribunal::cli::Host::default().run(
-        args,
-        std::io::Cursor::new(text.to_owned()),
-        &mut out,
-        &mut Vec::new(),
-    );
+    tribunal_cli::Host::default().run(args, std::io::Cursor::new(text.to_owned()), &mut out, &mut Vec::new());
     // Long lines go on with a deep indent.
     let out = String::from_utf8(out).unwrap().replace("\n      ", " ").replace(['✗', '!'], " ");
     let line = |line: &str| {

@@ -5,7 +5,7 @@ use crate::support::objects;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::SpecKind;
-use tribunal::checker::spec::named::Returns;
+use tribunal_checker::spec::named::Returns;
 use tribunal_tiers::by_tier;
 
 /// Collects what the violations among some results lack.
@@ -108,7 +108,7 @@ fn every_model_has_a_lane_and_a_correction() {
         models.retain(|model| by_tier(!survey.models.contains(*model), true));
         if !models.is_empty() {
             let args = ["tribunal", "check", "--threads=1", "--format=jsonl", "-m", &models.join(","), "-"];
-            tribunal::cli::Host::default().run(
+            tribunal_cli::Host::default().run(
                 args,
                 std::io::Cursor::new(text.clone()),
                 &mut out,

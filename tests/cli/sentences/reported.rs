@@ -4,7 +4,7 @@ use super::fields::{Field, fields};
 use super::run;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use tribunal::checker::protocols::Promise;
+use tribunal_checker::protocols::Promise;
 use tribunal_claims::Claim;
 
 /// No history here has an operation, an event, a time or a value with this number.

@@ -4,11 +4,11 @@ use super::{anomalies, forged, run, spoil};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::history::History;
-use tribunal::checker::model::Model;
-use tribunal::checker::spec::SpecKind;
-use tribunal::checker::verdict::Verdict;
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::history::History;
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::verdict::Verdict;
 use tribunal_claims::{Claim, Counterexample};
 use tribunal_formats::{ReadOptions, read_bytes};
 

@@ -6,11 +6,12 @@ use fastrand::Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU8, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
+use tribunal::record::{Call, CallCrash};
 use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, RegisterCall};
-use tribunal::{
-    Call, CallCrash, Calls, Check, Driver, Limits, Model, Outcome, Scenario, Trial, Verdict, check,
-};
+use tribunal::testing::{Limits, Scenario, Trial, check};
+use tribunal::{Calls, Check, Driver, Model, Outcome};
+use tribunal_checker::verdict::Verdict;
 use tribunal_tiers::cases;
 
 type OneSlot = Plain<u8, Op, u8>;

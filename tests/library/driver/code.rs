@@ -5,8 +5,8 @@ use super::seeded;
 use super::shrunk_to;
 use std::fmt::Debug;
 use std::hash::Hash;
-use tribunal::Failure;
 use tribunal::spec::{self, Channel, Plain};
+use tribunal::testing::Failure;
 
 /// A driver with this code added, and the code without white space.
 macro_rules! pasted {
@@ -19,7 +19,7 @@ macro_rules! pasted {
 fn the_code_of_a_lost_wake_up_is_a_regression_test() {
     let (regression, code) = pasted!(seeded::driver(Channel::bounded(1)), .scenario({
         use tribunal::spec::ChannelOp::*;
-        tribunal::Scenario::new().parallel(1, [Recv]).parallel(2, [TrySend { value: 7 }])
+        tribunal::testing::Scenario::new().parallel(1, [Recv]).parallel(2, [TrySend { value: 7 }])
     }));
     let mirrored =
         code.replace("[Recv]).parallel(2,[TrySend{value:7}]", "[TrySend{value:7}]).parallel(2,[Recv]");

@@ -1,11 +1,11 @@
 //! Published channels, queues and locks pass their ready specs.
 
 use super::seeded;
-use tribunal::Role;
 use tribunal::spec::{
     BoundedQueue, BoundedQueueOp, BoundedQueueRet, Channel, ChannelOp, ChannelRet, Plain, RwLock, RwLockOp,
     Semaphore, SemaphoreOp,
 };
+use tribunal::testing::Role;
 use tribunal_tiers::by_tier;
 
 /// Fewer than the default, to keep the suite short.

@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::task::{Poll, Waker};
 use tribunal::spec::{Channel, ChannelOp, ChannelRet, Map, MapOp, Semaphore, SemaphoreOp};
-use tribunal::{Calls, Driver, Failure, Role, Scenario};
+use tribunal::testing::{Failure, Role, Scenario};
+use tribunal::{Calls, Driver};
 use tribunal_tiers::by_tier;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicI64, AtomicUsize};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tribunal::spec::{BoundedQueue, BoundedQueueOp, BoundedQueueRet, Counter, CounterOp};
-use tribunal::{Failure, Role, Scenario};
+use tribunal::testing::{Failure, Role, Scenario};
 
 fn count(sum: &AtomicI64, op: CounterOp) -> Option<i64> {
     match op {

@@ -2,7 +2,9 @@
 //! tries others.
 
 use proptest::strategy::Strategy;
-use tribunal::{Driver, SequentialSpec, Workload};
+use tribunal::Driver;
+use tribunal::spec::SequentialSpec;
+use tribunal::testing::Workload;
 
 const SEED: u64 = 1;
 

@@ -8,8 +8,10 @@ use std::collections::{HashMap, HashSet};
 use std::fmt::Debug;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::{self, Arc};
+use tribunal::Driver;
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Channel, ChannelRet, Lock, LockOp, Plain, RwLock, RwLockOp, Semaphore};
-use tribunal::{Driver, Failure, Role, Scenario, SequentialSpec, Workload};
+use tribunal::testing::{Failure, Role, Scenario, Workload};
 use tribunal_tiers::{by_tier, cases};
 
 /// The scenario in a message, which consists of some of these operations.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 use tokio::sync::mpsc::error::{TryRecvError, TrySendError};
-use tribunal::SequentialSpec;
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{
     BoundedQueue, BoundedQueueOp, BoundedQueueRet, Channel, ChannelOp, ChannelRet, RwLock, RwLockOp,
     Semaphore, SemaphoreOp,

@@ -7,8 +7,9 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use tribunal::Driver;
 use tribunal::spec::{Channel, ChannelOp, ChannelRet, Plain, Semaphore, SemaphoreOp};
-use tribunal::{Driver, Failure, Scenario};
+use tribunal::testing::{Failure, Scenario};
 use tribunal_tiers::cases;
 
 /// Two receivers and one message, so one receiver waits for ever.
@@ -227,7 +228,8 @@ fn verdicts_and_sentences_about_stalls_are_those_of_an_enumeration() {
         let driver = seeded::driver(Semaphore::new(permits)).scenario(scenario).scenarios(1).seed(seed);
         // Some of the drawn scenarios test nothing.
         let failure = driver.check_with_shuttle(new, Flaky::apply).err();
-        let failure = failure.filter(|failure| !matches!(failure, tribunal::Failure::Vacuous { .. }));
+        let failure =
+            failure.filter(|failure| !matches!(failure, tribunal::testing::Failure::Vacuous { .. }));
         let message = failure.map(|failure| failure.to_string());
 
         let mut seen = seen.lock().unwrap().clone();

@@ -7,7 +7,8 @@ use std::process::Stdio;
 use std::sync::Mutex;
 use std::time::Instant;
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-use tribunal::{Calls, Model, Outcome, Recorder, Require, Trial};
+use tribunal::testing::{Require, Trial};
+use tribunal::{Calls, Model, Outcome, Recorder};
 
 type Store = Registers<String, u64>;
 

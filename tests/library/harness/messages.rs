@@ -3,7 +3,8 @@
 use super::snapshot;
 use serde::{Deserialize, Serialize};
 use tribunal::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use tribunal::{Calls, Failure, Limits, Model, Recorder, Trial};
+use tribunal::testing::{Failure, Limits, Trial};
+use tribunal::{Calls, Model, Recorder};
 
 type Store = Registers<String, u32>;
 
@@ -28,7 +29,7 @@ pub(crate) fn stale() -> Calls<Store> {
     recorder.finish()
 }
 
-fn failure<S: tribunal::SequentialSpec>(trial: &Trial, calls: &Calls<S>, spec: &S) -> Failure {
+fn failure<S: tribunal::spec::SequentialSpec>(trial: &Trial, calls: &Calls<S>, spec: &S) -> Failure {
     trial.judge(calls, spec, Model::Linearizable).expect_err("a failure")
 }
 

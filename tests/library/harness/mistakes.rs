@@ -1,10 +1,13 @@
 //! A mistake in a harness is named, and is neither a pass nor a violation.
 
+use tribunal::record::CallError;
 use tribunal::report::WarningKind;
+use tribunal::spec::SequentialSpec;
 use tribunal::spec::{
     Plain, RegisterCall, Registers, RegistersOp, RegistersRet, Step, Transaction, Transactions,
 };
-use tribunal::{CallError, Calls, Check, Failure, Model, Recorder, Require, SequentialSpec, Trial};
+use tribunal::testing::{Failure, Require, Trial};
+use tribunal::{Calls, Check, Model, Recorder};
 
 type Store = Registers<u8, u8>;
 

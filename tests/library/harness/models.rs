@@ -1,13 +1,13 @@
 //! Every model checks the recorded calls if it applies. If it does not, the assertion says so.
 
 use super::snapshot;
-use tribunal::checker::model::Guarantees;
+use tribunal::record::{Call, CallError};
 use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, RegisterCall, Registers, RegistersOp, RegistersRet};
-use tribunal::{
-    Call, CallError, Calls, Failure, Limits, Model, Outcome, Recorder, Require, Trial, Verdict,
-    assert_consistent, check,
-};
+use tribunal::testing::{Failure, Limits, Require, Trial, check};
+use tribunal::{Calls, Model, Outcome, Recorder, assert_consistent};
+use tribunal_checker::model::Guarantees;
+use tribunal_checker::verdict::Verdict;
 
 type Store = Registers<String, u32>;
 
@@ -49,7 +49,7 @@ pub(crate) fn comment_first() -> Calls<Store> {
     recorder.finish()
 }
 
-fn judge<S: tribunal::SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> Result<(), Failure> {
+fn judge<S: tribunal::spec::SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> Result<(), Failure> {
     Trial::new().judge(calls, spec, model).map(drop)
 }
 
@@ -69,7 +69,7 @@ fn weaker_models_tell_what_is_wrong_from_what_is_only_late() {
     let calls = comment_first();
     snapshot("causal.txt", &message(&calls, Model::Causal));
     snapshot("client-centric.txt", &message(&calls, Model::Session(Guarantees::ALL)));
-    let trial = tribunal::Trial::new().allow(WarningKind::Untested);
+    let trial = tribunal::testing::Trial::new().allow(WarningKind::Untested);
     for weaker in [Model::Fifo, Model::Slow, Model::Cache, Model::Session(Guarantees::MONOTONIC_READS)] {
         let passed = assert_consistent!(&calls, Store::new(), weaker, trial.clone());
         assert_eq!(

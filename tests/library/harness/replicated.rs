@@ -2,7 +2,8 @@
 
 use tribunal::report::WarningKind;
 use tribunal::spec::{Counter, CounterOp, Set, SetOp};
-use tribunal::{Failure, Model, Recorder, Trial};
+use tribunal::testing::{Failure, Trial};
+use tribunal::{Model, Recorder};
 
 #[test]
 fn a_reply_that_is_seen_without_its_post_violates_causal_but_not_fifo() {

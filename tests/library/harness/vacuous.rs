@@ -2,11 +2,12 @@
 
 use tribunal::report::WarningKind;
 use tribunal::spec::{Registers, RegistersOp, RegistersRet};
-use tribunal::{Calls, Client, Failure, Model, Recorder, Require, Trial, assert_consistent};
+use tribunal::testing::{Failure, Require, Trial};
+use tribunal::{Calls, Client, Model, Recorder, assert_consistent};
 
 type Store = Registers<String, u32>;
 
-fn judge(calls: &Calls<Store>, require: Require) -> Result<tribunal::Passed, Failure> {
+fn judge(calls: &Calls<Store>, require: Require) -> Result<tribunal::testing::Passed, Failure> {
     untested().require(require).judge(calls, &Store::new(), Model::Linearizable)
 }
 

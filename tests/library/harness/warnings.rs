@@ -4,7 +4,8 @@ use super::{child, directory};
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, Queue, QueueOp, Registers, RegistersOp, RegistersRet};
-use tribunal::{Check, Driver, Log, Model, Recorder, Scenario, Trial, assert_consistent};
+use tribunal::testing::{Scenario, Trial};
+use tribunal::{Check, Driver, Log, Model, Recorder, assert_consistent};
 
 #[test]
 #[ignore = "helper: prints warnings"]
@@ -81,8 +82,13 @@ fn passes_without_a_report() {
 
     let calls = super::mistakes::in_turn(operations.clone().map(|op| (op, false)));
     calls.save(tempfile::NamedTempFile::new().unwrap().path()).unwrap();
-    let verdict = tribunal::check(&calls, &flags(), Model::Linearizable, &tribunal::Limits::default());
-    assert!(matches!(verdict, Ok(tribunal::Verdict::Consistent(_))));
+    let verdict = tribunal::testing::check(
+        &calls,
+        &flags(),
+        Model::Linearizable,
+        &tribunal::testing::Limits::default(),
+    );
+    assert!(matches!(verdict, Ok(tribunal_checker::verdict::Verdict::Consistent(_))));
 
     let driver = Driver::with_operations(flags(), operations.clone())
         .scenario(Scenario::new().parallel(1, operations));

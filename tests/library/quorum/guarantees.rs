@@ -5,7 +5,9 @@ use assert_cmd::Command;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeSet;
-use tribunal::{Limits, Model, SpecKind, Verdict};
+use tribunal::testing::Limits;
+use tribunal::{Model, SpecKind};
+use tribunal_checker::verdict::Verdict;
 use tribunal_tiers::cases;
 
 /// A configuration as the program gets it, and as the simulation does.
@@ -83,7 +85,9 @@ fn program(arguments: &str) -> Command {
 }
 
 fn violates(register: &Register<'_>, calls: &Calls, model: Model) -> bool {
-    match tribunal::check(&register.history(calls), &SpecKind::Register, model, &Limits::default()).unwrap() {
+    match tribunal::testing::check(&register.history(calls), &SpecKind::Register, model, &Limits::default())
+        .unwrap()
+    {
         Verdict::Consistent(_) => false,
         Verdict::Violated(_) => true,
         other => panic!("{other:?}"),

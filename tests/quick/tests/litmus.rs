@@ -1,15 +1,16 @@
 //! Tests the engine, the enumerator and the certificates against the litmus histories. A language model derived each verdict and
 //! its reason.
 
-use tribunal::formats::certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal_checker::engine::{Options, ProfileAnswer, check, profile};
+use tribunal_checker::engine::{Options, ProfileAnswer, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::naive::{NaiveError, NaiveOptions, judge};
 use tribunal_checker::spec::{SpecKind, infer};
+use tribunal_checker::testing::full_profile;
 use tribunal_checker::verdict::Verdict;
 use tribunal_corpus::{Litmus, litmus};
+use tribunal_formats::certificate;
 use tribunal_tiers::by_tier;
 
 /// Every litmus history.
@@ -89,8 +90,8 @@ fn every_verdict_on_every_history_is_certified() {
 fn profiles_agree_and_prove_it() {
     let (mut followed, mut unproved, mut wrong) = (0, 0, Vec::new());
     for Litmus { path, history, expectations, .. } in histories().step_by(by_tier(5, 1)) {
-        let found =
-            profile(&history, &[], &Options::default()).unwrap_or_else(|error| panic!("{path}: {error}"));
+        let found = full_profile(&history, &[], &Options::default())
+            .unwrap_or_else(|error| panic!("{path}: {error}"));
         for (model, holds) in expectations {
             let Some(entry) = found.entry(model) else { continue };
             let expected = if holds { ProfileAnswer::Holds } else { ProfileAnswer::Breaks };
@@ -102,7 +103,7 @@ fn profiles_agree_and_prove_it() {
             followed += 1;
             let evidence = found.evidence(&history, entry.model).expect("made over");
             let is_own = |spec| {
-                entry.model.is_one_view() || tribunal::checker::spec::replicated::applies(entry.model, spec)
+                entry.model.is_one_view() || tribunal_checker::spec::replicated::applies(entry.model, spec)
             };
             let spec =
                 if infer(&history).is_ok_and(is_own) { infer(&history) } else { Ok(SpecKind::Register) };

@@ -18,7 +18,7 @@ fn histories(random: &mut Random) -> [String; 4] {
     ]
 }
 
-fn is_about_the_test(note: &Note) -> bool {
+fn is_about_the_test(note: &Note<'_>) -> bool {
     matches!(
         note.warning_kind(),
         Some(WarningKind::Untested | WarningKind::UncheckedLocks | WarningKind::WrongLock)

@@ -24,7 +24,7 @@ pub(crate) fn pipe_in(folder: &Path, args: &[&str], input: &str) -> Ran {
     let args = ["tribunal"].iter().chain(args);
 
     env::set_current_dir(folder).expect("the folder exists");
-    let code = tribunal::cli::run(args, Cursor::new(input.to_owned()), &mut out, &mut err);
+    let code = tribunal_cli::run(args, Cursor::new(input.to_owned()), &mut out, &mut err);
     env::set_current_dir(env!("CARGO_MANIFEST_DIR")).expect("the package exists");
 
     Ran { code, out: String::from_utf8(out).expect("text"), err: String::from_utf8(err).expect("text") }

@@ -33,7 +33,6 @@ impl Procedures {
 }
 
 /// Runs a procedure that may have no answer. A procedure that is turned off has none.
-#[doc(hidden)]
 pub fn ask_for_answer<T>(name: &'static str, procedure: impl FnOnce() -> Option<T>) -> Option<T> {
     if is_left_out(name) { None } else { search_by(name, Option::is_some, procedure) }
 }
@@ -42,7 +41,6 @@ pub fn ask_for_answer<T>(name: &'static str, procedure: impl FnOnce() -> Option<
 ///
 /// # Errors
 /// The error of the procedure.
-#[doc(hidden)]
 pub fn try_ask<T, E>(
     name: &'static str,
     procedure: impl FnOnce() -> Result<Option<T>, E>,
@@ -55,7 +53,6 @@ pub fn try_ask<T, E>(
 }
 
 /// Runs a complete search. It comes last, so it cannot be turned off.
-#[doc(hidden)]
 pub fn search_by<T>(name: &'static str, has_answer: impl Fn(&T) -> bool, search: impl FnOnce() -> T) -> T {
     let Some(procedures) = procedures() else { return search() };
     let begin = Instant::now();
@@ -72,7 +69,6 @@ pub fn search_by<T>(name: &'static str, has_answer: impl Fn(&T) -> bool, search:
 }
 
 /// Whether a part of a search is to be used.
-#[doc(hidden)]
 pub fn is_used(name: &'static str) -> bool {
     let is_used = !is_left_out(name);
     if let Some(procedures) = procedures().filter(|_| is_used) {
@@ -82,15 +78,14 @@ pub fn is_used(name: &'static str) -> bool {
 }
 
 /// A condition under which a procedure is asked. `check --trace` names the first one that does not hold.
-#[doc(hidden)]
 pub struct Premise<Test> {
+    /// Whether it holds.
     pub holds: Test,
     /// What is the case if it does not hold.
     pub otherwise: &'static str,
 }
 
 /// Whether all premises of a procedure hold. If one does not, the trace says so.
-#[doc(hidden)]
 pub fn applies<Test>(name: &'static str, premises: &[Premise<Test>], holds: impl Fn(&Test) -> bool) -> bool {
     let Some(broken) = premises.iter().find(|premise| !holds(&premise.holds)) else { return true };
     pass(name, broken.otherwise);
@@ -107,7 +102,6 @@ fn pass(name: &'static str, why: &'static str) {
 }
 
 /// Whether the user has turned a procedure off.
-#[doc(hidden)]
 pub fn is_left_out(name: &str) -> bool {
     procedures().is_some_and(|procedures| procedures.without.iter().any(|without| without == name))
 }

@@ -41,7 +41,6 @@ pub fn watched() {
 ///
 /// # Errors
 /// The limit at which the work was abandoned.
-#[doc(hidden)]
 pub fn in_time<T: Send + 'static>(
     limits: &Limits,
     work: impl FnOnce() -> T + Send + 'static,

@@ -4,7 +4,6 @@ use super::Meter;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-#[doc(hidden)]
 impl Meter {
     /// Whether searches may run in lanes. With a bounded budget, the work of one would change what another gets.
     pub fn allows_lanes(&self) -> bool {

@@ -14,7 +14,6 @@ pub struct Procedures {
 
 /// A procedure that was run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Asked {
     /// Its name in `engine::PROCEDURES`.
     pub name: &'static str,

@@ -86,7 +86,6 @@ impl SavedSearches {
 
 /// A running search, which is asked now and then to save its state.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Running {
     name: u128,
     /// The last request that it has answered.
@@ -95,7 +94,6 @@ pub struct Running {
 
 impl Running {
     /// Starts a search. Only an identical search has the same name.
-    #[doc(hidden)]
     pub fn begin(searches: &SavedSearches, name: u128) -> Self {
         let answered = Arc::new(AtomicU64::new(0));
         lock(&searches.running).push(Arc::downgrade(&answered));
@@ -103,20 +101,17 @@ impl Running {
     }
 
     /// Its state when it was last stopped.
-    #[doc(hidden)]
     pub fn before(&self, searches: &SavedSearches) -> Option<Arc<Vec<u8>>> {
         searches.find(self.name)
     }
 
     /// Whether somebody is waiting for its state.
     #[inline]
-    #[doc(hidden)]
     pub fn is_asked(&self, searches: &SavedSearches) -> bool {
         self.answered.load(Ordering::Relaxed) < searches.asked.load(Ordering::Relaxed)
     }
 
     /// Saves its state.
-    #[doc(hidden)]
     pub fn save(&self, searches: &SavedSearches, known: impl FnOnce() -> Vec<u8>) {
         let (begin, asked) = (Instant::now(), searches.asked.load(Ordering::Relaxed));
         searches.keep(self.name, known(), begin.elapsed());

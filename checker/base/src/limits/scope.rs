@@ -46,7 +46,6 @@ impl Scope {
 
 /// The context that a thread works under, to be passed to a helper thread.
 #[derive(Clone, Default, Debug)]
-#[doc(hidden)]
 pub struct Here {
     scope: Option<Arc<Scope>>,
     procedures: Option<Arc<Procedures>>,
@@ -54,18 +53,15 @@ pub struct Here {
 }
 
 /// Restores the previous context of a thread.
-#[doc(hidden)]
 pub struct Entered(Here);
 
 impl Here {
     /// The context of this thread.
-    #[doc(hidden)]
     pub fn new() -> Self {
         HERE.with_borrow(Clone::clone)
     }
 
     /// This thread works under this context until the result is dropped.
-    #[doc(hidden)]
     pub fn enter(&self) -> Entered {
         Entered(HERE.replace(self.clone()))
     }
@@ -115,7 +111,6 @@ pub(crate) fn is_alone() -> bool {
 ///
 /// # Errors
 /// The limit that stopped it.
-#[doc(hidden)]
 pub fn within<T>(limits: &Limits, work: impl FnOnce() -> T) -> Result<T, Stop> {
     if limits.timeout.is_none() && limits.interrupt.is_none() {
         return Ok(work());
@@ -137,7 +132,6 @@ pub fn apart<T>(work: impl FnOnce() -> T) -> T {
 
 /// Stops the work of this thread if its limits are reached. Costs a few dozen nanoseconds, so use it for steps of microseconds or
 /// more.
-#[doc(hidden)]
 pub fn ask() {
     let over = HERE.with_borrow(|here| here.scope.as_ref().and_then(|scope| scope.over()));
     if let Some(stop) = over.filter(|_| cfg!(panic = "unwind")) {
@@ -147,7 +141,6 @@ pub fn ask() {
 
 /// Like [`ask`], at every 4,096th step. For loops with shorter steps.
 #[inline]
-#[doc(hidden)]
 pub fn ask_at(step: usize) {
     if step & 0xfff == 0xfff {
         ask();
@@ -156,7 +149,6 @@ pub fn ask_at(step: usize) {
 
 /// Like [`ask`], but only if `items` is large. Call it before working on that many items.
 #[inline]
-#[doc(hidden)]
 pub fn ask_for(items: usize) {
     if items > 0xfff {
         ask();

@@ -20,7 +20,6 @@ pub trait Key: Copy + Ord {
 }
 
 /// Implements [`Key`] for a struct with one unnamed field, which is a key.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! key_of_field {
     ($name:ident($field:ty)) => {

@@ -32,13 +32,15 @@ fn unranked(history: &History, op: OpId) -> Option<String> {
     }
 }
 
-/// Takes the ranks out of a note about the shown operations.
-pub fn remove_ranks(history: &History, shown: &[OpId], note: &mut String) {
+/// A note about the shown operations, without their ranks.
+pub fn without_ranks(history: &History, shown: &[OpId], note: &str) -> String {
+    let mut note = note.to_owned();
     for &op in shown {
         if let Some(name) = unranked(history, op) {
-            *note = note.replace(&history.values().display(history.micro(op).value), &name);
+            note = note.replace(&history.values().display(history.micro(op).value), &name);
         }
     }
+    note
 }
 
 /// Keeps the counterexample, and replaces its words.

@@ -8,7 +8,7 @@ use crate::notation::{found, who, words};
 use crate::subject::SHOWN;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
-use tribunal_checker::engine::{Options, check, check_for};
+use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::{Datum, Function, OpId};
 use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::verdict::Verdict;
@@ -239,10 +239,11 @@ fn a_verdict_alone_is_not_minimised() {
     let (model, violation) = (Model::Sequential, Some(Violation::StaleRead));
     let plan = Generate { model, violation, operations: 60, ..Generate::new(SpecKind::Register) };
     let history = generate(&plan).unwrap().history;
-    let size = |purpose| match check_for(purpose, &history, model, &Options::default()).unwrap().verdict {
-        Verdict::Violated(Refutation::Core { operations, .. }) => operations.len(),
-        other => panic!("{other:?}"),
-    };
+    let size =
+        |purpose| match check(&history, model, Request::new(&Options::default(), purpose)).unwrap().verdict {
+            Verdict::Violated(Refutation::Core { operations, .. }) => operations.len(),
+            other => panic!("{other:?}"),
+        };
 
     // The conflict of the schedule is small without being minimised.
     let searches = tribunal_checker::limits::Procedures::without(vec!["schedule".into()]);

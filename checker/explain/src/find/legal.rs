@@ -3,7 +3,7 @@
 use super::Claims;
 use crate::subject::{FEW, Subject};
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::engine::{Options, check_for};
+use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::spec::{Snapshot, SpecKind};
@@ -112,7 +112,7 @@ pub(super) fn witness(subject: Subject<'_>, part: &History, claims: &Claims<'_>)
     let options = Options { spec: Some(subject.spec), settle: claims.verifier.options().settle, limits };
 
     let purpose = Purpose { wants_witness: true, ..Purpose::VERDICT.briefly() };
-    match check_for(purpose, &afresh(part), subject.model, &options).ok()?.verdict {
+    match check(&afresh(part), subject.model, Request::new(&options, purpose)).ok()?.verdict {
         Verdict::Consistent(witness) => Some(witness),
         _ => None,
     }

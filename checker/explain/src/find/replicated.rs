@@ -5,7 +5,7 @@ use crate::minimise::Smallest;
 use crate::subject::{ENUMERATED, FEW, SHOWN, Subject};
 use std::cmp::Reverse;
 use tribunal_checker::certificate::{Branch, Edge, Refutation, Why, rules};
-use tribunal_checker::engine::{Options, check_for};
+use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::OpId;
 use tribunal_checker::limits::Purpose;
 use tribunal_checker::minimise::closed;
@@ -124,7 +124,7 @@ pub(crate) fn neighbours(
     };
     let options = Options { spec: Some(spec), limits: smallest.limits.clone(), ..Options::default() };
     let holds = |&other: &Model| {
-        let judged = || check_for(Purpose::VERDICT.briefly(), history, other, &options);
+        let judged = || check(history, other, Request::new(&options, Purpose::VERDICT.briefly()));
         other != model && judged().is_ok_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_)))
     };
     if !is_about_order || !holds(&Model::CausalWeak) {

@@ -13,7 +13,7 @@ use tribunal_checker::engine::{TimestampFault as Kind, timestamp_fault};
 use tribunal_checker::history::{Clash, History, OpId};
 use tribunal_checker::isolation::Stamped;
 use tribunal_checker::model::Model;
-use tribunal_checker::protocols::{Log, Options, Promise, Verdict, check_with_reason};
+use tribunal_checker::protocols::{Log, Options, Promise, Verdict, check};
 use tribunal_claims::{
     At, Claim, Reported, Series, Timeline, TimestampBreach, TimestampFault, VersionClash, VersionFault,
     misread,
@@ -70,7 +70,7 @@ fn protocol(subject: Subject<'_>, log: &Log, smallest: &Smallest, claims: &mut C
     let meter = tribunal_checker::limits::Meter::start(&smallest.limits);
     let options = Options { settle: smallest.settle, stop: &|| meter.check().is_err() };
 
-    match check_with_reason(log, promises, &options).map(|(report, why)| (report.verdict, why)) {
+    match check(log, promises, &options).map(|report| (report.verdict, report.reason)) {
         Ok((Verdict::Violated(found), Some(why))) => {
             let promise = found.promise.name().to_owned();
             claims.assert(Claim::Reported(Reported::Protocol { promise, events: found.events, why }));
@@ -90,7 +90,6 @@ fn numbered(history: &History, found: Option<&Numbered>, claims: &mut Claims<'_>
                 Clash::SameVersion(first, second) => (first, second, VersionFault::Same),
                 Clash::RealTime(first, second) => (first, second, VersionFault::RealTime),
                 Clash::Skipped(first, second, version) => (first, second, VersionFault::Skipped { version }),
-                _ => return None,
             };
             let clash = VersionClash {
                 first: (first, history.version(first)?),

@@ -81,7 +81,6 @@ impl<'a> Ruler<'a> {
     }
 
     /// What the axis counts: `time`, `event` or `column`.
-    #[doc(hidden)]
     pub fn name(self) -> &'static str {
         match self.history.made_up_times() {
             _ if self.history.clock() == Clock::Columns => "column",
@@ -91,7 +90,6 @@ impl<'a> Ruler<'a> {
     }
 
     /// How the times on an axis with that name differ from the recorded ones.
-    #[doc(hidden)]
     pub fn changes(self) -> Vec<String> {
         let history = self.history;
         let made_up = history.made_up_times().and_then(|times| match times {
@@ -116,7 +114,6 @@ impl<'a> Ruler<'a> {
     }
 
     /// All of that, for a diagram whose axis has no name.
-    #[doc(hidden)]
     pub fn caption(self) -> Option<String> {
         let mut parts = self.changes();
         if self.name() != "time" {

@@ -37,7 +37,6 @@ pub struct Branch {
 
 impl Assumption {
     /// The operations that it names.
-    #[doc(hidden)]
     pub fn named(self) -> impl Iterator<Item = OpId> {
         let (one, other) = match self {
             Self::Source { read, write } => (read, write),
@@ -56,7 +55,6 @@ impl Assumption {
 
 impl Branch {
     /// The operations that it names, ascending.
-    #[doc(hidden)]
     #[must_use]
     pub fn named(&self) -> Vec<OpId> {
         let mut named: Vec<OpId> = self.given.iter().flat_map(|assumption| assumption.named()).collect();
@@ -70,7 +68,6 @@ impl Branch {
 
 impl Edge {
     /// The operations from which the order is derived.
-    #[doc(hidden)]
     #[must_use]
     pub fn way(&self) -> &[OpId] {
         match &self.why {
@@ -80,7 +77,6 @@ impl Edge {
     }
 
     /// Its ends, and the operations from which it is derived.
-    #[doc(hidden)]
     pub fn named(&self) -> impl Iterator<Item = OpId> {
         [self.from, self.to].into_iter().chain(self.way().iter().copied())
     }

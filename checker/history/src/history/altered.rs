@@ -16,7 +16,6 @@ impl History {
     }
 
     /// The same history, in which a step has another value. A user-defined type sees that only in a [subset](Self::subset).
-    #[doc(hidden)]
     #[must_use]
     pub fn with_step(mut self, op: OpId, step: usize, value: &Datum) -> Self {
         let at = self.columns.first_micro(op) + step;
@@ -25,7 +24,6 @@ impl History {
     }
 
     /// The same history, in which the results of these steps were not recorded.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_results(mut self, steps: impl IntoIterator<Item = (OpId, usize)>) -> Self {
         for (op, step) in steps {
@@ -36,7 +34,6 @@ impl History {
     }
 
     /// The same operations on registers: each is a read or a write of its key, with this value.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_accesses(&self, accesses: Vec<(Function, Option<Datum>)>) -> Self {
         let mut copy = self.clone();
@@ -57,7 +54,6 @@ impl History {
     }
 
     /// The same history, in which an operation got another yes-or-no answer.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_answer(mut self, op: OpId, answer: bool) -> Self {
         self.columns.set_answer(op, answer);
@@ -65,7 +61,6 @@ impl History {
     }
 
     /// The same history, in which some successful operations had no effect.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_failed(mut self, ops: &[OpId]) -> Self {
         for &op in ops {
@@ -77,7 +72,6 @@ impl History {
     }
 
     /// The same history, in which an operation returned another sum, fence or echo.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_returned(mut self, op: OpId, value: &Datum) -> Self {
         let value = self.values.datum(value);

@@ -12,20 +12,15 @@ use std::ops::Range;
 
 /// A drain that did not fail, and the removals that were added for it.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Drain {
-    #[doc(hidden)]
     pub op: OpId,
-    #[doc(hidden)]
     pub added: Range<u32>,
     /// How many values it is recorded to have taken.
-    #[doc(hidden)]
     pub listed: usize,
 }
 
 impl Drain {
     /// All its removals, in their order.
-    #[doc(hidden)]
     pub fn removals(&self) -> impl Iterator<Item = OpId> {
         std::iter::once(self.op).chain(self.added.clone().map(OpId))
     }
@@ -44,14 +39,12 @@ impl History {
     }
 
     /// Whether the operation is an attempt that certainly failed, and so changed nothing.
-    #[doc(hidden)]
     pub fn was_refused(&self, op: OpId) -> bool {
         self.answer(op) == Some(false) && self.outcome(op) == Outcome::Ok
     }
 
     /// Whether an acquire or release only takes or releases a lock: it is not a failed attempt, and has no fence that others may
     /// share. `reentrant` means that the fence may repeat.
-    #[doc(hidden)]
     pub fn is_plain_hold(&self, op: OpId, reentrant: bool) -> bool {
         let shares_fence = (reentrant || self.shared(op)) && self.returned(op).is_known();
         !self.was_refused(op) && !shares_fence
@@ -59,7 +52,6 @@ impl History {
 
     /// The locks whose acquires and releases do not pair up, because a lease may end by itself, several permits are taken at
     /// once, or a client uses the lock in several lanes.
-    #[doc(hidden)]
     pub fn uneven_locks(&self) -> FxHashSet<LockId> {
         let columns = &self.columns;
         let split = self.split_locks(self.ops()).map(|uses| uses.0);
@@ -82,13 +74,11 @@ impl History {
 
     /// The operation whose lease `end` ends, or `None` if it ends no lease. `end` comes after that operation.
     #[must_use]
-    #[doc(hidden)]
     pub fn lease_of(&self, end: OpId) -> Option<OpId> {
         if self.lease_of.is_empty() { None } else { self.lease_of.get(&end).copied() }
     }
 
     /// The drains, in the order in which their removals were added.
-    #[doc(hidden)]
     pub fn drains(&self) -> &[Drain] {
         &self.drains
     }
@@ -99,13 +89,11 @@ impl History {
     }
 
     /// Whether some lease may end by itself.
-    #[doc(hidden)]
     pub fn has_leases(&self) -> bool {
         !self.lease_of.is_empty()
     }
 
     /// Whether an expiring value is written more than once. If so, its expiry alone does not show which write it ends.
-    #[doc(hidden)]
     pub fn has_refreshed_values(&self) -> bool {
         let of_value = |end: &OpId| (self.function(*end) == Function::Cas).then(|| self.micro(*end));
         let cells: FxHashSet<_> =

@@ -278,7 +278,6 @@ impl HistoryBuilder {
     ///
     /// # Errors
     /// If the history is too long.
-    #[doc(hidden)]
     pub fn push_read_beside(&mut self, op: OpId, value: Value) -> Result<OpId, HistoryError> {
         let client = self.processes.get(self.columns.process[op.index()].index());
         let process = self.process_text(&format!("{}+result", self.values.plain(client)));

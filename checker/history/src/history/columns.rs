@@ -83,7 +83,6 @@ impl ProgramOrder {
 /// The columns of a simple history. Each operation has times, one micro-operation on a key or lock, and nothing else. No two
 /// operations of a process touch.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Singles<'a> {
     pub function: &'a [Function],
     flags: &'a [u8],
@@ -96,7 +95,6 @@ pub struct Singles<'a> {
 
 /// The operations of a history of reads and writes.
 #[derive(Clone, Copy, Default, Debug)]
-#[doc(hidden)]
 pub struct RegisterCounts {
     pub reads: usize,
     /// The successful reads whose value is known.
@@ -105,24 +103,20 @@ pub struct RegisterCounts {
 }
 
 impl Singles<'_> {
-    #[doc(hidden)]
     pub fn len(&self) -> usize {
         self.function.len()
     }
 
-    #[doc(hidden)]
     pub fn is_empty(&self) -> bool {
         self.function.is_empty()
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn outcome(&self, op: usize) -> Outcome {
         outcome(self.flags[op])
     }
 
     /// `None` unless all operations are reads and writes.
-    #[doc(hidden)]
     pub fn register_counts(&self) -> Option<RegisterCounts> {
         let mut counts = RegisterCounts::default();
         let mut writes = 0;
@@ -139,7 +133,6 @@ impl Singles<'_> {
 
     /// When an operation ended: [`NEVER`] for `info` operations.
     #[inline]
-    #[doc(hidden)]
     pub fn end(&self, op: usize) -> i64 {
         if self.outcome(op) == Outcome::Info { NEVER } else { self.end[op] }
     }
@@ -236,7 +229,6 @@ impl History {
     }
 
     /// Whether the value of some step was not recorded.
-    #[doc(hidden)]
     pub fn has_absent_values(&self) -> bool {
         self.columns.micro_value.contains(&Value::ABSENT)
     }
@@ -280,7 +272,6 @@ impl History {
     }
 
     /// The operations that have one of these values in some micro-operation.
-    #[doc(hidden)]
     #[must_use]
     pub fn ops_with_values(&self, values: &FxHashSet<Value>) -> Vec<OpId> {
         self.ops().filter(|&op| self.micros(op).any(|micro| values.contains(&micro.value))).collect()
@@ -297,13 +288,11 @@ impl History {
     }
 
     /// Whether it is known that each operation ends before the next one of its process begins, and that no lease or crash ends one.
-    #[doc(hidden)]
     pub fn is_apart(&self) -> bool {
         self.apart && self.lease_of.is_empty() && self.latest.is_empty()
     }
 
     /// The columns, if they describe the history completely.
-    #[doc(hidden)]
     pub fn singles(&self) -> Option<Singles<'_>> {
         let columns = &self.columns;
         let besides =

@@ -73,7 +73,6 @@ impl History {
     }
 
     /// The same history in which these operations never returned. Each took effect by its instant, if one is given, or never.
-    #[doc(hidden)]
     pub fn cut_off(&self, ended: impl IntoIterator<Item = (OpId, Option<i64>)>) -> Self {
         let mut history = self.clone();
         for (op, latest) in ended {
@@ -92,7 +91,6 @@ impl History {
 
     /// The same history, with an assumption for some operations that have a latest instant: whether they took effect. `None`
     /// means that any time is allowed.
-    #[doc(hidden)]
     pub fn supposing(&self, known: impl IntoIterator<Item = (OpId, Option<bool>)>) -> Self {
         let mut history = self.clone();
         for (op, happened) in known {
@@ -119,28 +117,24 @@ impl History {
 
     /// Whether some operations were ended by a crash, and have a latest instant.
     #[inline]
-    #[doc(hidden)]
     pub fn has_latest(&self) -> bool {
         !self.latest.is_empty()
     }
 
     /// The last instant at which an operation that a crash ended can have taken effect; `None` for any other one.
     #[inline]
-    #[doc(hidden)]
     pub fn latest(&self, op: OpId) -> Option<i64> {
         if self.latest.is_empty() { None } else { self.latest.get(&op).copied() }
     }
 
     /// Whether an operation either took effect by some instant, or not at all.
     #[inline]
-    #[doc(hidden)]
     pub fn is_doubtful(&self, op: OpId) -> bool {
         self.has_latest() && self.outcome(op) == Outcome::Info && self.latest.contains_key(&op)
     }
 
     /// The last instant at which an operation can have taken effect: its end, or the limit that a crash set.
     #[inline]
-    #[doc(hidden)]
     pub fn last_instant(&self, op: OpId) -> i64 {
         self.latest(op).unwrap_or_else(|| self.end(op))
     }

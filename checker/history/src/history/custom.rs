@@ -95,7 +95,6 @@ pub trait CustomType: Debug + Send + Sync {
 
     /// Like `timed_step`, for a `state` that has only keys of the call's footprint, which are `cells`. The call may change them if
     /// it `writes`.
-    #[doc(hidden)]
     fn step_within(
         &self,
         (cells, writes): (&[Box<str>], bool),
@@ -223,7 +222,6 @@ impl History {
     /// Name, key, argument and result of a call.
     #[inline]
     #[must_use]
-    #[doc(hidden)]
     pub fn call_values(&self, op: OpId) -> Option<[Value; PARTS]> {
         if self.function(op) != Function::Call {
             return None;
@@ -241,7 +239,6 @@ impl History {
     }
 
     /// Whether the data type says that an operation never changes anything.
-    #[doc(hidden)]
     pub fn is_custom_read(&self, op: OpId) -> bool {
         match &self.custom {
             Some(defined) => self.custom_call(op).is_some_and(|call| defined.of.observes(&call)),
@@ -251,7 +248,6 @@ impl History {
     }
 
     /// The keys of the state that an operation may touch, if the user's data type says so.
-    #[doc(hidden)]
     pub fn footprint(&self, op: OpId) -> Option<Vec<Box<str>>> {
         self.custom_type().filter(|of| of.has_footprints())?.footprint(&self.custom_call(op)?)
     }

@@ -18,7 +18,6 @@ use super::{Function, History, OpId, Outcome, Value};
 ///
 /// Operations on other data types have no such effect.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-#[non_exhaustive]
 pub struct Effect {
     /// The value that it found and reports.
     pub found: Option<Value>,
@@ -32,7 +31,6 @@ pub struct Effect {
 
 impl History {
     /// Whether an operation is known to have changed nothing: it only reads, or it answered that there was nothing to do.
-    #[doc(hidden)]
     pub fn changed_nothing(&self, op: OpId) -> bool {
         let answered = self.outcome(op) == Outcome::Ok;
         match self.function(op) {

@@ -151,7 +151,6 @@ impl HistoryError {
     }
 
     /// What is wrong, without its line and its remedy.
-    #[doc(hidden)]
     pub fn problem(&self) -> Phrase {
         match self {
             Self::Overlap { process, first, first_line, second, second_line, start, end } => {
@@ -201,7 +200,6 @@ impl HistoryError {
     }
 
     /// What it says after its line.
-    #[doc(hidden)]
     pub fn message(&self) -> Message {
         let problem = self.problem();
         match self {
@@ -232,7 +230,6 @@ impl HistoryError {
     }
 
     /// The same with its line.
-    #[doc(hidden)]
     pub fn placed_message(&self) -> Message {
         match self {
             // The first names two lines, and the second concerns the header.

@@ -7,25 +7,21 @@ use std::hash::Hash;
 /// Hashes words one by one. Each takes one multiplication, whose halves are swapped so that every bit affects every other. It is
 /// not safe against deliberate collisions.
 #[derive(Clone, Copy)]
-#[doc(hidden)]
 pub struct Mixer(u128);
 
 /// The prime of the 128-bit FNV-1a hash.
 const PRIME: u128 = (1 << 88) + 0x13b;
 
 impl Mixer {
-    #[doc(hidden)]
     pub const fn new() -> Self {
         Self(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d)
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn add(&mut self, word: u64) {
         self.0 = (self.0 ^ u128::from(word)).wrapping_mul(PRIME).rotate_left(61);
     }
 
-    #[doc(hidden)]
     pub fn add_bytes(&mut self, bytes: &[u8]) {
         for word in bytes.chunks(8) {
             let mut eight = [0; 8];
@@ -35,7 +31,6 @@ impl Mixer {
         self.add(bytes.len() as u64);
     }
 
-    #[doc(hidden)]
     pub fn sum(self) -> u128 {
         self.0
     }

@@ -111,7 +111,6 @@ impl Function {
     }
 
     /// Whether a step with this function may change its key. A call by name says itself if it `is_read_only`.
-    #[doc(hidden)]
     #[inline]
     pub fn is_change(self, is_read_only: bool) -> bool {
         match self {

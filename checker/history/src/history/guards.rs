@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 impl History {
     /// The same history with these guards, by the plain names of keys and locks. Keys that no operation names are left out.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_guards(mut self, guards: &BTreeMap<String, String>) -> Self {
         if guards.is_empty() {

@@ -42,7 +42,6 @@ pub enum MadeUpTimes {
     Doubled,
 }
 
-#[doc(hidden)]
 impl History {
     /// Says which files its lines are in.
     #[must_use]
@@ -121,7 +120,6 @@ impl History {
     }
 
     /// Which of its times were not recorded, apart from those that are widened.
-    #[doc(hidden)]
     pub fn made_up_times(&self) -> Option<MadeUpTimes> {
         if self.counts_events { Some(MadeUpTimes::Positions) } else { self.machines.made_up_times }
     }
@@ -146,7 +144,6 @@ impl History {
     }
 
     /// The resolution of the written times in ticks, if the reader has widened calls by it.
-    #[doc(hidden)]
     pub fn widened_by(&self) -> Option<i64> {
         self.machines.widened_by
     }

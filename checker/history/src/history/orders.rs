@@ -34,7 +34,6 @@ use super::units::{self, SECOND};
 
 /// What decides the order of the events of a history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum EventOrder {
     /// Their position in the list.
     Position,
@@ -54,7 +53,6 @@ impl EventOrder {
 
     /// The same, for a recording with this first and last time. Times that show no unit are taken for
     /// nanoseconds.
-    #[doc(hidden)]
     pub fn tolerated_between([first, last]: [i64; 2], clock: Clock, unit: Option<i64>) -> i64 {
         let stated = units::ticks_per_second(clock, unit, first);
         let second = stated.unwrap_or(SECOND / units::of_epoch(first, last).unwrap_or(1));

@@ -49,25 +49,21 @@ type Arguments = Vec<(Box<str>, String)>;
 
 impl History {
     /// The field `run` of the header, as it was written.
-    #[doc(hidden)]
     pub fn run_header(&self) -> Option<&Datum> {
         self.provenance.as_ref().map(|provenance| &provenance.run)
     }
 
     /// Whether `tribunal run` recorded it. Other recorders may use the field `run` too, such as for a number.
-    #[doc(hidden)]
     pub fn is_of_run(&self) -> bool {
         self.provenance.as_deref().is_some_and(Provenance::is_of_run)
     }
 
     /// Labels and values: `store`, `version`, `isolation level`, `workload`, `seed`, `faults` and `command`, as far as they are known.
-    #[doc(hidden)]
     pub fn provenance(&self) -> &[(String, String)] {
         self.provenance.as_ref().filter(|_| self.is_of_run()).map_or(&[], |provenance| &provenance.facts)
     }
 
     /// The node that served an operation of a run. Its line names it as its replica, unless the run had only one.
-    #[doc(hidden)]
     pub fn node(&self, op: OpId) -> Option<&str> {
         let nodes = items(field(self.run_header()?, "nodes")?);
         let node = match (self.replica(op), nodes) {
@@ -83,7 +79,6 @@ impl History {
 
     /// The SQL statements or commands of an operation, in order. One that failed may have ended before the last of them. Empty if
     /// they are not known.
-    #[doc(hidden)]
     pub fn commands(&self, op: OpId) -> Vec<String> {
         let Some(templates) = self.run_header().and_then(|run| field(run, "commands")) else {
             return Vec::new();

@@ -93,7 +93,6 @@ impl From<Recorded> for History {
 
 impl History {
     /// Attaches what a reader could not decide, for a caller that checks the other readings too.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_doubts(mut self, doubts: Arc<dyn Any + Send + Sync>) -> Self {
         self.doubts = Some(doubts);
@@ -101,7 +100,6 @@ impl History {
     }
 
     /// Attaches the same as to another history, which has the same operations.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_doubts_of(mut self, other: &Self) -> Self {
         self.doubts.clone_from(&other.doubts);
@@ -109,7 +107,6 @@ impl History {
     }
 
     /// What [`with_doubts`](Self::with_doubts) attached.
-    #[doc(hidden)]
     #[must_use]
     pub fn doubts<T: Any>(&self) -> Option<&T> {
         self.doubts.as_deref()?.downcast_ref()

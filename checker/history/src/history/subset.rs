@@ -9,7 +9,6 @@ use tribunal_base::sort::Sort;
 
 impl History {
     /// The same history, in which an operation found another value.
-    #[doc(hidden)]
     pub fn with_found(&self, op: OpId, value: Value) -> Self {
         let mut history = self.clone();
         let at = history.columns.first_micro(op);
@@ -106,13 +105,11 @@ impl History {
     ///
     /// # Complexity
     /// O(n log n).
-    #[doc(hidden)]
     pub fn on_key(&self, key: KeyId, initial: Value) -> (Self, Vec<OpId>) {
         self.on_key_among(self.ops(), key, initial)
     }
 
     /// Like `on_key`, where only some transactions can have touched the key. The time depends only on their number.
-    #[doc(hidden)]
     pub fn on_key_among(
         &self,
         among: impl Iterator<Item = OpId>,

@@ -18,7 +18,6 @@ const FLAGS: usize = 32;
 impl History {
     /// At most how many reads have such a tie, and how many begin no earlier than the first end of an update
     /// of their key. `None` for transactions, whose steps are on several keys.
-    #[doc(hidden)]
     pub fn tied_reads(&self) -> Option<(usize, usize)> {
         if self.has(Function::Txn) {
             return None;

@@ -48,7 +48,6 @@ impl Value {
     pub(crate) const BLANK: Self = Self(TAG_TEXT);
 
     /// A value that is not a JSON value, one for each number. It differs from every recorded value.
-    #[doc(hidden)]
     pub const fn nameless(number: u32) -> Self {
         Self(TAG_SPECIAL | (4 + number as u64))
     }
@@ -89,13 +88,11 @@ impl Value {
 
     /// The handle as a number: consecutive integers have consecutive ones.
     #[inline]
-    #[doc(hidden)]
     pub fn bits(self) -> u64 {
         self.0
     }
 
     /// The handle whose [bits](Self::bits) these are, unless it is [nameless](Self::nameless).
-    #[doc(hidden)]
     #[must_use]
     pub fn from_bits(bits: u64) -> Option<Self> {
         (!(Self::ABSENT.0..TAG_INTERNED).contains(&bits)).then_some(Self(bits))
@@ -108,7 +105,6 @@ impl Value {
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn interned(self) -> Option<usize> {
         (self.0 >> TAG_SHIFT == 2).then_some((self.0 & PAYLOAD) as usize)
     }
@@ -208,7 +204,6 @@ impl Values {
 
     /// Collects the handles of a list's elements in order, with `None` for an element that has no handle. False if it is not a
     /// list.
-    #[doc(hidden)]
     pub fn elements(&self, list: Value, elements: &mut Vec<Option<Value>>) -> bool {
         elements.clear();
         let Some((count, mut items)) = list.interned().and_then(|row| self.list(row)) else { return false };
@@ -265,7 +260,6 @@ impl Values {
 
     /// Looks at the bytes of a string without copying them. `None` for any other value.
     #[inline]
-    #[doc(hidden)]
     pub fn with_text<T>(&self, value: Value, look: impl FnOnce(&[u8]) -> T) -> Option<T> {
         match value.interned().map(|row| self.row(row)) {
             Some([b's', _, _, _, _, text @ ..]) => Some(look(text)),
@@ -278,7 +272,6 @@ impl Values {
     }
 
     /// True for a map whose values are all integers.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_map_of_integers(&self, value: Value) -> bool {
         let Some([b'm', _, _, _, _, pairs @ ..]) = value.interned().map(|row| self.row(row)) else {
@@ -296,7 +289,6 @@ impl Values {
 
     /// True for a list.
     #[inline]
-    #[doc(hidden)]
     pub fn is_list(&self, value: Value) -> bool {
         value.interned().is_some_and(|row| matches!(self.row(row), [b'l' | BEGINNING, ..]))
     }

@@ -24,7 +24,6 @@
 
 mod words;
 
-#[doc(hidden)]
 pub use words::name;
 
 use super::{Function, History, KeyId, MicroOp, NEVER, OpId, OperationLevel, Outcome};
@@ -34,7 +33,6 @@ use tribunal_base::sort::Sort;
 
 /// Two operations whose versions contradict each other, or the times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Clash {
     /// Both changed the object, and have the same version.
     SameVersion(OpId, OpId),
@@ -46,53 +44,36 @@ pub enum Clash {
 
 /// A successful operation with its position in the system. Sorted in the order of versions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[doc(hidden)]
 pub struct Claim {
     /// What it works on.
-    #[doc(hidden)]
     pub object: u64,
-    #[doc(hidden)]
     pub version: i64,
     /// It leaves the object as it is.
-    #[doc(hidden)]
     pub observes: bool,
-    #[doc(hidden)]
     pub start: i64,
-    #[doc(hidden)]
     pub op: OpId,
-    #[doc(hidden)]
     pub end: i64,
 }
 
 /// An operation that has no version, because it failed or its outcome is unknown.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Unplaced {
-    #[doc(hidden)]
     pub object: u64,
     /// It may have made a version.
-    #[doc(hidden)]
     pub writes: bool,
-    #[doc(hidden)]
     pub start: i64,
-    #[doc(hidden)]
     pub op: OpId,
 }
 
 /// The interval that the versions leave an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct Interval {
-    #[doc(hidden)]
     pub op: OpId,
-    #[doc(hidden)]
     pub start: i64,
-    #[doc(hidden)]
     pub end: i64,
 }
 
 /// The intervals of all operations, as the versions settle them. `skips`: the system may leave numbers out.
-#[doc(hidden)]
 pub fn settle(mut claims: Vec<Claim>, unplaced: &[Unplaced], skips: bool) -> Result<Vec<Interval>, Clash> {
     claims.sort_unstable();
     let mut order = points(&claims)?;
@@ -237,7 +218,6 @@ impl History {
     }
 
     /// The same history without versions.
-    #[doc(hidden)]
     pub fn without_versions(&self) -> Self {
         let mut copy = self.clone();
         copy.version_of.clear();
@@ -245,7 +225,6 @@ impl History {
     }
 
     /// The same operations in other intervals, and without weaker levels. Program order stays.
-    #[doc(hidden)]
     pub fn in_intervals(&self, interval: impl Fn(OpId) -> (i64, i64)) -> Self {
         let mut copy = self.clone();
         let held = &mut *copy;

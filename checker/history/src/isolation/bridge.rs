@@ -12,15 +12,11 @@ mod recorded;
 mod rows;
 mod unchanged;
 
-#[doc(hidden)]
 pub use counts::counts_fit;
 pub use counts::{has_counts, is_count};
-#[doc(hidden)]
 pub use looks::{Look, has_cursors, has_looks};
 pub(crate) use looks::{counted, looked_at};
-#[doc(hidden)]
 pub use rows::{Choice, Rows, bits};
-#[doc(hidden)]
 pub use unchanged::declaring;
 
 use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value, mention};
@@ -42,7 +38,6 @@ const STEPS: [Function; 9] = {
 /// Why a history of transactions cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[error("{}", self.message(None))]
-#[non_exhaustive]
 pub enum NotTransactions {
     /// A key is a list here and a register there.
     Mixed {
@@ -77,7 +72,6 @@ pub enum NotTransactions {
 
 impl NotTransactions {
     /// What it says. With its history, it names operations by their lines.
-    #[doc(hidden)]
     pub fn message(&self, history: Option<&History>) -> String {
         match self {
             Self::Mixed { key, op } => format!(
@@ -101,7 +95,6 @@ impl NotTransactions {
 
 /// A history as the levels see it, and which operation each transaction is.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Bridge {
     pub transactions: Transactions,
     /// For each transaction its operation.
@@ -116,13 +109,11 @@ pub struct Bridge {
 
 impl Bridge {
     /// Counts of rows become reads of counters.
-    #[doc(hidden)]
     pub fn new(history: &History) -> Result<Self, NotTransactions> {
         Self::build(history, Keys::new(history), None, false)
     }
 
     /// A bridge that knows where each recorded step went. Counts of rows are left out.
-    #[doc(hidden)]
     pub fn traced(history: &History) -> Result<Self, NotTransactions> {
         if !has_counts(history) {
             return Self::build(history, Keys::new(history), None, true);
@@ -133,7 +124,6 @@ impl Bridge {
     }
 
     /// Counts of rows become the chosen reads of cells.
-    #[doc(hidden)]
     pub fn choosing(history: &History, rows: &Rows, choice: &Choice) -> Result<Self, NotTransactions> {
         Self::build(history, Keys::new(history), Some((rows, choice)), false)
     }
@@ -240,7 +230,6 @@ impl Bridge {
     }
 
     /// Describes an error with the names of the recorded history.
-    #[doc(hidden)]
     pub fn tell(&self, history: &History, error: &HistoryError) -> NotTransactions {
         tell(history, &self.ops, error)
     }

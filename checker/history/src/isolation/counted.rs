@@ -22,7 +22,6 @@ pub(super) fn unfit(error: NotTransactions) -> Fault {
 }
 
 /// Checks a witness whose transactions are numbered as in a [`Bridge`].
-#[doc(hidden)]
 pub fn explains(history: &History, rows: &Rows, level: Level, own: &Witness) -> Result<(), Fault> {
     let bridge = Bridge::choosing(history, rows, &rows.choice(Some(false))).map_err(unfit)?;
     let (transactions, mut choice) = (&bridge.transactions, rows.choice(None));
@@ -65,7 +64,6 @@ fn sum(chosen: &[Option<bool>]) -> i64 {
 }
 
 /// The counts of a bridge that reads every cell.
-#[doc(hidden)]
 pub fn counts_of(bridge: &Bridge, rows: &Rows) -> Vec<Count> {
     let numbers: FxHashMap<OpId, u32> = bridge.ops.iter().copied().zip(0..).collect();
     let counts = rows.counts.iter().zip(&bridge.counts);
@@ -97,7 +95,6 @@ pub(super) fn no_order(
 
 /// Whether some choice of rows for the counts of the `asked` operations satisfies the level, by enumeration. `None` if there is
 /// too much to enumerate.
-#[doc(hidden)]
 pub fn has_choice(
     history: &History,
     level: Level,

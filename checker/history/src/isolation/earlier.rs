@@ -10,7 +10,6 @@ use tribunal_transactions::certificate::Names;
 use tribunal_transactions::history::{Op, Outcome};
 
 /// The transactions of a history, and where their steps are today.
-#[doc(hidden)]
 pub struct Positions {
     bridge: Bridge,
     /// The number of each operation as a transaction.
@@ -21,7 +20,6 @@ pub struct Positions {
 
 impl Positions {
     /// `None` if the history has no scans.
-    #[doc(hidden)]
     pub fn new(history: &History) -> Option<Self> {
         let then = Bridge::earlier(history)?.transactions;
         let bridge = Bridge::new(history).ok()?;
@@ -39,7 +37,6 @@ impl Positions {
     }
 
     /// A violation with today's positions.
-    #[doc(hidden)]
     pub fn refuted(&self, refuted: &Refuted) -> Option<Refuted> {
         let position = |op, then| self.position(op, then);
         let mut violation =
@@ -75,7 +72,6 @@ impl Positions {
 
     /// A witness with today's positions. An account that was left out has no source in it, so there are two guesses: its
     /// reader saw all that committed before it, or no more than its latest source.
-    #[doc(hidden)]
     pub fn witnessed(&self, witnessed: &Witnessed) -> [Witnessed; 2] {
         let Witness { commit_order, reads_from } = &witnessed.0;
         let places: FxHashMap<u32, usize> = commit_order.iter().copied().zip(0..).collect();

@@ -19,7 +19,6 @@ pub struct Witnessed(pub Witness);
 pub struct Refuted(pub Box<Violation>);
 
 impl Witnessed {
-    #[doc(hidden)]
     pub fn new(ops: &[OpId], mut witness: Witness) -> Self {
         rename_witness(&mut witness, &|transaction| Some(ops[transaction as usize].0));
         Self(witness)
@@ -33,7 +32,6 @@ impl Witnessed {
 }
 
 impl Refuted {
-    #[doc(hidden)]
     pub fn new(ops: &[OpId], violation: &Violation) -> Self {
         let name = |transaction: u32| Some(ops[transaction as usize].0);
         Self(Box::new(rename(violation, &name).expect("every transaction is an operation")))
@@ -46,7 +44,6 @@ impl Refuted {
     }
 
     /// The operations that take part, plus the ones that show the orders of versions, ascending.
-    #[doc(hidden)]
     pub fn witnesses(&self) -> Vec<OpId> {
         self.0.witnesses().into_iter().map(OpId).collect()
     }
@@ -79,7 +76,6 @@ fn rename_witness(witness: &mut Witness, name: &dyn Fn(u32) -> Option<u32>) -> b
 }
 
 /// Checks that a witness shows that the history satisfies the level. The error says what is wrong.
-#[doc(hidden)]
 pub fn explains(history: &History, level: Level, witnessed: &Witnessed) -> Result<(), Fault> {
     let own = |bridge: &Bridge| {
         let (places, mut own) = (places(bridge), witnessed.0.clone());
@@ -104,7 +100,6 @@ pub fn explains(history: &History, level: Level, witnessed: &Witnessed) -> Resul
 }
 
 /// Checks that a violation refutes the level. The error says what is wrong.
-#[doc(hidden)]
 pub fn refutes(
     history: &History,
     level: Level,

@@ -7,7 +7,6 @@ use tribunal_transactions::level::{Isolation, Level, Strength};
 
 /// The level that a model means on a history, if any. If the history has transactions, the older names of the one-view and causal
 /// models also mean levels.
-#[doc(hidden)]
 pub fn meant_by(history: &History, model: Model) -> Option<Level> {
     let (isolation, strength) = match model {
         Model::Isolation(level) => return Some(level),
@@ -21,20 +20,17 @@ pub fn meant_by(history: &History, model: Model) -> Option<Level> {
 
 /// Like `meant_by`, but only if the model is checked as a level. Transactions that use only registers can also be checked by one
 /// view of everything. They keep that evidence, unless the store reported the order in which it installed their values.
-#[doc(hidden)]
 pub fn level_of(history: &History, model: Model) -> Option<Level> {
     meant_by(history, model)
         .filter(|_| !model.is_one_view() || has_lists(history) || history.has_version_orders())
 }
 
 /// Whether a history has transactions.
-#[doc(hidden)]
 pub fn has_transactions(history: &History) -> bool {
     history.has(Function::Txn)
 }
 
 /// Whether transactions do more than read and write registers: append to lists, add to counters, look at whole tables.
-#[doc(hidden)]
 pub fn has_lists(history: &History) -> bool {
     let transactions = history.ops().filter(|&op| history.function(op) == Function::Txn);
     let plain = |micro: MicroOp| matches!(micro.function, Function::Read | Function::Write);

@@ -7,9 +7,7 @@ use tribunal_transactions::engine::{Known, Trial};
 
 /// A history as the levels see it.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Prepared {
-    #[doc(hidden)]
     pub bridge: Bridge,
     known: Arc<Known>,
 }
@@ -19,7 +17,6 @@ impl Prepared {
     ///
     /// # Errors
     /// If it is not a history of transactions.
-    #[doc(hidden)]
     pub fn of(history: &History) -> Result<Arc<Self>, NotTransactions> {
         let prepared = history.kept.get_or_find(|| {
             let bridge = Bridge::new(history)?;
@@ -33,7 +30,6 @@ impl Prepared {
     }
 
     /// The history, ready to be checked against any level.
-    #[doc(hidden)]
     pub fn trial(&self) -> Trial<'_> {
         Trial::resume(&self.bridge.transactions, Arc::clone(&self.known))
     }

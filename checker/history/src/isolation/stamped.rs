@@ -7,7 +7,6 @@ use tribunal_protocols::{Promise, Promises, Topic};
 
 /// A transaction that committed.
 #[derive(Clone, Copy, Debug)]
-#[doc(hidden)]
 pub struct Committed {
     pub op: OpId,
     /// Its `start_ts` and its `commit_ts`. Where only one was recorded, it stands for both.
@@ -17,7 +16,6 @@ pub struct Committed {
 }
 
 /// The transactions of a history with timestamps.
-#[doc(hidden)]
 pub struct Stamped<'a> {
     pub history: &'a History,
     /// By commit timestamp.
@@ -33,7 +31,6 @@ pub struct Stamped<'a> {
 impl<'a> Stamped<'a> {
     /// # Errors
     /// If the history cannot be checked for these promises: the text says why.
-    #[doc(hidden)]
     pub fn of(history: &'a History, promises: Promises) -> Result<Self, String> {
         if !history.has_timestamps() || promises.iter().any(|promise| promise.topic() != Topic::Timestamps) {
             let lacks =
@@ -115,7 +112,6 @@ impl<'a> Stamped<'a> {
     }
 
     /// The steps of a transaction, except reads whose result was not recorded.
-    #[doc(hidden)]
     pub fn steps(&self, op: OpId) -> impl Iterator<Item = (KeyId, MicroOp)> + use<'a> {
         self.history
             .micros(op)

@@ -28,7 +28,6 @@ fn takes(model: Model, is_timed: bool) -> bool {
 
 /// The order that the clocks add for a model. `None` if there are no clocks, or the model does not use them. An error says why
 /// they do not count.
-#[doc(hidden)]
 pub fn counted(history: &History, model: Model) -> Option<Result<HappenedBefore, String>> {
     Some(match may_count(history, model)? {
         true => HappenedBefore::of(history),
@@ -37,13 +36,11 @@ pub fn counted(history: &History, model: Model) -> Option<Result<HappenedBefore,
 }
 
 /// Whether valid clocks would count for these operations. `None` as in [`counted`].
-#[doc(hidden)]
 pub fn may_count(history: &History, model: Model) -> Option<bool> {
     (takes(model, history.is_timed()) && history.has_vector_clocks()).then(|| fits(history, model))
 }
 
 /// Whether a model orders the lanes of each client by vector clocks.
-#[doc(hidden)]
 pub fn order_lanes(history: &History, model: Model) -> bool {
     takes(model, history.is_timed()) && history.can_order_clients() && fits(history, model)
 }
@@ -83,7 +80,6 @@ pub fn encode(history: &History, model: Model) -> Option<(History, Model)> {
 }
 
 /// The first operations of the [encoding](encode), which make writes visible. Witnesses of releases up to 68887dfc know no others.
-#[doc(hidden)]
 pub fn encode_visibility(history: &History, model: Model) -> Option<History> {
     Some(plan_visibility(history, model)?.0.history(history))
 }

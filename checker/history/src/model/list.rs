@@ -84,7 +84,6 @@ pub enum Model {
     Protocol(Promises),
     /// `delta-atomic=5ms` or `delta-atomic=1.5`, which becomes [`DeltaAtomic`](Self::DeltaAtomic) [`on`](Self::on) a history. The bound is in
     /// billionths of a second, or else of the recorded unit.
-    #[doc(hidden)]
     DeltaAtomicAsWritten { billionths: i64, has_unit: bool },
 }
 
@@ -262,7 +261,6 @@ impl Model {
     }
 
     /// Whether it lets a crash undo completed operations. Without a crash, that is durable linearizability.
-    #[doc(hidden)]
     pub fn may_lose(self, history: &History) -> bool {
         self == Self::BufferedDurableLinearizable && history.crashes().next().is_some()
     }
@@ -281,7 +279,6 @@ impl Model {
     }
 
     /// Whether it speaks only of updates and reads, so that it also applies to sets, lists and counters.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_replicated(self) -> bool {
         matches!(
@@ -291,7 +288,6 @@ impl Model {
     }
 
     /// Whether it checks a transaction of one step as the operation of that step.
-    #[doc(hidden)]
     #[must_use]
     pub fn takes_single_steps(self) -> bool {
         self.is_replicated() || self == Self::Eventual

@@ -28,7 +28,6 @@ pub struct ParseModelError(String);
 
 impl ParseModelError {
     /// What to ask for, if the name is known from elsewhere.
-    #[doc(hidden)]
     pub fn advice(&self) -> Option<&'static str> {
         let name = self.0.split(['=', '(']).next()?.to_lowercase().replace(['-', '_', ' '], "");
         let stem = ["consistency", "guarantees"]

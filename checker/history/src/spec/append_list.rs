@@ -196,7 +196,6 @@ pub(super) fn is_string(decoder: &Decoder<'_>, op: OpId) -> bool {
 }
 
 /// Whether the operations recorded so far show if the append-lists of a history are strings.
-#[doc(hidden)]
 pub fn content_is_known(history: &History) -> bool {
     let recorded = |op: &OpId| {
         matches!(history.function(*op), Function::Put | Function::Read)

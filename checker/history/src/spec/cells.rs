@@ -30,7 +30,6 @@ pub(crate) type Table = Box<[(Value, Value)]>;
 
 /// An operation with its arguments.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[doc(hidden)]
 pub struct CellsOp {
     /// What it does.
     pub function: Function,
@@ -48,7 +47,6 @@ pub struct CellsOp {
 
 /// A result.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[doc(hidden)]
 pub struct CellsRet {
     /// Its yes or no.
     pub yes: Option<bool>,
@@ -82,7 +80,6 @@ pub(super) struct Rules {
 
 /// An object of a data type of cells.
 #[derive(Clone)]
-#[doc(hidden)]
 pub struct Cells {
     rules: &'static Rules,
     pub(super) initial: Table,
@@ -113,7 +110,6 @@ impl CellsRet {
     /// The operation happened, and has no other result.
     pub(super) const DONE: Self = Self { yes: None, value: Value::ABSENT, all: None };
 
-    #[doc(hidden)]
     pub fn of(value: Value) -> Self {
         Self { value, ..Self::DONE }
     }

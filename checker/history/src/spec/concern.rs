@@ -41,7 +41,6 @@ fn may_be_ignored(kind: SpecKind, function: Function) -> bool {
 }
 
 /// Whether the model eventual has rules of its own for a data type. It checks registers as the other weak models do.
-#[doc(hidden)]
 pub fn converges(kind: SpecKind) -> bool {
     matches!(
         kind,
@@ -54,7 +53,6 @@ pub fn converges(kind: SpecKind) -> bool {
 }
 
 /// Says that a weak model does not apply to a data type, and which models do.
-#[doc(hidden)]
 pub fn not_of_type(model: Model, kind: SpecKind) -> String {
     let types = match model {
         Model::Eventual => "sets, lists, counters and registers, including lww-register and mv-register",
@@ -76,7 +74,6 @@ pub fn not_of_type(model: Model, kind: SpecKind) -> String {
 }
 
 /// The data type that a model checks histories of `kind` as. Only eventual can see that replicas hold copies of a register.
-#[doc(hidden)]
 pub fn judged_as(kind: SpecKind, by_eventual: bool) -> SpecKind {
     if kind == SpecKind::LwwRegister && !by_eventual { SpecKind::Register } else { kind }
 }
@@ -98,7 +95,6 @@ pub fn kept(history: &History, kind: SpecKind, op: OpId) -> bool {
 }
 
 /// Whether an operation reported something that can be wrong. Its success counts where the type may refuse it or make it wait.
-#[doc(hidden)]
 #[must_use]
 pub fn has_result(history: &History, kind: SpecKind, op: OpId) -> bool {
     if history.outcome(op) != Outcome::Ok {

@@ -5,7 +5,6 @@
 
 mod register;
 
-#[doc(hidden)]
 pub use register::as_register;
 
 use super::{
@@ -135,7 +134,6 @@ fn entry<'a>(state: &'a Datum, key: &str) -> Option<&'a Datum> {
 }
 
 /// A state that is a map, with only these keys, which are sorted.
-#[doc(hidden)]
 pub fn only(state: &Datum, keys: &[Box<str>]) -> Datum {
     Datum::Map(keys.iter().filter_map(|key| Some((key.clone(), entry(state, key)?.clone()))).collect())
 }

@@ -33,7 +33,6 @@ impl Object {
 /// A history that does not fit a specification.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[error("{}{}", at(self.line()), self.message())]
-#[non_exhaustive]
 pub enum SpecError {
     /// A function that the data type does not have.
     UnknownFunction {
@@ -111,7 +110,6 @@ pub enum SpecError {
     },
 }
 
-#[doc(hidden)]
 impl SpecError {
     /// The line of its operation, or 0.
     pub fn line(&self) -> u64 {
@@ -221,13 +219,11 @@ impl<'a> Decoder<'a> {
     }
 
     /// Starts to decode a part of a stream, after an earlier part has shown whether its append-lists are strings.
-    #[doc(hidden)]
     pub fn knowing(history: &'a History, strings: Option<bool>) -> Self {
         Self { history, strings: strings.map_or_else(OnceCell::new, OnceCell::from) }
     }
 
     /// Whether append-lists are strings, if that was asked.
-    #[doc(hidden)]
     pub fn strings(&self) -> Option<bool> {
         self.strings.get().copied()
     }

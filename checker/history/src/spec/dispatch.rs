@@ -62,7 +62,6 @@ macro_rules! dispatch {
             ///
             /// # Errors
             /// If the history's initial value does not fit the type.
-            #[doc(hidden)]
             pub fn object(self, history: &History, object: Object) -> Result<AnySpec, SpecError> {
                 match self {
                     $(Self::$kind => $type::of_kind(self, history, object).map(AnySpec::$type),)+
@@ -76,7 +75,6 @@ macro_rules! dispatch {
             ///
             /// # Errors
             /// If the recorded function or value does not fit the type.
-            #[doc(hidden)]
             pub fn operation(self, decoder: &mut Decoder<'_>, op: OpId) -> Result<AnyOp, SpecError> {
                 match self {
                     $(Self::$kind => $type::decode_as(self, decoder, op).map(|(op, ret)| AnyOp::$type(op, ret)),)+

@@ -132,7 +132,6 @@ impl SpecKind {
     }
 
     /// What a function stands for in the data type of this name. `put` and `add` are functions of some types, and aliases in others.
-    #[doc(hidden)]
     #[inline]
     pub fn meaning(name: Option<&str>, function: Function) -> Function {
         let other = match function {

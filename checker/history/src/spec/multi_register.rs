@@ -198,7 +198,6 @@ impl Access {
 
 impl MultiRegister {
     /// What a key holds at the start.
-    #[doc(hidden)]
     pub fn start(&self, key: KeyId) -> Value {
         let row = self.initial_of.binary_search_by_key(&key, |row| row.0);
         row.map_or(self.initial, |row| self.initial_of[row].1)

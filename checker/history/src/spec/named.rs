@@ -30,17 +30,14 @@ mod returns;
 mod simulated;
 mod table;
 pub(super) mod types;
-#[doc(hidden)]
 pub mod value;
 
-#[doc(hidden)]
 pub use call::Invocation;
 pub use call::{Call, Parameter};
 pub use definition::{Definition, Example, Misfit};
 pub use recorded::{describe, record_answer, record_call, split_waits, unchecked};
 pub use returns::Returns;
 pub use simulated::Simulated;
-#[doc(hidden)]
 pub use table::Table;
 
 use super::decode::bad_initial;
@@ -51,21 +48,16 @@ use rustc_hash::FxHashMap;
 
 /// One object of such a type.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Named {
-    #[doc(hidden)]
     pub definition: &'static Definition,
-    #[doc(hidden)]
     pub given: Datum,
     /// What the whole history shows of the object. Steps look it up here, so states need not remember it.
-    #[doc(hidden)]
     pub known: FxHashMap<Datum, Datum>,
     initial: Table,
 }
 
 impl Named {
     /// Calls `found` with each answer that fits `result`, and with the state that the call leaves then.
-    #[doc(hidden)]
     pub fn run(
         &self,
         state: &Table,
@@ -86,13 +78,11 @@ impl Named {
     }
 
     /// The one part of the object that a call works on; `None`: all of it.
-    #[doc(hidden)]
     pub fn part_of<'a>(&self, op: &'a Invocation) -> Option<std::borrow::Cow<'a, Datum>> {
         Some((self.definition.part)(self.definition.row(op.row), op)).filter(|part| **part != Datum::Null)
     }
 
     /// The state that this answer shows, if it shows all of it.
-    #[doc(hidden)]
     pub fn shown(&self, op: &Invocation, result: &Datum) -> Option<Table> {
         let call = self.definition.row(op.row);
         (call.looks() && (self.definition.shows_all)(call, result))
@@ -100,7 +90,6 @@ impl Named {
     }
 
     /// What a call may answer in a state, for people.
-    #[doc(hidden)]
     pub fn answers(&self, state: &Table, op: &Invocation) -> Vec<String> {
         let (returns, mut answers) = (self.definition.row(op.row).returns, Vec::new());
         self.run(state, op, None, &mut |answer, _| answers.push(returns.describe(answer)));
@@ -190,14 +179,12 @@ impl RecordedSpec for Named {
 
 impl Definition {
     /// The place among its calls of the one that has this name.
-    #[doc(hidden)]
     pub fn row_of(&self, history: &History, name: Value) -> Option<usize> {
         self.calls().position(|call| history.values().is_text_of(name, call.name))
     }
 
     /// An operation with its answer. `values` are its [name, key, argument and result](History::call_values).
     #[inline]
-    #[doc(hidden)]
     pub fn invocation(
         &self,
         row: usize,

@@ -10,7 +10,6 @@ use std::hash::Hash;
 
 /// One call as a call on a register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum RegisterCall<K, V> {
     /// Reads a key.
     Read {
@@ -55,7 +54,6 @@ pub enum RegisterCall<K, V> {
 
 /// One step of a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum TransactionStep<K, V> {
     /// Reads a register.
     Read {
@@ -153,26 +151,19 @@ pub enum TransactionStep<K, V> {
 #[derive(Clone, Debug)]
 pub struct RegisterCalls {
     /// Each call; the value 0 is the initial one.
-    #[doc(hidden)]
     pub calls: Vec<RegisterCall<u32, u32>>,
-    #[doc(hidden)]
     pub keys: Vec<RegisterName>,
-    #[doc(hidden)]
     pub values: Vec<RegisterName>,
     /// The kind of each value's `Debug` form.
-    #[doc(hidden)]
     pub value_kinds: Vec<Option<Literal>>,
     /// Each call, if the calls are transactions. Then `calls` is empty. A missing value is 0.
-    #[doc(hidden)]
     pub transactions: Vec<Vec<TransactionStep<u32, u32>>>,
     /// For each call, unless it is empty.
-    #[doc(hidden)]
     pub lock_details: Vec<LockDetails>,
 }
 
 /// What an acquire or a release has beside its lock.
 #[derive(Clone, Copy, Default, Debug)]
-#[doc(hidden)]
 pub struct LockDetails {
     pub answer: Option<bool>,
     pub fence: Option<i64>,
@@ -181,7 +172,6 @@ pub struct LockDetails {
 
 /// The name of a key or a value in messages. No two keys have the same name, and no two values do.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[doc(hidden)]
 pub enum RegisterName {
     Int(i64),
     Text(String),

@@ -7,7 +7,6 @@ use crate::history::{Datum, Function, History, OpId, Outcome};
 /// richer type.
 ///
 /// Every order that explains the history explains these too, so their violation is one of the history.
-#[doc(hidden)]
 pub fn as_registers(history: &History) -> Option<History> {
     let spec = SpecKind::from_name(history.declared_spec()?)?;
     let has_tags = matches!(spec, SpecKind::TaggedRegister | SpecKind::VersionedRegister);

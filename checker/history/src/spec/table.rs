@@ -6,7 +6,6 @@ use crate::history::Function;
 
 /// A function of a data type, as it is recorded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Row {
     /// The function.
     pub function: Function,
@@ -23,7 +22,6 @@ pub struct Row {
 
 /// What a function may answer, apart from the fact that it happened.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Answer {
     /// A value, or that nothing was there.
     Value,

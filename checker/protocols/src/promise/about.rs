@@ -4,7 +4,6 @@ use super::Promise;
 
 /// A description of a promise for users.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct About {
     /// The rule in full.
     pub rule: &'static str,

@@ -3,7 +3,7 @@
 use crate::random::{self, Dice, Row};
 use tribunal_protocols::Action::{self, *};
 use tribunal_protocols::{
-    Event, Log, NONE, Options, Promise, Topic, Verdict, check, check_with_reason, definition, recovery_line,
+    Event, Log, NONE, Options, Promise, Topic, Verdict, check, definition, recovery_line,
 };
 
 /// An event with its time. Its `line` identifies it in any order.
@@ -31,16 +31,16 @@ fn log_of(events: &[Timed]) -> Log {
 /// Whether a promise holds, if the log is not refused. The definition must agree.
 fn holds(log: &Log, promise: Promise) -> Option<bool> {
     let options = Options::default();
-    let (report, reason) = check_with_reason(log, promise.into(), &options).ok()?;
+    let report = check(log, promise.into(), &options).ok()?;
 
-    let confirmed = match (&report.verdict, &reason) {
+    let confirmed = match (&report.verdict, &report.reason) {
         (Verdict::Violated(found), Some(reason)) => {
             definition::explains(log, (promise, promise.into()), &found.events, reason, &options)
         }
         _ => definition::keeps(log, promise.into(), &[], &options),
     };
     assert_eq!(confirmed, Some(true), "{promise:?}: {report:?}: {log:?}");
-    Some(reason.is_none())
+    Some(report.reason.is_none())
 }
 
 /// A run with more crashes and recoveries, in which each event has the time of this many in a row.

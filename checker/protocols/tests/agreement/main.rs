@@ -10,7 +10,7 @@ mod reasons;
 use random::{Dice, Row};
 use std::collections::BTreeMap;
 use tribunal_protocols::diagram::Diagram;
-use tribunal_protocols::{Options, Promise, Promises, Topic, Verdict, check, check_with_reason, definition};
+use tribunal_protocols::{Options, Promise, Promises, Topic, Verdict, check, definition};
 
 fn cases() -> usize {
     tribunal_tiers::cases(300, 3_000)
@@ -31,7 +31,7 @@ fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {
         let options = Options { settle: dice.below(3).into(), ..Options::default() };
         let pair = Promises::from_iter([dice.pick(&promises), dice.pick(&promises)]);
         for asked in promises.iter().map(|&promise| promise.into()).chain([pair]) {
-            let Ok((report, reason)) = check_with_reason(&log, asked, &options) else { continue };
+            let Ok(report) = check(&log, asked, &options) else { continue };
             let (agrees, events) = match &report.verdict {
                 Verdict::Consistent(order) => {
                     for weaker in promises.iter().map(|&one| one.into()).filter(|&one| asked.imply(one)) {
@@ -51,9 +51,9 @@ fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {
                     let explains = |reason: &_| {
                         definition::explains(&log, (found.promise, asked), &found.events, reason, &options)
                     };
-                    let reason = reason.expect("a violation has a reason");
-                    assert_eq!(explains(&reason), Some(true), "{asked}: {reason:?}, {report:?}: {rows:?}");
-                    forger.forge(&reason, &|forged| explains(forged) == Some(true));
+                    let reason = report.reason.as_ref().expect("a violation has a reason");
+                    assert_eq!(explains(reason), Some(true), "{asked}: {reason:?}, {report:?}: {rows:?}");
+                    forger.forge(reason, &|forged| explains(forged) == Some(true));
 
                     let order: Vec<u32> = (0..log.process_count() as u32).collect();
                     assert_eq!(

@@ -17,6 +17,7 @@
 use super::replay::{Replayed, replay};
 use super::steps::{Effort, by_steps};
 use super::typed::brief_budget;
+use crate::advice::Notice;
 use crate::engine::judgement::Judgement;
 use crate::engine::total_order::SEARCH;
 use crate::evidence::{Refutation, Witness};
@@ -146,7 +147,7 @@ impl<'a> Audit<'_, 'a> {
         &self,
         refutation: &Refutation,
         decided_as: SpecKind,
-        notes: &mut Vec<String>,
+        notes: &mut Vec<Notice>,
     ) -> Result<Option<String>, CallError> {
         let is_versioned = self.recording.is_versioned(self.bounds.model);
         let is_by_steps = decided_as == SpecKind::Custom;
@@ -175,7 +176,7 @@ impl<'a> Audit<'_, 'a> {
 
         notes.push(format!(
             "the spec's step alone has not confirmed this violation, which assumes that {declared} is right"
-        ));
+        ).into());
         Ok(wrong_read)
     }
 
@@ -204,10 +205,13 @@ impl<'a> Audit<'_, 'a> {
 
         let replayed = replay(spec, calls, order, &self.parts, &self.meter, &mut |call, has_changed| {
             if wrong_read.is_none() && self.is_declared_read(call) && has_changed() {
-                wrong_read = Some(format!(
-                    "{READS} says that {} only reads, but its step changes the state",
-                    self.name(call)
-                ));
+                wrong_read = Some(
+                    format!(
+                        "{READS} says that {} only reads, but its step changes the state",
+                        self.name(call)
+                    )
+                    .into(),
+                );
             }
         });
         (replayed, wrong_read)

@@ -117,14 +117,17 @@ fn judgement(
     });
     let aside = aside.count();
     if aside > 0 {
-        judgement.notes.push(format!("{aside} cas that answered \"mismatch\" were set aside"));
+        judgement.notes.push(format!("{aside} cas that answered \"mismatch\" were set aside").into());
     }
     let open = |&op: &OpId| history.function(op) == Function::Cas && history.outcome(op) == Outcome::Info;
     let open = history.ops().filter(open).count();
     if open > 0 {
-        judgement.notes.push(format!(
-            "{open} cas of unknown outcome were taken as writes: what they expected is not looked at"
-        ));
+        judgement.notes.push(
+            format!(
+                "{open} cas of unknown outcome were taken as writes: what they expected is not looked at"
+            )
+            .into(),
+        );
     }
     judgement
 }

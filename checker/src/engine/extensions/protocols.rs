@@ -44,5 +44,6 @@ pub(crate) fn judge(
         }
     };
     let judgement = Judgement::new(Model::Protocol(promises), spec, verdict, method);
-    Ok(Judgement { vacuous: report.vacuous, notes: report.notes, ..judgement })
+    let notes = report.notes.into_iter().map(Into::into).collect();
+    Ok(Judgement { vacuous: report.vacuous, notes, ..judgement })
 }

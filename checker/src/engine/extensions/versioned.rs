@@ -43,7 +43,7 @@ pub(crate) fn judge_log(log: &Log, model: Model, meter: &Meter) -> Judgement {
         format!("the order of polled records was not checked where they have a repeated value and no offset ({unplaced} of them): record their offsets")
     });
     let mut judgement = Judgement::new(model, SpecKind::Log, verdict, "offsets").with_remarks(unpolled);
-    judgement.notes.extend(unplaced);
+    judgement.add_notes(unplaced);
     Judgement { vacuous, ..judgement }
 }
 

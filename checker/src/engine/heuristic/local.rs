@@ -64,7 +64,8 @@ pub(super) struct Place {
 pub(super) struct Layout {
     pub places: Vec<Place>,
     pub work: u64,
-    random: u64,
+    /// Seeded, so that results can be repeated.
+    random: fastrand::Rng,
 }
 
 impl Layout {
@@ -104,14 +105,13 @@ impl Layout {
         places.iter().all(|place| place.earliest <= place.latest).then_some(Self {
             places,
             work: 0,
-            random: seed,
+            random: fastrand::Rng::with_seed(seed),
         })
     }
 
-    /// A pseudo-random number below a bound. The sequence is always the same, so results can be repeated.
+    /// A pseudo-random number below a bound, or 0.
     fn draw(&mut self, bound: i64) -> i64 {
-        self.random = self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        ((i128::from(self.random) * i128::from(bound)) >> 64) as i64
+        self.random.i64(0..bound.max(1))
     }
 
     /// A pseudo-random index below a bound.

@@ -149,14 +149,15 @@ impl Orders {
             let Some(found) = self.failures(process) else { return Ok(false) };
             failed.push(found);
         }
-        let (mut dice, mut idle) = (Dice(1), 0);
+        // It draws no `usize`, whose sequence would differ between platforms.
+        let (mut dice, mut idle) = (fastrand::Rng::with_seed(1), 0);
         let mut reported = self.replay.steps;
         loop {
             let open: Vec<Failed> = failed.iter().flatten().copied().collect();
             let Some(&first) = open.first() else { return Ok(true) };
-            let wanted = if idle == 0 { first } else { open[dice.below(open.len())] };
+            let wanted = if idle == 0 { first } else { open[dice.u32(..open.len() as u32) as usize] };
             let mut moves = self.moves(wanted);
-            dice.shuffle(&mut moves);
+            moves.sort_by_cached_key(|_| dice.u32(..));
             let mut aside = None;
             let mut is_better = false;
             for (from, to) in moves {
@@ -174,7 +175,7 @@ impl Orders {
                         (failed, is_better) = (now, true);
                         break;
                     }
-                    if aside.is_none() && dice.below(3) == 0 {
+                    if aside.is_none() && dice.u32(..3) == 0 {
                         aside = Some((from, to, now));
                     }
                 }
@@ -313,22 +314,6 @@ impl Orders {
             views.push(View { process: Some(self.steps[process].0), key: None, order });
         }
         Some(views)
-    }
-}
-
-/// Numbers that look random, and are the same in every run.
-struct Dice(u64);
-
-impl Dice {
-    fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(0x1405_7b7e_f767_814f);
-        ((self.0 >> 33) as usize) % bound
-    }
-
-    fn shuffle<T>(&mut self, things: &mut [T]) {
-        for at in (1..things.len()).rev() {
-            things.swap(at, self.below(at + 1));
-        }
     }
 }
 

@@ -12,7 +12,7 @@
 //! # Complexity
 //! About three checks of the history, if the stream does not pause.
 
-use crate::engine::{CheckError, Options, check_for, violates_briefly};
+use crate::engine::{CheckError, Options, Request, check, violates_briefly};
 use crate::history::{History, NEVER};
 use crate::limits::{Allowance, Meter, Purpose, Stop};
 use crate::model::Model;
@@ -233,7 +233,7 @@ impl Batches {
             return Ok(if is_violated { Probe::Fails(None) } else { Probe::Holds });
         }
 
-        Ok(match check_for(Purpose::VERDICT, history, self.model, &options)?.verdict {
+        Ok(match check(history, self.model, Request::new(&options, Purpose::VERDICT))?.verdict {
             Verdict::Consistent(_) => Probe::Holds,
             Verdict::Violated(refutation) => {
                 let ends = refutation.named().into_iter().map(|op| history.end(op));

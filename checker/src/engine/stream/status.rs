@@ -95,7 +95,6 @@ pub struct Violation {
 
 /// An operation that could not be explained, so that the verdict is unknown.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct Unexplained {
     /// What it does.
     pub function: Function,
@@ -105,7 +104,6 @@ pub struct Unexplained {
 
 /// Why a stream cannot be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
-#[non_exhaustive]
 pub enum OnlineError {
     /// Later events may repair a violation of the model, or the model needs more information than events give.
     #[error(

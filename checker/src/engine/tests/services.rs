@@ -5,9 +5,10 @@ use crate::engine::causal::timeline;
 use crate::engine::reads_from::{self, Row, Table, rows};
 use crate::engine::scope::Scope;
 use crate::engine::work::Budget;
-use crate::engine::{Judgement, Options, answer, check, procedure_named};
+use crate::engine::{Judgement, Options, Request, check, procedure_named};
 use crate::evidence::Certificate;
 use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Value};
+use crate::limits::Purpose;
 use crate::limits::{Allowance, Meter, Procedures};
 use crate::model::{Guarantees, Model};
 use crate::spec::SpecKind;
@@ -253,8 +254,8 @@ fn a_pass_by_the_columns_says_what_the_models_own_procedure_says() {
 
         for model in WEAK.into_iter().chain([Model::Sequential, Model::Session(Guarantees::MONOTONIC_WRITES)])
         {
-            let [quick, own] =
-                [answer, check].map(|decide| decide(&history, model, &Options::default()).unwrap());
+            let [quick, own] = [Purpose::ANSWER, Purpose::FULL]
+                .map(|purpose| check(&history, model, Request::new(&Options::default(), purpose)).unwrap());
             assert_eq!(quick.method == "columns", violation.is_empty(), "{model}");
 
             let said = |found: Judgement| {

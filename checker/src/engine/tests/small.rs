@@ -1,6 +1,6 @@
 //! Budgets with which short histories reach the code that is meant for long and hard ones.
 
-use crate::engine::dispatch::{Route, route};
+use crate::engine::dispatch::{Request, Route, route};
 use crate::engine::heuristic::Stretches;
 use crate::engine::reads_from::{self, Table};
 use crate::engine::related::buffered;
@@ -68,7 +68,7 @@ pub(crate) fn check(history: &History, model: Model, options: &Options) -> Resul
     decide(history, model, options, None).unwrap_or_else(|| engine::check(history, model, options))
 }
 
-/// The same for [`engine::resume`].
+/// The same with saved searches.
 pub(crate) fn resume(
     history: &History,
     model: Model,
@@ -76,7 +76,7 @@ pub(crate) fn resume(
     saved: &Arc<SavedSearches>,
 ) -> Result<Judgement, CheckError> {
     decide(history, model, options, Some(saved))
-        .unwrap_or_else(|| engine::resume(history, model, options, saved))
+        .unwrap_or_else(|| engine::check(history, model, Request { saved: Some(saved), ..options.into() }))
 }
 
 fn decide(

@@ -140,7 +140,6 @@ impl Names {
         }
     }
 
-    #[deny(clippy::wildcard_enum_match_arm)]
     fn step(&self, builder: &mut HistoryBuilder, step: &TransactionStep<u32, u32>) -> Micro {
         let value = |value: u32| self.values[value as usize];
         let (function, key, value) = match step {
@@ -154,13 +153,11 @@ impl Names {
             }
             TransactionStep::Write { key, value: new } => (Function::Write, key, value(*new)),
             TransactionStep::Append { key, element } => (Function::Append, key, value(*element)),
-            _ => tribunal_base::unlisted_variant(),
         };
         Micro::new(function, builder.key(self.keys[*key as usize]), value)
     }
 
     /// Adds the micro-operations of a call. Returns its function and its answer.
-    #[deny(clippy::wildcard_enum_match_arm)]
     fn operation(
         &self,
         builder: &mut HistoryBuilder,
@@ -186,7 +183,6 @@ impl Names {
             RegisterCall::Acquire { key, .. } => Micro::sync(Function::Acquire, builder.lock(name(key))),
             RegisterCall::Release { key } => Micro::sync(Function::Release, builder.lock(name(key))),
             RegisterCall::Sync => Micro::sync(Function::Sync, builder.lock(Value::NULL)),
-            _ => tribunal_base::unlisted_variant(),
         };
         micros.push(micro);
         (micro.function, None)

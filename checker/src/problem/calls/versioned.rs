@@ -154,11 +154,8 @@ fn settle_timings(
     }))
 }
 
-#[deny(clippy::wildcard_enum_match_arm)]
 fn describe(clash: Clash, versions: &[Option<i64>], name: &dyn Fn(usize) -> String) -> VersionClash {
-    let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash else {
-        tribunal_base::unlisted_variant()
-    };
+    let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash;
     let calls = [a.index(), b.index()];
     let version = |call: usize| versions.get(call).copied().flatten().unwrap_or(0);
     let [a, b] = calls.map(|call| format!("{} (version {})", name(call), version(call)));
@@ -172,7 +169,6 @@ fn describe(clash: Clash, versions: &[Option<i64>], name: &dyn Fn(usize) -> Stri
             "nobody can have made version {skipped}, between {a} and {b}: no operation of unknown outcome is left that \
              began in time"
         ),
-        _ => tribunal_base::unlisted_variant(),
     };
     VersionClash { calls, text }
 }

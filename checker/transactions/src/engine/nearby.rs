@@ -22,7 +22,6 @@ const WORK: u64 = 1 << 12;
 
 impl Trial<'_> {
     /// Violations that are cheap to find, for counting. They may repeat, and the caller must verify that the level forbids them.
-    #[doc(hidden)]
     pub fn nearby_violations<'s>(
         &'s self,
         level: Level,

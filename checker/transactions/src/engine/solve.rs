@@ -68,7 +68,6 @@ impl Trial<'_> {
 
     /// Whether the caller should look for an order in real time: the level depends on the order of blind writes, and a repair of
     /// the first guess neither finds one nor shows that there is none.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_tangled(&self, level: Level, limits: Limits<'_>) -> bool {
         if !self.is_plain() || !self.is_open(level) || !self.history.recorded().is_empty() {

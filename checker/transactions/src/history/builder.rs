@@ -130,7 +130,6 @@ impl Builder {
     }
 
     /// Says whether the ends include the error of the clocks, so that the transactions of a session may overlap.
-    #[doc(hidden)]
     pub fn widened(&mut self, is_widened: bool) {
         self.history.is_widened = is_widened;
     }

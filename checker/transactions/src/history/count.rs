@@ -4,7 +4,6 @@ use super::History;
 use std::ops::Range;
 
 /// Reads of a transaction whose results were not recorded, except for how many of them returned one value.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct Count {
     /// The transaction.

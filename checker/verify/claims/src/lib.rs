@@ -5,7 +5,7 @@
 //! claim pass.
 //!
 //! This crate is internal, and has no stable API.
-#![doc(hidden)]
+#![expect(missing_docs, reason = "the crate is internal")]
 
 pub mod bank;
 pub mod calls;

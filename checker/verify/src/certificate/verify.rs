@@ -41,7 +41,6 @@ mod synchronised;
 mod versions;
 
 pub use fault::{SWAPS_OWN_WRITES, Unchecked, VerifyError};
-#[doc(hidden)]
 pub use replicated::sum_bounds;
 
 use super::earlier::translations;
@@ -131,7 +130,6 @@ pub fn verify_as_given(
 }
 
 /// The history in which each operation that a crash cut off has the deadline that the model gives it.
-#[doc(hidden)]
 #[must_use]
 pub fn after_crashes(history: &History, model: Model, spec: SpecKind) -> Option<History> {
     crate::naive::recovery::after_crashes(history, model, spec).ok()
@@ -336,7 +334,6 @@ impl<'a> Case<'a> {
         }
     }
 
-    #[deny(clippy::wildcard_enum_match_arm)]
     fn refutation(&self, refutation: &Refutation) -> Result<(), Fault> {
         levels::allows(self, refutation)?;
         match refutation {
@@ -364,7 +361,6 @@ impl<'a> Case<'a> {
             Refutation::Cycle { edges, lemmas } => cycle::check(self, edges, lemmas),
             Refutation::Cases(branches) => cycle::cases::check(self, branches),
             Refutation::Transactions(_) => fault::refuted("it is about transactions, the model is not"),
-            _ => tribunal_base::unlisted_variant(),
         }
     }
 }

@@ -4,7 +4,6 @@ use super::{Log, Outcome, Partition, Record, Value};
 
 /// A kind of anomaly. The most serious comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[non_exhaustive]
 pub enum Anomaly {
     /// A record was acknowledged, later ones were polled, and nobody ever polled it.
     LostWrite,
@@ -53,7 +52,6 @@ pub enum Anomaly {
 
 impl Anomaly {
     /// All kinds.
-    #[doc(hidden)]
     pub const ALL: [Self; 21] = [
         Self::LostWrite,
         Self::InconsistentOffsets,
@@ -134,7 +132,6 @@ impl Finding {
     }
 
     /// Like [`skipped`](Self::skipped), with the offset.
-    #[doc(hidden)]
     #[must_use]
     pub fn skipped_record(&self, log: &Log) -> Option<Record> {
         let skips =
@@ -147,7 +144,6 @@ impl Finding {
     }
 
     /// The record that has the value [`before`](Self::before). O(n).
-    #[doc(hidden)]
     #[must_use]
     pub fn record_before(&self, log: &Log) -> Option<Record> {
         let before = Record { partition: self.partition, offset: self.offset, value: self.before? };

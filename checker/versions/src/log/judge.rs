@@ -8,7 +8,6 @@ use crate::Limits;
 
 /// The result of checking a log.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Survey {
     /// The anomalies, each kind once, the most serious first.
     pub findings: Vec<Finding>,

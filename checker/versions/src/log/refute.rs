@@ -11,7 +11,6 @@ use plain::{Breach, Plain};
 
 /// Why the evidence for an anomaly was not confirmed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Rejection {
     /// The named operations show no anomaly.
     Wrong,

@@ -4,7 +4,6 @@ use super::{Action, Operation, Outcome, Place, Stream, Token};
 
 /// The kind of violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Fault {
     /// An answer has a tail that the records of its own request contradict.
     Tail,

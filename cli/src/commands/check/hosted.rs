@@ -13,7 +13,6 @@ use tribunal_pipeline::{Question, Requirements};
 impl Host {
     /// Checks files, folders, or the host's histories (`-`), and returns the exit code. Each history gets a line of JSON with
     /// its results and their text.
-    #[doc(hidden)]
     #[expect(clippy::needless_pass_by_value, reason = "the bindings call it with this signature")]
     pub fn check(
         self,
@@ -35,7 +34,6 @@ impl Host {
 
 impl Settings {
     /// How histories are read.
-    #[doc(hidden)]
     pub fn reader(&self) -> Reader {
         self.read.reader()
     }
@@ -44,7 +42,6 @@ impl Settings {
     ///
     /// # Errors
     /// The program's message about an invalid option.
-    #[doc(hidden)]
     pub fn requirements(&self) -> Result<(Requirements, bool), String> {
         let trial = HostArgs::new(self.clone())?.trial;
         let requirements = Requirements {

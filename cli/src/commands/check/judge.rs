@@ -256,7 +256,7 @@ impl Judge {
             }
             if let Answer::Consistent(_) = outcome.answer {
                 let message = "the check ended before it had found out what this pass has tested";
-                outcome.notes.push(Note::Warning(WarningKind::Untested, message.into()));
+                outcome.notes.push(Note::warn(WarningKind::Untested, message));
             }
             if let (Answer::Violated(_), Fault::LeftBehind(stop)) = (&outcome.answer, fault) {
                 outcome.notes.push(Note::cut_short(*stop));

@@ -49,11 +49,11 @@ impl ProcedureArgs {
             let model = judgement.model;
             judgement
                 .notes
-                .extend(procedures.asked().iter().map(|asked| format!("{model}: {}", told(asked))));
+                .extend(procedures.asked().iter().map(|asked| format!("{model}: {}", told(asked)).into()));
             let passed = procedures.passed().into_iter();
-            judgement
-                .notes
-                .extend(passed.map(|(name, why)| format!("{model}: {name}: not asked, because {why}")));
+            judgement.notes.extend(
+                passed.map(|(name, why)| format!("{model}: {name}: not asked, because {why}").into()),
+            );
         }
         Ok(judgement)
     }

@@ -63,7 +63,7 @@ pub(crate) fn report_series(
     for Example { name, history, models, notes, anomaly, summary, known } in examples {
         let case = Case { name, history, notes: &[], supervisor: &judge.supervisor(name, None) };
         // The usual notes look for mistakes of a recorder, and count anomalies.
-        let notes = Vec::from_iter(notes.iter().cloned().map(Note::Info));
+        let notes = Vec::from_iter(notes.iter().cloned().map(Note::info));
         let outcomes = models.iter().map(|&model| {
             let mut outcome = judge.pipeline.check(case, model);
             if let Some((explanation, anomaly)) = outcome.explanation.as_mut().zip(*anomaly) {

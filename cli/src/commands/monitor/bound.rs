@@ -76,15 +76,21 @@ impl Bound {
 
     /// The answer that replaces a verdict, if only the forgotten lines could confirm it.
     pub(super) fn objection(&self, follower: &mut Follower<'_>, outcome: &Outcome) -> Option<Answer> {
-        let what = match outcome.answer {
-            Answer::Consistent(_) => self.against_pass.clone().or_else(|| follower.novelty(false)),
-            Answer::Violated(_) => self.against_violation.clone().or_else(|| follower.novelty(true)),
-            _ => None,
-        }?;
+        let (is_violated, known) = match outcome.answer {
+            Answer::Consistent(_) => (false, &self.against_pass),
+            Answer::Violated(_) => (true, &self.against_violation),
+            _ => return None,
+        };
+        let (doubt, remedy) = if follower.has_other_order(is_violated) {
+            ("whether the lines or their times give the order".to_owned(), "pass --order position")
+        } else {
+            let what = known.clone().or_else(|| follower.novelty(is_violated))?;
+            (format!("what {what} means"), "explain or ignore it in a mapping (--mapping)")
+        };
 
         let progress = format!(
-            "{} up to line {}, but that may depend on what {what} means, and the earlier lines are no longer kept; \
-             explain or ignore it in a mapping (--mapping), or run check on the whole file",
+            "{} up to line {}, but that may depend on {doubt}, and the earlier lines are no longer kept; {remedy}, \
+             or run check on the whole file",
             outcome.answer.kind().word(),
             follower.line_number(),
         );

@@ -16,7 +16,7 @@ use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
-use tribunal_formats::readouts::ReadError;
+use tribunal_formats::FormatError;
 use tribunal_formats::{ErrorKind, ReadOptions, Reread, Transcript};
 use tribunal_pipeline::{HistoryReport, Supervisor, unreadable};
 
@@ -49,7 +49,7 @@ pub(super) struct Kept<'a> {
     /// The verdict of the online checker, until the next check.
     pub(super) claim: Option<Claim>,
     /// The result, if the lines turn out to be no events.
-    pub(super) refusal: Option<ReadError>,
+    pub(super) refusal: Option<FormatError>,
     /// The error of the last check, which later lines may settle.
     error: Option<Answer>,
     is_error_told: bool,
@@ -161,9 +161,7 @@ impl<'a> Kept<'a> {
 
         let is_timed = reports.iter().flat_map(|report| &report.history).any(History::has_clock);
         let may_be_reordered = is_timed && self.setting.options.order.is_none();
-        find(&mut reports, Kind::Violated)?
-            .notes
-            .extend(may_be_reordered.then(|| Note::Info(AS_THEY_CAME.into())));
+        find(&mut reports, Kind::Violated)?.notes.extend(may_be_reordered.then(|| Note::info(AS_THEY_CAME)));
         Some(reports)
     }
 
@@ -203,7 +201,7 @@ impl<'a> Kept<'a> {
         let suspect = reports.iter().find_map(last_refuted_line);
         if let Some(violated) = find(&mut reports, Kind::Violated).filter(|_| known.is_none()) {
             let line = self.bisect(transcript, read, count, suspect);
-            violated.notes.extend(line.map(|line| Note::Info(format!("line {line} proves it"))));
+            violated.notes.extend(line.map(|line| Note::info(format!("line {line} proves it"))));
         }
         for outcome in reports.iter_mut().flat_map(|report| &mut report.outcomes) {
             outcome.elapsed = self.begin.elapsed();
@@ -305,8 +303,8 @@ impl<'a> Kept<'a> {
 
         // A prefix can be far harder than the whole history.
         let allowance = allowance(&history);
-        let judgement =
-            allowance.during(|| engine::check_for(Purpose::VERDICT, &history, model, &self.options));
+        let judgement = allowance
+            .during(|| engine::check(&history, model, engine::Request::new(&self.options, Purpose::VERDICT)));
         match judgement.map(|judgement| judgement.verdict) {
             Ok(Verdict::Consistent(_)) => {
                 (self.fine, self.size) = (lines, Size::of(&history));
@@ -369,11 +367,11 @@ fn at_limit(reports: &mut [HistoryReport]) -> Option<&mut Outcome> {
 }
 
 /// Whether an error is in the text itself, whatever its words mean.
-pub(super) fn is_malformed(error: &ReadError) -> bool {
+pub(super) fn is_malformed(error: &FormatError) -> bool {
     matches!(error.kind, ErrorKind::Syntax | ErrorKind::Encoding | ErrorKind::Limit)
 }
 
-fn format_error(read: &Reread) -> Option<&ReadError> {
+fn format_error(read: &Reread) -> Option<&FormatError> {
     match &read.recordings {
         Ok(recordings) => recordings.iter().find_map(|recording| recording.history.as_ref().err()),
         Err(error) => Some(error),

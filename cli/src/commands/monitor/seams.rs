@@ -76,7 +76,7 @@ impl Seams {
             match (&self.gap, &self.cut) {
                 (None, None) => {}
                 (None, Some(cut)) if outcome.answer.kind() == Kind::Consistent => {
-                    outcome.notes.push(Note::Warning(WarningKind::UnusedInput, cut.clone()));
+                    outcome.notes.push(Note::warn(WarningKind::UnusedInput, cut.clone()));
                 }
                 (Some(gap), _) | (None, Some(gap)) => withdraw_verdict(outcome, gap),
             }
@@ -101,7 +101,7 @@ impl Seams {
         if count > 1 {
             note += &format!(", the last of {}", count + 1);
         }
-        Some(Note::Info(note))
+        Some(Note::info(note))
     }
 }
 
@@ -111,7 +111,7 @@ fn withdraw_verdict(outcome: &mut Outcome, gap: &str) {
         Answer::Violated(_) => "show a violation".to_owned(),
         Answer::Error { message, line, .. } => format!("have an error in line {line}: {message}"),
         Answer::Unknown { .. } | Answer::Inapplicable { .. } => {
-            outcome.notes.push(Note::Info(gap.into()));
+            outcome.notes.push(Note::info(gap));
             return;
         }
     };

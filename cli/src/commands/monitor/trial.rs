@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::certificate::{Refutation, Witness};
-use tribunal_checker::engine::online::{Online, OnlineError, Standing, Unexplained, Violation};
+use tribunal_checker::engine::stream::{Online, OnlineError, Standing, Unexplained, Violation};
 use tribunal_checker::engine::{CheckError, Options};
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
@@ -164,7 +164,7 @@ impl Trial {
         match self.answer.as_ref().unwrap_or(&Ok(Standing::Fine)) {
             Ok(Standing::Fine) => {
                 let mut outcome = self.outcome(stream);
-                outcome.notes.extend(Unpaired::of(self.model).map(|unpaired| Note::Info(unpaired.advice())));
+                outcome.notes.extend(Unpaired::of(self.model).map(|unpaired| Note::info(unpaired.advice())));
                 self.coverage.qualify(&mut outcome, stream);
                 outcome
             }
@@ -195,7 +195,7 @@ impl Trial {
             exhausted: true,
         });
         let mut outcome = Outcome { answer: none, ..self.outcome(stream) };
-        outcome.notes.push(Note::Info(format!("line {} proves it", self.line_of(violation.event))));
+        outcome.notes.push(Note::info(format!("line {} proves it", self.line_of(violation.event))));
         outcome
     }
 

@@ -3,7 +3,7 @@
 use std::io::Read;
 use std::path::Path;
 
-use tribunal_formats::quorum_config::{Notation, Value, text};
+use tribunal_formats::quorum_config::{Notation, Value};
 use tribunal_quorum::QuorumError;
 
 use super::QuorumArgs;
@@ -102,8 +102,9 @@ fn read_file(path: &Path, stdin: &mut dyn Read) -> Result<Value, QuorumError> {
         )
     })?;
     let named = |error| QuorumError { field: shown.clone(), ..error };
-    let text = text(&bytes).map_err(named)?;
-    let json = shown.ends_with(".json") || text.trim_start_matches('\u{feff}').trim_start().starts_with('{');
+    let text = tribunal_formats::decode_text(&bytes)
+        .map_err(|error| QuorumError::new(shown.clone(), error.to_string(), "save it as UTF-8"))?;
+    let json = shown.ends_with(".json") || text.trim_start().starts_with('{');
     let notation = if json { Notation::Json } else { Notation::Toml };
     Value::read(&text, notation).map_err(named)
 }

@@ -86,7 +86,7 @@ pub(crate) struct RunArgs {
     pub(super) value_size: Option<usize>,
 
     /// Also delete keys, in the workloads register, conditional-write and watch
-    #[arg(long, alias = "delete")]
+    #[arg(long)]
     pub(super) deletes: bool,
 
     /// The adapter takes each new key for a bank with the opening balances. Many short banks are quick to check

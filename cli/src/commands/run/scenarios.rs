@@ -69,11 +69,18 @@ pub(super) fn run(
             goes_on()
         };
 
-        let mut report = match &script {
-            Some(script) => tribunal_scenarios::replay(&database, script, &settings, &verdicts, watch),
+        let mut report = match script.as_ref().zip(args.replay.as_ref()) {
+            Some((script, path)) => tribunal_scenarios::replay(
+                &database,
+                script,
+                &path.to_string_lossy(),
+                &settings,
+                &verdicts,
+                watch,
+            ),
             None => tribunal_scenarios::hunt(&database, &settings, &verdicts, watch),
         };
-        let error = report.error.take().map(|error| placed(&error, args.replay.as_deref()));
+        let error = report.error.take();
         let flushed = verdicts.flush();
         ran = Some(Ran { report, verdicts, header });
         error.map_or(flushed, Err)
@@ -161,14 +168,6 @@ fn store(header: &Value) -> String {
 
     let unnamed = if fact("replay").is_some() { "at the script's level" } else { "at its default level" };
     format!("{store}, {}", fact("isolation").unwrap_or(unnamed)).replace(char::is_control, " ")
-}
-
-/// An error about a line of the script, with the name of its file.
-fn placed(error: &str, script: Option<&Path>) -> String {
-    match script.zip(error.strip_prefix("line ")) {
-        Some((path, rest)) => format!("{}:{rest}", path.display()),
-        None => error.into(),
-    }
 }
 
 fn show(display: &mut Display, tally: &Tally, settings: &Settings) {
@@ -263,7 +262,7 @@ fn conclude(
     let mut whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
     let are_known = report.findings.iter().all(|finding| finding.known.is_some());
     for outcome in &mut whole {
-        outcome.notes.push(Note::Info(format!("tested: {}", store(header))));
+        outcome.notes.push(Note::info(format!("tested: {}", store(header))));
         if are_known && verdicts::is_violated(&outcome.answer) {
             outcome.known = report.findings.first().and_then(findings::excuse);
         }

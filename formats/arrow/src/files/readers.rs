@@ -6,7 +6,7 @@ use bytes::Bytes;
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use std::fmt::Display;
 use std::io::{Cursor, Read};
-use tribunal_formats::readouts::Readout;
+use tribunal_formats::Recording;
 use tribunal_formats::{Format, FormatError, ReadOptions, columnar};
 
 /// Rows that are decoded at a time.
@@ -18,7 +18,7 @@ pub(super) fn read(
     name: &str,
     format: Format,
     options: &ReadOptions,
-) -> Result<Readout, FormatError> {
+) -> Result<Recording, FormatError> {
     let mut bytes = Vec::new();
     input.read_to_end(&mut bytes).map_err(|error| FormatError::io(name, 0, &error))?;
     let table = Table { name, options, format };
@@ -35,19 +35,19 @@ struct Table<'a> {
 }
 
 impl Table<'_> {
-    fn parquet(&self, bytes: Bytes) -> Result<Readout, FormatError> {
+    fn parquet(&self, bytes: Bytes) -> Result<Recording, FormatError> {
         let builder = ParquetRecordBatchReaderBuilder::try_new(bytes).map_err(|error| self.broken(&error))?;
         let reader = builder.with_batch_size(BATCH).build();
         Ok(self.read(reader.map_err(|error| self.broken(&error))?))
     }
 
-    fn arrow(&self, bytes: &[u8]) -> Result<Readout, FormatError> {
+    fn arrow(&self, bytes: &[u8]) -> Result<Recording, FormatError> {
         let reader = FileReader::try_new(Cursor::new(bytes), None);
         Ok(self.read(reader.map_err(|error| self.broken(&error))?))
     }
 
-    fn read(&self, reader: impl RecordBatchReader) -> Readout {
-        Readout { format: self.format, ..crate::readout(reader, self.name, self.options) }
+    fn read(&self, reader: impl RecordBatchReader) -> Recording {
+        Recording { format: self.format, ..crate::read(reader, self.name, self.options) }
     }
 
     fn broken(&self, error: &impl Display) -> FormatError {

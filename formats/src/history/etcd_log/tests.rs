@@ -55,7 +55,7 @@ fn other_lines_are_counted_and_the_nemesis_is_a_remark() {
          INFO  jepsen.util - :nemesis :info :start nil\nINFO  jepsen.util - Everything looks good!\n\
          INFO  jepsen.util - 0 :invoke :read nil\n",
     );
-    assert_eq!(recording.notes, ["4 lines that are not events were ignored"]);
+    assert_eq!(recording.notes, ["4 lines that are not events were ignored".into()]);
     let history = recording.history.unwrap();
     assert_eq!(history.len(), 1);
     assert_eq!(history.events()[0].kind, EventKind::Annotation(":nemesis :info :start nil".into()));
@@ -76,7 +76,7 @@ fn what_begins_as_an_event_must_be_one() {
     ] {
         let error = error(&format!("\n{line}\n"));
         assert_eq!((error.line, error.column), (2, column), "{error}");
-        assert!(error.expected.contains(expected), "{error}");
+        assert!(error.expected.to_string().contains(expected), "{error}");
     }
     let error = error("INFO  jepsen.util - 0 :ok :read 1\n");
     assert!(matches!(error.kind, ErrorKind::History(_)) && error.line == 1, "{error}");

@@ -14,7 +14,7 @@
 use super::dialect::{Dialect, Step};
 use super::plain::Plain;
 use super::steps::Access;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::event::Form;
 use crate::input::Input;
 use memchr::memrchr;
@@ -102,7 +102,10 @@ impl Ahead {
     /// # Errors
     /// If the input fails.
     #[inline]
-    pub(super) fn next(&mut self, input: &mut Input<'_>) -> Result<Option<(usize, usize, Plain)>, ReadError> {
+    pub(super) fn next(
+        &mut self,
+        input: &mut Input<'_>,
+    ) -> Result<Option<(usize, usize, Plain)>, FormatError> {
         let here = input.offset();
         loop {
             while let Some(found) = self.piece.events.get(self.next) {
@@ -129,7 +132,7 @@ impl Ahead {
     }
 
     /// Moves to the next piece and sends further pieces to be read ahead. Returns false if there is no next piece.
-    fn turn(&mut self, input: &mut Input<'_>) -> Result<bool, ReadError> {
+    fn turn(&mut self, input: &mut Input<'_>) -> Result<bool, FormatError> {
         self.copied = self.copied.max(input.offset());
         while self.under_way < PIECES && !self.is_over {
             let copied = (self.copied - input.offset()) as usize;

@@ -2,14 +2,14 @@
 
 use super::mapper::{Keys, Kind, Mapper, clock};
 use crate::clock::{JEPSEN_NONE, Typed};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::event::{Event, Field, Held, Name};
 use crate::order::events::{Backwards, Place};
 
 impl Mapper<'_> {
     /// Holds an event back if the first client event was an answer, because its call then comes later in the input.
     #[cold]
-    pub(super) fn hold(&mut self, event: &Event<'_>) -> Result<bool, ReadError> {
+    pub(super) fn hold(&mut self, event: &Event<'_>) -> Result<bool, FormatError> {
         let is_first = !matches!(&self.keys, Keys::Undecided(held) if !held.is_empty());
         if self.backwards.is_none() && (self.is_sorted || !is_first) {
             return Ok(false);
@@ -32,7 +32,7 @@ impl Mapper<'_> {
     }
 
     /// Appends the events that were held back.
-    pub(super) fn release(&mut self) -> Result<(), ReadError> {
+    pub(super) fn release(&mut self) -> Result<(), FormatError> {
         let Some(backwards) = self.backwards.take() else { return Ok(()) };
         self.is_sorted = true;
         let (events, sorted) = backwards.sorted();

@@ -10,7 +10,7 @@
 use super::kind::function;
 pub(super) use super::kind::{Kind, outcome};
 use crate::clock::JEPSEN_NONE;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::event::{Event, Field, Held, Name};
 use crate::format::{Format, NilRead};
 use crate::keyed::{Evidence, evidence};
@@ -126,7 +126,7 @@ impl<'a> Mapper<'a> {
     /// # Errors
     /// If it is not an event, or does not fit the events before it.
     #[inline]
-    pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), ReadError> {
+    pub(crate) fn event(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         if self.told.is_some() {
             self.tell(event);
             return Ok(());
@@ -180,7 +180,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Appends an event while it is still unknown whether values are keyed.
-    fn undecided(&mut self, event: &Event<'_>) -> Result<(), ReadError> {
+    fn undecided(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         let Keys::Undecided(held) = &self.keys else { return self.take(event) };
         let (count, mut says) = (held.len(), Evidence::Either);
         let client = self.client(event)?;
@@ -217,7 +217,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Decides whether values are keyed, and appends the events that were held back.
-    fn decide(&mut self, keys: Keys) -> Result<(), ReadError> {
+    fn decide(&mut self, keys: Keys) -> Result<(), FormatError> {
         if !matches!(self.keys, Keys::Undecided(_)) {
             return Ok(());
         }
@@ -228,7 +228,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Appends an event.
-    fn take(&mut self, event: &Event<'_>) -> Result<(), ReadError> {
+    fn take(&mut self, event: &Event<'_>) -> Result<(), FormatError> {
         let Some(client) = self.client(event)? else {
             self.annotate(event);
             return Ok(());
@@ -267,7 +267,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// Who did what; `None` for events that are not a client's.
-    pub(super) fn client(&self, event: &Event<'_>) -> Result<Option<Client>, ReadError> {
+    pub(super) fn client(&self, event: &Event<'_>) -> Result<Option<Client>, FormatError> {
         let process = event.field(Name::Process);
         let name = event.field(Name::F);
         let text = name.and_then(|name| event.text(name));
@@ -329,7 +329,7 @@ impl<'a> Mapper<'a> {
 
     /// An error at a byte of the event.
     #[cold]
-    pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<Phrase>) -> ReadError {
+    pub(super) fn error(&self, event: &Event<'_>, at: usize, expected: impl Into<Phrase>) -> FormatError {
         event.error(self.source.name, at, expected)
     }
 
@@ -340,7 +340,7 @@ impl<'a> Mapper<'a> {
         event: &Event<'_>,
         field: Option<Field>,
         expected: impl Into<Phrase>,
-    ) -> ReadError {
+    ) -> FormatError {
         self.error(event, field.map_or(0, |field| field.at), expected)
     }
 

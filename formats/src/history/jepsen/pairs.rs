@@ -1,7 +1,7 @@
 //! Takes the key out of the value of an event, where values are `[key value]` pairs.
 
 use super::mapper::{Client, Keys, Kind, Mapper};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::event::{Event, Field, Name};
 use crate::keyed::{Evidence, evidence};
 use crate::meaning::{Parts, triple};
@@ -10,7 +10,7 @@ use tribunal_history::history::Function;
 
 impl Mapper<'_> {
     /// The value of an event, and the key that it may contain.
-    pub(super) fn parts(&self, event: &Event<'_>, client: Client) -> Result<Parts, ReadError> {
+    pub(super) fn parts(&self, event: &Event<'_>, client: Client) -> Result<Parts, FormatError> {
         let field = event.field(Name::Value);
         let whole = Parts { value: field.map(|field| field.node), ..Parts::default() };
         let function = client.verb.function();
@@ -36,7 +36,7 @@ impl Mapper<'_> {
     }
 
     /// Splits the value of a call, and checks it against the decision about keys.
-    fn call_parts(&self, event: &Event<'_>, function: Function) -> Result<Parts, ReadError> {
+    fn call_parts(&self, event: &Event<'_>, function: Function) -> Result<Parts, FormatError> {
         let field = event.field(Name::Value);
         let value = field.map(|field| field.node);
         match self.keys {
@@ -56,7 +56,7 @@ impl Mapper<'_> {
         event: &Event<'_>,
         function: Function,
         field: Option<Field>,
-    ) -> Result<Parts, ReadError> {
+    ) -> Result<Parts, FormatError> {
         if let Some([key, value]) = field.and_then(|field| event.tape().pair(field.node)) {
             return Ok(Parts { key: Some(key), value: Some(value), ..Parts::default() });
         }

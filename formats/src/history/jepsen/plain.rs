@@ -8,7 +8,7 @@
 use super::extras::Extras;
 use super::mapper::{Keys, Kind, Mapper, outcome};
 use crate::edn::{decimal, run};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::glance::Glance;
 use tribunal_history::history::{Function, Micro, Operation, Response, Value};
 
@@ -123,7 +123,7 @@ impl Mapper<'_> {
     /// # Errors
     /// If it does not fit the ones before it.
     #[inline]
-    pub(super) fn plain(&mut self, event: &Plain, line: u64) -> Result<bool, ReadError> {
+    pub(super) fn plain(&mut self, event: &Plain, line: u64) -> Result<bool, FormatError> {
         let Plain { function, kind, .. } = *event;
         let (key, value) = match (&self.keys, event.value) {
             (Keys::Plain { .. }, value) => (Value::NULL, value),
@@ -161,7 +161,7 @@ impl Mapper<'_> {
             _ => return Ok(false),
         };
         let micros = &micros[..count];
-        let refused = |error| ReadError::history(file, line, error);
+        let refused = |error| FormatError::history(file, line, error);
         if kind == Kind::Invoke {
             let call = Operation { start: Some(time), line, ..Operation::new(process, function, micros) };
             builder.invoke(&call).map_err(refused)?;

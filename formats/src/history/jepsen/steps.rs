@@ -5,7 +5,7 @@
 
 use super::mapper::{Keys, Kind, Mapper, outcome};
 use super::plain::Plain;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::glance::Glance;
 use memchr::memchr;
 use tribunal_history::history::{Function, HistoryBuilder, Micro, OpId, Operation, Response, Value};
@@ -107,7 +107,7 @@ impl Mapper<'_> {
         event: &Plain,
         (steps, bytes): (&[Access], &[u8]),
         line: u64,
-    ) -> Result<bool, ReadError> {
+    ) -> Result<bool, FormatError> {
         let is_plain = event.function == Function::Txn && matches!(self.keys, Keys::Plain { .. });
         if !is_plain || self.may_run_backwards(event.kind) || self.source.options.takes_any_call() {
             return Ok(false);
@@ -115,7 +115,7 @@ impl Mapper<'_> {
         let (file, nil_read) = (self.source.name, self.nil_read());
         let (builder, time) = self.reader.open();
         let process = builder.process(event.process);
-        let refused = |error| ReadError::history(file, line, error);
+        let refused = |error| FormatError::history(file, line, error);
         match (event.kind, builder.in_flight(process)) {
             (Kind::Invoke, None) => {
                 self.micros.clear();

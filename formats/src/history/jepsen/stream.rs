@@ -8,7 +8,7 @@ use super::steps::Access;
 use crate::ledger::Site;
 use tribunal_history::history::OpId;
 
-use crate::error::{Cause, ErrorKind, ReadError, found};
+use crate::error::{Cause, ErrorKind, FormatError, found};
 use crate::event::{Event, Form};
 use crate::input::{Input, LIMIT, Position};
 use crate::recording::{Sink, Source};
@@ -33,7 +33,7 @@ pub(super) fn read(
     sink: Sink<'_>,
     mut dialect: impl Dialect,
     mut mapper: Mapper<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let piece = if source.options.parsers() > 1 { PIECE } else { usize::MAX };
     let events = events(input, source.name, &mut dialect, &mut mapper, piece);
     super::deliver(source, sink, events, mapper)
@@ -59,7 +59,7 @@ pub(super) fn events(
     dialect: &mut impl Dialect,
     mapper: &mut Mapper<'_>,
     piece: usize,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     mapper.builder().reserve(input.bytes().len() / OPERATION);
     let (mut form, mut whole, mut place) = (Form::default(), false, Place::Before);
     // Up to here the input is known to be UTF-8.
@@ -165,7 +165,12 @@ pub(super) fn events(
 impl Mapper<'_> {
     /// Appends a plain event with its steps and its bytes. Returns false if it must take the general path.
     #[inline]
-    fn push_plain(&mut self, event: &Plain, text: (&[Access], &[u8]), line: u64) -> Result<bool, ReadError> {
+    fn push_plain(
+        &mut self,
+        event: &Plain,
+        text: (&[Access], &[u8]),
+        line: u64,
+    ) -> Result<bool, FormatError> {
         match event.value {
             Simple::Steps => self.plain_txn(event, text, line),
             _ => self.plain(event, line),
@@ -178,7 +183,7 @@ impl Mapper<'_> {
         event: &Plain,
         (steps, bytes): (&[Access], &[u8]),
         (line, offset): (u64, u64),
-    ) -> Result<bool, ReadError> {
+    ) -> Result<bool, FormatError> {
         // Beside a failure, such a field may say what was found.
         if event.kind == Kind::Fail
             || !self.reader.has_operations()
@@ -220,24 +225,24 @@ fn leading_blanks(bytes: &[u8]) -> usize {
 }
 
 /// The error for an input that ends inside a list or event.
-fn truncated(file: &str, from: Position, what: &str) -> ReadError {
+fn truncated(file: &str, from: Position, what: &str) -> FormatError {
     let expected = format!("the rest of the {what} that begins here");
-    ReadError::new(file, from.line, from.column, "the end of the input", expected)
+    FormatError::new(file, from.line, from.column, "the end of the input", expected)
         .cause(Cause::Unfinished)
         .help("the file is cut off: was it still being written?")
 }
 
 /// Converts a scanner's stop at a byte of the input into an error with its position.
 #[cold]
-fn stopped(input: &Input<'_>, file: &str, stop: Stop) -> ReadError {
+fn stopped(input: &Input<'_>, file: &str, stop: Stop) -> FormatError {
     let at = stop.at().min(input.bytes().len());
     fault(file, input.locate(at), &input.bytes()[at..], stop)
 }
 
 /// Converts a scanner's stop at the start of `rest` into an error.
 #[cold]
-pub(crate) fn fault(file: &str, at: Position, rest: &[u8], stop: Stop) -> ReadError {
-    let error = |found: &str, expected: String| ReadError::new(file, at.line, at.column, found, expected);
+pub(crate) fn fault(file: &str, at: Position, rest: &[u8], stop: Stop) -> FormatError {
+    let error = |found: &str, expected: String| FormatError::new(file, at.line, at.column, found, expected);
     match stop {
         Stop::Bad(_, expected) => error(&found(rest), expected.into()),
         Stop::Deep(_) => error(&found(rest), format!("collections nested at most {DEPTH} deep"))

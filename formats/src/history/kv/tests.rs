@@ -41,5 +41,5 @@ fn a_response_has_the_key_of_its_call() {
     let error =
         read_bytes(text.as_bytes(), "kv.txt", &ReadOptions::new()).unwrap().remove(0).history.unwrap_err();
     assert_eq!(error.line, 4, "{error}");
-    assert!(error.expected.contains("the key"), "{error}");
+    assert!(error.expected.to_string().contains("the key"), "{error}");
 }

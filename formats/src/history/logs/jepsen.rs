@@ -12,7 +12,7 @@ mod plain;
 use super::record::{Account, Expected, Frame, Record as Fields, list, name};
 use super::{FUNCTIONS, OF_LOGS, OF_STREAMS, wants_times};
 use crate::clock::{JEPSEN_NONE, Typed, Unit};
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::of_run;
 use crate::order::{self, Clock};
 use crate::recording::{OrderNeeds, Parsed, Source};
@@ -404,7 +404,7 @@ impl Reader {
         let f = found(f.as_bytes());
         let advice = "`functions` in the [read] table gives a function its standard name";
         if source.options.is_strict || !self.has_known {
-            let error = ReadError::new(source.name, line, 0, &f, FUNCTIONS).kind(ErrorKind::Content);
+            let error = FormatError::new(source.name, line, 0, &f, FUNCTIONS).kind(ErrorKind::Content);
             recording.history = Err(error.help(advice));
         } else {
             let unused = say(format!("the check does not use functions such as {f}")).aside(at_line(line));

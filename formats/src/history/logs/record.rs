@@ -1,7 +1,7 @@
 //! The fields of one record, whatever its syntax, and what each function takes of them.
 
 use crate::clock::{Timed, Typed, Unit};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::language::error_texts::Gist;
 use crate::ledger::{self, ErrorReport, Ledger, Stated};
 use crate::mapping::Mapping;
@@ -302,7 +302,7 @@ impl Record {
 pub(super) struct Account {
     ledger: Ledger,
     /// The first field that cannot be left over.
-    error: Option<ReadError>,
+    error: Option<FormatError>,
 }
 
 impl Account {
@@ -346,7 +346,7 @@ impl Account {
         name: &str,
         history: Result<History, HistoryError>,
     ) -> Parsed {
-        let history = history.map_err(|error| ReadError::history(source.name, error.line(), error));
+        let history = history.map_err(|error| FormatError::history(source.name, error.line(), error));
         let parsed = source.recording(name, self.error.map_or(history, Err));
         self.ledger.conclude(parsed, source, &source.options.mapping)
     }

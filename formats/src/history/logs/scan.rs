@@ -3,7 +3,7 @@
 use super::record::{Expected, Record, mapped_role, restore_integers, role};
 use super::s2;
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::format::Format;
 use crate::input::Input;
 use crate::json::object;
@@ -37,7 +37,7 @@ struct Scan<'a> {
     mapper: Option<FieldMapper<'a>>,
     take: &'a mut dyn FnMut(Found<'_>) -> Expected,
     notes: Notes,
-    error: Option<ReadError>,
+    error: Option<FormatError>,
     /// The standard names of the last cells.
     roles: Vec<&'static str>,
     /// The standard name of each name so far.
@@ -56,7 +56,7 @@ pub(super) fn records(
     input: &mut Input<'_>,
     source: &Source<'_>,
     take: &mut dyn FnMut(Found<'_>) -> Expected,
-) -> Result<Notes, ReadError> {
+) -> Result<Notes, FormatError> {
     let mapping = &source.options.mapping;
     let mapper = (source.options.is_mapped || !mapping.ignore.is_empty()).then(|| FieldMapper::new(mapping));
     let mut scan = Scan {
@@ -100,7 +100,7 @@ pub(super) fn records(
 impl Scan<'_> {
     /// Keeps the error of a record with this text. Returns whether there was none.
     fn settle(&mut self, line: u64, text: &[u8], taken: Expected) -> bool {
-        let wrong = |expected| ReadError::new(self.source.name, line, 0, &found(text), expected);
+        let wrong = |expected| FormatError::new(self.source.name, line, 0, &found(text), expected);
         self.error = taken.err().map(|expected| wrong(expected).kind(ErrorKind::Content));
         self.error.is_none()
     }
@@ -190,7 +190,7 @@ impl Scan<'_> {
     }
 
     /// Reads Jepsen's `history.txt` or `jepsen.log`.
-    fn lines(&mut self, input: &mut Input<'_>) -> Result<(), ReadError> {
+    fn lines(&mut self, input: &mut Input<'_>) -> Result<(), FormatError> {
         let others = etcd_log::events(input, self.source, &mut |bytes, place, _| {
             if bytes.starts_with(b":nemesis") {
                 return Ok(());

@@ -21,11 +21,9 @@
 //! # Ok::<(), tribunal_formats::FormatError>(())
 //! ```
 
-#[doc(hidden)]
 pub mod outline;
 mod passes;
 mod plain;
-#[doc(hidden)]
 pub mod strings;
 
 pub use passes::{Pass, read};
@@ -35,15 +33,15 @@ use super::line::{Draft, Scratch};
 use super::operation::{outcome, verb};
 use super::row::{Field, Row};
 use super::scan;
-use crate::error::{ErrorKind, FormatError, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::input::{Line, LineEnd};
 use crate::json::{Token, typed};
 use crate::ledger;
 use crate::mapping::TXN;
 use crate::names::{Means, Verb};
-use crate::recording::Readout;
-use crate::recording::{Mode, Recording, Source};
+use crate::recording::Recording;
+use crate::recording::{Mode, Source};
 use plain::FIELDS;
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -354,16 +352,10 @@ impl<'s> Table<'s> {
 
     /// The history or its first error, with notes for the user.
     #[must_use]
-    pub fn finish(self, heading: &Heading) -> Recording {
-        self.into_readout(heading).into()
-    }
-
-    /// The same with its remedies as values.
-    #[must_use]
-    pub fn into_readout(mut self, heading: &Heading) -> Readout {
+    pub fn finish(mut self, heading: &Heading) -> Recording {
         let options = self.source.options;
         if options.mapping.has_parts() {
-            let error = ReadError::new(
+            let error = FormatError::new(
                 self.source.name,
                 0,
                 0,
@@ -376,7 +368,7 @@ impl<'s> Table<'s> {
         }
         if options.has_pattern() {
             let expected = "no such entry for a table, which has no lines of text";
-            let error = ReadError::new(self.source.name, 0, 0, "`pattern` in the mapping", expected);
+            let error = FormatError::new(self.source.name, 0, 0, "`pattern` in the mapping", expected);
             self.draft.reject(error.kind(ErrorKind::Mapping));
         }
         if let Err(error) = options.confirm(&options.mapping) {
@@ -391,7 +383,7 @@ impl<'s> Table<'s> {
         {
             let names = heading.names.join(", ");
             let names = if names.is_empty() { "no column".into() } else { format!("the columns {names}") };
-            let error = ReadError::new(self.source.name, 0, 0, &names, "one that tells the function, `f`");
+            let error = FormatError::new(self.source.name, 0, 0, &names, "one that tells the function, `f`");
             let error = error.kind(ErrorKind::Content).help(HELP);
 
             // If no column has a meaning, that is what is wrong with each row.
@@ -418,7 +410,7 @@ const HELP: &str = "name the columns such as process, f, key, value, start, end,
 
 /// Converts the column of an error to a column of the table, and adds what was found there.
 #[cold]
-fn relocate(error: &mut ReadError, cells: &[Cell<'_>]) {
+fn relocate(error: &mut FormatError, cells: &[Cell<'_>]) {
     let at = usize::try_from(error.column).unwrap_or(usize::MAX).saturating_sub(1);
     // Members that are missing have no column.
     let column = at / APART;

@@ -9,7 +9,7 @@
 
 use super::parts::{Parts, process};
 use super::row::{Field, Row};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::ReadOptions;
 use crate::json::Token;
 use crate::meaning::Spelled;
@@ -33,7 +33,7 @@ pub(super) fn named_parts(
     answered: bool,
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
-) -> Result<Parts, ReadError> {
+) -> Result<Parts, FormatError> {
     let (process, call) = (process(row, builder)?, named_call(definition, row)?);
     let key = row.value(Field::Key, builder)?;
     let argument =
@@ -50,7 +50,7 @@ pub(super) fn named_parts(
 }
 
 /// The call that a line names.
-pub(super) fn named_call(definition: &Definition, row: &Row<'_>) -> Result<&'static Call, ReadError> {
+pub(super) fn named_call(definition: &Definition, row: &Row<'_>) -> Result<&'static Call, FormatError> {
     let Some(call) = row.string(Field::F)?.and_then(|name| definition.call(&name)) else {
         let all: Vec<&str> = definition.calls().map(|call| call.name).collect();
         return Err(row.wrong(Field::F, format!("a function: {}", all.join(", "))));
@@ -83,7 +83,7 @@ pub(super) fn named_answer(
     call: &Call,
     row: &Row<'_>,
     builder: &mut HistoryBuilder,
-) -> Result<(Value, Option<bool>), ReadError> {
+) -> Result<(Value, Option<bool>), FormatError> {
     let field = if value_is_result(call, row) { Field::Value } else { Field::Result };
     record_answer(call, row.value(field, builder)?, builder).map_err(|expected| row.wrong(field, expected))
 }
@@ -94,7 +94,7 @@ pub(super) fn parts(
     answered: bool,
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
-) -> Result<Parts, ReadError> {
+) -> Result<Parts, FormatError> {
     let process = process(row, builder)?;
     let name = name(row, builder)?;
     let key = match row.has(Field::Key) {
@@ -112,7 +112,7 @@ pub(super) fn parts(
 }
 
 /// The name of the call.
-pub(super) fn name(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, ReadError> {
+pub(super) fn name(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
     let expected = "the function, a text";
     match row.get(Field::F) {
         Token::Absent => Err(row.missing(Field::F, expected)),
@@ -122,7 +122,7 @@ pub(super) fn name(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value,
 }
 
 /// The result of a call; absent if the line does not have it.
-pub(super) fn result(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, ReadError> {
+pub(super) fn result(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
     match row.get(Field::Ok) {
         _ if row.has(Field::Result) => row.value(Field::Result, builder),
         Token::Bool(answer) => Ok(if answer { Value::TRUE } else { Value::FALSE }),
@@ -130,7 +130,7 @@ pub(super) fn result(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Valu
     }
 }
 
-fn argument(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, ReadError> {
+fn argument(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
     if row.has(Field::Permits) && !row.has(Field::Value) {
         return row.value(Field::Permits, builder);
     }
@@ -141,7 +141,7 @@ fn argument(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Value, ReadEr
     let mut datum = |field| {
         let node = tape.next();
         flat(row.get(field), row.text, &mut tape).map_err(|fault| row.fault(field, fault))?;
-        Ok::<_, ReadError>(tape.datum(row.text.as_bytes(), node))
+        Ok::<_, FormatError>(tape.datum(row.text.as_bytes(), node))
     };
     let pair = Datum::List(vec![datum(Field::Old)?, datum(Field::New)?]);
     Ok(builder.datum(&pair))

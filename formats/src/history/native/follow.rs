@@ -9,14 +9,13 @@ use super::layouts::{Layouts, Plain, Step};
 use super::line::{Draft, Scratch, no_event};
 use super::row::Field;
 use super::turns::{Held, Turn, Turns};
-use super::{duplicate, kept, name, scan};
-use crate::error::{ErrorKind, FormatError, ReadError};
+use super::{duplicate, name, scan};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::{Line, LineEnd};
-use crate::recording::Readout;
-use crate::recording::{Recording, Source};
+use crate::recording::Source;
 use rustc_hash::FxHashMap;
-use tribunal_history::advice::{Phrase, Setting};
+use tribunal_history::advice::{Notice, Phrase, Setting};
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
 use whole::Whole;
 
@@ -68,8 +67,6 @@ pub struct Follower<'s> {
     turns: Turns,
     /// Early lines are held back.
     waits: bool,
-    /// The header, and all lines of a history whose calls go by name; `None` if the caller does not ask for them.
-    kept: Option<Vec<Held>>,
     whole: Whole,
     /// The transcript of the history that a line has begun.
     next_transcript: Option<Transcript>,
@@ -95,7 +92,6 @@ impl<'s> Follower<'s> {
             keys: 0,
             turns: Turns::off(),
             waits: false,
-            kept: None,
             whole: Whole::default(),
             next_transcript: None,
         };
@@ -110,28 +106,6 @@ impl<'s> Follower<'s> {
         self.waits = self.source.options.order.is_none();
         self.turns = self.turns();
         self
-    }
-
-    /// Keeps the lines of a history whose calls are identified by name. Each line is [`Followed::Nothing`], and
-    /// [`read_kept`](Self::read_kept) returns the history. Without this setting such a history is an error.
-    #[must_use]
-    pub fn keeping(self) -> Self {
-        Self { kept: Some(Vec::new()), ..self }
-    }
-
-    /// How many lines of this history are kept; `None` if its calls are not identified by name.
-    #[must_use]
-    pub fn kept(&self) -> Option<usize> {
-        self.kept.as_ref().filter(|_| self.draft.is_custom()).map(Vec::len)
-    }
-
-    /// The history of the first `count` kept lines, and the number of the last of them. The initial value comes from the header.
-    #[must_use]
-    pub fn read_kept(&self, count: usize) -> (Recording, u64) {
-        let lines = self.kept.as_deref().unwrap_or_default();
-        let lines = &lines[..count.min(lines.len())];
-        let readout = Readout::from(kept::read(self.source, &self.name, lines));
-        (readout.into(), lines.last().map_or(0, |line| line.number))
     }
 
     /// Whether lines wait for their turn.
@@ -165,7 +139,6 @@ impl<'s> Follower<'s> {
 
     /// Processes the line at the start of `bytes` if it is a plain event, which is much faster. Returns its
     /// length with the line feed. Any other line must be given to [`line`](Self::line).
-    #[doc(hidden)]
     pub fn plain_line(&mut self, bytes: &[u8]) -> Option<(usize, Followed)> {
         if self.next.is_some() || self.whole.skims || !self.draft.follows_plain() {
             return None;
@@ -207,7 +180,7 @@ impl<'s> Follower<'s> {
     fn late(&mut self, index: i64, number: u64) -> FormatError {
         self.taken = number;
         let what = format!("an event with the index {index}, which is late or comes twice");
-        ReadError::new(self.source.name, number, 0, &what, "events about in the order of their index")
+        FormatError::new(self.source.name, number, 0, &what, "events about in the order of their index")
             .kind(ErrorKind::Content)
             .help("what was checked cannot be taken back: check puts a whole history in order")
             .or(as_they_come())
@@ -226,11 +199,10 @@ impl<'s> Follower<'s> {
         let end = if whole { LineEnd::Newline } else { LineEnd::Input };
         let bytes = bytes.strip_suffix(b"\r").unwrap_or(bytes);
         let line = Line { bytes, number, offset, end };
-        let keeps = self.kept().is_some();
         let row = match scan(&line, &self.source, &mut self.scratch) {
             Ok(Some(row)) => row,
             Ok(None) => return Ok(Followed::Nothing),
-            Err(fault) if fault.torn && self.draft.set_aside(&line, keeps) => return Ok(Followed::Nothing),
+            Err(fault) if fault.torn && self.draft.set_aside(&line) => return Ok(Followed::Nothing),
             Err(fault) => return Err((*fault.error).into()),
         };
         if row.has(Field::History) && !row.has(Field::F) {
@@ -254,12 +226,6 @@ impl<'s> Follower<'s> {
         let header = row.has(Field::Tribunal);
         if !header && self.transcript().is_some() && self.needs_all_lines() {
             return Ok(Followed::Nothing);
-        }
-        if let Some(kept) = self.kept.as_mut().filter(|_| header || keeps) {
-            kept.push(Held { bytes: bytes.into(), whole, number, offset });
-            if !header {
-                return Ok(Followed::Nothing);
-            }
         }
         self.draft.take(&row, &mut self.scratch);
         let taken = self.draft.last()?;
@@ -290,7 +256,6 @@ impl<'s> Follower<'s> {
         self.scratch.layouts = Layouts::default();
         self.keys = 0;
         self.begin_transcript();
-        self.kept.iter_mut().for_each(Vec::clear);
         self.settle();
         error.map_or(Ok(()), Err)
     }
@@ -336,10 +301,16 @@ impl<'s> Follower<'s> {
         let line = self.draft.disorder()?;
         let expected = "events in the order of their time";
         let what = "an answer that is older than events in front of its call";
-        let error = ReadError::new(self.source.name, line, 0, what, expected)
+        let error = FormatError::new(self.source.name, line, 0, what, expected)
             .kind(ErrorKind::Content)
             .help("for logs of several clients use check, which puts them in order");
         Some(error.or(as_they_come()).into())
+    }
+
+    /// Whether the times of the events give another order, under which this verdict may not hold.
+    #[must_use]
+    pub fn has_other_order(&self, is_violated: bool) -> bool {
+        self.draft.has_other_order(is_violated)
     }
 
     /// Whether events have times that are not yet checked against the whole history. A later line may still contradict the order.
@@ -349,8 +320,8 @@ impl<'s> Follower<'s> {
     }
 
     /// Notes for the reader of a verdict, such as a torn last line that was ignored.
-    pub fn notes(&mut self) -> Vec<String> {
-        self.draft.take_notes().iter().map(ToString::to_string).collect()
+    pub fn notes(&mut self) -> Vec<Notice> {
+        self.draft.take_notes().0
     }
 
     /// Applies the header and the options to the builder.
@@ -395,7 +366,7 @@ mod tests {
         follower.begin().unwrap();
         let mut read = |line: &str| follower.line(line.as_bytes(), true);
         let error = read(r#"{"process":0,"f":"write","value":1,"start":1,"end":2}"#).unwrap_err();
-        assert_eq!((error.line, error.help.is_some()), (6, true));
+        assert_eq!((error.line, error.remedies().len()), (6, 1));
         assert_eq!(follower.name(), "a#b");
         assert_eq!(follower.line(br#"{"history":"b"}"#, true), Ok(Followed::History));
         assert_eq!(follower.begin().unwrap_err().line, 7);

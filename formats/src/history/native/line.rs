@@ -25,7 +25,7 @@ use super::operation::{Phase, outcome, parts};
 use super::row::{Field, Found, Row};
 use crate::absent::AbsentCount;
 use crate::clock::Unit;
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::event::Form;
 use crate::format::{Format, NilRead};
 use crate::header::Header;
@@ -125,7 +125,7 @@ pub(super) struct Draft<'s> {
     /// Its processes were made up.
     lacks_clients: bool,
     begun: bool,
-    error: Option<ReadError>,
+    error: Option<FormatError>,
     notes: Notes,
     warnings: Vec<Warning>,
     ledger: Ledger,
@@ -218,6 +218,12 @@ impl<'s> Draft<'s> {
         self.followed.as_ref()?.contradicts(self.stated_unit(&self.source.options.mapping))
     }
 
+    /// Whether the times of a followed history give another order, under which this verdict may not hold.
+    pub(super) fn has_other_order(&self, is_violated: bool) -> bool {
+        let unit = self.stated_unit(&self.source.options.mapping);
+        self.followed.as_ref().is_some_and(|clock| clock.puts_in_doubt(is_violated, unit))
+    }
+
     /// The history so far.
     #[inline]
     pub(super) fn builder(&mut self) -> &mut HistoryBuilder {
@@ -248,7 +254,7 @@ impl<'s> Draft<'s> {
 
     /// The operation of the last line, if that was a call or an answer, and whether it was an answer. If the line was rejected,
     /// its error.
-    pub(super) fn last(&mut self) -> Result<Option<(OpId, bool)>, ReadError> {
+    pub(super) fn last(&mut self) -> Result<Option<(OpId, bool)>, FormatError> {
         match self.error.take() {
             Some(error) => Err(error),
             None => Ok(self.last.take()),
@@ -267,13 +273,13 @@ impl<'s> Draft<'s> {
     }
 
     /// The error of the line that was rejected, if one was.
-    pub(super) fn error_mut(&mut self) -> Option<&mut ReadError> {
+    pub(super) fn error_mut(&mut self) -> Option<&mut FormatError> {
         self.error.as_mut()
     }
 
     /// Rejects the history. Only the first error is kept.
     #[cold]
-    pub(super) fn reject(&mut self, error: ReadError) {
+    pub(super) fn reject(&mut self, error: FormatError) {
         self.begun = true;
         if self.error.is_none() {
             self.error = Some(error);
@@ -286,7 +292,7 @@ impl<'s> Draft<'s> {
 
     /// Changes the position of the error.
     #[cold]
-    pub(super) fn relocate(&mut self, change: impl FnOnce(&mut ReadError)) {
+    pub(super) fn relocate(&mut self, change: impl FnOnce(&mut FormatError)) {
         if let Some(error) = &mut self.error {
             change(error);
         }
@@ -321,7 +327,7 @@ impl<'s> Draft<'s> {
     }
 
     #[inline]
-    fn operation(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), ReadError> {
+    fn operation(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), FormatError> {
         if self.followed.is_some() {
             return Err(no_event(row));
         }
@@ -454,7 +460,7 @@ impl<'s> Draft<'s> {
     }
 
     /// Header, crash, annotation or log.
-    fn other(&mut self, row: &Row<'_>, found: &Found) -> Result<(), ReadError> {
+    fn other(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
         if row.has(Field::Event) {
             self.beside(row, found)
         } else if row.has(Field::Log) {
@@ -469,7 +475,7 @@ impl<'s> Draft<'s> {
 
     /// Makes sure that a history has operation lines or event lines, not both.
     #[inline]
-    fn style(&mut self, row: &Row<'_>, style: Style) -> Result<(), ReadError> {
+    fn style(&mut self, row: &Row<'_>, style: Style) -> Result<(), FormatError> {
         if self.style.is_none() && style == Style::Events {
             // From here on, positions are times.
             self.builder.put_events_first();
@@ -494,6 +500,6 @@ fn spec<'a>(source: &Source<'a>, header: Option<&'a Header>) -> Option<&'a str> 
 }
 
 #[cold]
-fn refused(row: &Row<'_>, error: HistoryError) -> ReadError {
-    ReadError::history(row.file, row.line, error)
+fn refused(row: &Row<'_>, error: HistoryError) -> FormatError {
+    FormatError::history(row.file, row.line, error)
 }

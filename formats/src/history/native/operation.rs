@@ -6,7 +6,7 @@
 use super::custom;
 use super::parts::{Parts, process};
 use super::row::{Field, Row};
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::event::{Event, Form};
 use crate::format::ReadOptions;
 use crate::input::Position;
@@ -37,7 +37,7 @@ pub(super) fn parts(
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
     form: &mut Form,
-) -> Result<Parts, ReadError> {
+) -> Result<Parts, FormatError> {
     if let Some(definition) = options.definition(spec) {
         let answered = phase == Phase::Whole && outcome(row)? == Outcome::Ok;
         return custom::named_parts(definition, row, answered, builder, micros);
@@ -61,7 +61,7 @@ pub(super) fn parts(
 
 /// What a line says that the operation does.
 #[inline]
-pub(super) fn verb(row: &Row<'_>) -> Result<Verb, ReadError> {
+pub(super) fn verb(row: &Row<'_>) -> Result<Verb, FormatError> {
     if let Some(scanned) = row.scanned {
         return Ok(scanned.verb);
     }
@@ -82,7 +82,7 @@ fn has_steps(row: &Row<'_>) -> bool {
 }
 
 #[cold]
-fn unknown(row: &Row<'_>) -> ReadError {
+fn unknown(row: &Row<'_>) -> FormatError {
     let name = row.get(Field::F).text().ok().flatten().unwrap_or_default();
     let (expected, help) = names::unknown_function(&name);
     if row.has(Field::F) {
@@ -98,7 +98,7 @@ pub(super) fn answer(
     row: &Row<'_>,
     function: Function,
     spec: Option<&str>,
-) -> Result<Option<bool>, ReadError> {
+) -> Result<Option<bool>, FormatError> {
     let locks = matches!(function, Function::Acquire | Function::Release);
     let answers = locks
         || matches!(function, Function::Cas | Function::Add | Function::Remove | Function::Contains)
@@ -126,7 +126,7 @@ fn plain(
     verb: Verb,
     builder: &mut HistoryBuilder,
     micros: &mut Vec<Micro>,
-) -> Result<Option<Spelled>, ReadError> {
+) -> Result<Option<Spelled>, FormatError> {
     micros.clear();
     let Verb::Is(function) = verb else { return Ok(None) };
     let rare = [Field::Result, Field::Lock, Field::Mode].into_iter().any(|field| row.has(field));
@@ -159,7 +159,7 @@ fn plain(
 }
 
 #[inline]
-fn key(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<tribunal_history::history::KeyId, ReadError> {
+fn key(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<tribunal_history::history::KeyId, FormatError> {
     let name = match row.get(Field::Key) {
         Token::Absent => Value::NULL,
         _ => row.value(Field::Key, builder)?,
@@ -168,7 +168,7 @@ fn key(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<tribunal_history::
 }
 
 /// The `[old,new]` of a cas; `None` if the value is something else.
-pub(super) fn pair(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Option<[Value; 2]>, ReadError> {
+pub(super) fn pair(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<Option<[Value; 2]>, FormatError> {
     let fault = |fault| row.fault(Field::Value, fault);
     let Some(mut elements) = row.get(Field::Value).array() else { return Ok(None) };
     let (old, new) = (elements.element().map_err(fault)?, elements.element().map_err(fault)?);
@@ -185,7 +185,7 @@ pub(super) fn words<T>(
     spec: Option<&str>,
     form: &mut Form,
     ask: impl FnOnce(&Words<'_>) -> Result<T, Fault>,
-) -> Result<T, ReadError> {
+) -> Result<T, FormatError> {
     let (event, parts) = match row.scanned {
         Some(scanned) => (*scanned.event, scanned.parts),
         None => {
@@ -205,7 +205,7 @@ pub(super) fn words<T>(
 
 /// Puts the values of a line on a tape.
 #[cold]
-fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, ReadError> {
+fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, FormatError> {
     use Field::{Fence, Key, Lock, Mode, New, Old, Permits, Result, Value};
 
     form.clear();
@@ -223,7 +223,7 @@ fn as_event<'a>(row: &Row<'a>, form: &'a mut Form) -> Result<Event<'a>, ReadErro
 
 /// The outcome that a line names, `ok` where it names none.
 #[inline]
-pub(super) fn outcome(row: &Row<'_>) -> Result<Outcome, ReadError> {
+pub(super) fn outcome(row: &Row<'_>) -> Result<Outcome, FormatError> {
     let outcome = match row.get(Field::Outcome) {
         Token::Absent | Token::Text("ok") => Outcome::Ok,
         Token::Text("fail") => Outcome::Fail,

@@ -1,7 +1,7 @@
 //! Who does an operation, and what it is.
 
 use super::row::{Field, Row};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::json::Token;
 use crate::meaning::Spelled;
 use tribunal_history::advice::{Setting, say};
@@ -17,7 +17,7 @@ pub(super) struct Parts {
 
 /// The process of a line.
 #[inline]
-pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<ProcessId, ReadError> {
+pub(super) fn process(row: &Row<'_>, builder: &mut HistoryBuilder) -> Result<ProcessId, FormatError> {
     let expected = "the process, an integer or a string";
     Ok(match row.get(Field::Process) {
         Token::Int(number) => builder.process_int(number),

@@ -25,7 +25,7 @@
 use super::line::{Draft, Scratch};
 use super::row::Field;
 use super::{Reader, scan};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::{Input, Part};
 use crate::recording::{Mode, Sink, Source};
 use std::any::Any;
@@ -54,7 +54,7 @@ const AHEAD: usize = 4;
 const PATIENCE: u32 = 32;
 
 /// Reads all histories of the input.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let shares = SHARES * source.options.parsers();
     read_parts(input, source, sink, &|left| left.map_or(READ, |left| (left / shares).clamp(READ, UNREAD)))
 }
@@ -68,7 +68,7 @@ pub(super) fn read_parts(
     source: &Source<'_>,
     sink: Sink<'_>,
     size: Size<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let mut reader = Reader::new(source, sink);
     // An input that fits into one part is not worth a thread.
     let is_long = source.options.parsers() > 1
@@ -218,7 +218,7 @@ fn in_pieces<'s>(
     input: &mut Input<'_>,
     reader: &mut Reader<'s, '_>,
     size: Size<'_>,
-) -> Result<ControlFlow<()>, ReadError> {
+) -> Result<ControlFlow<()>, FormatError> {
     let source = reader.source;
     let threads = source.options.parsers();
     let queue = Queue {
@@ -267,7 +267,7 @@ fn feed<'s, 'r>(
     work: &Work<'s, 'r>,
     helpers: &mut dyn Iterator<Item = ()>,
     size: Size<'_>,
-) -> Result<ControlFlow<()>, ReadError> {
+) -> Result<ControlFlow<()>, FormatError> {
     let (mut cut, mut end) = (0, None);
     let (mut scratch, mut room) = (Scratch::new(work.source), HistoryBuilder::new());
     let ahead = (AHEAD * reader.source.options.parsers()) as u64;
@@ -319,7 +319,9 @@ fn feed<'s, 'r>(
             // Only now is the first line of the rest known.
             let line = queue.line;
             input.count(line - input.place().line);
-            return end.unwrap_or(Ok(ControlFlow::Continue(()))).map_err(|error| ReadError { line, ..error });
+            return end
+                .unwrap_or(Ok(ControlFlow::Continue(())))
+                .map_err(|error| FormatError { line, ..error });
         } else {
             queue = work.changed.wait(queue).unwrap_or_else(PoisonError::into_inner);
         }

@@ -7,7 +7,7 @@ mod scanned;
 pub(super) use found::Found;
 pub(crate) use scanned::Scanned;
 
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::json::{Fault, Scanner, Token};
 use crate::names::Means;
 use crate::usage::Record;
@@ -328,7 +328,7 @@ impl<'a> Row<'a> {
 
     /// The handle of a member's value; absent if it is not there.
     #[inline]
-    pub(super) fn value(&self, field: Field, builder: &mut HistoryBuilder) -> Result<Value, ReadError> {
+    pub(super) fn value(&self, field: Field, builder: &mut HistoryBuilder) -> Result<Value, FormatError> {
         match self.on_tape(field) {
             Some((scanned, node)) => Ok(scanned.event.tape().intern(scanned.event.bytes, node, builder)),
             None => {
@@ -344,7 +344,7 @@ impl<'a> Row<'a> {
     }
 
     /// The string of a member, if it is there.
-    pub(super) fn string(&self, field: Field) -> Result<Option<Cow<'a, str>>, ReadError> {
+    pub(super) fn string(&self, field: Field) -> Result<Option<Cow<'a, str>>, FormatError> {
         if !self.has(field) {
             return Ok(None);
         }
@@ -354,7 +354,7 @@ impl<'a> Row<'a> {
 
     /// The boolean of a member, if it is there.
     #[inline]
-    pub(super) fn bool(&self, field: Field) -> Result<Option<bool>, ReadError> {
+    pub(super) fn bool(&self, field: Field) -> Result<Option<bool>, FormatError> {
         match self.get(field) {
             Token::Absent => Ok(None),
             Token::Bool(bool) => Ok(Some(bool)),
@@ -363,7 +363,7 @@ impl<'a> Row<'a> {
     }
 
     /// The integer of a member, if it is there.
-    pub(super) fn int(&self, field: Field) -> Result<Option<i64>, ReadError> {
+    pub(super) fn int(&self, field: Field) -> Result<Option<i64>, FormatError> {
         match self.get(field) {
             Token::Absent => Ok(None),
             Token::Int(int) => Ok(Some(int)),

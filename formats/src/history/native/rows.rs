@@ -17,7 +17,7 @@
 
 use super::line::{Draft, Scratch};
 use super::row::{Cell, Field, Row, Scanned};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::ledger::Site;
 use crate::order::events::SortedBy;
 use crate::recording::{Parsed, Source};
@@ -76,7 +76,7 @@ impl<'s> Rows<'s> {
     ///
     /// # Errors
     /// If it does not fit the events before it.
-    pub(crate) fn event(&mut self, scanned: &Scanned<'_>) -> Result<Option<OpId>, ReadError> {
+    pub(crate) fn event(&mut self, scanned: &Scanned<'_>) -> Result<Option<OpId>, FormatError> {
         let row = Row::of_event(self.source.name, scanned, &mut self.json, &mut self.scratch.found);
         self.draft.scanned(&row, &mut self.scratch)
     }
@@ -109,7 +109,7 @@ impl<'s> Rows<'s> {
         record: Site<'_>,
         name: &str,
         value: &dyn Fn() -> Datum,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         self.draft.left_field(record, name, value);
         self.draft.error_mut().map_or(Ok(()), |error| Err(error.clone()))
     }
@@ -121,12 +121,12 @@ impl<'s> Rows<'s> {
     }
 
     /// Rejects the history. Only the first error is kept.
-    pub(crate) fn reject(&mut self, error: ReadError) {
+    pub(crate) fn reject(&mut self, error: FormatError) {
         self.draft.reject(error);
     }
 
     /// Corrects the position of an error, because a row knows only its own text.
-    pub(crate) fn relocate(&mut self, change: impl FnOnce(&mut ReadError)) {
+    pub(crate) fn relocate(&mut self, change: impl FnOnce(&mut FormatError)) {
         self.draft.relocate(change);
     }
 

@@ -372,7 +372,11 @@ fn versions_count_where_the_header_claims_them() {
     let version = |recording: &crate::Recording| recording.history.as_ref().unwrap().version(OpId(0));
     let unclaimed = read(lines);
     assert_eq!(version(&unclaimed), None);
-    assert!(unclaimed.notes.iter().any(|note| note.contains("\"versions\":true")), "{:?}", unclaimed.notes);
+    assert!(
+        unclaimed.notes.iter().any(|note| note.to_string().contains("\"versions\":true")),
+        "{:?}",
+        unclaimed.notes
+    );
     let claimed = read(&format!("{{\"tribunal\":1,\"versions\":true}}\n{lines}"));
     assert_eq!(version(&claimed), Some(2));
     assert!(!claimed.history.as_ref().unwrap().versions_skip());

@@ -5,7 +5,7 @@ use super::line::Line;
 use super::replica::Replicas;
 use super::row::{Clock, Row, micro_operations, operation};
 use super::{Expectation, Wrong, lineage, tokens, values, waiting};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::header::Header;
 use crate::notes::Notes;
 use crate::recording::{Parsed, Source};
@@ -34,7 +34,7 @@ pub(super) struct Figure {
     rows: Vec<Row>,
     expectations: Vec<Expectation>,
     begun: bool,
-    error: Option<ReadError>,
+    error: Option<FormatError>,
 }
 
 impl Figure {
@@ -62,7 +62,7 @@ impl Figure {
     }
 
     /// Rejects the figure. Only the first error is kept.
-    pub(super) fn reject(&mut self, error: ReadError) {
+    pub(super) fn reject(&mut self, error: FormatError) {
         self.begun = true;
         self.error.get_or_insert(error);
     }
@@ -115,7 +115,7 @@ impl Figure {
     }
 
     /// Applies the conventions of textbooks, and notes those that the reader may not expect.
-    fn interpret(&mut self, notes: &mut Notes, source: &Source<'_>) -> Result<(), ReadError> {
+    fn interpret(&mut self, notes: &mut Notes, source: &Source<'_>) -> Result<(), FormatError> {
         if self.tabbed {
             self.rows.iter_mut().flat_map(|row| &mut row.items).for_each(|item| item.column = item.field);
         }
@@ -182,7 +182,7 @@ impl Figure {
         }
     }
 
-    fn build(mut self, source: &Source<'_>) -> Result<History, ReadError> {
+    fn build(mut self, source: &Source<'_>) -> Result<History, FormatError> {
         let clock = Clock { untimed: self.untimed };
         if self.has_columns() {
             self.builder.set_clock(tribunal_history::history::Clock::Columns);
@@ -220,7 +220,7 @@ fn spelled(name: &Datum) -> String {
 }
 
 /// Refuses `W2(x)a` on the line of P1.
-fn confirm_process(row: &Row, item: &Item, source: &Source<'_>) -> Result<(), ReadError> {
+fn confirm_process(row: &Row, item: &Item, source: &Source<'_>) -> Result<(), FormatError> {
     for process in item.operations().iter().filter_map(|operation| operation.process.as_ref()) {
         let label = row.label.as_ref().map(spelled).unwrap_or_default();
         let (_, own) = tokens::numbered(&label);
@@ -244,7 +244,7 @@ fn crash(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     if item.what != What::Crash {
         return Err(row.wrong(source, item, "a process's name in front of its operations"));
     }
@@ -261,7 +261,7 @@ fn take(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     confirm_process(row, item, source)?;
 
     match &item.what {
@@ -282,7 +282,7 @@ fn transaction(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let (start, end) = clock.times(row, item, source)?;
     if let Some(step) = steps.iter().find(|step| step.value.is_none() && !step.may_lack_value()) {
         return Err(row.wrong(source, item, format!("a value after each {}, `W(x)a`", step.function)));
@@ -296,5 +296,5 @@ fn transaction(
     let transaction =
         Operation { outcome, start, end, line: row.line, ..Operation::new(process, Function::Txn, &micros) };
     let pushed = builder.push(&transaction).map(drop);
-    pushed.map_err(|error| ReadError::history(source.name, row.line, error))
+    pushed.map_err(|error| FormatError::history(source.name, row.line, error))
 }

@@ -11,7 +11,7 @@
 use super::item::{Item, What};
 use super::replica::version;
 use super::row::Row;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::recording::Source;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function};
@@ -50,7 +50,7 @@ fn versions(text: &str) -> Option<Vec<String>> {
 }
 
 /// Puts before each access the versions that its replica must have applied.
-pub(super) fn expand(rows: &mut [Row], source: &Source<'_>) -> Result<(), ReadError> {
+pub(super) fn expand(rows: &mut [Row], source: &Source<'_>) -> Result<(), FormatError> {
     let has_write_sets = rows.iter().any(Row::has_applied);
     let accesses =
         rows.iter().filter(|row| row.may_be_replica()).flat_map(|row| &row.items).filter_map(Access::of);

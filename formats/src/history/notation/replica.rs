@@ -13,7 +13,7 @@
 use super::item::{Item, Operation, What};
 use super::row::{Clock, Row, operation};
 use super::{name, tokens};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::recording::Source;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_history::history::{Datum, Function, HistoryBuilder, OpId, ReplicaId};
@@ -87,7 +87,7 @@ impl Replicas {
         clock: Clock,
         builder: &mut HistoryBuilder,
         source: &Source<'_>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         let Some(label) = &row.label else {
             return Err(row.wrong(source, item, "the name of the replica in front of what it applied"));
         };

@@ -2,7 +2,7 @@
 
 use super::Wrong;
 use super::item::{Item, Operation as Written, What};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::recording::Source;
 use tribunal_history::history::{
     Datum, Function, HistoryBuilder, Micro, OpId, Operation, Outcome, ProcessId, Value,
@@ -44,7 +44,7 @@ impl Row {
     }
 
     /// The error of something on the line.
-    pub(super) fn wrong(&self, source: &Source<'_>, item: &Item, expected: impl Into<String>) -> ReadError {
+    pub(super) fn wrong(&self, source: &Source<'_>, item: &Item, expected: impl Into<String>) -> FormatError {
         Wrong::new(item.at, expected).error(source.name, self.line, &self.text)
     }
 }
@@ -56,7 +56,7 @@ impl Clock {
         row: &Row,
         item: &Item,
         source: &Source<'_>,
-    ) -> Result<(Option<i64>, Option<i64>), ReadError> {
+    ) -> Result<(Option<i64>, Option<i64>), FormatError> {
         match item.interval {
             Some(_) if self.untimed => Err(row.wrong(source, item, "no interval in an untimed history")),
             Some((_, None)) if !item.unknown => {
@@ -78,7 +78,7 @@ pub(super) fn operation(
     clock: Clock,
     builder: &mut HistoryBuilder,
     source: &Source<'_>,
-) -> Result<OpId, ReadError> {
+) -> Result<OpId, FormatError> {
     let (start, end) = clock.times(row, item, source)?;
     if written.value.is_none() && !written.may_lack_value() {
         return Err(row.wrong(source, item, format!("a value after the {}, `W(x)a`", written.function)));
@@ -93,7 +93,7 @@ pub(super) fn operation(
         line: row.line,
         ..Operation::new(process, written.function, &micros)
     };
-    let op = builder.push(&operation).map_err(|error| ReadError::history(source.name, row.line, error))?;
+    let op = builder.push(&operation).map_err(|error| FormatError::history(source.name, row.line, error))?;
     if let Some(returned) = &written.returned {
         let returned = builder.datum(returned);
         builder.set_returned(op, returned);

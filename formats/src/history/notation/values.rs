@@ -3,7 +3,7 @@
 use super::Wrong;
 use super::item::{Operation, Spelling};
 use super::row::Row;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::recording::Source;
 use std::collections::BTreeSet;
 use tribunal_history::history::{Datum, Function};
@@ -65,7 +65,7 @@ pub(super) fn refuse_strange(
     rows: &[Row],
     stored: &BTreeSet<Datum>,
     source: &Source<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let joins_values = operations(rows).any(|operation| operation.function == Function::Append);
     let is_explained = |value: &Datum| match value {
         Datum::Null => true,

@@ -5,7 +5,7 @@
 
 use super::Object;
 use crate::edn::Lexer;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::input::{Input, LIMIT};
 use crate::jepsen::fault;
 use crate::json::Scanner;
@@ -47,7 +47,7 @@ pub(crate) fn are_operations(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut rows = Rows::new(source, "");
     let error = match operations(input, source, &mut rows) {
         Err(error) if matches!(error.kind, ErrorKind::Io(_)) => return Err(error),
@@ -67,7 +67,7 @@ pub(crate) fn each(
     file: &str,
     mapping: &Mapping,
     take: &mut dyn FnMut(u64, &[u8], Datum) -> bool,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let mut goes_on = true;
     while goes_on {
         let whole = input.peek(AHEAD)?.len() < AHEAD;
@@ -99,7 +99,7 @@ pub(crate) fn each(
 /// A member: its name, its value in JSON, and its position in the map.
 type Entry = (String, String, usize);
 
-fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -> Result<(), ReadError> {
+fn operations(input: &mut Input<'_>, source: &Source<'_>, rows: &mut Rows<'_>) -> Result<(), FormatError> {
     let (file, mapping) = (source.name, &source.options.mapping);
     let (mut whole, mut entries) = (false, Vec::new());
     loop {

@@ -43,7 +43,7 @@ fn layout_does_not_count() {
     }
     let open = record(&format!("[{WRITE},\n{READ},\n"));
     assert!(
-        open.notes[0].contains("line 1 is not closed")
+        open.notes[0].to_string().contains("line 1 is not closed")
             && open.history.is_ok_and(|history| history.len() == 2)
     );
     let events =

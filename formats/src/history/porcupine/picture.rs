@@ -7,7 +7,7 @@
 
 mod description;
 
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Input;
 use crate::native;
 use crate::recording::{Mode, Sink, Source};
@@ -46,15 +46,20 @@ pub(crate) fn is_picture(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     while input.more()? {}
     let page = String::from_utf8_lossy(input.bytes());
     let data = page.find("{\"Partitions\"").map(|at| &page[at..]);
     let data =
         data.and_then(|text| serde_json::Deserializer::from_str(text).into_iter::<Data>().next()?.ok());
     let Some(data) = data else {
-        let error =
-            ReadError::new(source.name, 1, 0, "a page without the data of a history", "{\"Partitions\":[…]}");
+        let error = FormatError::new(
+            source.name,
+            1,
+            0,
+            "a page without the data of a history",
+            "{\"Partitions\":[…]}",
+        );
         _ = sink(source.recording("", Err(error.kind(ErrorKind::Content))));
         return Ok(());
     };
@@ -69,7 +74,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         let Some(mut line) = call.record(&conventions) else {
             let expected = "a description such as put('x', 'a') or get('x') -> 'a'";
             let error =
-                ReadError::new(source.name, number, 0, &found(element.description.as_bytes()), expected);
+                FormatError::new(source.name, number, 0, &found(element.description.as_bytes()), expected);
             _ = sink(source.recording("", Err(error.kind(ErrorKind::Content))));
             return Ok(());
         };

@@ -57,7 +57,7 @@ fn inputs_and_outputs_become_operations() {
     ]);
     let recording = record(&text);
     assert_eq!(recording.history.unwrap().function(OpId(0)), Append);
-    assert!(recording.notes[0].contains("0 was read as get"), "{:?}", recording.notes);
+    assert!(recording.notes[0].to_string().contains("0 was read as get"), "{:?}", recording.notes);
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn what_go_writes_for_nothing_is_there_at_first() {
         let recording = record(&operations(&[(r#"{"Op":"Read"}"#, &output), (&input, "null")]));
         let history = recording.history.unwrap();
         assert_eq!(history.values().display(history.initial(history.micro(OpId(0)).key().unwrap())), zero);
-        assert!(recording.notes[0].contains("--initial"), "{:?}", recording.notes);
+        assert!(recording.notes[0].to_string().contains("--initial"), "{:?}", recording.notes);
     }
 }
 

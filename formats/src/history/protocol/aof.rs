@@ -10,7 +10,7 @@ mod store;
 
 use super::draft::Draft;
 use super::row::{Field, Row};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use memchr::{memchr, memchr_iter, memmem, memrchr};
@@ -52,7 +52,7 @@ fn newlines(bytes: &[u8]) -> u64 {
     memchr_iter(b'\n', bytes).count() as u64
 }
 
-pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     let header = [
         (Field::Tribunal, Token::Int(1)),
         (Field::Initial, Token::Null),

@@ -5,7 +5,7 @@ mod commit;
 use super::cell::{elements, name, value, whole};
 use super::row::{Field, Row, is_shared};
 use crate::clock::{Timed, Typed, Unit};
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::json::Token;
 use crate::names::Verb;
 use crate::notes::Notes;
@@ -37,7 +37,7 @@ pub(super) struct Draft<'a, 's> {
 struct Open {
     name: String,
     log: Log,
-    error: Option<ReadError>,
+    error: Option<FormatError>,
     notes: Notes,
     unused: Unused,
     unknown: BTreeSet<String>,
@@ -66,11 +66,13 @@ impl<'a, 's> Draft<'a, 's> {
     }
 
     pub(super) fn refuse(&mut self, line: u64, text: &[u8], expected: &str) {
-        self.fail(ReadError::new(self.source.name, line, 0, &found(text), expected).kind(ErrorKind::Content));
+        self.fail(
+            FormatError::new(self.source.name, line, 0, &found(text), expected).kind(ErrorKind::Content),
+        );
     }
 
     /// The first error of a log counts.
-    pub(super) fn fail(&mut self, error: ReadError) {
+    pub(super) fn fail(&mut self, error: FormatError) {
         self.open.error.get_or_insert(error);
     }
 

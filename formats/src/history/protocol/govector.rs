@@ -2,7 +2,7 @@
 
 use super::draft::Draft;
 use super::shiviz;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::recording::{Sink, Source};
@@ -14,9 +14,9 @@ use std::path::{Path, PathBuf};
 const HEAD: usize = 4 << 10;
 
 /// The text of a file, if it begins like a log.
-fn text(path: &Path) -> Result<Option<String>, ReadError> {
+fn text(path: &Path) -> Result<Option<String>, FormatError> {
     let name = path.to_string_lossy();
-    let file = File::open(path).map_err(|error| ReadError::io(&name, 0, &error))?;
+    let file = File::open(path).map_err(|error| FormatError::io(&name, 0, &error))?;
     let mut input = Input::new(file, &name)?;
     if !shiviz::begins(input.peek(HEAD)?.trim_ascii_start()) {
         return Ok(None);
@@ -25,7 +25,6 @@ fn text(path: &Path) -> Result<Option<String>, ReadError> {
 }
 
 /// The files of a folder that are one log of GoVector's: at least two, each with the events of one host, and no host in two of them.
-#[doc(hidden)]
 #[must_use]
 pub fn govector_files(folder: &Path) -> Vec<PathBuf> {
     let is_candidate = |path: &PathBuf| {
@@ -51,7 +50,7 @@ pub(crate) fn read(
     files: &[PathBuf],
     options: &ReadOptions,
     sink: Sink<'_>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let texts: Vec<String> =
         files.iter().map(|path| text(path).map(Option::unwrap_or_default)).collect::<Result<_, _>>()?;
     let name = folder.to_string_lossy();

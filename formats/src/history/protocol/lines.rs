@@ -3,7 +3,7 @@
 use super::draft::Draft;
 use super::row::{Field, Row};
 use super::table;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::object;
 use crate::json::{Scanner, Token};
@@ -101,7 +101,7 @@ pub(crate) fn shows_events(mut head: &[u8]) -> Option<bool> {
     signs.told.or(signs.has_commit.then_some(!signs.has_read))
 }
 
-pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     if matches!(input.peek(CHUNK)?.trim_ascii_start(), [] | [b'{' | b'[', ..]) {
         return json(input, draft);
     }
@@ -109,7 +109,7 @@ pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(
     Ok(())
 }
 
-fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+fn json(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     let ignored = &draft.source.options.mapping.ignore;
     while !draft.is_over && !input.peek(CHUNK)?.is_empty() {
         let (bytes, mut line, mut at) = (input.bytes(), input.place().line, 0);

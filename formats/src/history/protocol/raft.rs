@@ -3,7 +3,7 @@
 use super::draft::Draft;
 use super::row::{Field, Row};
 use crate::clock::Typed;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use memchr::memmem;
@@ -42,7 +42,7 @@ pub(super) fn begins(head: &[u8]) -> bool {
         && String::from_utf8_lossy(head).lines().any(|line| line.contains("raft") && change(line).is_some())
 }
 
-pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     let mut leaders = FxHashSet::default();
     while let Some(line) = input.next_line()? {
         let text = String::from_utf8_lossy(line.bytes);

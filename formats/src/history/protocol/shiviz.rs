@@ -6,7 +6,7 @@
 
 use super::draft::Draft;
 use super::row::{Field, Row};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use regex_lite::{Regex, RegexBuilder};
@@ -141,7 +141,7 @@ pub(super) fn take_files(logs: &[&str], draft: &mut Draft<'_, '_>) {
     }
 }
 
-pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     let bytes = input.rest()?;
     let text = std::str::from_utf8(&bytes).map_or_else(|_| String::from_utf8_lossy(&bytes), Cow::Borrowed);
     let text = if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text };

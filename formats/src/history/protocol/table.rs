@@ -5,12 +5,11 @@ use super::draft::Draft;
 use super::row::{Field, Row};
 use crate::json::Token;
 use crate::json::python::as_json;
+use crate::table::SEPARATORS;
 use csv::{ReaderBuilder, StringRecord};
 use memchr::memchr_iter;
 use rustc_hash::FxHashMap;
 use std::cell::LazyCell;
-
-const SEPARATORS: &[u8] = b",;\t|";
 
 /// At most this many lines may come before the header.
 const ABOVE: usize = 30;

@@ -2,7 +2,7 @@
 
 use super::draft::{Draft, Expected};
 use super::row::{Field, Row, action};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use tribunal_protocols::Action;
@@ -41,7 +41,7 @@ pub(super) fn begins(head: &[u8]) -> bool {
     false
 }
 
-pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), ReadError> {
+pub(super) fn read(input: &mut Input<'_>, draft: &mut Draft<'_, '_>) -> Result<(), FormatError> {
     while let Some(line) = input.next_line()? {
         match line.text(draft.source.name) {
             Ok(text) => take(text, line.number, draft),

@@ -7,7 +7,7 @@
 //! writes of registers, or reads and appends of lists. A missing value is null, or the empty list.
 
 use super::{add, deliver};
-use crate::error::{ErrorKind, ReadError, found};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::input::Input;
 use crate::json::Token;
 use crate::native::Rows;
@@ -56,7 +56,7 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let bytes = input.rest()?;
     deliver(source, sink, |rows| {
         let mut trace = Trace::default();
@@ -72,7 +72,7 @@ fn elements(
     bytes: &[u8],
     file: &str,
     take: &mut dyn FnMut(Value, u64) -> Expected<()>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let (mut counted, mut line) = (0, 1);
     let mut line_of = |rest: &[u8]| {
         let at = bytes.len() - rest.len();
@@ -80,7 +80,7 @@ fn elements(
         line
     };
     let wrong = |line, rest: &[u8], expected: &str| {
-        ReadError::new(file, line, 0, &found(rest), expected).kind(ErrorKind::Content)
+        FormatError::new(file, line, 0, &found(rest), expected).kind(ErrorKind::Content)
     };
 
     let (mut rest, mut separator) = (bytes.trim_ascii_start(), b'[');

@@ -4,7 +4,7 @@
 //! if that occurs, the times are doubled, and each start gets one more.
 
 use super::{add, deliver, wrong};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use crate::native::Rows;
@@ -121,7 +121,7 @@ impl Dialect {
         input: &mut Input<'_>,
         source: &Source<'_>,
         sink: Sink<'_>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         deliver(source, sink, |rows| {
             let (mut header, mut operations) = (None, Vec::new());
             while let Some(line) = input.next_line()? {
@@ -193,7 +193,7 @@ impl Dialect {
         operations: &[Operation],
         file: &str,
         rows: &mut Rows<'_>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         let spec = Spec::of(kind, operations);
         let initial = if kind == Kind::Register { Token::Int(0) } else { Token::Absent };
         add(

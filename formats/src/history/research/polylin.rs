@@ -12,7 +12,7 @@ use super::data_lines;
 use super::one_object::End::{Back, Front};
 use super::one_object::Method::{Add, Contains, Peek, Remove};
 use super::one_object::{Columns, Dialect, Kind, Object, integers};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 
@@ -75,7 +75,7 @@ pub(crate) fn begins(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     POLYLIN.read(input, source, sink)
 }
 

@@ -12,7 +12,7 @@
 //! `empty`. An operation without a return has an unknown outcome.
 
 use super::{add, data_lines, deliver, wrong};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::json::Token;
 use crate::native::Rows;
@@ -82,7 +82,7 @@ fn is_empty(value: &str) -> bool {
 ///
 /// # Errors
 /// If the input cannot be read.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     deliver(source, sink, |rows| {
         let mut trace = Trace::default();
         while let Some(line) = input.next_line()? {
@@ -91,7 +91,8 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
                 .take(text, line.number)
                 .map_err(|expected| wrong(source.name, line.number, text, expected))?;
         }
-        let object = trace.object.ok_or_else(|| ReadError::new(source.name, 1, 0, "no data type", OBJECT))?;
+        let object =
+            trace.object.ok_or_else(|| FormatError::new(source.name, 1, 0, "no data type", OBJECT))?;
         trace.add_rows(object, rows);
         Ok(())
     })

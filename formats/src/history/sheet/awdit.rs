@@ -1,7 +1,7 @@
 //! AWDIT's texts: `r KEY VALUE` and `w KEY VALUE`, one a line; `-----` ends a transaction, `=====` a session.
 
 use super::{Sheet, numbers};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 use tribunal_history::history::Outcome;
@@ -20,7 +20,7 @@ fn access(line: &str) -> Option<(bool, [i64; 2])> {
 ///
 /// # Errors
 /// If the input cannot be read, or a line is not in this format.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut sheet = Sheet::default();
     let (mut session, mut last) = (0, 0);
     while let Some(line) = input.next_line()? {
@@ -36,7 +36,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
             text => {
                 let Some((writes, [key, value])) = access(text) else {
                     let expected = "r KEY VALUE, w KEY VALUE, ----- or =====";
-                    return Err(ReadError::new(source.name, last, 1, text, expected));
+                    return Err(FormatError::new(source.name, last, 1, text, expected));
                 };
                 sheet.access(writes, key, value);
             }

@@ -12,7 +12,7 @@
 //! Aborted transactions are not logged.
 
 use super::Sheet;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
 use crate::input::{Input, binary};
 use crate::recording::{Sink, Source};
@@ -48,12 +48,12 @@ pub(crate) fn is_folder(folder: &Path) -> bool {
 ///
 /// # Errors
 /// If one of them cannot be read, or is malformed.
-pub(crate) fn read_folder(folder: &Path, options: &ReadOptions, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read_folder(folder: &Path, options: &ReadOptions, sink: Sink<'_>) -> Result<(), FormatError> {
     let name = folder.to_string_lossy();
     let mut sheet = Sheet::default();
     for (session, path) in (0..).zip(logs(folder)) {
         let file_name = path.1.to_string_lossy();
-        let file = File::open(&path.1).map_err(|error| ReadError::io(&file_name, 0, &error))?;
+        let file = File::open(&path.1).map_err(|error| FormatError::io(&file_name, 0, &error))?;
         add(&mut Input::new(file, &file_name)?, &file_name, session, &mut sheet)?;
     }
     sheet.finish(&Source::new(&name, Format::Cobra, options), sink)
@@ -63,16 +63,16 @@ pub(crate) fn read_folder(folder: &Path, options: &ReadOptions, sink: Sink<'_>) 
 ///
 /// # Errors
 /// If the input cannot be read, or is malformed.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut sheet = Sheet::default();
     add(input, source.name, 0, &mut sheet)?;
     sheet.finish(source, sink)
 }
 
-fn add(input: &mut Input<'_>, name: &str, session: i64, sheet: &mut Sheet) -> Result<(), ReadError> {
+fn add(input: &mut Input<'_>, name: &str, session: i64, sheet: &mut Sheet) -> Result<(), FormatError> {
     let mut at = 0_u64;
     let transaction = binary::cobra_entry(input.peek(18)?).unwrap_or(9);
-    let error = |at: u64, found: &str, expected: &str| ReadError::new(name, 1, at + 1, found, expected);
+    let error = |at: u64, found: &str, expected: &str| FormatError::new(name, 1, at + 1, found, expected);
     while let Some(&tag) = input.peek(1)?.first() {
         let length = match tag {
             b'S' | b'C' => transaction,

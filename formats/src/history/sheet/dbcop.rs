@@ -5,7 +5,7 @@
 //! and a byte that says whether it committed. An operation is a byte (does it write?), key, value, and a byte (did it succeed?).
 
 use super::Sheet;
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::input::{Input, SAMPLE, binary::DBCOP_STRING};
 use crate::recording::{Sink, Source};
 use tribunal_history::history::Outcome;
@@ -17,12 +17,12 @@ struct Bytes<'a, 'r> {
 }
 
 impl Bytes<'_, '_> {
-    fn take(&mut self, length: usize, out: &mut Vec<u8>) -> Result<(), ReadError> {
+    fn take(&mut self, length: usize, out: &mut Vec<u8>) -> Result<(), FormatError> {
         out.clear();
         out.extend_from_slice(self.input.peek(length)?);
         if out.len() < length {
             let found = format!("the end of the input after {} bytes", self.at + out.len() as u64);
-            return Err(ReadError::new(self.name, 1, 0, &found, "the rest of dbcop's file: it is cut off")
+            return Err(FormatError::new(self.name, 1, 0, &found, "the rest of dbcop's file: it is cut off")
                 .cause(Cause::Unfinished));
         }
         self.input.consume(length);
@@ -30,7 +30,7 @@ impl Bytes<'_, '_> {
         Ok(())
     }
 
-    fn number(&mut self, scratch: &mut Vec<u8>) -> Result<u64, ReadError> {
+    fn number(&mut self, scratch: &mut Vec<u8>) -> Result<u64, FormatError> {
         self.take(8, scratch)?;
         Ok(u64::from_le_bytes(scratch[..8].try_into().unwrap_or_default()))
     }
@@ -40,7 +40,7 @@ impl Bytes<'_, '_> {
 ///
 /// # Errors
 /// If the input cannot be read, or is cut off.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let head = input.peek(SAMPLE)?.trim_ascii_start();
     let (is_json, is_text) = (super::is_dbcop_json(head), super::is_dbcop_text(head));
     if (is_json || is_text) && !input.is_binary() {
@@ -57,7 +57,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         let length = bytes.number(&mut scratch)?;
         if length > DBCOP_STRING {
             let found = format!("a text of {length} bytes");
-            return Err(ReadError::new(
+            return Err(FormatError::new(
                 source.name,
                 1,
                 0,

@@ -6,7 +6,7 @@
 //! A read of the version `null` returned the initial value.
 
 use super::Sheet;
-use crate::error::{ReadError, found};
+use crate::error::{FormatError, found};
 use crate::recording::{Sink, Source};
 use serde::Deserialize;
 use tribunal_history::history::Outcome;
@@ -62,11 +62,11 @@ pub(crate) fn is_dbcop(head: &[u8]) -> bool {
 ///
 /// # Errors
 /// If they are malformed.
-pub(super) fn read(bytes: &[u8], source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(super) fn read(bytes: &[u8], source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let whole: Whole = serde_json::from_slice(bytes).map_err(|error| {
         let expected = "dbcop's sessions: [[{\"events\":[{\"Write\":{\"variable\":0,\"version\":1}}],\"committed\":true}]]";
         let (line, column) = (error.line() as u64, error.column() as u64);
-        ReadError::new(source.name, line, column, &found(bytes), expected).help(error.to_string())
+        FormatError::new(source.name, line, column, &found(bytes), expected).help(error.to_string())
     })?;
     let (Whole::Bare(sessions) | Whole::Data { data: sessions }) = whole;
     let mut sheet = Sheet::default();

@@ -2,7 +2,7 @@
 //! ends a session, and `//` begins a comment. A read of `?` returned the initial value.
 
 use super::Sheet;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::recording::{Sink, Source};
 use tribunal_history::history::Outcome;
 
@@ -40,7 +40,7 @@ fn access(text: &str) -> Option<(bool, &str, Option<i64>)> {
 ///
 /// # Errors
 /// If a line is not in this format.
-pub(super) fn read(bytes: &[u8], source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(super) fn read(bytes: &[u8], source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let text = String::from_utf8_lossy(bytes);
     let mut sheet = Sheet::default();
     let mut session = 0;
@@ -53,7 +53,7 @@ pub(super) fn read(bytes: &[u8], source: &Source<'_>, sink: Sink<'_>) -> Result<
         while !rest.is_empty() {
             let wrong = |found: &str| {
                 let expected = "a transaction such as [x:=1 y==2 z==?], or - between sessions";
-                ReadError::new(source.name, number, 1, found, expected)
+                FormatError::new(source.name, number, 1, found, expected)
             };
             let body = rest.strip_prefix('[').and_then(|rest| rest.split_once(']'));
             let (body, behind) = body.ok_or_else(|| wrong(rest))?;

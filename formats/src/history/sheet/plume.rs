@@ -2,7 +2,7 @@
 //! transaction -1 were aborted.
 
 use super::{Sheet, numbers};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::Input;
 use crate::recording::{Sink, Source};
 use tribunal_base::sort::Sort;
@@ -22,7 +22,7 @@ fn access(line: &str) -> Option<(bool, [i64; 4])> {
 ///
 /// # Errors
 /// If the input cannot be read, or a line is not in this format.
-pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), ReadError> {
+pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -> Result<(), FormatError> {
     let mut rows: Vec<(i64, i64, u64, bool, i64, i64)> = Vec::new();
     while let Some(line) = input.next_line()? {
         let text = String::from_utf8_lossy(line.bytes);
@@ -31,7 +31,7 @@ pub(crate) fn read(input: &mut Input<'_>, source: &Source<'_>, sink: Sink<'_>) -
         }
         let Some((writes, [key, value, session, transaction])) = access(&text) else {
             let expected = "r(key,value,session,transaction) or w(key,value,session,transaction)";
-            return Err(ReadError::new(source.name, line.number, 1, text.trim(), expected));
+            return Err(FormatError::new(source.name, line.number, 1, text.trim(), expected));
         };
         rows.push((session, transaction, line.number, writes, key, value));
     }

@@ -5,8 +5,8 @@
 //! names a function and a key of the log, and for a match that takes only a part of a key or a value.
 
 use super::Body;
-use crate::error::{ErrorKind, ReadError, found};
-use crate::format_error::one_line;
+use crate::error::one_line;
+use crate::error::{ErrorKind, FormatError, found};
 use crate::json::{Cell, Token};
 use crate::language::count;
 use crate::language::error_texts::is_separator;
@@ -139,7 +139,7 @@ impl<'s> Skipped<'s> {
     ///
     /// # Errors
     /// If all lines were skipped, or an idle pattern seems to be meant for some of them.
-    pub(super) fn report(mut self, idle: Option<&Pattern>, rows: &mut impl Body) -> Result<(), ReadError> {
+    pub(super) fn report(mut self, idle: Option<&Pattern>, rows: &mut impl Body) -> Result<(), FormatError> {
         self.find_suspects();
         if let Some(first) = self.examples.first() {
             if self.rows == 0 {
@@ -184,7 +184,7 @@ impl<'s> Skipped<'s> {
         pattern: &Pattern,
         first: &NumberedLine,
         rows: &mut impl Body,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         let fault = format!("the pattern {} matches no line", found(pattern.text().as_bytes()));
         if let Some(line) = self.first_call.as_ref().or(self.source.options.is_strict.then_some(first)) {
             return Err(self.refusal(line, &fault));
@@ -193,9 +193,9 @@ impl<'s> Skipped<'s> {
         Ok(())
     }
 
-    fn refusal(&self, line: &NumberedLine, fault: &str) -> ReadError {
-        let error = ReadError::new(self.source.name, line.number, 0, "", "a line that `pattern` matches");
-        ReadError { found: line.shown(), ..error }.kind(ErrorKind::Mapping).help(fault)
+    fn refusal(&self, line: &NumberedLine, fault: &str) -> FormatError {
+        let error = FormatError::new(self.source.name, line.number, 0, "", "a line that `pattern` matches");
+        FormatError { found: line.shown(), ..error }.kind(ErrorKind::Mapping).help(fault)
     }
 
     fn member_of(&self, group: &str) -> Option<Member> {

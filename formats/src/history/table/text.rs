@@ -11,7 +11,7 @@
 
 use super::skipped::Skipped;
 use super::{Body, Numbers, refuse_rounded};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::{Input, LineEnd};
 use crate::json::{Cell, Token, typed};
 use crate::mapping::Pattern;
@@ -37,7 +37,7 @@ pub(super) fn scan(
     input: &mut Input<'_>,
     source: &Source<'_>,
     rows: &mut impl Body,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let mut matchers = Vec::from_iter(source.options.mapping.patterns.iter().map(LineMatcher::new));
     let mut skipped = Skipped::new(source);
     let mut numbers = Numbers::default();

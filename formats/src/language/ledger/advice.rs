@@ -1,6 +1,6 @@
 //! The messages about fields that were left over. Each ends with the entries of a mapping, one for each plausible meaning.
 
-use crate::error::{ErrorKind, ReadError, shorten};
+use crate::error::{ErrorKind, FormatError, shorten};
 use crate::mapping::{Effect, Hint, Meaning, Rule, Test, Warning, last_part};
 use crate::names::{self, Member, Verb};
 use tribunal_history::advice::{Message, Phrase, Remedy, Setting, say};
@@ -40,7 +40,7 @@ pub(crate) fn question(
     path: &str,
     value: &Datum,
     about: Question,
-) -> ReadError {
+) -> FormatError {
     let field = format!("{}:{}", Datum::text(&shorten(path)), shorten(&value.to_string()));
     let (what, expected) = match about {
         Question::Error => ("that counts as successful", say("either an error or a success")),
@@ -56,14 +56,14 @@ pub(crate) fn question(
         Question::Unused => ("that does not use it", only_meaningful_fields()),
     };
     let found = format!("`{field}` on an operation `{}` {what}", shorten(function));
-    let error = ReadError::new(file, line, 0, "", expected).kind(ErrorKind::Unexplained);
-    ReadError { found, ..error }.remedied(about.remedy()).hints(hints(function, path, value, about))
+    let error = FormatError::new(file, line, 0, "", expected).kind(ErrorKind::Unexplained);
+    FormatError { found, ..error }.remedied(about.remedy()).hints(hints(function, path, value, about))
 }
 
 /// The error about a column that is not used, under strict options.
-pub(super) fn unused_column(file: &str, name: &str) -> ReadError {
+pub(super) fn unused_column(file: &str, name: &str) -> FormatError {
     let found = format!("the field {}", Datum::text(name));
-    let error = ReadError::new(file, 0, 0, &found, only_meaningful_fields());
+    let error = FormatError::new(file, 0, 0, &found, only_meaningful_fields());
     error.kind(ErrorKind::Unexplained).hints([ignoring([name])])
 }
 

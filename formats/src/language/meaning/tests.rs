@@ -202,14 +202,14 @@ fn members_that_nobody_understands_are_named_once() {
     let text = [3, 4, 5].map(write).concat() + "{\"process\":1,\"f\":\"read\",\"value\":1}\n";
     let notes = read(&text, &ReadOptions::new()).notes;
     assert!(
-        matches!(&notes[..], [note] if note.contains("does not use \"shard\" (on 3 lines);")),
+        matches!(&notes[..], [note] if note.to_string().contains("does not use \"shard\" (on 3 lines);")),
         "{notes:?}"
     );
     let text =
         "{:process 1 :type :invoke :f :read :shard 3 :error nil} {:process 1 :type :ok :f :read :value 1}";
     let notes = read(text, &ReadOptions::new()).notes;
     assert!(
-        matches!(&notes[..], [note] if note.contains("does not use \"shard\" (on 1 line);")),
+        matches!(&notes[..], [note] if note.to_string().contains("does not use \"shard\" (on 1 line);")),
         "{notes:?}"
     );
 }
@@ -270,7 +270,7 @@ fn the_newest_may_come_first() {
         assert_eq!(words(&history), "write(null)2 read(null)2");
         let spans: Vec<_> = history.ops().map(|op| (history.start(op), history.end(op))).collect();
         assert_eq!(spans, expected);
-        assert!(notes[0].contains("were put in the order of their"), "{notes:?}");
+        assert!(notes[0].to_string().contains("were put in the order of their"), "{notes:?}");
     }
 }
 

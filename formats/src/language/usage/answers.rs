@@ -26,7 +26,7 @@ use crate::assumption::{Assumption, AssumptionKind};
 
 use super::written::written;
 use super::{Field, Op, Record};
-use crate::error::{ErrorKind, ReadError, shorten};
+use crate::error::{ErrorKind, FormatError, shorten};
 use crate::language::risk::Risk;
 
 use crate::mapping::{Effect, Hint, Mapping, Meaning, Rule, Test};
@@ -297,7 +297,7 @@ pub(super) fn of_creates(
     ops: &[Op],
     file: &str,
     begins_empty: bool,
-) -> Result<Assumption, ReadError> {
+) -> Result<Assumption, FormatError> {
     let creates = responses(rows, ops).filter(|&(call, row, verb)| {
         let is_named_so = call.recorded().and_then(Verb::called) == Some(Verb::PutIfAbsent);
         let has_answer = row.get(Member::Ok).or(row.some(Member::Result)).is_some() || row.meaning.is_some();
@@ -326,7 +326,7 @@ pub(super) fn of_creates(
         {
             let found = format!("a second `{function}` of a key");
             let error =
-                ReadError::new(file, row.line, 0, &found, "an \"ok\" that says whether each one wrote");
+                FormatError::new(file, row.line, 0, &found, "an \"ok\" that says whether each one wrote");
             return Err(error.kind(ErrorKind::Unexplained).hints([Hint::rule("all did", rule(function))]));
         }
     }
@@ -359,7 +359,7 @@ fn come_first(creates: &[&Record], rows: &[Record]) -> bool {
 ///
 /// # Errors
 /// If all return lists, and not only the rows of one column.
-pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<(), ReadError> {
+pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<(), FormatError> {
     let removals = responses(rows, ops)
         .filter(|(.., verb)| matches!(verb, Verb::Is(Function::Dequeue | Function::Pop | Function::Poll)));
     let mut results = removals.filter_map(|(call, row, verb)| Some((row, reply(call, row, verb)?)));
@@ -377,7 +377,7 @@ pub(super) fn refuse_batches(rows: &[Record], ops: &[Op], file: &str) -> Result<
     let when = vec![("f".into(), Test::is(Datum::text(row.recorded().unwrap_or_default())))];
     let rule = Rule { when, then: Effect { each: Some((*field.name).into()), ..Effect::default() } };
 
-    let error = ReadError::new(
+    let error = FormatError::new(
         file,
         row.line,
         0,

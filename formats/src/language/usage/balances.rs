@@ -3,7 +3,7 @@
 use super::apply::{by_key, inside, key_name};
 use super::{Record, keys};
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::{ErrorKind, ReadError, shorten};
+use crate::error::{ErrorKind, FormatError, shorten};
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::{Member, Verb};
 use std::collections::BTreeSet;
@@ -73,7 +73,7 @@ pub(super) fn infer(rows: &[Record], accounts: &Accounts) -> Assumption {
 ///
 /// # Errors
 /// If one does not. The error has a rule for each way to find them in it.
-pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Result<(), ReadError> {
+pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Result<(), FormatError> {
     let Some((row, result)) = odd_reads(rows).next().or_else(|| read_of_no_account(rows, accounts)) else {
         return Ok(());
     };
@@ -91,8 +91,9 @@ pub(super) fn confirm(rows: &[Record], accounts: &Accounts, file: &str) -> Resul
         _ => "",
     };
     let found = format!("`{}`", shorten(&result.to_string()));
-    let error = ReadError::new(file, row.line, 0, "", "the balances of a bank: an integer for each account");
-    Err(ReadError { found, ..error }.kind(ErrorKind::Unexplained).help(help).hints(ways))
+    let error =
+        FormatError::new(file, row.line, 0, "", "the balances of a bank: an integer for each account");
+    Err(FormatError { found, ..error }.kind(ErrorKind::Unexplained).help(help).hints(ways))
 }
 
 fn rule(function: Option<&str>, then: Effect) -> Rule {

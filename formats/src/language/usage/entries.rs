@@ -6,7 +6,7 @@
 use super::answers::{is_error, may};
 use super::apply::{Recorded, inside};
 use super::{Op, Record, spelled_number};
-use crate::error::{Cause, ErrorKind, ReadError, shorten};
+use crate::error::{Cause, ErrorKind, FormatError, shorten};
 use crate::ledger::says_done;
 use crate::mapping::{Mapping, Meaning, Test, Warning};
 use crate::names::{Member, Verb};
@@ -29,16 +29,16 @@ impl IdleEntry {
         Self { entry, target: format!("`{}`", shorten(row.recorded().unwrap_or_default())), line: row.line }
     }
 
-    pub(super) fn error(&self, file: &str) -> ReadError {
+    pub(super) fn error(&self, file: &str) -> FormatError {
         let error =
-            ReadError::new(file, self.line, 0, "", format!("an entry that applies to {}", self.target));
-        ReadError { found: format!("{} in the mapping", self.entry), ..error }
+            FormatError::new(file, self.line, 0, "", format!("an entry that applies to {}", self.target));
+        FormatError { found: format!("{} in the mapping", self.entry), ..error }
             .kind(ErrorKind::Unexplained)
             .help("remove it, or limit it to other records")
             .cause(Cause::Entry)
     }
 
-    pub(super) fn refuse(&self, source: &Source<'_>) -> Result<Warning, ReadError> {
+    pub(super) fn refuse(&self, source: &Source<'_>) -> Result<Warning, FormatError> {
         if source.options.is_strict {
             return Err(self.error(source.name));
         }
@@ -74,7 +74,7 @@ pub(super) fn for_plain_type(
     ops: &[Op],
     file: &str,
     idle: &mut Vec<IdleEntry>,
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let mut first_idle = None;
     let mut has_acted = false;
 

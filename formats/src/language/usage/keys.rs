@@ -2,7 +2,7 @@
 
 use super::{Record, token};
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::{ErrorKind, ReadError, shorten};
+use crate::error::{ErrorKind, FormatError, shorten};
 use crate::json::is_unusual_float;
 use crate::keyed::{Evidence, evidence};
 use crate::language::risk::Risk;
@@ -41,7 +41,7 @@ pub(super) fn has_steps(row: &Record) -> bool {
 ///
 /// # Errors
 /// If some of Jepsen's invocations have a key, and the first that shows it has none.
-pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assumption>, ReadError> {
+pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assumption>, FormatError> {
     let keyed = Assumption::new(AssumptionKind::Layout, Mapping { keyed: Some(true), ..Mapping::default() });
     let mut calls = rows.iter().filter(|row| row.event() == Some(None)).peekable();
     if !source.is_jepsen() {
@@ -54,7 +54,7 @@ pub(super) fn infer(rows: &[Record], source: &Source<'_>) -> Result<Option<Assum
     match calls.by_ref().map(shown).find(|&shown| shown != Evidence::Either) {
         Some(Evidence::Plain) => match calls.find(|row| shown(row) == Evidence::Keyed) {
             Some(row) => {
-                let error = ReadError::new(
+                let error = FormatError::new(
                     source.name,
                     row.line,
                     0,
@@ -106,7 +106,7 @@ pub(super) fn split_for_rules(
     row: &mut Record,
     source: &Source<'_>,
     rules: impl FnOnce(&mut Record),
-) -> Result<(), ReadError> {
+) -> Result<(), FormatError> {
     let is_keyed = source.options.keyed == Some(true);
     let is_split = is_keyed && row.function().is_some() && split(row, source.name).is_ok();
     rules(row);
@@ -122,14 +122,14 @@ pub(super) fn split_for_rules(
 ///
 /// # Errors
 /// If the record needs a pair, and has none.
-pub(super) fn split(row: &mut Record, file: &str) -> Result<(), ReadError> {
+pub(super) fn split(row: &mut Record, file: &str) -> Result<(), FormatError> {
     if row.function().is_none() {
         return Ok(());
     }
     if let Some(key) = row.some(Member::Key).or(row.some(Member::Lock))
         && !matches!(row.get(Member::Value), Some(Datum::List(pair)) if pair.first() == Some(key))
     {
-        let error = ReadError::new(
+        let error = FormatError::new(
             file,
             row.line,
             0,
@@ -193,14 +193,14 @@ fn within(outer: &Datum, step: &Datum) -> Datum {
 }
 
 /// A response may leave out everything except the result of a read.
-fn without_pair(row: &Record, file: &str) -> Result<(), ReadError> {
+fn without_pair(row: &Record, file: &str) -> Result<(), FormatError> {
     let reads = row.verb().is_some_and(|verb| verb.function().returns_value());
     let value = row.get(Member::Value);
     match row.event() {
         Some(Some(outcome)) if outcome != Outcome::Ok || !reads || value.is_none() => Ok(()),
         _ => {
             let found = value.map_or("no value".into(), |value| format!("`{}`", shorten(&value.to_string())));
-            let error = ReadError::new(file, row.line, 0, &found, "a value that is [key value]");
+            let error = FormatError::new(file, row.line, 0, &found, "a value that is [key value]");
             Err(error.kind(ErrorKind::Content).help(
                 say("with ") + Setting::keyed(true) + ", or keys in other values, all values have a key",
             ))

@@ -4,7 +4,7 @@ use super::field::Layouts;
 use super::meanings::Meanings;
 use super::repeats::Repeats;
 use super::{Record, apply, times};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::ReadOptions;
 use crate::mapping::Mapping;
 use tribunal_history::history::Datum;
@@ -38,7 +38,7 @@ impl<'m> FieldMapper<'m> {
         rows: &mut [Record],
         file: &str,
         notes: &mut Vec<String>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         let records = times::Records { rows, repeats: &Repeats::default(), intervals: &mut Vec::new() };
         let mut meanings = Meanings::new(&ReadOptions::new().mapping(self.mapping.clone()), true);
         times::convert(records, &mut meanings, file, notes).map(|_| ())

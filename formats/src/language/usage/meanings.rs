@@ -6,7 +6,7 @@
 use super::Record;
 use super::apply::{self, Recorded};
 use crate::assumption::Assumption;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::format::ReadOptions;
 use crate::mapping::Mapping;
 
@@ -54,8 +54,8 @@ impl Meanings {
     pub(super) fn try_infer<A>(
         &mut self,
         rows: &mut [Record],
-        step: impl FnOnce(&[Record]) -> Result<A, ReadError>,
-    ) -> Result<(), ReadError>
+        step: impl FnOnce(&[Record]) -> Result<A, FormatError>,
+    ) -> Result<(), FormatError>
     where
         A: IntoIterator<Item = Assumption>,
     {

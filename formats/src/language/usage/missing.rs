@@ -4,7 +4,7 @@ use super::field::Field;
 use super::{Record, answers, candidates, functions, variants};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::ledger;
 use crate::mapping::{DURATION, Effect, Hint, Mapping, Place, Rule, TXN, Test};
 use crate::names::{self, Member, Verb};
@@ -57,7 +57,7 @@ pub(super) fn infer(rows: &[Record]) -> Vec<Assumption> {
 }
 
 /// Adds to the error about a record the entries for its unused fields that may be what it lacks. `later` are the records after it.
-pub(crate) fn offer(mut error: ReadError, row: &Record, later: &[Record]) -> ReadError {
+pub(crate) fn offer(mut error: FormatError, row: &Record, later: &[Record]) -> FormatError {
     if error.has_hints() {
         return error;
     }

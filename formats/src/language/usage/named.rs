@@ -37,7 +37,7 @@ use super::entries::IdleEntry;
 use super::meanings::Meanings;
 use super::{Op, Record, answers, flags, functions};
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::header::Header;
 use crate::mapping::{Mapping, Meaning};
 use crate::names::Member;
@@ -51,8 +51,8 @@ use tribunal_history::spec::named::{Call, Returns};
 use types::Type;
 
 /// The error about an operation that fits no call. The caller adds the file.
-fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<Phrase>) -> ReadError {
-    ReadError::new("", line, 0, found.as_ref(), expected).kind(ErrorKind::Call)
+fn wrong_call(line: u64, found: impl AsRef<str>, expected: impl Into<Phrase>) -> FormatError {
+    FormatError::new("", line, 0, found.as_ref(), expected).kind(ErrorKind::Call)
 }
 
 /// Translates the history to tribunal's words if it is of such a type, and returns the type's name. `own` are the candidates
@@ -68,7 +68,7 @@ pub(super) fn settle(
     (header, initial): (Option<&Header>, &[Datum]),
     meanings: &mut Meanings,
     (notes, advice, idle): (&mut Vec<String>, &mut Vec<Message>, &mut Vec<IdleEntry>),
-) -> Result<Option<String>, ReadError> {
+) -> Result<Option<String>, FormatError> {
     let named = spec.and_then(SpecKind::named);
     let (is_asked, has_header) = (named.is_some() || spec.is_some() && !own.is_empty(), header.is_some());
     let built_in = match spec {
@@ -214,7 +214,7 @@ pub(super) fn settle(
 }
 
 /// Clients name the queue or the group when they send, but often not when they receive. Those would be two queues here.
-fn same_keys(heard: &[Heard<'_>]) -> Result<(), ReadError> {
+fn same_keys(heard: &[Heard<'_>]) -> Result<(), FormatError> {
     match (heard.iter().find(|op| op.key.is_some()), heard.iter().find(|op| op.key.is_none())) {
         (Some(with), Some(without)) => Err(wrong_call(
             without.line,
@@ -234,8 +234,8 @@ fn choose<'a>(
     kinds: &[Type<'a>],
     heard: &[Heard<'_>],
     words: &BTreeSet<String>,
-) -> Result<(Type<'a>, Vec<Reading>), ReadError> {
-    let (mut chosen, mut wrong): (Option<(Type<'a>, Vec<Reading>)>, Option<ReadError>) = (None, None);
+) -> Result<(Type<'a>, Vec<Reading>), FormatError> {
+    let (mut chosen, mut wrong): (Option<(Type<'a>, Vec<Reading>)>, Option<FormatError>) = (None, None);
     for &kind in kinds {
         match (read_as(kind, heard, words), &chosen) {
             // The type that fits longest is most likely meant.
@@ -255,9 +255,13 @@ fn choose<'a>(
 }
 
 /// The call of each operation. Operations that have the same word and the same kind of arguments are the same call.
-fn read_as(kind: Type<'_>, heard: &[Heard<'_>], words: &BTreeSet<String>) -> Result<Vec<Reading>, ReadError> {
+fn read_as(
+    kind: Type<'_>,
+    heard: &[Heard<'_>],
+    words: &BTreeSet<String>,
+) -> Result<Vec<Reading>, FormatError> {
     let definition = kind.definition;
-    let named = |error: ReadError| ReadError {
+    let named = |error: FormatError| FormatError {
         expected: error.expected + format!("; see `tribunal specs {}`", kind.option()),
         ..error
     };

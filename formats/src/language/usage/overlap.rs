@@ -5,7 +5,7 @@
 use super::apply::key_name;
 use super::zeros::reads;
 use super::{Op, Record};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::names::{self, Member};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ struct Client {
 ///
 /// # Errors
 /// If a response fits several calls, or none.
-pub(super) fn pairs(rows: &[Record], file: &str) -> Result<Vec<Op>, ReadError> {
+pub(super) fn pairs(rows: &[Record], file: &str) -> Result<Vec<Op>, FormatError> {
     let has_ids = share_ids(rows);
 
     // For each client, the places of its calls in flight by their ids.
@@ -107,7 +107,7 @@ fn answered(response: &Record, open: &[usize], rows: &[Record]) -> Option<usize>
     fitting.all(|other| own.is_some() && rows[open[other]].request() == own).then_some(first)
 }
 
-fn unclear(response: &Record, file: &str) -> ReadError {
+fn unclear(response: &Record, file: &str) -> FormatError {
     let expected = "an \"id\" on both events, which says which of its client's calls in flight it belongs to";
-    ReadError::new(file, response.line, 0, "a response", expected).kind(ErrorKind::Unexplained)
+    FormatError::new(file, response.line, 0, "a response", expected).kind(ErrorKind::Unexplained)
 }

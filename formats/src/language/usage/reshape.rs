@@ -2,15 +2,15 @@
 
 use super::field::{Field, Layouts};
 use super::{Op, Record, apply, pairs};
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::json::object;
 use crate::names::{Member, Verb};
 use crate::recording::Source;
 use tribunal_history::history::{Datum, Function};
 
 /// An error about an entry of the mapping that these records do not fit.
-pub(super) fn misfit(file: &str, line: u64, found: &str, entry: &str, expected: &str) -> ReadError {
-    ReadError::new(file, line, 0, found, format!("{expected}, because the mapping has {entry}"))
+pub(super) fn misfit(file: &str, line: u64, found: &str, entry: &str, expected: &str) -> FormatError {
+    FormatError::new(file, line, 0, found, format!("{expected}, because the mapping has {entry}"))
         .kind(ErrorKind::Unexplained)
         .cause(Cause::Entry)
 }
@@ -28,7 +28,7 @@ pub(super) fn nested(
     path: &str,
     layouts: &mut Layouts,
     source: &Source<'_>,
-) -> Result<Vec<Record>, ReadError> {
+) -> Result<Vec<Record>, FormatError> {
     let (file, mapping) = (source.name, &source.options.mapping);
     if !rows.is_empty() && !rows.iter().any(|row| apply::has(row, path)) {
         return Err(misfit(file, 0, "no record with that field", &each_entry(path), "a list of operations"));
@@ -111,7 +111,11 @@ pub(super) fn keep_part(rows: &mut Vec<Record>, spec: Option<&str>) {
 ///
 /// # Errors
 /// If a batch is an invocation or a response.
-pub(super) fn batches(rows: &mut Vec<Record>, file: &str, notes: &mut Vec<String>) -> Result<(), ReadError> {
+pub(super) fn batches(
+    rows: &mut Vec<Record>,
+    file: &str,
+    notes: &mut Vec<String>,
+) -> Result<(), FormatError> {
     if rows.iter().all(|row| row.fate.as_ref().is_none_or(|fate| fate.each.is_none())) {
         return Ok(());
     }

@@ -6,7 +6,7 @@
 use super::record::Attempt;
 use super::{Op, Record, apply, keys, overlap, pairs};
 use crate::clock::Typed;
-use crate::error::{Cause, ErrorKind, ReadError, shorten};
+use crate::error::{Cause, ErrorKind, FormatError, shorten};
 use crate::mapping::{Mapping, Place, Warning};
 use crate::names::{Member, Verb};
 use crate::recording::Source;
@@ -119,7 +119,7 @@ struct Try {
 
 /// # Errors
 /// If the attempts of a request differ in what they ask for, or in a successful result.
-pub(super) fn join(rows: &mut Vec<Record>, source: &Source<'_>) -> Result<Retries, ReadError> {
+pub(super) fn join(rows: &mut Vec<Record>, source: &Source<'_>) -> Result<Retries, FormatError> {
     let requests = requests(rows);
     let mut retries = Retries { renamed: renamed(rows, &requests), ..Retries::default() };
     let (mut ops, mut is_dropped) = (Vec::new(), vec![false; rows.len()]);
@@ -211,12 +211,12 @@ fn renamed(rows: &[Record], requests: &[Vec<Try>]) -> Option<[u64; 2]> {
     None
 }
 
-fn confirm_same(rows: &[Record], attempts: &[Try], file: &str) -> Result<(), ReadError> {
+fn confirm_same(rows: &[Record], attempts: &[Try], file: &str) -> Result<(), FormatError> {
     let error = |first: &Try, other: &Try, what: &str| {
         let id = id(rows, first.op).map(|id| shorten(&id.to_string())).unwrap_or_default();
         let why = format!(", because both are attempts of the request {id}");
         let expected = say("that of ") + at_line(rows[first.op.call].line) + why;
-        let error = ReadError::new(file, rows[other.op.call].line, 0, &format!("another {what}"), expected);
+        let error = FormatError::new(file, rows[other.op.call].line, 0, &format!("another {what}"), expected);
         error.kind(ErrorKind::Unexplained).cause(Cause::Entry)
     };
 

@@ -3,7 +3,7 @@
 use super::{Op, Record, keys, responses};
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::Typed;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::language::count;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping};
@@ -34,10 +34,11 @@ pub(super) fn orphans(rows: &[Record]) -> Vec<usize> {
 ///
 /// # Errors
 /// If one does.
-pub(super) fn confirm(rows: &[Record], orphans: &[usize], file: &str) -> Result<(), ReadError> {
+pub(super) fn confirm(rows: &[Record], orphans: &[usize], file: &str) -> Result<(), FormatError> {
     let Some(&at) = orphans.iter().find(|&&at| responses::has_start(&rows[at])) else { return Ok(()) };
     let found = "a response with a start of its own";
-    let error = ReadError::new(file, rows[at].line, 0, found, "its invocation, as other operations have one");
+    let error =
+        FormatError::new(file, rows[at].line, 0, found, "its invocation, as other operations have one");
     Err(error.kind(ErrorKind::Unexplained).help("a history has operation lines or event lines, never both"))
 }
 

@@ -15,7 +15,7 @@ pub(super) use merge::{merge, step_name};
 
 use super::{Op, Record, reshape};
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::mapping::{MARKERS, Mapping, Place, TXN};
 use crate::names::Member;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -227,9 +227,9 @@ impl Transactions {
     ///
     /// # Errors
     /// If the records are invocations and responses.
-    pub(super) fn share_outcomes(&self, rows: &mut Vec<Record>, file: &str) -> Result<(), ReadError> {
+    pub(super) fn share_outcomes(&self, rows: &mut Vec<Record>, file: &str) -> Result<(), FormatError> {
         if let Some(event) = rows.iter().find(|row| row.event() == Some(None)) {
-            let error = ReadError::new(
+            let error = FormatError::new(
                 file,
                 event.line,
                 0,

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::{Typed, Unit};
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::Format;
 use crate::header::Header;
 use crate::language::count;
@@ -41,7 +41,7 @@ pub(crate) struct Interpretation {
     /// The name of its data type, if the calls of that type are identified by name.
     pub(crate) kind: Option<String>,
     /// If such a type has most of the history's functions, the first function that it lacks.
-    pub(crate) near: Option<ReadError>,
+    pub(crate) near: Option<FormatError>,
     /// The user's mapping, and what was inferred so far.
     pub(crate) meanings: Meanings,
     /// How its times were written, if they were converted.
@@ -125,7 +125,7 @@ impl Interpretation {
         &mut self,
         source: &Source<'_>,
         header: Option<&Header>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         self.initial.extend(entries::words_that_are_values(&source.options.mapping));
         self.take_steps(source, header)?;
 
@@ -136,9 +136,9 @@ impl Interpretation {
         Ok(())
     }
 
-    fn take_steps(&mut self, source: &Source<'_>, header: Option<&Header>) -> Result<(), ReadError> {
+    fn take_steps(&mut self, source: &Source<'_>, header: Option<&Header>) -> Result<(), FormatError> {
         let spec = source.options.spec.as_deref().or_else(|| header?.spec.as_deref());
-        let of_call = |error| ReadError { file: source.name.into(), ..error };
+        let of_call = |error| FormatError { file: source.name.into(), ..error };
 
         self.apply_given(source, header)?;
         let own = named::own_types(&self.rows, source.options, spec);
@@ -200,7 +200,7 @@ impl Interpretation {
         }
 
         if let Some(row) = self.rows.iter().find(|row| results::has_two_outcomes(row)) {
-            let error = ReadError::new(source.name, row.line, 0, "two outcomes that differ", "one");
+            let error = FormatError::new(source.name, row.line, 0, "two outcomes that differ", "one");
             return Err(error
                 .kind(ErrorKind::Content)
                 .help("leave the wrong one out, or ignore it in the mapping"));
@@ -219,7 +219,7 @@ impl Interpretation {
     }
 
     /// Joins the attempts of each request.
-    fn join_retries(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+    fn join_retries(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
         retries::note_arguments(&mut self.rows, source.options.definition(self.kind.as_deref()));
         self.retries = retries::join(&mut self.rows, source)?;
 
@@ -292,7 +292,7 @@ impl Interpretation {
         source: &Source<'_>,
         has_header: bool,
         spec: Option<&str>,
-    ) -> Result<bool, ReadError> {
+    ) -> Result<bool, FormatError> {
         self.meanings.infer(&mut self.rows, |rows, _| [statements::markers(rows)]);
         let has_markers = self.rows.iter().any(|row| statements::marker_of(row).is_some());
         let has_ids = self.rows.iter().any(|row| statements::id(row).is_some());
@@ -335,7 +335,7 @@ impl Interpretation {
                 let row = &self.rows[op.call];
                 let name = row.function().unwrap_or_default();
                 let (expected, mut remedies) = names::unknown_function(name);
-                let error = ReadError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
+                let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
                 remedies.push(Remedy::new("the statements around a transaction are begin, commit and abort"));
                 return Err(error
                     .kind(ErrorKind::Unexplained)
@@ -361,7 +361,7 @@ impl Interpretation {
         source: &Source<'_>,
         header: Option<&Header>,
         spec: Option<&str>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         if self.meanings.mapping().keyed.is_none() && !self.meanings.mapping().is_complete {
             if let Some(keyed) = keys::infer(&self.rows, source)? {
                 self.meanings.list(keyed);
@@ -432,7 +432,7 @@ impl Interpretation {
         ops: &[Op],
         has_header: bool,
         spec: Option<&str>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         if self.meanings.mapping().zeros.is_none() {
             self.meanings.infer(&mut self.rows, |rows, _| zeros::infer(rows, source.format, &self.initial));
         }
@@ -462,7 +462,7 @@ impl Interpretation {
         ops: &[Op],
         header: Option<&Header>,
         spec: Option<&str>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         // A history with a header and only tribunal's names means exactly what these names say.
         let is_ours = |row: &Record| row.function().is_none_or(|name| Function::from_name(name).is_some());
         // Our `remove` takes an element. That of a map has only its key.
@@ -483,7 +483,7 @@ impl Interpretation {
             });
         if let Some((row, (name, meant))) = unmapped.filter(|_| self.meanings.mapping().is_complete) {
             let expected = "a standard function, because the mapping has infer = false";
-            let error = ReadError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
+            let error = FormatError::new(source.name, row.line, 0, &format!("`{name}`"), expected);
             return Err(error
                 .kind(ErrorKind::Unexplained)
                 .hints([Hint::function(name, meant)])
@@ -493,7 +493,12 @@ impl Interpretation {
         Ok(())
     }
 
-    fn infer_results(&mut self, source: &Source<'_>, ops: &[Op], has_header: bool) -> Result<(), ReadError> {
+    fn infer_results(
+        &mut self,
+        source: &Source<'_>,
+        ops: &[Op],
+        has_header: bool,
+    ) -> Result<(), FormatError> {
         let Self { rows, meanings, initial, notes, is_sample, .. } = self;
 
         // In Jepsen's and Maelstrom's workloads of independent keys, `:fail` is all that counts.

@@ -9,7 +9,7 @@ pub(super) use census::Census;
 use super::zeros::reads;
 use super::{Interpretation, Record, keys};
 use crate::assumption::AssumptionKind;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::ledger;
 use crate::mapping::{Mapping, TXN, is_within, last_part};
 use crate::names::{Member, Verb};
@@ -29,14 +29,14 @@ enum Called<'r> {
 }
 
 /// Makes a history of some standard records, as a data type.
-pub(crate) type ReadAlone<'a> = &'a dyn Fn(&[Record], Option<&str>) -> Result<History, ReadError>;
+pub(crate) type ReadAlone<'a> = &'a dyn Fn(&[Record], Option<&str>) -> Result<History, FormatError>;
 
 /// What has become of the records of a census. `error` is the one at which the steps have stopped.
 pub(super) fn found(
     census: &Census,
     done: &Interpretation,
     source: &Source<'_>,
-    error: Option<&ReadError>,
+    error: Option<&FormatError>,
     read: ReadAlone<'_>,
 ) -> Found {
     let fields = fields(census, done);

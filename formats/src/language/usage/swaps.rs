@@ -5,7 +5,7 @@ use super::results::found;
 use super::written::{arguments, written};
 use super::{Op, Record};
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::language::quoted;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Meaning, Test};
@@ -67,7 +67,7 @@ pub(super) fn of_found(
     rows: &[Record],
     ops: &[Op],
     source: &Source<'_>,
-) -> Result<Option<Assumption>, ReadError> {
+) -> Result<Option<Assumption>, FormatError> {
     let doubtful = responses(rows, ops).filter(|(call, row, _)| loses_its_flag(call, row));
     let Some((call, first, _)) = doubtful.clone().next() else { return Ok(None) };
     let name = first.field(Member::Result).map_or(Member::Value.name(), |field| &field.name);
@@ -75,7 +75,7 @@ pub(super) fn of_found(
 
     let mut incomplete = doubtful.clone().filter(|(call, ..)| arguments(call)[0].is_none());
     if let Some((call, ..)) = incomplete.find(|(_, row, _)| row.get(Member::Ok) != Some(NO)) {
-        let error = ReadError::new(
+        let error = FormatError::new(
             source.name,
             call.line,
             0,

@@ -183,14 +183,14 @@ fn an_error_in_the_place_of_a_result_leaves_it_open() {
 fn a_text_that_counts_as_nothing_is_named() {
     let text = told(&[r#""f":"write","value":null"#, r#""f":"read","value":"null""#], false);
     let notes = read(&text).notes;
-    assert!(notes.iter().any(|note| note.contains(r#"read "null" as null"#)), "{notes:?}");
+    assert!(notes.iter().any(|note| note.to_string().contains(r#"read "null" as null"#)), "{notes:?}");
 }
 
 #[test]
 fn what_could_be_an_answer_marks_its_operation() {
     let marked = |fields: &str| {
         let Recording { history, notes, .. } = read(&told(&[WROTE, fields], false));
-        assert!(notes.iter().any(|note| note.contains("\"worked\"")), "{notes:?}");
+        assert!(notes.iter().any(|note| note.to_string().contains("\"worked\"")), "{notes:?}");
         let history = history.unwrap();
         crate::Assumption::all(&history)
             .iter()

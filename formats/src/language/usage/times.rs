@@ -24,7 +24,7 @@ pub(crate) use uneven::has_coarse_ends;
 use super::meanings::Meanings;
 use crate::assumption::{Assumption, AssumptionKind};
 use crate::clock::factor;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Mapping, Units};
 use columns::Column;
@@ -69,7 +69,7 @@ pub(super) fn convert(
     meanings: &mut Meanings,
     file: &str,
     notes: &mut Vec<String>,
-) -> Result<Option<Converted>, ReadError> {
+) -> Result<Option<Converted>, FormatError> {
     let given = meanings.mapping().units;
     let mut assumed =
         Assumption::new(AssumptionKind::TimeUnit, Mapping { units: given, ..Mapping::default() });
@@ -77,11 +77,12 @@ pub(super) fn convert(
     let decided = decide(&mut records, meanings.mapping(), &mut assumed, notes);
     meanings.list(assumed);
     decided.map_err(|Unclear { row, found, expected, readings }| {
-        let error = ReadError::new(file, records.row(row).line, 0, "", expected).kind(ErrorKind::Unexplained);
+        let error =
+            FormatError::new(file, records.row(row).line, 0, "", expected).kind(ErrorKind::Unexplained);
         let hint = |(case, units): (String, Units)| {
             Hint::new(case, Mapping { units: units.or(given), ..Mapping::default() })
         };
-        ReadError { found, ..error }.hints(readings.into_iter().map(hint))
+        FormatError { found, ..error }.hints(readings.into_iter().map(hint))
     })
 }
 

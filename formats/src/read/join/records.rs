@@ -1,7 +1,7 @@
 //! Writes the objects, maps and rows of several files as JSON Lines, and remembers where each was.
 
 use super::super::envelope;
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::input::Input;
 use crate::json::object::members;
@@ -39,7 +39,7 @@ struct File<'a, 'o> {
     /// The field for records that name no process.
     process: String,
     first: Option<First>,
-    error: Option<ReadError>,
+    error: Option<FormatError>,
 }
 
 /// What the first operation of a file shows.
@@ -66,7 +66,12 @@ impl<'o> Records<'o> {
     }
 
     /// Adds a file. If its first operation names no process, all of them are this one's.
-    pub(super) fn add(&mut self, input: &mut Input<'_>, name: &str, process: &str) -> Result<(), ReadError> {
+    pub(super) fn add(
+        &mut self,
+        input: &mut Input<'_>,
+        name: &str,
+        process: &str,
+    ) -> Result<(), FormatError> {
         let options = self.options;
         let format = super::super::mapped::detect(input, name, options)?.or(options.format);
         let detected = format.map_or_else(|| detect::detect(input, name), Ok);
@@ -112,7 +117,7 @@ impl<'o> Records<'o> {
 }
 
 impl File<'_, '_> {
-    fn scan(&mut self, input: &mut Input<'_>, format: Format) -> Result<(), ReadError> {
+    fn scan(&mut self, input: &mut Input<'_>, format: Format) -> Result<(), FormatError> {
         let name = self.name;
         let scanned = match format {
             Format::Native | Format::JepsenJson | Format::Porcupine | Format::Log => {
@@ -178,7 +183,7 @@ impl File<'_, '_> {
     /// Like `object`, for a record that was in another syntax.
     fn converted(&mut self, line: u64, text: &str) -> bool {
         self.object(line, text).unwrap_or_else(|fault| {
-            self.error = Some(ReadError { column: 0, ..fault.error(self.name, line, 0, text) });
+            self.error = Some(FormatError { column: 0, ..fault.error(self.name, line, 0, text) });
             false
         })
     }
@@ -240,10 +245,10 @@ impl table::Body for File<'_, '_> {
 }
 
 /// Whether the input ends within its last line.
-fn is_torn(error: &ReadError, input: &Input<'_>) -> bool {
+fn is_torn(error: &FormatError, input: &Input<'_>) -> bool {
     error.is(Cause::Unfinished) && !input.bytes().trim_ascii_start().contains(&b'\n')
 }
 
-fn refusal(file: &str, line: u64, found: &str, expected: impl Into<Phrase>) -> ReadError {
-    ReadError::new(file, line, 0, found, expected).kind(ErrorKind::Content)
+fn refusal(file: &str, line: u64, found: &str, expected: impl Into<Phrase>) -> FormatError {
+    FormatError::new(file, line, 0, found, expected).kind(ErrorKind::Content)
 }

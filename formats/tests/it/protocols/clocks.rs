@@ -3,8 +3,9 @@
 use super::{config, read, verdict};
 use proptest::prelude::*;
 use serde_json::json;
-use tribunal_checker::engine::{Options, ProfileAnswer, profile};
+use tribunal_checker::engine::{Options, ProfileAnswer};
 use tribunal_checker::model::Model;
+use tribunal_checker::testing::full_profile;
 use tribunal_formats::{Format, write};
 
 #[derive(Clone, Copy, Debug)]
@@ -122,7 +123,7 @@ proptest! {
         let text = ops.iter().fold("{\"tribunal\":1,\"initial\":0}\n".to_owned(), |text, op| format!("{text}{}\n", line(op)));
         let mut written = Vec::new();
         write(&read(&text).unwrap(), Format::Native, &mut written).unwrap();
-        let all = profile(&read(std::str::from_utf8(&written).unwrap()).unwrap(), &[], &Options::default()).unwrap();
+        let all = full_profile(&read(std::str::from_utf8(&written).unwrap()).unwrap(), &[], &Options::default()).unwrap();
         for model in ["sequential", "causal", "causal-weak", "causal-convergent", "mr", "ryw", "mr+mw", "ryw+wfr", "ryw+mw", "mr+wfr", "mr+ryw+mw+wfr"] {
             let expected = by_definition(&ops, &[], model);
             prop_assert_eq!(verdict(&text, model), Ok(expected), "{}\n{}", model, text);

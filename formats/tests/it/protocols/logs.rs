@@ -99,7 +99,7 @@ fn a_bad_log_harms_no_other_and_long_ones_are_read_whole() {
     let all = read_bytes(text.as_bytes(), "test", &ReadOptions::new()).unwrap();
     assert_eq!(all[0].history.as_ref().unwrap_err().line, 2);
     assert_eq!(all[1].history.as_ref().unwrap().len(), 20_000);
-    assert_eq!(all[1].notes, ["line 20004 is cut off, and was left out"]);
+    assert_eq!(all[1].notes, ["line 20004 is cut off, and was left out".into()]);
 }
 
 #[test]

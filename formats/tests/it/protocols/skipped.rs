@@ -22,7 +22,11 @@ fn unused_fields_are_notes_or_errors_until_they_are_ignored() {
     {
         let entry = format!("ignore = [\"{name}\"]");
         let notes = &read(&text, "", false)[0].notes;
-        assert!(notes[0].starts_with("the check does not use") && notes[0].ends_with(&entry), "{notes:?}");
+        assert!(
+            notes[0].to_string().starts_with("the check does not use")
+                && notes[0].to_string().ends_with(&entry),
+            "{notes:?}"
+        );
 
         let error = read(&text, "", true).remove(0).history.unwrap_err();
         assert!(error.line > 0 && error.to_string().ends_with(&entry), "{error}");
@@ -53,7 +57,10 @@ fn a_title_changes_nothing() {
             assert_eq!(is_consistent(format!("{title}{text}").as_bytes()), Ok(expected), "{title}");
         }
         let schedule = read(&format!("{title}r1(A) w2(A) c2 c1\n"), "", false).remove(0);
-        assert!(schedule.history.unwrap().len() == 2 && schedule.notes[0].contains("title"), "{title}");
+        assert!(
+            schedule.history.unwrap().len() == 2 && schedule.notes[0].to_string().contains("title"),
+            "{title}"
+        );
     }
     assert!(is_consistent(format!("bgin T2\n{}", log(2)).as_bytes()).is_err());
 }

@@ -7,7 +7,7 @@ use crate::clocked::clocked;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
 use tribunal_checker::advice::{Message, Setting};
-use tribunal_checker::engine::{Options, check_for};
+use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
@@ -60,7 +60,7 @@ pub(super) fn advice(history: &History, model: Model, spec: SpecKind, wrong: &[O
 pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let options = Options { spec: Some(spec), limits, ..Options::default() };
-    let holds = check_for(Purpose::VERDICT, &clocked(history, model, 0), model, &options)
+    let holds = check(&clocked(history, model, 0), model, Request::new(&options, Purpose::VERDICT))
         .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)));
 
     #[cfg(feature = "formats")]

@@ -7,7 +7,7 @@ use crate::clocked::clocked;
 use std::borrow::Cow;
 use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::certificate::{OneStep, Refutation};
-use tribunal_checker::engine::{Options, check_for};
+use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
@@ -34,7 +34,10 @@ pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation)
         settle = early.checked_mul(2).filter(|&longer| settle < longer && longer < limit)?;
 
         let options = Options { spec: Some(spec), settle, ..Options::default() };
-        match check_for(Purpose::ANSWER.briefly(), &history, Model::Eventual, &options).ok()?.verdict {
+        match check(&history, Model::Eventual, Request::new(&options, Purpose::ANSWER.briefly()))
+            .ok()?
+            .verdict
+        {
             Verdict::Consistent(_) => {
                 let option = Setting::SETTLE.with_length(&history.duration(settle).replace(' ', ""), settle);
                 let opening = say("the store may still have been converging: with ");

@@ -158,7 +158,7 @@ impl Claim<'_> {
         for other in rest {
             note = note + ", or as " + other.meaning().clone();
         }
-        Ok(Some(Note::advised(Note::GuessedType, Message::new(note))))
+        Ok(Some(Note::guessed_type(Message::new(note))))
     }
 }
 

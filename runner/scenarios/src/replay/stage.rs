@@ -15,6 +15,8 @@ use tribunal_runner::Error;
 pub(super) struct Stage<'a> {
     database: &'a Database,
     catalog: &'a Catalog,
+    /// The name of the script.
+    pub(super) file: &'a str,
     player: Player,
     tables: Tables<'a>,
     /// The sessions that the last run may have changed.
@@ -26,10 +28,11 @@ pub(super) struct Stage<'a> {
 }
 
 impl<'a> Stage<'a> {
-    pub(super) fn new(database: &'a Database, catalog: &'a Catalog, player: Player) -> Self {
+    pub(super) fn new(database: &'a Database, catalog: &'a Catalog, file: &'a str, player: Player) -> Self {
         Self {
             database,
             catalog,
+            file,
             player,
             tables: Tables::new(catalog, database.syntax()),
             changed: BTreeSet::new(),
@@ -53,15 +56,16 @@ impl<'a> Stage<'a> {
                 if sets_escapes
                     || first_row(&mut self.player, query).ok().flatten() != Some(vec![Some(result.into())])
                 {
-                    return Err(line.error("a backslash stands before a quote, and the session's settings may give it another meaning; write the string without that",
+                    return Err(line.error(self.file, "a backslash stands before a quote, and the session's settings may give it another meaning; write the string without that",
                     ));
                 }
             }
 
             if self.database.is_pooled() && line.has_verb(&["set", "reset"]) && line.may_change_session() {
-                return Err(
-                    line.error("behind a pooler, this setting would not last; use SET LOCAL or --init-sql")
-                );
+                return Err(line.error(
+                    self.file,
+                    "behind a pooler, this setting would not last; use SET LOCAL or --init-sql",
+                ));
             }
         }
         Ok(())
@@ -76,7 +80,7 @@ impl<'a> Stage<'a> {
 
         self.changed = self.sessions_to_replace(&script);
         for line in &script.setup {
-            self.set_up(line).map_err(|error| line.error(&one_line(&error.to_string())))?;
+            self.set_up(line).map_err(|error| line.error(self.file, &one_line(&error.to_string())))?;
         }
         self.check_one_table(&script)?;
 
@@ -130,7 +134,8 @@ impl<'a> Stage<'a> {
             Some(line) if matches!(self.catalog.look_up(&mut self.player, &other), Ok(Lookup::Found(_))) => {
                 let session = &script.sessions[line.session];
                 let cause = format!("{session} would use {other}, but the set-up has created {created}");
-                Err(line.error(&format!("{cause}; give its setting to all sessions with --init-sql")))
+                Err(line
+                    .error(self.file, &format!("{cause}; give its setting to all sessions with --init-sql")))
             }
             _ => Ok(()),
         }

@@ -24,9 +24,9 @@ pub(crate) struct Line {
 }
 
 impl Line {
-    /// An error about it.
-    pub(crate) fn error(&self, message: &str) -> String {
-        format!("line {}: {message}", self.number)
+    /// An error about it. `file` is the name of its script.
+    pub(crate) fn error(&self, file: &str, message: &str) -> String {
+        format!("{file}:{}: {message}", self.number)
     }
 
     pub(crate) fn expects_error(&self) -> bool {

@@ -19,7 +19,7 @@ pub(super) type Pieces<'a> = (Vec<Piece<'a>>, Option<(usize, String)>);
 pub(super) fn split(text: &str, syntax: Syntax) -> Result<Pieces<'_>, ScriptError> {
     let mut splitter = Splitter {
         syntax,
-        rest: text.trim_start_matches('\u{feff}'),
+        rest: text,
         line: 1,
         pieces: Vec::new(),
         model: None,

@@ -2,11 +2,11 @@
 
 use crate::sentences::blame::is_guilty;
 use crate::sentences::violations::Violation;
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::history::{Datum, Function, History, OpId, Outcome, Value};
-use tribunal::checker::model::Model;
-use tribunal::checker::spec::{Decoder, object_of};
-use tribunal::checker::verdict::Verdict;
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
+use tribunal_checker::model::Model;
+use tribunal_checker::spec::{Decoder, object_of};
+use tribunal_checker::verdict::Verdict;
 use tribunal_claims::{
     Anomaly, Arrow, At, Because, Claim, Counterexample, Forced, Ground, Held, Hint, Legal, Order, Reason,
     Row, Scope, Split, altered, prefix,

@@ -3,16 +3,19 @@
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, ProfileAnswer as Answer, check, profile};
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{Format, ReadOptions, read_bytes, write};
-use tribunal::{Certificate, Model, ShrinkOptions, shrink};
+use tribunal::Model;
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, ProfileAnswer as Answer, check};
+use tribunal_checker::shrink::{ShrinkOptions, shrink};
+use tribunal_checker::testing::full_profile;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, transactions};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
+use tribunal_formats::{Format, ReadOptions, read_bytes, write};
 use tribunal_tiers::cases;
 
 pub(crate) const MODELS: &[&str] = &[
@@ -218,7 +221,7 @@ pub(crate) fn other_doors(text: &str, models: &[&str]) -> Vec<String> {
         verdicts.insert(model.to_string(), matches!(judgement.verdict, Verdict::Consistent(_)));
     }
     let profiled =
-        profile(history, &[], &Options::default()).map(|profile| profile.entries).unwrap_or_default();
+        full_profile(history, &[], &Options::default()).map(|profile| profile.entries).unwrap_or_default();
     for entry in profiled {
         let (name, holds) = (entry.model.to_string(), entry.answer == Answer::Holds);
         if verdicts.get(&name).is_some_and(|&is| is != holds) {

@@ -3,12 +3,12 @@
 use serde_json::Value;
 use std::collections::BTreeMap;
 use tribunal::History;
-use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::versions::{Limits, claims, log, stream};
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::Random;
 use tribunal_definitions::logs::{broker, mutate::mutate, stream_server, text};
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
+use tribunal_versions::{Limits, claims, log, stream};
 
 fn read(lines: &[Value]) -> Option<History> {
     read_bytes(text(lines).as_bytes(), "case", &ReadOptions::new()).ok()?.remove(0).history.ok()

@@ -6,18 +6,19 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fs;
 use std::sync::Mutex;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::certificate::{Certificate, Refutation};
-use tribunal::checker::spec::SpecKind;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::spec::Registers;
-use tribunal::{Calls, Limits, Model, check};
+use tribunal::testing::{Limits, check};
+use tribunal::{Calls, Model};
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::certificate::{Certificate, Refutation};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, longer};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 /// Runs the program, and gives its exit code and what it printed.
@@ -25,7 +26,7 @@ pub(crate) fn run(args: &[&str], input: &str) -> (i32, String) {
     let (mut output, mut errors) = (Vec::new(), Vec::new());
     let input = std::io::Cursor::new(input.as_bytes().to_vec());
     let args = ["tribunal"].iter().chain(args);
-    let code = tribunal::cli::run(args, input, &mut output, &mut errors);
+    let code = tribunal_cli::run(args, input, &mut output, &mut errors);
     (code, String::from_utf8([output, errors].concat()).expect("it prints text"))
 }
 

@@ -3,12 +3,12 @@
 use super::hard::{generated, history, holds};
 use serde_json::{Value, json};
 use tribunal::Model;
-use tribunal::checker::certificate::Certificate;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::history::History;
-use tribunal::checker::limits::Procedures;
-use tribunal::checker::verdict::Verdict;
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::history::History;
+use tribunal_checker::limits::Procedures;
+use tribunal_checker::verdict::Verdict;
 
 /// A correct run, with some more operations spread over its second half. Each has a client of its own, and
 /// they lie far apart.
@@ -68,7 +68,7 @@ fn the_report_counts_the_changes_and_the_writes() {
     let lines: String = timeouts_and_reads(7, 8).iter().map(|line| format!("{line}\n")).collect();
     let mut report = Vec::new();
     let input = std::io::Cursor::new(lines);
-    let code = tribunal::cli::run(["tribunal", "check", "-"], input, &mut report, &mut Vec::new());
+    let code = tribunal_cli::run(["tribunal", "check", "-"], input, &mut report, &mut Vec::new());
 
     let report = Vec::from_iter(std::str::from_utf8(&report).unwrap().split_whitespace()).join(" ");
     assert_eq!(code, 1, "{report}");

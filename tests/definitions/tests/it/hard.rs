@@ -3,19 +3,19 @@
 use rayon::prelude::*;
 use serde_json::{Value, json};
 use tribunal::Model;
-use tribunal::checker::certificate::Certificate;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::history::History;
-use tribunal::checker::limits::Procedures;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::history::History;
+use tribunal_checker::limits::Procedures;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::generate::Random;
+use tribunal_formats::{ReadOptions, read_bytes};
 
 pub(super) fn generated(options: &str) -> Vec<Value> {
     let (mut text, mut errors) = (Vec::new(), Vec::new());
     let args = ["tribunal", "generate"].into_iter().chain(options.split(' '));
-    let code = tribunal::cli::run(args, std::io::empty(), &mut text, &mut errors);
+    let code = tribunal_cli::run(args, std::io::empty(), &mut text, &mut errors);
     assert_eq!(code, 0, "{options}: {}", String::from_utf8_lossy(&errors));
     serde_json::Deserializer::from_slice(&text).into_iter().map(Result::unwrap).collect()
 }
@@ -351,7 +351,7 @@ fn a_wrong_empty_answer_is_found_by_counting_and_explained() {
         lines[deepest]["value"] = Value::Null;
         let text: String = lines.iter().map(|line| format!("{line}\n")).collect();
         let (mut report, args) = (Vec::new(), ["tribunal", "check", "--memory", "256MB", "-"]);
-        let code = tribunal::cli::run(args, std::io::Cursor::new(text), &mut report, &mut Vec::new());
+        let code = tribunal_cli::run(args, std::io::Cursor::new(text), &mut report, &mut Vec::new());
         let report = String::from_utf8(report).unwrap();
         assert!(
             code == 1 && report.contains("empty, but") && report.contains("was in it"),
@@ -365,7 +365,8 @@ fn an_unknown_result_says_what_to_record() {
     let notes = |generate: &str, memory| {
         let mut options = Options::default();
         options.limits.memory = memory;
-        check(&history(&generated(generate)), Model::Sequential, &options).unwrap().notes.join("\n")
+        let notes = check(&history(&generated(generate)), Model::Sequential, &options).unwrap().notes;
+        Vec::from_iter(notes.iter().map(ToString::to_string)).join("\n")
     };
     let repeated = notes("-n 100 --spec queue --values 3", Some(1));
     assert!(repeated.contains("values repeat") && !repeated.contains("no times"), "{repeated}");

@@ -5,17 +5,17 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use tribunal::checker::certificate::Certificate;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::history::History;
-use tribunal::checker::model::{Model, implied};
-use tribunal::checker::spec::SpecKind;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::history::History;
+use tribunal_checker::model::{Model, implied};
+use tribunal_checker::spec::SpecKind;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, Shape, simulate_from};
 use tribunal_definitions::named::NAMED;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 fn read(text: &str) -> Option<History> {

@@ -5,19 +5,19 @@
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
-use tribunal::checker::certificate::Certificate;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Judgement, Options, check};
-use tribunal::checker::history::History as Recorded;
-use tribunal::checker::limits::Procedures;
-use tribunal::checker::model::Model;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Judgement, Options, check};
+use tribunal_checker::history::History as Recorded;
+use tribunal_checker::limits::Procedures;
+use tribunal_checker::model::Model;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, Shape, simulate};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::search::search;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::{by_tier, cases, is_full};
 
 /// The memory of a check. It ends a search after the same steps on every machine, which a timeout would not.

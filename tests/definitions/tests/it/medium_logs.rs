@@ -3,14 +3,15 @@
 use rayon::prelude::*;
 use serde_json::Value;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::{Certificate, Model};
+use tribunal::Model;
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::Random;
 use tribunal_definitions::logs::{broker, mutate::mutate, partitions, stream, stream_server, text};
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 type Oracle = fn(&str) -> Option<bool>;

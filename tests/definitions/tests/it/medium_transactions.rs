@@ -7,16 +7,17 @@ use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::isolation::Level;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::{Certificate, Model};
+use tribunal::Model;
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::isolation::Level;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, Run, WORKLOADS, simulated};
 use tribunal_definitions::record::History;
 use tribunal_definitions::serial::explains;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::{by_tier, cases, is_full};
 
 const LEVELS: &[&str] = &[

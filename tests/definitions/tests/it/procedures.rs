@@ -5,15 +5,16 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 use tribunal::Model;
-use tribunal::checker::engine::{Options, PROCEDURES, answer, procedure_named};
-use tribunal::checker::limits::Procedures;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
+use tribunal_checker::engine::{Options, PROCEDURES, Request, check, procedure_named};
+use tribunal_checker::limits::Procedures;
+use tribunal_checker::limits::Purpose;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, longer, transactions};
 use tribunal_definitions::named::NAMED;
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 const MODELS: &[&str] = &["linearizable", "sequential", "causal", "processor", "weak", "client-centric"];
@@ -84,7 +85,8 @@ pub(crate) fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTre
     // Without its procedure, a hard history would be searched for ever.
     let mut options = Options::default();
     options.limits.memory = (!without.is_empty()).then_some(1 << 21);
-    let verdict = match procedures.during(|| answer(recorded, model, &options)) {
+    let verdict = match procedures.during(|| check(recorded, model, Request::new(&options, Purpose::ANSWER)))
+    {
         Ok(judgement) => match judgement.verdict {
             Verdict::Consistent(_) => "consistent",
             Verdict::Violated(_) => "violated",
@@ -297,7 +299,7 @@ fn generated((asked, model): &(&str, &'static str)) -> (String, &'static str) {
     let args = asked.trim_start_matches("coarse ").split(' ');
     let args = ["tribunal", "generate", "--seed", "5"].into_iter().chain(args);
     let (mut text, mut errors) = (Vec::new(), Vec::new());
-    let code = tribunal::cli::run(args, std::io::empty(), &mut text, &mut errors);
+    let code = tribunal_cli::run(args, std::io::empty(), &mut text, &mut errors);
     assert_eq!(code, 0, "{asked}: {}", String::from_utf8_lossy(&errors));
     let text = String::from_utf8(text).expect("it prints text");
     (if is_coarse { coarse(&text) } else { text }, *model)
@@ -308,7 +310,13 @@ fn the_result_and_the_trace_name_the_same_procedure() {
     for (text, model) in KNOWN_SOURCES.iter().map(generated) {
         let history =
             read_bytes(text.as_bytes(), "case", &ReadOptions::new()).unwrap().remove(0).history.unwrap();
-        let method = answer(&history, Model::from_name(model).unwrap(), &Options::default()).unwrap().method;
+        let method = check(
+            &history,
+            Model::from_name(model).unwrap(),
+            Request::new(&Options::default(), Purpose::ANSWER),
+        )
+        .unwrap()
+        .method;
 
         assert!(judged(&text, model, &[]).1.contains(method), "{model}: {method}");
         assert_eq!(judged(&text, model, &["saturation"]).1, ["search-of-views"].into(), "{model}");

@@ -3,18 +3,19 @@
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::sync::Mutex;
-use tribunal::checker::certificate::Certificate;
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, answer};
-use tribunal::checker::limits::Procedures;
-use tribunal::checker::model::Model;
-use tribunal::checker::verdict::Verdict;
-use tribunal::formats::{ReadOptions, read_bytes};
+use tribunal_checker::certificate::Certificate;
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::engine::{Options, Request, check};
+use tribunal_checker::limits::Procedures;
+use tribunal_checker::limits::Purpose;
+use tribunal_checker::model::Model;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, mixed_keys, padded};
 use tribunal_definitions::record::History;
 use tribunal_definitions::satisfies;
 use tribunal_definitions::search::search;
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 const MODELS: [&str; 8] =
@@ -56,7 +57,13 @@ impl Comparison {
 
             let procedures = Procedures::without(without.iter().map(|&name| name.into()).collect());
             let judgement = procedures
-                .during(|| answer(&history, Model::from_name(model).expect("a model"), &options))
+                .during(|| {
+                    check(
+                        &history,
+                        Model::from_name(model).expect("a model"),
+                        Request::new(&options, Purpose::ANSWER),
+                    )
+                })
                 .expect("it fits");
             self.note(model, &procedures);
 

@@ -2,18 +2,20 @@
 
 use rayon::prelude::*;
 use serde_json::{Value, json};
-use tribunal::checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal::checker::engine::{Options, check};
-use tribunal::checker::limits::Procedures;
-use tribunal::checker::model::implied;
-use tribunal::checker::naive::{NaiveOptions, judge};
-use tribunal::checker::spec::infer;
-use tribunal::formats::{ReadOptions, read_bytes};
-use tribunal::{Certificate, History, Model, Refutation, Verdict};
+use tribunal::{History, Model};
+use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
+use tribunal_checker::certificate::{Certificate, Refutation};
+use tribunal_checker::engine::{Options, check};
+use tribunal_checker::limits::Procedures;
+use tribunal_checker::model::implied;
+use tribunal_checker::naive::{NaiveOptions, judge};
+use tribunal_checker::spec::infer;
+use tribunal_checker::verdict::Verdict;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, Replicas};
 use tribunal_definitions::replicated::{GUARANTEES, MODELS};
 use tribunal_definitions::{record, satisfies};
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::cases;
 
 /// Without these procedures the replay decides what it can, and without all of them the solver does.
@@ -150,8 +152,10 @@ fn no_certificate_of_another_model_or_history_proves_a_wrong_verdict() {
         for (history, model, own) in &answers {
             for (_, of, other) in answers.iter().filter(|other| is_pass(&other.2) != is_pass(own)) {
                 let mut forged = other.clone();
-                if let (Certificate::Witness(tribunal::Witness::Visibility(visibility)), true) =
-                    (&mut forged, random.chance(70))
+                if let (
+                    Certificate::Witness(tribunal_checker::certificate::Witness::Visibility(visibility)),
+                    true,
+                ) = (&mut forged, random.chance(70))
                 {
                     visibility.model = *model;
                 }
@@ -200,7 +204,7 @@ fn long_histories_of_correct_stores_pass() {
 fn results(arguments: &[&str], text: &str) -> Vec<Value> {
     let arguments = ["tribunal"].iter().chain(arguments).chain(&["--format", "jsonl", "-"]).copied();
     let mut output = Vec::new();
-    tribunal::cli::run(arguments, std::io::Cursor::new(text.to_owned()), &mut output, &mut Vec::new());
+    tribunal_cli::run(arguments, std::io::Cursor::new(text.to_owned()), &mut output, &mut Vec::new());
     serde_json::Deserializer::from_slice(&output).into_iter().map(Result::unwrap).collect()
 }
 

@@ -3,7 +3,7 @@
 use crate::doors::run;
 use rayon::prelude::*;
 use serde_json::{Value, json};
-use tribunal::checker::model::Guarantees;
+use tribunal_checker::model::Guarantees;
 use tribunal_definitions::generate::{Random, Replicas};
 use tribunal_definitions::record::{History, Machines};
 use tribunal_definitions::satisfies;

@@ -4,8 +4,7 @@
 use crate::support::{folder, run_in, said};
 use fastrand::Rng;
 use serde_json::{Value as Json, json};
-use tribunal::formats::{Followed, Follower, ReadOptions};
-use tribunal_checker::engine::online::{Online, Standing};
+use tribunal_checker::engine::stream::{Online, Standing};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Function, History, Micro, NEVER, Operation, Outcome, Response, Value};
 use tribunal_checker::limits::Allowance;
@@ -14,6 +13,7 @@ use tribunal_checker::naive::{NaiveOptions, judge};
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Verdict;
 use tribunal_corpus::generate::{Generate, Values, generate};
+use tribunal_formats::{Followed, Follower, ReadOptions};
 use tribunal_tiers::{by_tier, cases};
 
 /// Runs work that fails as interrupted if it looks at its meter more often than a few times for each event.

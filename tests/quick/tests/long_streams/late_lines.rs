@@ -3,7 +3,7 @@
 use super::call;
 use crate::support::{Ran, folder, run_in, said};
 use serde_json::{Value, json};
-use tribunal_checker::engine::online::Online;
+use tribunal_checker::engine::stream::Online;
 
 fn update(f: &str) -> String {
     call(&json!({ "f": f, "value": 1 }), &json!({})).concat()

@@ -4,11 +4,11 @@ use super::call;
 use fastrand::Rng;
 use serde_json::json;
 use std::collections::BTreeSet;
-use tribunal::formats::{Followed, Follower, ReadOptions};
-use tribunal_checker::engine::online::{Online, Standing};
+use tribunal_checker::engine::stream::{Online, Standing};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Verdict;
+use tribunal_formats::{Followed, Follower, ReadOptions};
 use tribunal_tiers::cases;
 
 const MODELS: [&str; 10] = [

@@ -171,6 +171,59 @@ fn a_history_that_stops_before_the_end_of_its_run_is_no_pass() {
     }
 }
 
+/// The lines of an atomic register's clients in the order of their ends, as the runner writes them. With `bug`, one read is wrong.
+fn lines_of_a_run(random: &mut fastrand::Rng, bug: Option<usize>) -> Vec<String> {
+    let mut calls = Vec::new();
+    for process in 0..4 {
+        let mut end = 0;
+        for _ in 0..25 {
+            let start = end + random.u32(1..5);
+            let effect = start + random.u32(1..10);
+            end = effect + random.u32(1..40);
+            calls.push((effect, process, start, end));
+        }
+    }
+    calls.sort_unstable();
+
+    let (mut stored, mut lines) = (0, Vec::new());
+    for (index, (_, process, start, end)) in calls.into_iter().enumerate() {
+        let is_write = bug != Some(index) && (index == 0 || random.bool());
+        stored += i32::from(is_write);
+        let (f, value) =
+            (if is_write { "write" } else { "read" }, if bug == Some(index) { -1 } else { stored });
+        lines.push((
+            end,
+            format!(r#"{{"process":{process},"f":"{f}","value":{value},"start":{start},"end":{end}}}"#),
+        ));
+    }
+    lines.sort();
+    lines.into_iter().map(|(_, line)| line + "\n").collect()
+}
+
+#[test]
+fn a_killed_run_is_violated_only_by_calls_that_ended_before_the_missing_ones_began() {
+    let header =
+        r#"{"tribunal":1,"run":{"workload":"register","clients":4,"op_timeout":1,"marks_end":true}}"#;
+    let random = &mut fastrand::Rng::with_seed(1);
+    let mut unknown = 0;
+
+    for round in 0..60 {
+        let bug = if round % 2 == 1 { Some(5) } else { None };
+        let lines = lines_of_a_run(random, bug)[..random.usize(40..80)].concat();
+        let folder = folder(&[("run", &format!("{header}\n{lines}"))]);
+        let model = ["linearizable", "sequential", "causal", "fifo", "client-centric"][round % 5];
+        let ran = run(&folder, &format!("check run -m {model} --format jsonl"));
+
+        if bug.is_some() {
+            assert!(ran.code == 1 && ran.out.contains("-1"), "{lines}{}", ran.out);
+        } else {
+            assert!(matches!(ran.code, 3 | 4), "{lines}{}", ran.out);
+            unknown += usize::from(ran.out.contains(r#""reason":"killed""#));
+        }
+    }
+    assert!(unknown > 0, "no call saw a missing one");
+}
+
 #[test]
 fn an_entry_need_not_match_a_single_file() {
     let project = project("[[history]]\nname = 'gone*'\nat-most = 'stale=0'\n", &[]);

@@ -8,8 +8,8 @@ use serde_json::Value;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::path::Path;
-use tribunal::formats::{ReadOptions, read_bytes};
 use tribunal::{Check, Model, Report, SpecKind};
+use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_tiers::{cases, is_full};
 
 /// One history and one way to check it.

@@ -8,10 +8,10 @@ use fastrand::Rng;
 use run::{Bug, Run};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
-use tribunal::formats::{
+use tribunal::{Check, Model};
+use tribunal_formats::{
     Assumption, AssumptionKind, Format, Mapping, ReadOptions, Recording, read_bytes, read_stream, write,
 };
-use tribunal::{Check, Model};
 
 const MODELS: [Model; 4] = [Model::Linearizable, Model::Linearizable, Model::Sequential, Model::Causal];
 

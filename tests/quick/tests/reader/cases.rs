@@ -6,9 +6,9 @@ use crate::support::{folder, pipe_in, run_in};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use tribunal::formats::Mapping;
 use tribunal::report::Note;
 use tribunal::{Check, Model, SpecKind};
+use tribunal_formats::Mapping;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/cases");
 
@@ -126,12 +126,10 @@ impl Case {
     }
 }
 
-/// The name of a note's variant.
-fn kind(note: &Note) -> String {
-    match note {
-        Note::Mistake(mistake, _) => format!("Mistake::{mistake:?}"),
-        _ => format!("{note:?}").chars().take_while(char::is_ascii_alphanumeric).collect(),
-    }
+/// The name of a note's variant, which only its `Debug` form shows.
+fn kind(note: Note<'_>) -> String {
+    let debug = format!("{note:?}").replace("Mistake(", "Mistake::");
+    debug.chars().take_while(|&c| c.is_ascii_alphanumeric() || c == ':').collect()
 }
 
 fn assert_file(file: &str) {

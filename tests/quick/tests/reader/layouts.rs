@@ -7,8 +7,8 @@ use crate::support::{folder, run_in};
 use fastrand::Rng;
 use recorder::{Entry, Recorder, toml};
 use serde_json::{Value, json};
-use tribunal::formats::{Mapping, ReadAs, ReadOptions, inspect, read_bytes};
 use tribunal_checker::history::{Function, History, Outcome};
+use tribunal_formats::{Mapping, ReadAs, ReadOptions, inspect, read_bytes};
 
 /// Calls with any results. All their times differ, and have five digits.
 fn run(overlaps: bool, rng: &mut Rng) -> Vec<Value> {

@@ -6,7 +6,7 @@ use crate::support::{folder, run_in};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use tribunal::formats::{ReadOptions, read_bytes};
+use tribunal_formats::{ReadOptions, read_bytes};
 
 const CATALOG: &str = include_str!("../../../../docs/catalog.md");
 const RECORDING: &str = include_str!("../../../../docs/recording.md");

@@ -4,8 +4,8 @@ use super::simulated::{Syntax, disturb, events, registers, seeds, take};
 use fastrand::Rng;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use tribunal::formats::Mapping;
 use tribunal::{Check, Model};
+use tribunal_formats::Mapping;
 
 /// The last are only for keys, because the client `4.0` is 4.
 const NUMERALS: [[&str; 3]; 4] = [

@@ -7,10 +7,10 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::path::Path;
-use tribunal::formats::ReadOptions;
-use tribunal::formats::columns::{self, Cell, Heading};
 use tribunal::{Check, Model};
 use tribunal_checker::history::History;
+use tribunal_formats::ReadOptions;
+use tribunal_formats::columns::{self, Cell, Heading};
 
 /// Times are milliseconds from the start of the run.
 struct Call {
@@ -188,7 +188,7 @@ fn frame(lines: &[Line<'_>]) -> History {
             let row = row.iter().map(|text| if text.is_empty() { Cell::Missing } else { Cell::Text(text) });
             table.push(&mut heading, number, &Vec::from_iter(row));
         }
-        Ok::<_, Infallible>((vec![table.into_readout(&heading)], ()))
+        Ok::<_, Infallible>((vec![table.finish(&heading)], ()))
     });
     let Ok((mut recordings, ())) = read;
     recordings.remove(0).history.unwrap()

@@ -4,9 +4,9 @@ use crate::support::{folder, run_in, said};
 use fastrand::Rng;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use tribunal::formats::Mapping;
 use tribunal::report::WarningKind;
 use tribunal::{Check, Model};
+use tribunal_formats::Mapping;
 
 const MAPPING: &str = "[read]\nfields = { request = \"ticket\" }\n";
 

@@ -3,8 +3,8 @@
 use super::simulated::{Syntax, events, registers, seeds};
 use fastrand::Rng;
 use serde_json::{Value, json};
-use tribunal::formats::Mapping;
 use tribunal::{Check, Model};
+use tribunal_formats::Mapping;
 
 /// Two or three correct runs. Either the clock goes on, or it starts again and the clients are new.
 fn runs(rng: &mut Rng, is_one_clock: bool) -> Vec<Value> {

@@ -2,8 +2,8 @@
 
 use super::simulated::{Syntax, events, seeds, take};
 use serde_json::{Value, json};
-use tribunal::formats::Mapping;
 use tribunal::{Check, Model};
+use tribunal_formats::Mapping;
 
 #[test]
 fn old_values_that_look_like_flags_convict_no_store() {

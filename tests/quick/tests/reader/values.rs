@@ -40,8 +40,7 @@ impl Tally {
         }
 
         let report = check.threads(1).bytes(&text);
-        let warnings = report.results().flat_map(|result| result.notes()).filter_map(Note::warning);
-        let mut kinds = warnings.map(|warning| warning.name);
+        let mut kinds = report.results().flat_map(|result| result.notes()).filter_map(Note::warning_kind);
         let tests_nothing = kinds.any(|kind| matches!(kind, WarningKind::Untested | WarningKind::Vacuous));
         match (run.is_correct(), report.exit_code()) {
             (true, 0) | (false, 1) => self.right += 1,

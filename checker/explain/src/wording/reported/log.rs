@@ -65,7 +65,6 @@ pub(super) fn instead(log: &Log, finding: &Finding, went_past: bool) -> Option<S
             let is_lost = |(op, at): &(usize, Record)| finding.operations.get(1) == Some(op) && is_it(at);
             format!("should be {} or newer", log.group_offsets(true).filter(is_lost).last()?.1.offset?)
         }
-        _ => return None,
     })
 }
 

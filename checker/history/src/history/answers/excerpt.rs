@@ -88,14 +88,12 @@ impl History {
     }
 
     /// Whether it is a part of a longer history.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_excerpt(&self) -> bool {
         self.is_excerpt
     }
 
     /// How many results [`as_excerpt`](Self::as_excerpt) left unchecked, as a whole or in part.
-    #[doc(hidden)]
     #[must_use]
     pub fn excused_results(&self) -> usize {
         self.excused

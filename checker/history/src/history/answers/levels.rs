@@ -26,7 +26,6 @@ use std::fmt;
 
 /// The consistency level requested for an operation. Stronger levels come first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-#[non_exhaustive]
 pub enum OperationLevel {
     /// It comes after everything that had ended when it began.
     #[default]
@@ -80,7 +79,6 @@ impl History {
 
     /// The level that an operation must satisfy. An operation that changes something must be linearizable.
     #[inline]
-    #[doc(hidden)]
     pub fn held_to(&self, op: OpId) -> OperationLevel {
         match self.level(op) {
             OperationLevel::Linearizable => OperationLevel::Linearizable,

@@ -192,7 +192,6 @@ impl HistoryBuilder {
     }
 
     /// What the events say about their order.
-    #[doc(hidden)]
     pub fn orders(&self) -> Orders {
         let marks = &self.marks;
         if marks.count == 0 || marks.is_renumbered || self.columns.start.len() != self.len() {
@@ -234,7 +233,6 @@ impl HistoryBuilder {
     }
 
     /// Puts the events in an order that was chosen among their [`orders`](Self::orders).
-    #[doc(hidden)]
     pub fn put_in_order(&mut self, order: EventOrder) {
         match order {
             EventOrder::Position => {}
@@ -252,37 +250,31 @@ impl HistoryBuilder {
     }
 
     /// Takes the indices of the events for remarks.
-    #[doc(hidden)]
     pub fn forget_indices(&mut self) {
         self.marks.unindexed = true;
     }
 
     /// The process of each operation, if the operations have no times.
-    #[doc(hidden)]
     pub fn untimed_processes(&self) -> Option<&[ProcessId]> {
         if self.columns.start.is_empty() { Some(&self.columns.process) } else { None }
     }
 
     /// Says how many nanoseconds one unit of the written times has.
-    #[doc(hidden)]
     pub fn set_time_unit(&mut self, nanoseconds: Option<i64>) {
         self.machines.time_unit = nanoseconds;
     }
 
     /// Says that calls were widened, because times are written with this resolution.
-    #[doc(hidden)]
     pub fn set_widened_by(&mut self, ticks: Option<i64>) {
         self.machines.widened_by = ticks;
     }
 
     /// Says that some of the times were not recorded.
-    #[doc(hidden)]
     pub fn set_made_up_times(&mut self, times: MadeUpTimes) {
         self.machines.made_up_times = Some(times);
     }
 
     /// The processes, starts and ends of the operations. No end may be moved before its start.
-    #[doc(hidden)]
     pub fn intervals_mut(&mut self) -> (&[crate::history::ProcessId], &[i64], &mut [i64]) {
         self.busy.forget();
         (&self.columns.process, &self.columns.start, &mut self.columns.end)
@@ -366,7 +358,6 @@ impl History {
 
     /// The same history with the instants of another one, which was built from the same events in another
     /// order. `None` if that has other operations.
-    #[doc(hidden)]
     pub fn ordered_like(&self, other: &Self) -> Option<Self> {
         if self.columns.process != other.columns.process {
             return None;

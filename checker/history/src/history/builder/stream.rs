@@ -25,13 +25,11 @@ impl HistoryBuilder {
     }
 
     /// The process of a pushed operation.
-    #[doc(hidden)]
     pub fn process_of(&self, op: OpId) -> ProcessId {
         self.columns.process[op.index()]
     }
 
     /// The crashes and annotations that have not been forgotten.
-    #[doc(hidden)]
     #[must_use]
     pub fn events(&self) -> &[Event] {
         &self.events
@@ -53,7 +51,6 @@ impl HistoryBuilder {
     ///
     /// # Complexity
     /// O(1).
-    #[doc(hidden)]
     pub fn lend<T>(&mut self, look: impl FnOnce(&History) -> T) -> T {
         let (mut look, mut answer) = (Some(look), None);
         self.lend_to(&mut |history| answer = look.take().map(|look| look(history)));
@@ -98,7 +95,6 @@ impl HistoryBuilder {
     ///
     /// # Complexity
     /// Linear in what is in flight.
-    #[doc(hidden)]
     pub fn forget_answered(&mut self) -> Vec<OpId> {
         let mut kept: Vec<OpId> = self.in_flight.calls().iter().map(|call| call.op).collect();
         kept.sort_by_rank();
@@ -148,7 +144,6 @@ impl HistoryBuilder {
 
 impl History {
     /// A builder without operations that has the same header, and the same ids for all names and values.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_operations(&self) -> HistoryBuilder {
         HistoryBuilder {

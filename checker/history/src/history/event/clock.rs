@@ -1,6 +1,5 @@
 //! Times as people wrote them. A history counts in integers, and keeps the original notation for reports.
 
-#[doc(hidden)]
 pub mod units;
 
 use crate::history::{History, NEVER};
@@ -9,7 +8,6 @@ use units::SECOND;
 
 /// How the times of a history were written.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Clock {
     /// As integers.
     #[default]
@@ -36,7 +34,6 @@ impl Clock {
     }
 
     /// The same, with a unit if the number of ticks in a second is known.
-    #[doc(hidden)]
     #[must_use]
     pub fn duration_at(self, ticks_per_second: Option<i64>, length: i64) -> String {
         let Some(second) = ticks_per_second else { return self.text(length) };

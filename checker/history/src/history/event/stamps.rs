@@ -26,7 +26,6 @@ impl Timestamp {
     }
 
     /// A number that sorts as the timestamp does.
-    #[doc(hidden)]
     pub fn rank(self) -> i128 {
         i128::from(self.whole) * 10_i128.pow(DIGITS as u32) + i128::from(self.fraction)
     }
@@ -47,7 +46,6 @@ impl fmt::Display for Timestamp {
 
 /// The logical times of one operation.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Stamp {
     /// The vector clock: a map from names of processes to counts.
     pub clock: Option<Value>,

@@ -13,7 +13,6 @@ type Span = [OpId; 2];
 
 impl HistoryBuilder {
     /// Lets a client have several calls in flight.
-    #[doc(hidden)]
     pub fn allow_overlap(&mut self) {
         self.machines.has_lanes = true;
         self.splits_clients = true;

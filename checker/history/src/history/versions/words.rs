@@ -4,7 +4,6 @@ use super::Clash;
 use crate::history::{History, MicroOp, OpId, Value, mention};
 
 /// Describes an operation for a message.
-#[doc(hidden)]
 #[must_use]
 pub fn name(history: &History, op: OpId) -> String {
     let process = mention::process(history, op);
@@ -18,7 +17,6 @@ pub fn name(history: &History, op: OpId) -> String {
 
 impl Clash {
     /// Its two operations, with the wrong one first.
-    #[doc(hidden)]
     #[must_use]
     pub fn operations(self) -> [OpId; 2] {
         match self {
@@ -29,7 +27,6 @@ impl Clash {
     }
 
     /// One sentence, without its full stop.
-    #[doc(hidden)]
     #[must_use]
     pub fn sentence(self, history: &History) -> String {
         let name = |op: OpId| name(history, op);

@@ -45,7 +45,6 @@ pub(super) fn themselves(history: &History) -> BitVec {
 
 /// Whether the counter has the same meaning as the count at this level. Under snapshot isolation, two writers of a counter must
 /// not overlap. That is harmless only if writers read nothing.
-#[doc(hidden)]
 pub fn counts_fit(history: &History, level: Level) -> bool {
     let does = |op, function| history.micros(op).any(|micro| micro.function == function);
     !has_counts(history)

@@ -39,7 +39,6 @@ pub(super) enum Condition {
 
 /// The rows that a look covers.
 #[derive(Clone, PartialEq, Debug)]
-#[doc(hidden)]
 pub struct Look {
     /// `null`: all keys.
     table: Datum,
@@ -151,7 +150,6 @@ impl Look {
     }
 
     /// The name of a key among the rows, or `None` if it is not one of the rows.
-    #[doc(hidden)]
     pub fn row(&self, key: &Datum) -> Option<Box<str>> {
         let text = |datum: &Datum| match datum {
             Datum::Text(text) => text.clone(),
@@ -168,7 +166,6 @@ impl Look {
     }
 
     /// Whether the look returns a row with this key and value.
-    #[doc(hidden)]
     pub fn matches(&self, key: &Datum, value: &Datum) -> bool {
         let id = match key {
             Datum::List(parts) if self.table != Datum::Null && parts.len() == 2 => &parts[1],
@@ -202,7 +199,6 @@ pub(super) fn cursors(history: &History) -> FxHashMap<KeyId, KeyId> {
 }
 
 /// Whether some key has a special name, which says more than which key it is.
-#[doc(hidden)]
 pub fn has_looks(history: &History) -> bool {
     (0..history.key_count() as u32)
         .any(|key| ["scan", "count"].iter().any(|how| named(history, KeyId(key), how).is_some()))
@@ -210,7 +206,6 @@ pub fn has_looks(history: &History) -> bool {
 }
 
 /// Whether anything is read through a cursor.
-#[doc(hidden)]
 pub fn has_cursors(history: &History) -> bool {
     (0..history.key_count() as u32).any(|key| named(history, KeyId(key), "cursor").is_some())
 }

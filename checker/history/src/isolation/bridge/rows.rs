@@ -17,12 +17,10 @@ use tribunal_transactions::level::{Isolation, Level};
 const READS: usize = 1 << 25;
 
 /// For each count and each of its open cells: whether the row matched. `None` leaves the read out.
-#[doc(hidden)]
 pub type Choice = Vec<Vec<Option<bool>>>;
 
 /// A count of a transaction that committed.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Count {
     pub op: OpId,
     /// Its place among the steps of the transaction, and its key.
@@ -44,7 +42,6 @@ struct Cell {
 
 /// The counts of a history, and the cells that they read.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct Rows {
     pub counts: Vec<Count>,
     cells: Vec<Cell>,
@@ -100,7 +97,6 @@ impl Rows {
 
     /// Like [`of`](Self::of), for one level. Repeatable read does not check what a count missed, so it may miss a row that is
     /// certainly there.
-    #[doc(hidden)]
     pub fn at(history: &History, level: Level) -> Result<Self, NotTransactions> {
         let mut rows = Self::of(history)?;
         for count in rows.counts.iter_mut().filter(|_| level.isolation() == Isolation::RepeatableRead) {
@@ -157,14 +153,12 @@ impl Rows {
     }
 
     /// The choice that gives this value to every read.
-    #[doc(hidden)]
     pub fn choice(&self, of: Option<bool>) -> Choice {
         self.counts.iter().map(|count| vec![of; count.open.len()]).collect()
     }
 
     /// The open cells of a count that real time settles, if a transaction sees all that had ended before it began. A write may be
     /// seen unless it began too late, or another one came after it and before the count. O(n).
-    #[doc(hidden)]
     pub fn by_time(&self, history: &History, count: &Count) -> Vec<Option<bool>> {
         let others = || {
             let counts = |&op: &OpId| op != count.op && history.outcome(op) != Outcome::Fail;
@@ -193,7 +187,6 @@ impl Rows {
     }
 
     /// Each transaction that changes what a key counts, with the count after it. The first item is the count at the start.
-    #[doc(hidden)]
     pub fn sums(&self, history: &History, key: KeyId, order: &[OpId]) -> Vec<(Option<OpId>, i64)> {
         let mut cells: Vec<bool> = self.cells.iter().map(|cell| cell.first).collect();
         let mut sum = self.cells.iter().filter(|cell| cell.count == key && cell.first).count() as i64;
@@ -253,7 +246,6 @@ impl<'a> Cells<'a> {
 }
 
 /// The value of a cell.
-#[doc(hidden)]
 pub fn bits(matches: bool) -> u64 {
     if matches { Value::TRUE } else { Value::FALSE }.bits()
 }

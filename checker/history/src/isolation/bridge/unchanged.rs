@@ -53,7 +53,6 @@ fn have_same_elements(history: &History, initial: Value, read: Value) -> bool {
 }
 
 /// The history with the data type that it is checked as in its header, if only reads are left to tell that type.
-#[doc(hidden)]
 pub fn declaring(history: &History, spec: SpecKind) -> Cow<'_, History> {
     let is_hidden = matches!(spec, SpecKind::Counter | SpecKind::Set)
         && history.declared_spec() != Some(spec.name())

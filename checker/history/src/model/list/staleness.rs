@@ -46,7 +46,6 @@ pub(super) fn spelled(billionths: i64, has_unit: bool) -> String {
     clock.duration(billionths).replace(' ', "")
 }
 
-#[doc(hidden)]
 impl Model {
     /// The bound of delta-atomic, as a user means it.
     pub fn delta(self) -> Option<Length> {

@@ -77,13 +77,11 @@ impl Sequence {
     }
 
     /// The elements of a list. A string has none.
-    #[doc(hidden)]
     pub fn elements(&self) -> &[Element] {
         if let Content::List(elements) = &self.0 { elements } else { &[] }
     }
 
     /// The string, if it is one that is not empty.
-    #[doc(hidden)]
     pub fn as_text(&self) -> Option<&Arc<str>> {
         if let Content::Text(text) = &self.0 { Some(text) } else { None }
     }

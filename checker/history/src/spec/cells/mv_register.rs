@@ -57,7 +57,6 @@ fn decode(decoder: &Decoder<'_>, op: OpId) -> Decoded {
 }
 
 /// The values of a list that was read, each once and in their order; [`Value::ABSENT`] is one that nobody wrote.
-#[doc(hidden)]
 pub fn shown(history: &History, value: Value) -> Option<Vec<Value>> {
     let mut values = items_of(history, value)?;
     values.sort_by_rank();

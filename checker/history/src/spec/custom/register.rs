@@ -47,7 +47,6 @@ enum Role {
 type Action = (CustomOp, Option<Value>);
 
 /// The history as a history of registers, operation for operation. `None` if its type is not a register, or has many states.
-#[doc(hidden)]
 pub fn as_register(history: &History) -> Option<&History> {
     history.defined()?.known_as.get_or_find(|| find(history))
 }

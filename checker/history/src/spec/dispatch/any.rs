@@ -12,34 +12,29 @@ use crate::spec::{
 macro_rules! any {
     ($($type:ident),+) => {
         /// The specification of one object.
-        #[doc(hidden)]
         pub enum AnySpec {
             $($type($type),)+
         }
 
         /// What it remembers.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-        #[doc(hidden)]
         pub enum AnyState {
             $($type(<$type as SequentialSpec>::State),)+
         }
 
         /// An operation on it, with its result, if that was recorded.
         #[derive(PartialEq, Eq, Hash)]
-        #[doc(hidden)]
         pub enum AnyOp {
             $($type(<$type as SequentialSpec>::Op, Option<<$type as SequentialSpec>::Ret>),)+
         }
 
         impl AnySpec {
             /// As [`SequentialSpec::initial`].
-            #[doc(hidden)]
             pub fn initial(&self) -> AnyState {
                 match self { $(Self::$type(spec) => AnyState::$type(spec.initial()),)+ }
             }
 
             /// As [`SequentialSpec::step`].
-            #[doc(hidden)]
             pub fn step(&self, state: &AnyState, op: &AnyOp, next: &mut Vec<AnyState>) {
                 match (self, state, op) {
                     $((Self::$type(spec), AnyState::$type(state), AnyOp::$type(op, ret)) => {
@@ -52,7 +47,6 @@ macro_rules! any {
             }
 
             /// As [`SequentialSpec::observes`].
-            #[doc(hidden)]
             pub fn observes(&self, op: &AnyOp) -> bool {
                 match (self, op) {
                     $((Self::$type(spec), AnyOp::$type(op, ret)) => spec.observes(op, ret.as_ref()),)+
@@ -61,7 +55,6 @@ macro_rules! any {
             }
 
             /// As [`SequentialSpec::focus`].
-            #[doc(hidden)]
             pub fn focus(&self, state: &AnyState, op: &AnyOp) -> Option<AnyState> {
                 match (self, state, op) {
                     $((Self::$type(spec), AnyState::$type(state), AnyOp::$type(op, _)) => {
@@ -72,7 +65,6 @@ macro_rules! any {
             }
 
             /// As [`RecordedSpec::part`].
-            #[doc(hidden)]
             pub fn part(&self, op: &AnyOp) -> Option<u64> {
                 match (self, op) {
                     $((Self::$type(spec), AnyOp::$type(op, ret)) => spec.part(op, ret.as_ref()),)+
@@ -81,7 +73,6 @@ macro_rules! any {
             }
 
             /// As [`RecordedSpec::is_lost`].
-            #[doc(hidden)]
             pub fn is_lost(&self, state: &AnyState, left: &mut dyn Iterator<Item = &AnyOp>) -> bool {
                 match (self, state) {
                     $((Self::$type(spec), AnyState::$type(state)) => {
@@ -96,7 +87,6 @@ macro_rules! any {
             }
 
             /// As [`SequentialSpec::state_bytes`].
-            #[doc(hidden)]
             pub fn state_bytes(&self, state: &AnyState) -> usize {
                 match (self, state) {
                     $((Self::$type(spec), AnyState::$type(state)) => {

@@ -65,7 +65,6 @@ impl fmt::Display for Contents {
 
 impl AnyState {
     /// What may be taken or read next, where that is one value.
-    #[doc(hidden)]
     pub fn next_values(&self, history: &History) -> Vec<Value> {
         match self {
             Self::Register(value) => vec![*value],
@@ -97,7 +96,6 @@ impl AnyState {
     }
 
     /// What the object holds.
-    #[doc(hidden)]
     pub fn contents(&self, kind: SpecKind, history: &History) -> Contents {
         let plain = |value: &Value| history.values().plain(*value).into_owned();
         match self {

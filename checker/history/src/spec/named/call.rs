@@ -216,16 +216,13 @@ impl Parameter {
 
 /// A call with its arguments.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[doc(hidden)]
 pub struct Invocation {
     /// Its place among the calls of its type.
-    #[doc(hidden)]
     pub row: usize,
     /// The caller, or null if the type does not need it.
     pub(crate) process: Datum,
     /// Null where each key is an object of its own.
     pub(crate) key: Datum,
-    #[doc(hidden)]
     pub argument: Datum,
     /// The time from which its effect may end.
     pub(crate) until: Option<i64>,

@@ -37,7 +37,6 @@ pub struct Definition {
     /// A state, for people: each thing in it.
     pub(crate) picture: fn(&Table) -> Vec<String>,
     /// It matters which process calls.
-    #[doc(hidden)]
     pub asks_process: bool,
     /// The part of the object that a call works on, such as a field; null for all of it. Calls on different parts must commute.
     pub(super) part: for<'a> fn(&Call, &'a Invocation) -> Cow<'a, Datum>,
@@ -96,7 +95,6 @@ impl Definition {
     }
 
     /// Whether its calls have footprints.
-    #[doc(hidden)]
     pub fn has_footprints(&self) -> bool {
         self.covers.is_some()
     }
@@ -108,7 +106,6 @@ impl Definition {
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn row(&self, mut row: usize) -> &'static Call {
         for group in self.calls {
             match group.get(row) {
@@ -133,7 +130,6 @@ pub struct Misfit<'a> {
 
 /// A history, and whether it is linearizable.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Example {
     /// What it shows.
     pub says: &'static str,

@@ -5,7 +5,6 @@ use crate::history::Datum;
 
 /// The kinds of answers. Readers know the ways in which people write each.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Returns {
     /// No answer.
     Nothing,

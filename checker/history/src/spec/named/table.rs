@@ -38,7 +38,6 @@ fn priority(key: &Datum) -> u64 {
 
 /// Keys in order, each with a value.
 #[derive(Clone, Default, Debug)]
-#[doc(hidden)]
 pub struct Table(Option<Arc<Node>>);
 
 #[derive(Debug)]
@@ -79,12 +78,10 @@ impl Table {
         Self::default().with(key, value)
     }
 
-    #[doc(hidden)]
     pub fn len(&self) -> usize {
         self.0.as_ref().map_or(0, |node| node.len)
     }
 
-    #[doc(hidden)]
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
@@ -98,7 +95,6 @@ impl Table {
         2 * size_of::<Entry>() + path * (size_of::<Node>() + 24) + values
     }
 
-    #[doc(hidden)]
     pub fn get(&self, key: &Datum) -> Option<&Datum> {
         let mut node = self.0.as_ref()?;
         loop {
@@ -111,7 +107,6 @@ impl Table {
     }
 
     /// The entry with `place` entries before it.
-    #[doc(hidden)]
     pub fn at(&self, mut place: usize) -> Option<(&Datum, &Datum)> {
         let mut node = self.0.as_ref()?;
         loop {
@@ -143,7 +138,6 @@ impl Table {
         places.map_while(|place| self.at(place))
     }
 
-    #[doc(hidden)]
     pub fn iter(&self) -> impl Iterator<Item = (&Datum, &Datum)> {
         self.range(0..self.len())
     }

@@ -13,7 +13,6 @@ pub(crate) fn same(a: &Datum, b: &Datum) -> bool {
 }
 
 /// One form for all values that are the [`same`].
-#[doc(hidden)]
 pub fn normal(value: &Datum) -> Datum {
     match value {
         Datum::List(items) => Datum::List(items.iter().map(normal).collect()),
@@ -23,7 +22,6 @@ pub fn normal(value: &Datum) -> Datum {
 
 /// The integer that a value is or spells.
 #[inline]
-#[doc(hidden)]
 pub fn number(value: &Datum) -> Option<i64> {
     match value {
         Datum::Int(number) => Some(*number),
@@ -38,7 +36,6 @@ pub(crate) fn int(length: usize) -> Datum {
 }
 
 /// A member of an object.
-#[doc(hidden)]
 pub fn member<'a>(object: &'a Datum, name: &str) -> Option<&'a Datum> {
     let Datum::Map(members) = object else { return None };
     members.iter().find(|member| *member.0 == *name).map(|member| &member.1)
@@ -50,7 +47,6 @@ pub(crate) fn pair(first: &Datum, second: &Datum) -> Datum {
 }
 
 /// The items of a list; other values have none.
-#[doc(hidden)]
 pub fn items(list: &Datum) -> &[Datum] {
     if let Datum::List(items) = list { items } else { &[] }
 }

@@ -7,7 +7,6 @@ use thiserror::Error;
 /// Why a history is not one of registers with one writer each.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[error("{}", self.message(None))]
-#[non_exhaustive]
 pub enum NotOneWriter {
     /// Two processes write a key.
     SeveralWriters {
@@ -40,7 +39,6 @@ impl NotOneWriter {
     }
 
     /// What it says. With its history, it names operations by their lines.
-    #[doc(hidden)]
     pub fn message(&self, history: Option<&History>) -> String {
         let registers = match self {
             Self::SeveralWriters { key, first, first_op, second, second_op } => format!(

@@ -73,7 +73,12 @@ pub(super) fn check(all: &Stamped<'_>, promises: Promises) -> Report {
     let vacuous = broken.is_none()
         && !has_reads
         && (all.committed.len() < 2 || promises == Promise::TimestampSerializable.into());
-    Report { verdict: broken.map_or(Verdict::Consistent(Vec::new()), Verdict::Violated), vacuous, notes }
+    Report {
+        verdict: broken.map_or(Verdict::Consistent(Vec::new()), Verdict::Violated),
+        reason: None,
+        vacuous,
+        notes,
+    }
 }
 
 fn place(history: &History, op: OpId) -> String {

@@ -108,7 +108,10 @@ fn registers_with_replicas() {
     let judgement = check(&history(text), Model::Eventual, &options).expect("it fits");
     let missing: Vec<_> = judgement.missing.iter().map(|m| (m.change.0, m.time, m.lost)).collect();
     assert_eq!(missing, [(1, 7, false)]);
-    assert_eq!(judgement.notes, ["1 value was missing for a while, and came back: 2, for 7 time units"]);
+    assert_eq!(
+        Vec::from_iter(judgement.notes.iter().map(ToString::to_string)),
+        ["1 value was missing for a while, and came back: 2, for 7 time units"]
+    );
 }
 
 #[test]

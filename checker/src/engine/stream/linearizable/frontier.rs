@@ -52,7 +52,7 @@ const BYTES_PER_STEP: usize = 128;
 ///
 /// # Examples
 /// ```
-/// use tribunal_checker::engine::online::{Frontier, Step};
+/// use tribunal_checker::engine::stream::{Frontier, Step};
 /// use tribunal_checker::limits::Meter;
 /// use tribunal_checker::history::Value;
 /// use tribunal_checker::spec::{Register, RegisterOp, RegisterRet};

@@ -106,11 +106,8 @@ mod tests {
 
     #[test]
     fn pasts_are_what_leads_to_a_node() {
-        let (count, mut random) = (3 * WIDTH as u64 / 2, 1_u64);
-        let mut below = |bound: u64| {
-            random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (random >> 33) % bound
-        };
+        let (count, mut random) = (3 * WIDTH as u64 / 2, fastrand::Rng::with_seed(1));
+        let mut below = |bound: u64| random.u64(..bound);
         let mut builder = Builder::new();
         for transaction in 0..count {
             builder.begin(transaction as u32, Outcome::Committed, None);

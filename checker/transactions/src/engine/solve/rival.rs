@@ -123,7 +123,6 @@ impl Trial<'_> {
     }
 
     /// Like [`search`](Self::search), for a history that counts rows. A violation names those whom the search could not serve.
-    #[doc(hidden)]
     #[must_use]
     pub fn search_counts(history: &History, counts: &[Count], level: Level, limits: Limits<'_>) -> Verdict {
         let history = history.without_results(counts);

@@ -175,7 +175,6 @@ impl Facts<'_> {
 }
 
 /// The fault for an edge whose reason does not hold.
-#[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn unjustified<T>(edge: &Edge) -> Result<T, Fault> {
     let why = match &edge.why {
         Why::ProgramOrder => "program order",
@@ -183,7 +182,6 @@ pub(super) fn unjustified<T>(edge: &Edge) -> Result<T, Fault> {
         Why::ReadsFrom => "reads-from with one possible source",
         Why::Sync => "synchronisation",
         Why::Derived { rule, .. } => rule,
-        _ => tribunal_base::unlisted_variant(),
     };
     refuted(format!("operation {} is not shown to be before {} by {why}", edge.from, edge.to))
 }

@@ -9,7 +9,6 @@ use thiserror::Error;
 
 /// Why no certificate of the history can be checked.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
-#[non_exhaustive]
 pub enum VerifyError {
     /// The model needs times, and the history has none.
     #[error("{}", unfit::no_times(.model))]
@@ -37,7 +36,6 @@ pub enum VerifyError {
 }
 
 /// Why a witness of session guarantees proves nothing, although releases up to 68887dfc accepted it. Its verdict may still be true.
-#[doc(hidden)]
 pub const SWAPS_OWN_WRITES: &str = "it does not keep a process's writes to one key in program order";
 
 /// A reason to end a check early.

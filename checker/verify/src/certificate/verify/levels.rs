@@ -19,21 +19,18 @@ impl Case<'_> {
     }
 
     /// Whether an operation comes after an earlier one of its process.
-    #[deny(clippy::wildcard_enum_match_arm)]
     pub(super) fn follows_own(&self, earlier: OpId, op: OpId) -> bool {
         !self.has_levels()
             || match self.history.held_to(op) {
                 OperationLevel::Linearizable | OperationLevel::Sequential => true,
                 OperationLevel::MonotonicReads => self.history.finds_out(earlier),
                 OperationLevel::Eventual => false,
-                _ => tribunal_base::unlisted_variant(),
             }
     }
 }
 
 /// Checks that an order, given by its `places`, puts each operation after the earlier ones of its process, as far as its level
 /// requires. O(n).
-#[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn extends_program_order(case: &Case<'_>, places: &[u32]) -> Result<(), Fault> {
     let history = case.history;
     for process in processes(history) {
@@ -45,7 +42,6 @@ pub(super) fn extends_program_order(case: &Case<'_>, places: &[u32]) -> Result<(
                 OperationLevel::Linearizable | OperationLevel::Sequential => last[0],
                 OperationLevel::MonotonicReads => last[1],
                 OperationLevel::Eventual => None,
-                _ => tribunal_base::unlisted_variant(),
             };
             if let Some(earlier) = behind.filter(|&earlier| place(earlier) > place(op)) {
                 return refuted(format!(

@@ -14,7 +14,6 @@ use crate::model::{Guarantees, Model};
 use crate::spec::{SpecKind, kept};
 
 /// Checks that the violation is in the history.
-#[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn check(case: &Case<'_>, kind: OneStep, read: OpId, with: &[OpId]) -> Result<(), Fault> {
     case.orders.known(with.iter().chain([&read]))?;
     match kind {
@@ -31,7 +30,6 @@ pub(super) fn check(case: &Case<'_>, kind: OneStep, read: OpId, with: &[OpId]) -
         OneStep::Lost | OneStep::Returned | OneStep::Repeated | OneStep::WrongSum => {
             refuted(format!("{} is a rule of sets and counters that converge", kind.name()))
         }
-        _ => tribunal_base::unlisted_variant(),
     }
 }
 

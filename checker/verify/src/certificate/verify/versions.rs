@@ -110,9 +110,7 @@ pub(super) fn agree(history: &crate::history::History, order: &[OpId]) -> Verifi
 
 /// Versions that contradict each other are a violation by themselves.
 pub(super) fn clash(clash: Clash, certificate: &Certificate) -> Verification {
-    let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash else {
-        tribunal_base::unlisted_variant()
-    };
+    let (Clash::SameVersion(a, b) | Clash::RealTime(a, b) | Clash::Skipped(a, b, _)) = clash;
     match certificate {
         Certificate::Refutation(Refutation::Versions { operations, .. })
             if operations.contains(&a) && operations.contains(&b) =>

@@ -6,7 +6,6 @@ use crate::history::{History, OpId, OperationLevel};
 use crate::naive::orders;
 
 /// Whether `a` is before `b` in every view.
-#[deny(clippy::wildcard_enum_match_arm)]
 pub(crate) fn before(history: &History, a: OpId, b: OpId) -> bool {
     let program = orders::program(history, a, b);
     match history.held_to(b) {
@@ -14,6 +13,5 @@ pub(crate) fn before(history: &History, a: OpId, b: OpId) -> bool {
         OperationLevel::Sequential => program,
         OperationLevel::MonotonicReads => program && history.finds_out(a),
         OperationLevel::Eventual => false,
-        _ => tribunal_base::unlisted_variant(),
     }
 }

@@ -88,7 +88,12 @@ impl Supervisor for Supervised<'_> {
         let searches = judge.earlier.as_ref().and_then(|earlier| earlier.searches.of(name));
         let mut judgement = judge.procedures.during(procedures.as_ref(), || match &searches {
             Some(searches) if !task.purpose.is_brief => {
-                engine::resume_for(task.purpose, task.history, task.model, &task.options(limits), searches)
+                let request = engine::Request {
+                    options: &task.options(limits),
+                    purpose: task.purpose,
+                    saved: Some(searches),
+                };
+                engine::check(task.history, task.model, request)
             }
             None if judge.shows_only_verdicts() => {
                 Task { purpose: Purpose { wants_small_evidence: false, ..task.purpose }, ..*task }.run(limits)

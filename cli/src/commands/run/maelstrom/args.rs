@@ -270,10 +270,11 @@ impl TestArgs {
         }
 
         let read = |path: &PathBuf| {
-            std::fs::read_to_string(path).map_err(|error| format!("cannot read {}: {error}", path.display()))
+            tribunal_formats::read_text(path)
+                .map_err(|error| format!("cannot read {}: {error}", path.display()))
         };
         let file = self.nodes_file.as_ref().map(read).transpose()?.unwrap_or_default();
-        let listed = file.trim_start_matches('\u{feff}').lines().filter(|line| !line.trim().is_empty());
+        let listed = file.lines().filter(|line| !line.trim().is_empty());
         Ok(listed.chain(self.nodes.iter().map(String::as_str)).map(|name| name.trim().to_owned()).collect())
     }
 

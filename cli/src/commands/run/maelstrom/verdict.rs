@@ -76,7 +76,7 @@ impl<'a> Verdict<'a> {
 
         for mut outcome in report.outcomes {
             outcome.notes.retain_mut(adapt);
-            outcome.notes.extend(self.difference(&outcome, &supervisor).map(Note::Info));
+            outcome.notes.extend(self.difference(&outcome, &supervisor).map(Note::info));
             self.outcomes.push(outcome);
         }
     }
@@ -242,7 +242,7 @@ fn adapt(note: &mut Note) -> bool {
         *more = "`tribunal check --all`";
     }
     !matches!(
-        note.released(),
+        note,
         Note::NoOverlap
             | Note::Mistake(Mistake::OldData | Mistake::LeftOut | Mistake::Retry, _)
             | Note::Observed(Remark::Missing(_) | Remark::Unpolled(_))

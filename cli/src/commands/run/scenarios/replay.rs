@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_checker::model::Model;
 use tribunal_drivers::sql::Syntax;
-use tribunal_formats::TextStream;
+use tribunal_formats::decode_text;
 use tribunal_scenarios::{Known, Script, ScriptError};
 
 /// The most bytes of a script.
@@ -16,11 +16,7 @@ const LARGEST: u64 = 1 << 20;
 pub(super) fn read(path: &Path, syntax: Syntax, required: &mut Vec<Model>) -> Result<Script, String> {
     let at = |line: usize, message: &str| format!("{}:{line}: {message}", path.display());
     let text = text(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-    let text = std::str::from_utf8(&text).map_err(|error| {
-        let line = 1 + text[..error.valid_up_to()].iter().filter(|&&byte| byte == b'\n').count();
-        at(line, "this is neither UTF-8 nor UTF-16")
-    })?;
-    let script = Script::parse(text, syntax).map_err(|error| at(error.line, &error.message))?;
+    let script = Script::parse(&text, syntax).map_err(|error| at(error.line, &error.message))?;
 
     if let Some((line, names)) = script.model() {
         let model = |name: &str| name.trim().parse::<Model>().map_err(|error| at(line, &error.to_string()));
@@ -69,14 +65,10 @@ pub(super) fn known(folder: &Path, syntax: Syntax, required: &[Model]) -> Result
     paths.iter().map(known).collect()
 }
 
-fn text(path: &Path) -> std::io::Result<Vec<u8>> {
+fn text(path: &Path) -> std::io::Result<String> {
     let mut bytes = Vec::new();
     if File::open(path)?.take(LARGEST + 1).read_to_end(&mut bytes)? as u64 > LARGEST {
         return Err(std::io::Error::other("a script has at most 1 MiB"));
     }
-
-    let (mut stream, mut text) = (TextStream::new(), Vec::new());
-    stream.push(&bytes, &mut text)?;
-    stream.finish(&mut text)?;
-    Ok(text)
+    decode_text(&bytes)
 }

@@ -117,14 +117,18 @@ impl Verdicts {
                 answer => answer.clone(),
             };
             let strongest = strongest.contains(model) && holds(&answer) && state.is_telling;
-            let standing =
-                Standing { because: None, strongest, weakest: weakest.contains(model), evident: false };
+            let standing = Standing {
+                because: None,
+                strongest,
+                weakest: weakest.contains(model),
+                relevance: relevance(*model),
+                evident: false,
+            };
             Outcome {
                 size: state.size,
                 elapsed: if index == 0 || !self.is_profile { state.elapsed } else { Duration::ZERO },
                 vacuous: holds(&answer) && !state.is_telling,
                 standing: self.is_profile.then_some(standing),
-                relevance: if self.is_profile { Some(relevance(*model)) } else { None },
                 ..Outcome::new(name, *model, Some(SPEC), answer)
             }
         };

@@ -33,10 +33,10 @@ fn errors_name_line_and_column() {
     ] {
         let error = error(&format!("{CALL}{second}"));
         assert_eq!((error.line, error.column), (2, column), "{error}");
-        assert!(error.expected.contains(expected), "{error}");
+        assert!(error.expected.to_string().contains(expected), "{error}");
     }
     let list = error("[{:process 0 :type :invoke :f :read}]\n\n {:process 0}");
-    assert_eq!((list.line, list.column, &*list.expected), (3, 2, "the end of the input"));
+    assert_eq!((list.line, list.column, &*list.expected.to_string()), (3, 2, "the end of the input"));
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn a_later_call_decides_about_earlier_ones() {
 fn where_every_value_is_a_pair_keys_are_assumed_and_said() {
     let recording = record(WRITES, &ReadOptions::new());
     assert_eq!(words(&recording.history.unwrap()), ["0 ok write write(1)2"]);
-    assert_eq!(recording.notes, ["every value is a pair: read as [key value] of independent keys"]);
+    assert_eq!(recording.notes, ["every value is a pair: read as [key value] of independent keys".into()]);
     assert_eq!(words(&keyed(WRITES, false).history.unwrap()), ["0 ok write write(null)[1,2]"]);
 }
 
@@ -64,7 +64,7 @@ fn a_history_is_keyed_throughout_or_not_at_all() {
     let found = error(&format!("{keyed_read}\n{{:process 0 :type :ok :f :read :value 3}}"));
     assert_eq!(found.line, 2, "{found}");
     let found = error(&format!("{keyed_read}\n{{:process 0 :type :ok :f :read :value [2 3]}}"));
-    assert!(found.line == 2 && found.expected.contains("the key"), "{found}");
+    assert!(found.line == 2 && found.expected.to_string().contains("the key"), "{found}");
     assert!(keyed(&format!("{plain_read}{keyed_read}"), false).history.is_ok());
     assert!(keyed(plain_read, true).history.is_err());
 }

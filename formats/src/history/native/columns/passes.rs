@@ -7,7 +7,7 @@ use super::{Cell, Heading, Table};
 use crate::format::{Format, NilRead, ReadOptions};
 use crate::json::Token;
 use crate::names::Verb;
-use crate::recording::{Mode, Parsed, Readout, Source};
+use crate::recording::{Mode, Parsed, Recording, Source};
 use crate::usage::could_tell_more;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_history::history::Function;
@@ -49,8 +49,8 @@ impl<'s> Pass<'s> {
 /// Those of `rows`.
 pub fn read<T, E>(
     options: &ReadOptions,
-    mut rows: impl FnMut(Pass<'_>) -> Result<(Vec<Readout>, T), E>,
-) -> Result<(Vec<Readout>, T), E> {
+    mut rows: impl FnMut(Pass<'_>) -> Result<(Vec<Recording>, T), E>,
+) -> Result<(Vec<Recording>, T), E> {
     let whole = Pass { options, mode: Mode::Together };
     if options.rewrites() {
         return rows(whole);

@@ -59,7 +59,7 @@ fn columns_say_what_lines_say() {
     );
     assert_eq!(lines(&recording.history.unwrap()), expected);
     assert!(
-        matches!(&recording.notes[..], [note] if note.ends_with("ignore = [\"rack\"]")),
+        matches!(&recording.notes[..], [note] if note.to_string().ends_with("ignore = [\"rack\"]")),
         "{:?}",
         recording.notes
     );

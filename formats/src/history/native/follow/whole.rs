@@ -80,7 +80,6 @@ impl<'s> Follower<'s> {
     }
 
     /// Looks for a [novelty](Self::novelty) among the results so far, because the builder is about to drop them.
-    #[doc(hidden)]
     pub fn review_results(&mut self) {
         let (header, builder) = self.draft.header_mut();
         self.whole.dropped_odd_results |=
@@ -88,7 +87,6 @@ impl<'s> Follower<'s> {
     }
 
     /// The reads of this history whose absent results may mean that nothing was there.
-    #[doc(hidden)]
     pub fn absent_results(&self) -> Option<AbsentCount> {
         self.draft.absent_count()
     }

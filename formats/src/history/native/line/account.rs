@@ -3,7 +3,7 @@
 use super::super::operation::{outcome, verb};
 use super::super::row::{Field, Found, Row, Scanned};
 use super::Draft;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::json::Token;
 use crate::ledger::{ErrorReport, Failure, Seen, Site, Stated, is_taken};
 use crate::names::Verb;
@@ -14,7 +14,7 @@ use tribunal_history::spec::{Answer, answers};
 impl Draft<'_> {
     /// Accounts for all members of a line.
     #[inline]
-    pub(super) fn account(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), ReadError> {
+    pub(super) fn account(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {
         let function = self.builder.function(op);
         let verb = match function {
             Function::Write | Function::Cas => verb(row).unwrap_or(Verb::Is(function)),
@@ -172,7 +172,7 @@ impl Draft<'_> {
         op: OpId,
         field: Field,
         found: &Found,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         self.left_over(row, op, row.name(field, found), &|| row.datum(field), found)
     }
 
@@ -224,7 +224,7 @@ impl Draft<'_> {
         name: &str,
         value: &dyn Fn() -> Datum,
         found: &Found,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         let function = match row.get(Field::F) {
             _ if !found.recorded.is_empty() => &found.recorded,
             Token::Text(function) => function,

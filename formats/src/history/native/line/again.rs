@@ -2,7 +2,7 @@
 
 use super::Draft;
 use crate::assumption::{ALL_LINES, Assumption, AssumptionKind, Assumptions, Method, Replay};
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::format::{Format, ReadOptions};
 use crate::header::Header;
 use crate::language::hints;
@@ -41,7 +41,7 @@ impl Original {
     }
 
     /// Leaves in an error only the advice that fits the records, and adds that on their layout.
-    pub(super) fn advise(&self, error: &mut ReadError) {
+    pub(super) fn advise(&self, error: &mut FormatError) {
         if hints::is_overlap(error) || error.is(Cause::RepeatedId) {
             let restarts = self.records.records(&ALL_LINES).restarts(&self.options.mapping);
             hints::advise_to_split(error, &restarts, self.format);
@@ -77,7 +77,7 @@ impl Original {
         self.records.records(&first_lines).two_lines(&self.options.mapping)
     }
 
-    fn try_hints(&self, error: &mut ReadError) {
+    fn try_hints(&self, error: &mut FormatError) {
         if !error.has_hints() {
             return;
         }

@@ -5,7 +5,7 @@ use super::super::scan;
 use super::time::typed;
 use super::{Draft, Scratch, Style};
 use crate::clock::Typed;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::input::{Line, LineEnd};
 use crate::json::Token;
 use crate::order::events::{Backwards, Place};
@@ -16,7 +16,7 @@ pub(super) type Held = (Box<str>, u64, u64);
 impl Draft<'_> {
     /// Holds an event back if the first event was an answer, because its call then comes later in the input.
     #[inline]
-    pub(super) fn hold(&mut self, row: &Row<'_>) -> Result<bool, ReadError> {
+    pub(super) fn hold(&mut self, row: &Row<'_>) -> Result<bool, FormatError> {
         if self.backwards.is_none() && (self.position > 0 || self.followed.is_some() || self.is_sorted) {
             return Ok(false);
         }
@@ -24,7 +24,7 @@ impl Draft<'_> {
     }
 
     #[cold]
-    fn hold_back(&mut self, row: &Row<'_>) -> Result<bool, ReadError> {
+    fn hold_back(&mut self, row: &Row<'_>) -> Result<bool, FormatError> {
         let name = row.get(Field::Type).text().ok().flatten();
         let kind = name.and_then(|name| crate::names::event_type(&name));
         let process = row.get(Field::Process);

@@ -3,7 +3,7 @@
 use super::super::parts::process;
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Style};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::header::Header;
 use crate::json::Token;
 use tribunal_history::history::{Datum, EventKind, OpId, Value};
@@ -11,7 +11,7 @@ use tribunal_history::spec::SpecKind;
 
 impl Draft<'_> {
     /// A crash, or an annotation.
-    pub(super) fn beside(&mut self, row: &Row<'_>, found: &Found) -> Result<(), ReadError> {
+    pub(super) fn beside(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
         let kind = match row.get(Field::Event) {
             Token::Text("crash") => self.crash(row)?,
             // An annotation with only a text becomes that text. Any other is kept as written.
@@ -34,7 +34,7 @@ impl Draft<'_> {
     }
 
     /// What crashes: every process, the named process, or everything that ran at a replica.
-    fn crash(&mut self, row: &Row<'_>) -> Result<EventKind, ReadError> {
+    fn crash(&mut self, row: &Row<'_>) -> Result<EventKind, FormatError> {
         if row.has(Field::Process) {
             return process(row, &mut self.builder).map(EventKind::ProcessCrash);
         }
@@ -47,7 +47,7 @@ impl Draft<'_> {
     }
 
     /// What a replica has applied.
-    pub(super) fn log(&mut self, row: &Row<'_>) -> Result<(), ReadError> {
+    pub(super) fn log(&mut self, row: &Row<'_>) -> Result<(), FormatError> {
         if !row.has(Field::Replica) {
             return Err(row.missing(Field::Replica, "the replica whose log it is"));
         }
@@ -69,7 +69,7 @@ impl Draft<'_> {
     }
 
     /// Reads a header, which describes the whole history.
-    pub(super) fn header(&mut self, row: &Row<'_>, found: &Found) -> Result<(), ReadError> {
+    pub(super) fn header(&mut self, row: &Row<'_>, found: &Found) -> Result<(), FormatError> {
         if self.header.is_some() || !self.builder.is_empty() {
             let expected = "the header once, before the operations";
             return Err(row
@@ -149,7 +149,7 @@ impl Draft<'_> {
     }
 
     /// For each key the operations that made its versions, in the order in which the store installed them.
-    fn orders(&self, row: &Row<'_>) -> Result<Vec<(String, Vec<OpId>)>, ReadError> {
+    fn orders(&self, row: &Row<'_>) -> Result<Vec<(String, Vec<OpId>)>, FormatError> {
         let wrong = || {
             row.wrong(Field::Versions, "for each key the ids of the operations that wrote it, {\"x\":[0,3]}")
         };
@@ -168,7 +168,7 @@ impl Draft<'_> {
     }
 
     /// An object whose members' names are keys.
-    fn by_key(&mut self, row: &Row<'_>, field: Field) -> Result<Vec<(String, Value)>, ReadError> {
+    fn by_key(&mut self, row: &Row<'_>, field: Field) -> Result<Vec<(String, Value)>, FormatError> {
         let mut pairs = Vec::new();
         if !row.has(field) {
             return Ok(pairs);

@@ -3,7 +3,7 @@
 use super::super::operation::verb;
 use super::super::row::{Field, Found, Row};
 use super::{Draft, Scratch};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::json::Token;
 use crate::{ledger, names, stamps, usage, words};
 use std::ops::Range;
@@ -12,7 +12,7 @@ use tribunal_history::history::{Datum, Function, OpId, OperationLevel, Outcome};
 impl Draft<'_> {
     /// Replica, hint and unknown members.
     #[inline]
-    pub(super) fn details(&mut self, row: &Row<'_>, op: OpId, scratch: &Scratch) -> Result<(), ReadError> {
+    pub(super) fn details(&mut self, row: &Row<'_>, op: OpId, scratch: &Scratch) -> Result<(), FormatError> {
         if row.has(Field::Until) {
             self.lease(row, op)?;
         }
@@ -141,7 +141,7 @@ impl Draft<'_> {
 
     /// The consistency that an operation requested.
     #[cold]
-    fn level(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), ReadError> {
+    fn level(&mut self, row: &Row<'_>, op: OpId, found: &Found) -> Result<(), FormatError> {
         let text = row.get(Field::Level).text().ok().flatten();
         match text.and_then(|text| names::level(&text)) {
             Some(Some(level)) if level != OperationLevel::Linearizable && self.followed.is_some() => {
@@ -172,7 +172,7 @@ impl Draft<'_> {
 
     /// When the effect of an operation may expire.
     #[cold]
-    fn lease(&mut self, row: &Row<'_>, op: OpId) -> Result<(), ReadError> {
+    fn lease(&mut self, row: &Row<'_>, op: OpId) -> Result<(), FormatError> {
         let Some(until) = self.time(row, Field::Until)? else { return Ok(()) };
         if self.followed.is_some() {
             let error = row.wrong(Field::Until, "no lease in a history that is checked as it comes");

@@ -8,7 +8,7 @@ use super::super::row::{Field, Row};
 use super::time::typed;
 use super::{Draft, Scratch, Style, refused, spec};
 use crate::clock::{JEPSEN_NONE, Typed};
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::format::NilRead;
 use crate::json::Token;
 use crate::mapping::{Hint, Mapping};
@@ -22,7 +22,7 @@ use tribunal_history::history::{
 
 impl Draft<'_> {
     /// A call, an answer, or something that the nemesis did.
-    pub(super) fn event(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), ReadError> {
+    pub(super) fn event(&mut self, row: &Row<'_>, scratch: &mut Scratch) -> Result<(), FormatError> {
         if self.hold(row)? {
             return Ok(());
         }
@@ -83,7 +83,7 @@ impl Draft<'_> {
     }
 
     #[cold]
-    fn unknown_type(&mut self, row: &Row<'_>, scratch: &Scratch) -> ReadError {
+    fn unknown_type(&mut self, row: &Row<'_>, scratch: &Scratch) -> FormatError {
         let is_busy =
             process(row, &mut self.builder).is_ok_and(|process| self.builder.in_flight(process).is_some());
         let error = row.wrong(Field::Type, "\"invoke\", \"ok\", \"fail\" or \"info\"");
@@ -99,7 +99,7 @@ impl Draft<'_> {
         &mut self,
         row: &Row<'_>,
         scratch: &mut Scratch,
-    ) -> Result<Option<OpId>, ReadError> {
+    ) -> Result<Option<OpId>, FormatError> {
         self.event(row, scratch)?;
         Ok(self.last.map(|(op, _)| op))
     }
@@ -111,7 +111,7 @@ impl Draft<'_> {
         self.position += 1;
     }
 
-    fn call(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<OpId, ReadError> {
+    fn call(&mut self, row: &Row<'_>, time: i64, scratch: &mut Scratch) -> Result<OpId, FormatError> {
         let spec = spec(&self.source, self.header.as_ref());
         let Scratch { micros, form, .. } = scratch;
         let Parts { process, spelled, answer } =
@@ -157,7 +157,7 @@ impl Draft<'_> {
         outcome: Outcome,
         time: i64,
         scratch: &mut Scratch,
-    ) -> Result<OpId, ReadError> {
+    ) -> Result<OpId, FormatError> {
         if self.is_custom() {
             return self.custom_answer(row, outcome, time);
         }
@@ -223,7 +223,7 @@ impl Draft<'_> {
     }
 
     /// Makes sure that an answer names the key, or the lock with its mode and permits, of its call, or none.
-    fn is_on_the_object_of(&mut self, row: &Row<'_>, call: OpId) -> Result<(), ReadError> {
+    fn is_on_the_object_of(&mut self, row: &Row<'_>, call: OpId) -> Result<(), FormatError> {
         let own = self.builder.micro(call, 0);
         if row.get(Field::Mode) == Token::Text("shared") && !self.builder.is_shared(call) {
             return Err(row
@@ -258,7 +258,7 @@ impl Draft<'_> {
     }
 
     /// Answers a call of any name.
-    fn custom_answer(&mut self, row: &Row<'_>, outcome: Outcome, time: i64) -> Result<OpId, ReadError> {
+    fn custom_answer(&mut self, row: &Row<'_>, outcome: Outcome, time: i64) -> Result<OpId, FormatError> {
         let process = process(row, &mut self.builder)?;
         if row.has(Field::F) {
             let name = custom::name(row, &mut self.builder)?;
@@ -290,7 +290,7 @@ impl Draft<'_> {
         verb: Verb,
         call: OpId,
         scratch: &mut Scratch,
-    ) -> Result<Beside, ReadError> {
+    ) -> Result<Beside, FormatError> {
         let function = self.builder.function(call);
         let value = row.get(Field::Value);
         let is_plain = !matches!(value, Token::Raw(_)) && !row.has(Field::Result) && !row.has(Field::Lock);
@@ -395,7 +395,7 @@ impl Draft<'_> {
     }
 
     /// Records an event's time and index, and gives it its position. `beside` means that it is not a client event.
-    pub(super) fn mark(&mut self, row: &Row<'_>, beside: bool) -> Result<(), ReadError> {
+    pub(super) fn mark(&mut self, row: &Row<'_>, beside: bool) -> Result<(), FormatError> {
         self.position += 1;
         if self.followed.is_some() {
             self.note_odd_time(row);
@@ -441,7 +441,7 @@ fn called(kind: Token<'_>) -> Option<Option<Outcome>> {
 
 /// The error for a line that is no event, in a history that is checked as it comes.
 #[cold]
-pub(in crate::history::native) fn no_event(row: &Row<'_>) -> ReadError {
+pub(in crate::history::native) fn no_event(row: &Row<'_>) -> FormatError {
     let expected = "an invocation or a response: \"invoke\", \"ok\", \"fail\" or \"info\"";
     row.missing(Field::Type, expected).help(
         "only events come in the order of time; for a file of operations use check, because convert makes no events of them",

@@ -3,7 +3,7 @@
 use super::again::Original;
 use super::{Draft, Style};
 use crate::absent::AbsentCount;
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::format::NilRead;
 use crate::input::Line;
 use crate::language::{hints, inserts};
@@ -123,7 +123,7 @@ impl Draft<'_> {
     }
 
     /// Puts the events in order, and makes the history.
-    fn build(&mut self, mapping: &Mapping) -> Result<History, ReadError> {
+    fn build(&mut self, mapping: &Mapping) -> Result<History, FormatError> {
         let mut builder = std::mem::take(&mut self.builder);
         builder.set_clock(self.converted.map_or(self.unit.clock(), |converted| converted.clock));
         builder.set_time_unit(self.stated_unit(mapping));
@@ -150,11 +150,11 @@ impl Draft<'_> {
     }
 
     /// Makes the history of operations that have their final instants.
-    pub(super) fn complete(&self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
+    pub(super) fn complete(&self, mut builder: HistoryBuilder) -> Result<History, FormatError> {
         for &(append, state) in &self.appended {
             builder
                 .push_read_beside(append, state)
-                .map_err(|error| ReadError::history(self.source.name, 0, error))?;
+                .map_err(|error| FormatError::history(self.source.name, 0, error))?;
         }
         self.source.finish(builder)
     }
@@ -207,7 +207,7 @@ impl Draft<'_> {
     }
 
     /// A queue without room that accepts a value hands it from one operation to another, which no data type does.
-    fn has_room(&self) -> Result<(), ReadError> {
+    fn has_room(&self) -> Result<(), FormatError> {
         let capacity = self.header.as_ref().and_then(|header| header.initial?.as_small_int());
         let is_bounded =
             [SpecKind::BoundedQueue, SpecKind::Deque].iter().any(|kind| self.declared() == Some(kind.name()));
@@ -222,7 +222,7 @@ impl Draft<'_> {
         if !is_bounded || capacity != Some(0) || !(0..builder.len()).map(OpId::from_index).any(is_accepted) {
             return Ok(());
         }
-        let error = ReadError::new(
+        let error = FormatError::new(
             self.source.name,
             0,
             0,
@@ -269,9 +269,8 @@ impl Draft<'_> {
     /// Ignores the torn last line of a history of calls and answers. Returns false if the history has another style. A call whose
     /// answer is torn has an unknown outcome, and a torn call has had no visible effect yet. But a torn operation line may have
     /// had effects that others saw. `has_events` means that the caller knows that the history has events.
-    pub(in crate::history::native) fn set_aside(&mut self, line: &Line<'_>, has_events: bool) -> bool {
-        let has_events = has_events
-            || self.style == Some(Style::Events)
+    pub(in crate::history::native) fn set_aside(&mut self, line: &Line<'_>) -> bool {
+        let has_events = self.style == Some(Style::Events)
             || self.records.as_ref().is_some_and(|records| records.has_events());
         if !has_events || self.error.is_some() {
             return false;

@@ -3,7 +3,7 @@
 use super::{Draft, Style};
 use crate::assumption::Method;
 use crate::clock::{DAY, Typed};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::mapping::Warning;
 use crate::names::Member;
 use crate::order::events::SortedBy;
@@ -25,7 +25,7 @@ impl Draft<'_> {
     }
 
     /// Makes the history of a list of events.
-    pub(super) fn build_events(&mut self, mut builder: HistoryBuilder) -> Result<History, ReadError> {
+    pub(super) fn build_events(&mut self, mut builder: HistoryBuilder) -> Result<History, FormatError> {
         let options = self.source.options;
         if matches!(self.sorted_by, Some(SortedBy::Reversal | SortedBy::Time)) {
             builder.forget_indices();

@@ -3,7 +3,7 @@
 
 use super::super::row::{Cell, Row};
 use super::{Draft, Scratch};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::header::Header;
 use crate::json::Token;
 use crate::json::object::members;
@@ -168,7 +168,7 @@ impl Draft<'_> {
     }
 
     /// The history of a few standard records, as a data type.
-    fn read_alone(&self, rows: &[Record], spec: Option<&str>) -> Result<History, ReadError> {
+    fn read_alone(&self, rows: &[Record], spec: Option<&str>) -> Result<History, FormatError> {
         let source = Source { mode: Mode::Alone, ..self.source };
         let mut draft =
             Self { alone: None, is_sorted: true, ..Self::within(source, "", self.builder.clone()) };

@@ -3,7 +3,7 @@
 use super::super::row::{Field, Row};
 use super::Draft;
 use crate::clock::{Timed, Typed, Unit, is_never};
-use crate::error::{ErrorKind, ReadError};
+use crate::error::{ErrorKind, FormatError};
 use crate::json::Token;
 use crate::mapping::Mapping;
 use crate::names::units::time_unit;
@@ -13,7 +13,7 @@ use tribunal_history::history::History;
 impl Draft<'_> {
     /// When an operation started and ended, as far as that was recorded.
     #[inline]
-    pub(super) fn interval(&mut self, row: &Row<'_>) -> Result<(Option<i64>, Option<i64>), ReadError> {
+    pub(super) fn interval(&mut self, row: &Row<'_>) -> Result<(Option<i64>, Option<i64>), FormatError> {
         let start = self.time(row, Field::Start)?;
         let unit = self.unit;
         let end = self.time(row, Field::End)?;
@@ -30,7 +30,7 @@ impl Draft<'_> {
 
     /// The time of a member, if it is there.
     #[inline]
-    pub(super) fn time(&mut self, row: &Row<'_>, field: Field) -> Result<Option<i64>, ReadError> {
+    pub(super) fn time(&mut self, row: &Row<'_>, field: Field) -> Result<Option<i64>, FormatError> {
         match row.get(field) {
             Token::Absent => Ok(None),
             Token::Int(time) if self.unit == Unit::Written && (0..i64::MAX).contains(&time) => Ok(Some(time)),
@@ -40,7 +40,7 @@ impl Draft<'_> {
 
     /// A time that is not an integer, or the first time of a history.
     #[cold]
-    fn typed(&mut self, row: &Row<'_>, field: Field, token: Token<'_>) -> Result<Option<i64>, ReadError> {
+    fn typed(&mut self, row: &Row<'_>, field: Field, token: Token<'_>) -> Result<Option<i64>, FormatError> {
         if token == Token::Null {
             return Ok(None);
         }
@@ -59,7 +59,7 @@ impl Draft<'_> {
     }
 
     #[cold]
-    fn out_of_range(row: &Row<'_>, field: Field) -> ReadError {
+    fn out_of_range(row: &Row<'_>, field: Field) -> FormatError {
         let expected =
             "a time: an integer from 0 to 2^63 - 2, seconds with a fraction, or 2026-01-31T12:00:00.5Z";
         row.wrong(field, expected).help("every time of a history in one unit, from one clock")
@@ -69,7 +69,7 @@ impl Draft<'_> {
     ///
     /// # Errors
     /// If that needs all records. The error ends the first reading, and the second replaces it.
-    pub(super) fn convert_times(&mut self, record: &mut Record) -> Result<(), ReadError> {
+    pub(super) fn convert_times(&mut self, record: &mut Record) -> Result<(), FormatError> {
         let Some(units) = self.interval_units else { return Ok(()) };
         self.converted = convert_alone(record, &self.source.options.mapping, units, &mut self.resolutions);
         if self.converted.is_some() {
@@ -77,7 +77,8 @@ impl Draft<'_> {
         }
 
         self.source.ask_for_all_records();
-        let error = ReadError::new(self.source.name, record.line, 0, "other times", "a start and a duration");
+        let error =
+            FormatError::new(self.source.name, record.line, 0, "other times", "a start and a duration");
         Err(error.kind(ErrorKind::Unexplained))
     }
 

@@ -2,9 +2,9 @@
 
 use super::{read, read_parts};
 use crate::input::Input;
-use crate::recording::Readout;
+use crate::recording::Recording;
 use crate::recording::Source;
-use crate::{Format, ReadOptions, Recording};
+use crate::{Format, ReadOptions};
 use proptest::prelude::*;
 use std::io::{Seek, Write as _};
 use std::ops::ControlFlow;
@@ -29,7 +29,7 @@ fn seen_of(mut input: Input<'_>, size: usize) -> Vec<String> {
     let source = Source::new("a.jsonl", Format::Native, &options);
     let mut all = Vec::new();
     let mut sink = |recording: crate::recording::Parsed| {
-        all.push(show(&Readout::from(recording).into()));
+        all.push(show(&Recording::from(recording).into()));
         ControlFlow::Continue(())
     };
     let done = if size == 0 {

@@ -1,7 +1,7 @@
 //! Errors that point at the members of a row.
 
 use super::{Field, Row, Scanned};
-use crate::error::{Cause, ErrorKind, ReadError, found};
+use crate::error::{Cause, ErrorKind, FormatError, found};
 use crate::json::{Fault, Scanner};
 use crate::names;
 use tribunal_history::advice::Phrase;
@@ -9,13 +9,13 @@ use tribunal_history::advice::Phrase;
 impl Row<'_> {
     /// The error of a member whose value is not what it should be.
     #[cold]
-    pub(in crate::history::native) fn wrong(&self, field: Field, expected: impl Into<Phrase>) -> ReadError {
+    pub(in crate::history::native) fn wrong(&self, field: Field, expected: impl Into<Phrase>) -> FormatError {
         if let Some(Scanned { event, .. }) = self.scanned {
             return event.error(self.file, event.field(field).map_or(0, |field| field.at), expected);
         }
         let at = self.locate(field);
         let column = at as u64 + 1;
-        ReadError::new(
+        FormatError::new(
             self.file,
             self.line,
             column,
@@ -27,12 +27,16 @@ impl Row<'_> {
 
     /// The error for a missing member. It mentions a member whose name is nearly right.
     #[cold]
-    pub(in crate::history::native) fn missing(&self, field: Field, expected: impl Into<Phrase>) -> ReadError {
+    pub(in crate::history::native) fn missing(
+        &self,
+        field: Field,
+        expected: impl Into<Phrase>,
+    ) -> FormatError {
         if self.scanned.is_some() {
             return self.wrong(field, expected);
         }
         let what = format!("no \"{}\"", field.name());
-        let error = ReadError::new(self.file, self.line, 1, &what, expected)
+        let error = FormatError::new(self.file, self.line, 1, &what, expected)
             .kind(ErrorKind::Content)
             .cause(Cause::Lacks(field.name()));
         let mut scanner = Scanner::new(self.text);
@@ -51,7 +55,7 @@ impl Row<'_> {
 
     /// The error of a member that a second scan found to be wrong inside.
     #[cold]
-    pub(in crate::history::native) fn fault(&self, field: Field, fault: Fault) -> ReadError {
+    pub(in crate::history::native) fn fault(&self, field: Field, fault: Fault) -> FormatError {
         let at = self.locate(field);
         fault.error(self.file, self.line, at, self.text.get(at..).unwrap_or(""))
     }

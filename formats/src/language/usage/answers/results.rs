@@ -8,7 +8,7 @@ use super::{
     Functions, Rules, as_recorded, is_built_of, may, means, ok, outcome, reply, responses, rule_for,
 };
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::language::risk::Risk;
 use crate::ledger::{Question, question};
 use crate::mapping::{Effect, Hint, Meaning, Test, Warning};
@@ -63,7 +63,7 @@ pub(in crate::language::usage) fn of_results(
     ops: &[Op],
     source: &Source<'_>,
     (has_header, initial): (bool, &[Datum]),
-) -> Result<Vec<Assumption>, ReadError> {
+) -> Result<Vec<Assumption>, FormatError> {
     let mut rules = Rules::default();
     let stored: Stored<'_> = arguments_of_updates(rows, ops).chain(initial).collect();
     let appends = rows.iter().any(|row| row.function() == Some("append"));
@@ -248,7 +248,7 @@ impl<'r> Replies<'r> {
 
 impl<'r> Context<'r> {
     /// The rules for a function that changes or tests its object.
-    fn changes(&self, replies: &Replies<'r>) -> Result<Assumption, ReadError> {
+    fn changes(&self, replies: &Replies<'r>) -> Result<Assumption, FormatError> {
         let mut rules = Rules::default();
         let verb = replies.verb;
         let function = verb.function();
@@ -321,7 +321,7 @@ impl<'r> Context<'r> {
     }
 
     /// Whether 1 and 0 are yes and no.
-    fn has_bits(&self, replies: &Replies<'_>) -> Result<bool, ReadError> {
+    fn has_bits(&self, replies: &Replies<'_>) -> Result<bool, FormatError> {
         let verb = replies.verb;
         let only_bits = replies.values().all(|reply| is_bit(&reply.said.value));
         let (zero, count) = (replies.with(&Datum::Int(0)).filter(|_| only_bits), replies.values().count());
@@ -360,7 +360,7 @@ impl<'r> Context<'r> {
     }
 
     /// Null may say that the function returns nothing, that it was refused, or that nothing was there.
-    fn nulls_say_nothing(&self, replies: &Replies<'_>) -> Result<(), ReadError> {
+    fn nulls_say_nothing(&self, replies: &Replies<'_>) -> Result<(), FormatError> {
         let is_null =
             |reply: &&Reply<'_>| reply.said.value == Datum::Null && reply.row.get(Member::Ok).is_none();
         let Some(null) = replies.all.iter().find(is_null) else { return Ok(()) };
@@ -370,7 +370,7 @@ impl<'r> Context<'r> {
     }
 
     /// Where the reads have their results elsewhere, a field that holds only null is there to say something.
-    fn nulls_are_old_values(&self, update: &Update<'_>) -> Result<(), ReadError> {
+    fn nulls_are_old_values(&self, update: &Update<'_>) -> Result<(), FormatError> {
         let Some((row, said)) = update.unclear_null() else { return Ok(()) };
         let mut others = self.by_function.values();
         if self.has_header || others.clone().any(Replies::has_results) || !others.any(Replies::observes) {
@@ -380,7 +380,7 @@ impl<'r> Context<'r> {
     }
 
     /// Numbers that appends return are left unchecked only if they are the places at which reads show the elements.
-    fn lengths_fit(&self, replies: &Replies<'_>) -> Result<(), ReadError> {
+    fn lengths_fit(&self, replies: &Replies<'_>) -> Result<(), FormatError> {
         let mut by_element: BTreeMap<_, Option<(&Reply<'_>, i64)>> = BTreeMap::new();
         for reply in replies.values() {
             let Datum::Int(number) = reply.said.value else { continue };
@@ -407,7 +407,7 @@ impl<'r> Context<'r> {
         Ok(())
     }
 
-    fn ask(&self, Reply { call, row, said, .. }: &Reply<'_>) -> ReadError {
+    fn ask(&self, Reply { call, row, said, .. }: &Reply<'_>) -> FormatError {
         let function = call.recorded().unwrap_or_default();
         question(self.source.name, row.line, function, &said.name, &said.value, Question::Result)
     }

@@ -7,7 +7,7 @@ use super::heard::Heard;
 use super::members::place;
 use super::types::Type;
 use super::{Reading, fit};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::mapping::Meaning;
 use rustc_hash::FxHashSet;
 use std::collections::{BTreeMap, BTreeSet};
@@ -123,7 +123,7 @@ pub(super) fn apply_meanings(
     kind: Type<'_>,
     rows: &[Record],
     ops: &[Op],
-) -> Result<Option<IdleEntry>, ReadError> {
+) -> Result<Option<IdleEntry>, FormatError> {
     let mut first_idle = None;
     let mut has_acted = false;
 

@@ -6,7 +6,7 @@ use super::errors::word;
 use super::heard::Heard;
 use super::members::place;
 use super::{Reading, wrong_call};
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::mapping::Meaning;
 use crate::words::answers::Tells;
 use tribunal_history::history::{Datum, Outcome};
@@ -20,7 +20,7 @@ pub(super) fn arguments<'a>(
     definition: &Definition,
     call: &Call,
     op: &'a Heard<'_>,
-) -> Result<(Datum, Option<&'a Datum>), ReadError> {
+) -> Result<(Datum, Option<&'a Datum>), FormatError> {
     let wrong = |found: String| wrong_call(op.line, format!("{} with {found}", op.word), call.expected());
     if definition.is_whole && call.is_on_all == op.key.is_some() {
         return Err(if call.is_on_all {
@@ -130,7 +130,7 @@ pub(super) fn answer(
     (call, is_void): Reading,
     op: &Heard<'_>,
     result: Option<&Datum>,
-) -> Result<(Outcome, Option<Datum>), ReadError> {
+) -> Result<(Outcome, Option<Datum>), FormatError> {
     use Returns::{
         Conditional, Done, DoneOrNumber, Entries, List, Nothing, Number, Set, Value, Version, Versioned,
         YesOrNo,

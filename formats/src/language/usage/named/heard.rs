@@ -6,7 +6,7 @@ use super::super::{Field, Op, Record, keys};
 use super::errors::{Status, blames_version};
 use super::members::{known, place};
 use super::wrong_call;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::mapping::Meaning;
 use crate::names::Member;
 use crate::words::answers::{CODES, Tells};
@@ -76,7 +76,7 @@ pub(super) fn has_steps(row: &Record) -> bool {
 }
 
 /// Makes sure that each response repeats the key of its invocation, or leaves it out.
-pub(super) fn confirm_keys(rows: &[Record], ops: &[Op]) -> Result<(), ReadError> {
+pub(super) fn confirm_keys(rows: &[Record], ops: &[Op]) -> Result<(), FormatError> {
     for op in ops {
         let Some(response) = op.answer.map(|at| &rows[at]) else { continue };
         if let (Some(called), Some(key)) = (rows[op.call].some(Member::Key), response.some(Member::Key))

@@ -9,7 +9,7 @@ use super::members::place;
 use super::types::Type;
 use super::{Reading, wrong_call};
 use crate::assumption::{Assumption, AssumptionKind};
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::language::risk::Risk;
 use crate::mapping::{Hint, Test};
 use crate::names::{Member, Verb};
@@ -36,7 +36,7 @@ pub(super) fn choose(
     kinds: &[Type<'_>],
     (rows, ops): (&[Record], &[Op]),
     initial: &[Datum],
-) -> Result<Vec<Assumption>, ReadError> {
+) -> Result<Vec<Assumption>, FormatError> {
     let types =
         Vec::from_iter(kinds.iter().map(|kind| kind.definition).filter(|definition| !definition.is_own));
     let mut by_word: BTreeMap<&str, Vec<usize>> = BTreeMap::new();

@@ -2,7 +2,7 @@
 
 use super::super::{Record, functions};
 use super::{members, versions, wrong_call};
-use crate::error::{Cause, ReadError};
+use crate::error::{Cause, FormatError};
 use crate::format::ReadOptions;
 use crate::names::{Member, Verb};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -102,7 +102,7 @@ pub(in crate::language::usage) fn own_types<'a>(
 }
 
 /// The first call that the nearest type lacks. That type has more of the history's functions than it lacks, and one that no plain type has.
-pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -> Option<ReadError> {
+pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -> Option<FormatError> {
     let calls = || rows.iter().filter(|row| is_call(row));
     let words = words(calls());
     let own = options.types.iter().map(|(name, definition)| Type { name, definition });
@@ -121,9 +121,9 @@ pub(in crate::language::usage) fn near(rows: &[Record], options: &ReadOptions) -
 }
 
 /// Replaces an error about a function that no plain type has with the error of the nearest type.
-pub(crate) fn nearer(error: ReadError, near: Option<&ReadError>) -> ReadError {
+pub(crate) fn nearer(error: FormatError, near: Option<&FormatError>) -> FormatError {
     match near.filter(|_| error.is(Cause::UnknownFunction)) {
-        Some(near) => ReadError { file: error.file, ..near.clone() },
+        Some(near) => FormatError { file: error.file, ..near.clone() },
         None => error,
     }
 }
@@ -140,7 +140,7 @@ fn is_call(row: &Record) -> bool {
 pub(in crate::language::usage) fn claim_members(
     rows: &mut [Record],
     own: &[Type<'_>],
-) -> Result<Vec<&'static str>, ReadError> {
+) -> Result<Vec<&'static str>, FormatError> {
     use Member::{End, F, Index, Key, Outcome, Process, Start, Time, Until, Value};
     let mut names = Vec::new();
     for (kind, name) in

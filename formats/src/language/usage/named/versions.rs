@@ -9,7 +9,7 @@ use super::super::{Field, Record};
 use super::errors::{blames_version, error, error_blames_version, word};
 use super::heard::Heard;
 use super::wrong_call;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::mapping::{Effect, Hint, Rule, Test};
 use crate::names::Member;
 use crate::words::answers::Tells;
@@ -129,7 +129,7 @@ pub(super) fn settle(
     has_header: bool,
     expects_version: &mut Option<bool>,
     notes: &mut Vec<String>,
-) -> Result<Option<SpecKind>, ReadError> {
+) -> Result<Option<SpecKind>, FormatError> {
     let used = |all: &[Heard<'_>]| -> FxHashSet<&str> {
         all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| member.0).collect()
     };
@@ -234,7 +234,7 @@ pub(super) fn settle(
 }
 
 /// A string that a write returns is its new tag. But a word that is seen nowhere as a tag is more likely a status.
-fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), ReadError> {
+fn no_word_is_a_tag(all: &[Heard<'_>]) -> Result<(), FormatError> {
     let named = all.iter().flat_map(|op| op.members.iter().chain(&op.answer_members)).map(|member| &member.1);
     let tags: FxHashSet<&Datum> = all.iter().filter_map(|op| Some(shown(op)?.1)).chain(named).collect();
     let is_status = |result: &&Datum| {

@@ -4,7 +4,7 @@ use super::super::field::Field;
 use super::super::zeros::is_zero;
 use super::super::{Op, Record};
 use super::{Transaction, Transactions, forget_ids, marker, outcome};
-use crate::error::{Cause, ErrorKind, ReadError};
+use crate::error::{Cause, ErrorKind, FormatError};
 use crate::ledger::{Question, is_blank_error, may_matter, question, says_done};
 use crate::mapping::TXN;
 use crate::names::{Member, Verb};
@@ -33,7 +33,7 @@ pub(in crate::language::usage) fn merge(
     transactions: &Transactions,
     rows: &mut Vec<Record>,
     file: &str,
-) -> Result<Option<MadeUpTimes>, ReadError> {
+) -> Result<Option<MadeUpTimes>, FormatError> {
     let mut events = rows.iter().filter(|row| row.is_operation());
     let has_times = events.all(|row| row.get(Member::Type).is_none() || row.some(Member::Time).is_some());
     let merger = Merger { rows, file, has_times };
@@ -61,7 +61,7 @@ struct Merger<'a> {
 }
 
 impl Merger<'_> {
-    fn record(&self, transaction: &Transaction, became: Outcome) -> Result<Record, ReadError> {
+    fn record(&self, transaction: &Transaction, became: Outcome) -> Result<Record, FormatError> {
         let (mut steps, mut sources) = (Vec::new(), Vec::new());
         for &op in &transaction.statements {
             self.steps(op, became, &mut steps)?;
@@ -110,7 +110,7 @@ impl Merger<'_> {
     }
 
     /// Adds the steps of one statement of a transaction with the outcome `became`.
-    fn steps(&self, op: Op, became: Outcome, steps: &mut Vec<Datum>) -> Result<(), ReadError> {
+    fn steps(&self, op: Op, became: Outcome, steps: &mut Vec<Datum>) -> Result<(), FormatError> {
         let (call, answer) = (&self.rows[op.call], op.answer.map(|at| &self.rows[at]));
         let Some((verb, name)) = call.verb().and_then(|verb| Some((verb, step_name(verb)?))) else {
             return Ok(());
@@ -122,7 +122,7 @@ impl Merger<'_> {
             ));
         };
         let wrong = |found: &str, expected: &str| {
-            ReadError::new(self.file, call.line, 0, found, expected).kind(ErrorKind::Unexplained)
+            FormatError::new(self.file, call.line, 0, found, expected).kind(ErrorKind::Unexplained)
         };
 
         match (name, outcome(self.rows, op)) {
@@ -169,7 +169,7 @@ impl Merger<'_> {
     }
 
     /// A step has no place for a result, so that may only say that the statement succeeded.
-    fn has_no_result(&self, op: Op) -> Result<(), ReadError> {
+    fn has_no_result(&self, op: Op) -> Result<(), FormatError> {
         let Some(row) = op.answer.map(|at| &self.rows[at]).filter(|_| outcome(self.rows, op) == Outcome::Ok)
         else {
             return Ok(());

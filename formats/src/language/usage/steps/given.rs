@@ -6,7 +6,7 @@ use super::super::{
     values,
 };
 use super::Interpretation;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::header::Header;
 use crate::language::count;
 use crate::mapping::{Mapping, REQUEST, TXN};
@@ -19,7 +19,7 @@ impl Interpretation {
         &mut self,
         source: &Source<'_>,
         header: Option<&Header>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<(), FormatError> {
         self.confirm_ids(source)?;
         self.notes.extend(apply::unmatched(&self.rows, &source.options.mapping));
 
@@ -58,7 +58,7 @@ impl Interpretation {
     }
 
     /// A misspelt id would leave the records apart in silence.
-    fn confirm_ids(&self, source: &Source<'_>) -> Result<(), ReadError> {
+    fn confirm_ids(&self, source: &Source<'_>) -> Result<(), FormatError> {
         for place in &source.options.mapping.fields {
             let expected = match &*place.role {
                 TXN => "the id of a transaction",
@@ -100,7 +100,7 @@ impl Interpretation {
         given: &'m Mapping,
         recorded: &[Recorded<'m>],
         source: &Source<'_>,
-    ) -> Result<Vec<Op>, ReadError> {
+    ) -> Result<Vec<Op>, FormatError> {
         // Only rules and lanes need the pairs.
         if given.rules.is_empty() && !given.overlap {
             return Ok(Vec::new());
@@ -135,7 +135,7 @@ impl Interpretation {
         Ok(ops)
     }
 
-    fn reshape(&mut self, source: &Source<'_>) -> Result<(), ReadError> {
+    fn reshape(&mut self, source: &Source<'_>) -> Result<(), FormatError> {
         self.dropped = reshape::dropped(&mut self.rows);
         if !self.dropped.is_empty() {
             self.notes.push(format!("the mapping drops {}", count(self.dropped.len() as u64, "record")));

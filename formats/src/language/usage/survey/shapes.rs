@@ -7,7 +7,7 @@ use super::ReadAlone;
 use super::census::{Census, Scanned, is_empty};
 use crate::assumption::{Assumption, AssumptionKind, is_unused};
 use crate::clock::is_never;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::mapping::{is_within, last_part};
 use crate::names::Member;
 use crate::survey::{ReadAs, Shape, Status, Term};
@@ -53,7 +53,7 @@ pub(super) fn of(
     census: &Census,
     fields: &[Term],
     done: &Interpretation,
-    error: Option<&ReadError>,
+    error: Option<&FormatError>,
     read: ReadAlone<'_>,
 ) -> Vec<Shape> {
     let fates = fates(census, done);

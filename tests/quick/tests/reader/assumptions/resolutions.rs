@@ -3,9 +3,9 @@
 use super::{read, seeds};
 use fastrand::Rng;
 use serde_json::{Value, json};
-use tribunal::formats::{Mapping, ReadOptions};
 use tribunal::report::WarningKind;
 use tribunal::{Check, History, Model};
+use tribunal_formats::{Mapping, ReadOptions};
 
 const SECOND: i64 = 1_000_000_000;
 const UNITS: [(&str, i64); 4] = [("ns", 1), ("us", 1_000), ("ms", 1_000_000), ("s", SECOND)];

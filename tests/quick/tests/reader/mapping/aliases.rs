@@ -5,7 +5,7 @@ use super::{run, said};
 use crate::support::{objects, run_in};
 use serde_json::{Value, json};
 use std::path::Path;
-use tribunal::checker::spec::SpecKind;
+use tribunal_checker::spec::SpecKind;
 
 /// Functions and their aliases, from `docs/recording.md`.
 const ALIASES: &[(&str, &str)] = &[

@@ -3,7 +3,7 @@
 use super::forms::{Form, Random, content, read, text};
 use super::trials::{check, in_turn};
 use serde_json::{Value, json};
-use tribunal::formats::{Mapping, ReadOptions};
+use tribunal_formats::{Mapping, ReadOptions};
 
 fn draft(calls: &Value) -> String {
     super::run(&text(&in_turn(calls, &mut Random(1)), Form::Lines), "", &["inspect", "--format=toml"]).out

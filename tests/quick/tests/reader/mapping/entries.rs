@@ -5,8 +5,8 @@ use super::trials::{check, in_turn};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use tribunal::SpecKind;
-use tribunal::checker::spec::named::Call;
-use tribunal::formats::{Mapping, ReadOptions, returns_value};
+use tribunal_checker::spec::named::Call;
+use tribunal_formats::{Mapping, ReadOptions, returns_value};
 
 /// These decide how text becomes records, or are options of a check. No data type sees them.
 const OF_OTHER_LAYERS: [&str; 3] = ["columns", "pattern", "guards"];
@@ -159,7 +159,7 @@ fn each_entry_changes_the_history_or_is_refused() {
 
     // The parser lists all entries, so a new one needs a use here. To refuse them all would not pass either.
     for unknown in ["zq = 1", "rules = [{ zq = 1 }]"] {
-        let known = Mapping::from_toml(unknown, "").unwrap_err().expected.replace(" or ", ", ");
+        let known = Mapping::from_toml(unknown, "").unwrap_err().expected.to_string().replace(" or ", ", ");
         for name in known.split(", ").filter(|name| !OF_OTHER_LAYERS.contains(name)) {
             assert!(acting.contains(&format!("{name} = ")), "{name} never acts");
         }

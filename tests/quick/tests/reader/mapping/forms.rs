@@ -5,10 +5,10 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::LazyLock;
-use tribunal::formats::columns::{self, Cell, Heading};
-use tribunal::formats::{Format, ReadOptions, Recording, read_bytes, returns_value};
 use tribunal_checker::history::History;
 use tribunal_checker::spec::SpecKind;
+use tribunal_formats::columns::{self, Cell, Heading};
+use tribunal_formats::{Format, ReadOptions, Recording, read_bytes, returns_value};
 
 pub(super) type Record = Map<String, Value>;
 
@@ -180,7 +180,7 @@ fn frame(records: &[Record], options: &ReadOptions) -> Recording {
             });
             table.push(&mut heading, number, &cells.collect::<Vec<_>>());
         }
-        Ok::<_, ()>((vec![table.into_readout(&heading)], ()))
+        Ok::<_, ()>((vec![table.finish(&heading)], ()))
     });
     read.expect("it cannot fail").0.remove(0).into()
 }
@@ -188,6 +188,6 @@ fn frame(records: &[Record], options: &ReadOptions) -> Recording {
 /// All that a history says, without the lines on which it stood.
 pub(super) fn content(history: &History) -> String {
     let mut text = Vec::new();
-    tribunal::formats::write(history, Format::Native, &mut text).expect("any history can be written");
+    tribunal_formats::write(history, Format::Native, &mut text).expect("any history can be written");
     String::from_utf8(text).expect("text")
 }

@@ -3,7 +3,7 @@
 use super::forms::{Form, Record, content, of_every_type, read, text};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use tribunal::formats::{Format, ReadOptions, read_bytes};
+use tribunal_formats::{Format, ReadOptions, read_bytes};
 
 fn columns(records: &[Record]) -> BTreeSet<String> {
     records.iter().flat_map(|record| record.keys().cloned()).collect()

@@ -5,7 +5,7 @@ use super::run;
 use crate::support::{folder, objects, run_in, said};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use tribunal::formats::{Mapping, ReadOptions, read_bytes};
+use tribunal_formats::{Mapping, ReadOptions, read_bytes};
 
 const OTHER_LINES: [&[u8]; 5] = [
     b"12:00:01 INFO leader elected",
@@ -63,7 +63,11 @@ fn a_text_log_is_the_history_of_its_records() {
             assert_eq!(content(&history), content(&native), "{}", String::from_utf8_lossy(&log));
             assert!(history.ops().all(|op| history.line(op) == numbers[native.line(op) as usize - 1]));
             let skipped = format!("skipped {} lines", numbers[numbers.len() - 1] - numbers.len() as u64);
-            assert!(recording.notes.iter().any(|note| note.starts_with(&skipped)), "{:?}", recording.notes);
+            assert!(
+                recording.notes.iter().any(|note| note.to_string().starts_with(&skipped)),
+                "{:?}",
+                recording.notes
+            );
         }
     }
 }

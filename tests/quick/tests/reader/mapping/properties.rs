@@ -2,7 +2,7 @@
 
 use super::forms::{FORMS, Form, Random, Record, content, events, of_every_type, read, text};
 use serde_json::{Value, json};
-use tribunal::formats::{Assumption, Mapping, ReadOptions, inspect, read_bytes, returns_value};
+use tribunal_formats::{Assumption, Mapping, ReadOptions, inspect, read_bytes, returns_value};
 use tribunal_tiers::{by_tier, cases};
 
 fn options(spec: &str) -> ReadOptions {
@@ -191,7 +191,7 @@ fn every_field_changes_the_history_or_is_named() {
                 // A field that is never anything but false gets no warning. Strict options still refuse it.
                 let is_refused = || read(&changed, form, &options.clone().strict(true)).history.is_err();
                 let mut assumptions = recording.history.iter().flat_map(Assumption::all);
-                let is_named = recording.notes.iter().any(names_it)
+                let is_named = recording.notes.iter().any(|note| names_it(&note.to_string()))
                     || assumptions.any(|assumption| names_it(&assumption.subject))
                     || changed[at].get(&name) == Some(&json!(false)) && is_refused();
                 if !is_named && recording.history.is_ok_and(|history| content(&history) == before) {

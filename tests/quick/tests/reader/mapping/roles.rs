@@ -5,8 +5,8 @@ use super::trials::{TABLES, assert_right_or_asks, check, in_turn, unknown_name};
 use crate::support::objects;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use tribunal::cli::Host;
 use tribunal_checker::spec::SpecKind;
+use tribunal_cli::Host;
 use tribunal_tiers::{by_tier, cases};
 
 /// A generated history without its header. `None` if it needs that, or if the type has no such violation.

@@ -3,7 +3,7 @@
 use super::forms::{Form, Random, Record, content, of_every_type, read, text};
 use super::trials::{TABLES, assert_right_or_asks, check, in_turn, records};
 use serde_json::{Value, json};
-use tribunal::formats::{Mapping, ReadOptions, inspect, read_bytes};
+use tribunal_formats::{Mapping, ReadOptions, inspect, read_bytes};
 use tribunal_tiers::{by_tier, cases};
 
 /// The history of records by a mapping, which must be the same by the mapping that `inspect` prints.

@@ -4,9 +4,9 @@ use super::forms::{Form, Random, Record, text};
 use super::trials::{TABLES, check, entries_in, in_turn, unknown_name};
 use super::{run, said};
 use serde_json::{Value, json};
-use tribunal::cli::Host;
-use tribunal::formats::{Mapping, ReadOptions, inspect};
 use tribunal::{Check, Model};
+use tribunal_cli::Host;
+use tribunal_formats::{Mapping, ReadOptions, inspect};
 use tribunal_tiers::cases;
 
 /// The fields of both.

@@ -3,7 +3,7 @@
 use super::forms::{Form, Random, Record, content, read, text};
 use super::trials::{TABLES, assert_right_or_asks, check, in_turn};
 use serde_json::{Value, json};
-use tribunal::formats::{Mapping, ReadOptions, inspect};
+use tribunal_formats::{Mapping, ReadOptions, inspect};
 use tribunal_tiers::cases;
 
 /// How a log shows its transactions.

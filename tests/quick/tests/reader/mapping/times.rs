@@ -9,8 +9,8 @@ use recorder::{Recorder, STALE_BY, Second, Stated};
 use serde_json::json;
 use tempfile::TempDir;
 use tribunal::Check;
-use tribunal::formats::Mapping;
 use tribunal_checker::model::Model;
+use tribunal_formats::Mapping;
 use tribunal_tiers::cases;
 
 /// A run in one file, or in one for each client, with its mapping.

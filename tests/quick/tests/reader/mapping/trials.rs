@@ -2,8 +2,8 @@
 
 use super::forms::{Form, Random, Record, read, text};
 use serde_json::{Value, json};
-use tribunal::cli::Host;
-use tribunal::formats::{Mapping, ReadOptions};
+use tribunal_cli::Host;
+use tribunal_formats::{Mapping, ReadOptions};
 
 /// The forms of whole operations.
 pub(super) const TABLES: [Form; 4] = [Form::Lines, Form::Csv, Form::Edn, Form::Frame];

@@ -109,7 +109,6 @@ impl Length {
     }
 }
 
-#[doc(hidden)]
 impl History {
     /// Says how its times were written.
     #[must_use]

@@ -168,11 +168,9 @@ mod tests {
     use crate::level::Level;
 
     /// A history of a store in which some writes arrive late. Most are legal in some order, but few in the order of their ends.
-    fn history(mut random: u64) -> History {
-        let mut below = |bound: u64| {
-            random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (random >> 33) % bound
-        };
+    fn history(seed: u64) -> History {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let mut below = |bound: u64| random.u64(..bound);
         let (mut builder, mut state) = (Builder::new(), [NIL; 4]);
         let mut free = [0_i64; 9];
         for value in 1..60 {

@@ -42,7 +42,6 @@ impl StreamBreach {
             Fault::Record => StreamFault::Record,
             Fault::Digest => StreamFault::Digest,
             Fault::Nobody { until } => StreamFault::Nobody { until },
-            _ => return None,
         };
         Some(Self { fault, place: violation.place, operations: ids(&violation.operations) })
     }

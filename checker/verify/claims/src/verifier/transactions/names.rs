@@ -121,7 +121,6 @@ fn forbids_cycle(numbered: &Transactions, level: Level, cycle: &[Edge]) -> bool 
         Isolation::Snapshot => rw_only_after(&[Kind::Wr, Kind::Ww, Kind::Base]),
         Isolation::GeneralizedSnapshot => rw_only_after(&[Kind::Wr, Kind::Ww]),
         Isolation::RepeatableRead | Isolation::Serializable => true,
-        _ => false,
     }
 }
 

@@ -73,7 +73,6 @@ struct Scene<'a> {
 
 impl Scene<'_> {
     /// Checks that the edge's reason holds.
-    #[deny(clippy::wildcard_enum_match_arm)]
     fn edge(&self, edge: &Edge) -> Result<(), Fault> {
         let facts = self.facts;
         let &Edge { from, to, ref why } = edge;
@@ -83,7 +82,6 @@ impl Scene<'_> {
             Why::ReadsFrom => facts.reads_from(from, to),
             Why::Sync => self.ordered(from, to),
             Why::Derived { rule, because } => self.derived(rule, from, to, because),
-            _ => tribunal_base::unlisted_variant(),
         };
         if holds { Ok(()) } else { unjustified(edge) }
     }

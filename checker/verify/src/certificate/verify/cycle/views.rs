@@ -45,7 +45,6 @@ struct Views<'a> {
 
 impl Views<'_> {
     /// Where an edge holds for the reason that it gives.
-    #[deny(clippy::wildcard_enum_match_arm)]
     fn edge(&self, edge: &Edge) -> Result<Scope, Fault> {
         let &Edge { from, to, ref why } = edge;
         let scope = match why {
@@ -54,7 +53,6 @@ impl Views<'_> {
             Why::ReadsFrom => self.reads_from(from, to),
             Why::Sync => Scope::nowhere(),
             Why::Derived { rule, because } => self.derived(rule, from, to, because),
-            _ => tribunal_base::unlisted_variant(),
         };
         if scope.is_nowhere() { unjustified(edge) } else { Ok(scope) }
     }

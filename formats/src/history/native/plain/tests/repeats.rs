@@ -1,7 +1,7 @@
 //! A log whose repeats are held as data reads like one whose records are all held whole, whatever stands late in it.
 
 use super::LONG_WAY;
-use crate::error::ReadError;
+use crate::error::FormatError;
 use crate::json::object::members;
 use crate::recording::{Mode, Source};
 use crate::usage::Usage;
@@ -153,7 +153,7 @@ pub(super) fn size_of_sample(lines: &str, options: &ReadOptions) -> Option<usize
     }
 
     let source = Source { mode: Mode::Together, ..Source::new("a", Format::Native, options) };
-    let refusal = || ReadError::new("a", 0, 0, "an example", "none");
+    let refusal = || FormatError::new("a", 0, 0, "an example", "none");
     let (interpretation, _) =
         usage.interpret_sample(&source, (None, Vec::new()), "", &|_, _| Err(refusal()))?;
     Some(interpretation.rows.len())

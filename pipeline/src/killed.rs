@@ -1,0 +1,109 @@
+//! The history of a run that was killed.
+//!
+//! The runner writes a call when it ends, so such a history lacks the calls that were in flight. Others may have seen their effects,
+//! which would look like a violation. Only the history up to the start of the first missing call is complete, so a violation counts
+//! only if that part shows it.
+
+use crate::conclusion::{self, MARKS_END};
+use tribunal_checker::engine::{CheckError, Judgement};
+use tribunal_checker::history::{Datum, History, NEVER, OpId, Outcome, ProcessId};
+use tribunal_checker::limits::Stop;
+use tribunal_checker::verdict::{Unknown, Verdict};
+
+/// The runner abandons a call at its timeout, or soon after. This many timeouts leave room for that.
+const TIMEOUTS: f64 = 2.0;
+
+/// A field of the header's `run`.
+fn setting<'h>(history: &'h History, name: &str) -> Option<&'h Datum> {
+    let Datum::Map(run) = history.run_header()? else { return None };
+    run.iter().find(|field| &*field.0 == name).map(|field| &field.1)
+}
+
+fn number(history: &History, name: &str) -> Option<f64> {
+    match *setting(history, name)? {
+        Datum::Int(number) => Some(number as f64),
+        Datum::Float(number) => Some(number),
+        _ => None,
+    }
+}
+
+/// Whether the history is of a run that stopped without a word about its end.
+pub(crate) fn was_killed(history: &History) -> bool {
+    if !history.is_of_run()
+        || conclusion::annotations(history).any(|line| conclusion::problem(line).is_some())
+    {
+        return false;
+    }
+    if setting(history, MARKS_END).is_some() {
+        return !conclusion::annotations(history).any(conclusion::is_end);
+    }
+
+    // Other histories only state a duration, in which each client is due to begin a call once in each round.
+    let number = |name| number(history, name);
+    let Some((duration, last)) = number("duration").zip(history.recorded_times().max()) else { return false };
+    let round = number("clients").zip(number("rate")).map_or(0.0, |(clients, rate)| clients / rate);
+    let longest_pause = 2.0 * round + number("op_timeout").unwrap_or(0.0);
+
+    // Scenarios, and the tests of Maelstrom's nodes, may end after a number of steps.
+    let lasts_its_duration = setting(history, "workload") != Some(&Datum::text("scenarios"))
+        && setting(history, "latency").is_none();
+    lasts_its_duration && last as f64 / 1e9 + longest_pause < duration
+}
+
+/// A time before which no missing call began.
+///
+/// A missing call began after the last recorded one of its client, and had not timed out when the run was killed. A process ends with
+/// an unknown outcome, and its client goes on under a new name.
+fn complete_until(history: &History) -> i64 {
+    let last_calls = (0..history.process_count())
+        .filter_map(|process| history.program_order(ProcessId::from_index(process)).last());
+    let mut ends = Vec::from_iter(last_calls.map(|&op| history.end(op)).filter(|&end| end != NEVER));
+    ends.sort_unstable_by(|a, b| b.cmp(a));
+
+    let clients = number(history, "clients").map_or(ends.len(), |clients| clients as usize);
+    let by_clients = clients.checked_sub(1).and_then(|last| ends.get(last)).copied();
+    let by_timeout = number(history, "op_timeout")
+        .zip(history.recorded_times().max())
+        .map(|(timeout, last)| last.saturating_sub((TIMEOUTS * timeout * 1e9) as i64));
+    by_clients.max(by_timeout).unwrap_or(i64::MIN)
+}
+
+/// Replaces a violation that missing calls may explain. `check` decides a part of the history.
+pub(crate) fn without_false_violation(
+    history: &History,
+    found: Judgement,
+    check: &dyn Fn(&History) -> Result<Judgement, CheckError>,
+) -> Judgement {
+    let Verdict::Violated(refutation) = &found.verdict else { return found };
+    if !history.is_timed() || !was_killed(history) {
+        return found;
+    }
+
+    let until = complete_until(history);
+    let has_late_result = |&op: &OpId| history.outcome(op) != Outcome::Info && history.end(op) > until;
+    let named = refutation.named();
+    if !named.is_empty() && !named.iter().any(has_late_result) {
+        return found;
+    }
+
+    // The calls that stand for those of a store or a log cannot be checked by themselves.
+    if !history.is_picture() {
+        let begun = Vec::from_iter(history.ops().filter(|&op| history.start(op) <= until));
+        let is_open = |op: &OpId| has_late_result(op) && history.outcome(*op) == Outcome::Ok;
+        let open = Vec::from_iter(begun.iter().copied().filter(is_open));
+        match check(&history.subset(&begun, &open)).map(|part| part.verdict) {
+            Ok(Verdict::Violated(early)) => {
+                let verdict = Verdict::Violated(early.renamed(&|op| begun[op.index()]));
+                return Judgement::new(found.model, found.spec, verdict, found.method);
+            }
+            Ok(Verdict::Unknown(unknown)) => {
+                return Judgement::new(found.model, found.spec, Verdict::Unknown(unknown), found.method);
+            }
+            Ok(Verdict::Consistent(_)) | Err(_) => {}
+        }
+    }
+
+    let progress = "its last calls show a violation, but the history lacks the calls that were in flight, which may explain it";
+    let unknown = Unknown { reason: Stop::Killed, progress: progress.into() };
+    Judgement::new(found.model, found.spec, Verdict::Unknown(unknown), found.method)
+}
