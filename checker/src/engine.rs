@@ -37,10 +37,7 @@ pub use crate::problem::calls::{
     Adapter, ByParts, CallFeatures, Erased, Lens, RecordedCall, Recording, Searched, Translation,
     require_synchronisation, with_recording,
 };
-pub use crate::problem::calls::{
-    Attempt, Attempts, VersionClash, calls_after, register_history, register_history_after, register_kind,
-    settle_calls,
-};
+pub use crate::problem::calls::{Attempt, Attempts, VersionClash, register_kind};
 pub use crate::problem::calls::{Call, CallCrash, CallError};
 pub use crate::problem::contains::Lattice;
 pub use crate::problem::crashes::{Crashed, crashed};
@@ -48,7 +45,7 @@ pub use crate::problem::{
     held_locks::HeldLocks,
     holds::{HoldEnd, Holds},
 };
-pub use calls::{check_calls, check_calls_after};
+pub use calls::check_calls;
 pub use calls::{check_recording, confirm_by_step, doubt_partition, judge_recording};
 pub use check::{applies, check};
 pub use dispatch::Request;

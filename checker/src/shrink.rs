@@ -11,7 +11,7 @@ use crate::engine::{Judgement, Options, Request, check};
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{History, OpId};
 use crate::limits::{self, Meter, Purpose};
-use crate::minimise::{Case, Reply, Run, Smallest};
+use crate::minimise::{Case, Run, Smallest};
 use crate::model::Model;
 use crate::problem::crashes::after_crashes;
 use crate::problem::levels;
@@ -265,19 +265,4 @@ fn alone(history: &History, op: OpId, model: Model, spec: SpecKind, options: &Sh
     )
     .ok();
     Shrunk { operations: vec![op], pending: Vec::new(), history: part, judgement, minimal: true }
-}
-
-/// Shrinks a violated history with the caller's oracle, which returns whether a part is violated (`None` = not known, and the
-/// part is not taken). The caller has to fill in the field `judgement`.
-pub fn shrink_by(
-    history: &History,
-    model: Model,
-    spec: SpecKind,
-    refutation: &Refutation,
-    effort: u64,
-    oracle: &mut dyn FnMut(&History) -> Option<bool>,
-) -> Shrunk {
-    let case = Case { history, model, spec };
-    let mut oracle = |part: &History, _| Reply { is_violated: oracle(part), cost: 0 };
-    Shrunk::new(Run::new(case, &mut oracle, &|| false, effort).smallest(refutation), None)
 }

@@ -18,11 +18,9 @@
 mod course;
 mod named;
 mod order;
-mod part;
 mod possible;
 
 pub use course::{Held, course};
-pub use part::allowed;
 
 use crate::engine::{Options, Request, check};
 use crate::evidence::{Refutation, Witness};

@@ -25,12 +25,6 @@ pub struct Host {
 }
 
 impl Host {
-    /// A host that provides these histories.
-    #[must_use]
-    pub fn new(histories: Vec<Recording>) -> Self {
-        Self { histories, ..Self::default() }
-    }
-
     #[cfg(feature = "check")]
     pub(crate) fn has_histories(&self) -> bool {
         !self.histories.is_empty() || !self.recordings.is_empty()

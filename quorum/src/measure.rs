@@ -19,19 +19,7 @@ pub struct Tolerance {
     pub blocked: Option<Result<f64, Stopped>>,
 }
 
-impl Tolerance {
-    /// The tolerance if other nodes stand in for the replicas, so that no loss of replicas blocks. Those nodes can fail too, so it
-    /// has no probability of being blocked.
-    #[must_use]
-    pub fn unbounded(&self, system: &QuorumSystem) -> Self {
-        let all = |survives| Ok(Resilience { survives, blocking: None });
-        Self {
-            resilience: all(system.replicas().len()),
-            zones: self.zones.as_ref().map(|_| all(fault::zones(system).len())),
-            blocked: None,
-        }
-    }
-}
+impl Tolerance {}
 
 /// The measures of one system.
 #[derive(Clone, Debug, PartialEq)]

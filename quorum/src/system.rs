@@ -180,16 +180,6 @@ impl QuorumSystem {
         &mut self.replicas
     }
 
-    /// Validates the system again after its replicas have been changed.
-    ///
-    /// # Errors
-    ///
-    /// As [`QuorumSystem::new`] for the replicas.
-    pub fn validated(self) -> Result<Self, QuorumError> {
-        validate_replicas(&self.replicas)?;
-        Ok(self)
-    }
-
     /// The read quorums.
     #[must_use]
     pub fn reads(&self) -> &Formula {

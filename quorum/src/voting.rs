@@ -96,12 +96,6 @@ impl Voting {
         self.r + self.w > self.total
     }
 
-    /// The second rule, N_W > N/2.
-    #[must_use]
-    pub fn writes_meet(&self) -> bool {
-        2 * self.w > self.total
-    }
-
     /// The read quorums as a formula.
     #[must_use]
     pub fn reads(&self) -> Formula {
@@ -185,12 +179,6 @@ impl Voting {
         Ok(sums)
     }
 
-    /// The replicas without which no quorum of `threshold` votes forms (each alone could block).
-    #[must_use]
-    pub fn vetoes(&self, threshold: u64) -> Vec<usize> {
-        (0..self.votes.len()).filter(|&i| self.total - self.votes[i] < threshold).collect()
-    }
-
     /// The least number of replicas whose loss leaves fewer than `threshold` votes, minus one.
     ///
     /// The heaviest replicas are lost first, because no other set of the same size has more votes.
@@ -242,12 +230,5 @@ mod tests {
         let voting = Voting::new(&votes, 1 << 30, 1 << 30).unwrap();
         let limits = Limits { entries: 1000, ..Limits::default() };
         assert!(voting.disjoint_exists(1 << 30, 1 << 30, &limits).is_err());
-    }
-
-    #[test]
-    fn vetoes_are_the_replicas_that_every_quorum_needs() {
-        let voting = Voting::new(&[3, 1, 1], 1, 3).unwrap();
-        assert_eq!(voting.vetoes(3), [0]);
-        assert_eq!(voting.vetoes(1), [] as [usize; 0]);
     }
 }

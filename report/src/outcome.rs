@@ -304,11 +304,6 @@ pub struct Totals {
 }
 
 impl Totals {
-    /// The violations, whether or not the user expects them.
-    pub fn violations(&self) -> usize {
-        self.violated + self.known
-    }
-
     /// The answers for one history, and whether they are vacuous.
     pub fn of(answers: impl IntoIterator<Item = (Kind, bool)>) -> Self {
         let mut totals = Self { histories: 1, ..Self::default() };

@@ -50,19 +50,6 @@ impl Trial {
         calls.erased(spec, |recording| self.examine_erased(recording, &calls.context, model))
     }
 
-    /// The same as [`check`](Self::check).
-    ///
-    /// # Errors
-    /// As `check`.
-    pub fn judge<S: SequentialSpec>(
-        &self,
-        calls: &Calls<S>,
-        spec: &S,
-        model: Model,
-    ) -> Result<Passed, Failure> {
-        self.check(calls, spec, model)
-    }
-
     fn examine_erased(
         &self,
         mut recording: Recording<'_>,

@@ -71,12 +71,6 @@ impl Require {
         Self { ok_share, ..self }
     }
 
-    /// The same as [`ok_share`](Self::ok_share).
-    #[must_use]
-    pub fn ok_fraction(self, fraction: f64) -> Self {
-        self.ok_share(fraction)
-    }
-
     /// Requires this many calls whose result could have been wrong.
     #[must_use]
     pub fn telling(self, telling: usize) -> Self {

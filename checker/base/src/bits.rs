@@ -147,12 +147,6 @@ pub fn join(set: &mut [u64], other: &[u64]) {
     }
 }
 
-/// The common members of two sets.
-#[inline]
-pub fn common(a: &[u64], b: &[u64]) -> Vec<u64> {
-    a.iter().zip(b).map(|(a, b)| a & b).collect()
-}
-
 /// Whether every member of `a` is in `b`. Both sets have the same size.
 #[inline]
 pub fn is_within(a: &[u64], b: &[u64]) -> bool {

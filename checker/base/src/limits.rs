@@ -262,11 +262,6 @@ impl Meter {
         if step & 0xffff == 0xffff { self.check() } else { Ok(()) }
     }
 
-    /// A watch for time and interruption only, for work that does not need the rest of the meter.
-    pub fn watch(&self) -> Watch {
-        self.watch.clone()
-    }
-
     /// The time that is left; `None` = no limit.
     #[must_use]
     pub fn left(&self) -> Option<Duration> {

@@ -52,7 +52,7 @@ pub use datum::Datum;
 pub use effect::Effect;
 pub use error::HistoryError;
 pub use event::units;
-pub use event::{Clock, Event, EventKind, LogLine, Span, Stamp, Timestamp};
+pub use event::{Clock, Event, EventKind, LogLine, Stamp, Timestamp};
 pub use fingerprint::Mixer;
 pub use function::{Function, Outcome};
 pub use ids::{KeyId, LockId, OpId, ProcessId, ReplicaId};
@@ -355,12 +355,6 @@ impl History {
     #[must_use]
     pub fn logs(&self) -> &[LogLine] {
         &self.logs
-    }
-
-    /// The positions of the fields that the format does not know, by operation.
-    #[must_use]
-    pub fn extras(&self) -> &[Span] {
-        &self.extras
     }
 
     /// The 1-based input line of the operation (of its invocation), or 0 if it was not read from lines.

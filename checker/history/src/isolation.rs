@@ -21,7 +21,6 @@ pub use stamped::{Committed, Stamped};
 
 pub use bridge::NotTransactions;
 pub use bridge::{has_counts, has_key, is_count, name_of};
-pub use counted::counts_by_answers;
 pub use evidence::{Refuted, Witnessed};
 pub use tribunal_transactions::anomaly::Anomaly;
 pub use tribunal_transactions::certificate::{Because, Proof, ReadFrom, Step, Violation, Why, Witness};

@@ -19,8 +19,7 @@ use crate::evidence::Witness;
 use crate::limits::{Limits, Meter};
 use crate::model::Model;
 use crate::problem::calls::{
-    Call, CallCrash, CallError, CallFeatures, CallPlan, Recording, Translation, require_synchronisation,
-    with_recording,
+    Call, CallError, CallFeatures, CallPlan, Recording, Translation, require_synchronisation, with_recording,
 };
 use crate::spec::SequentialSpec;
 use crate::verdict::Verdict;
@@ -28,7 +27,7 @@ use steps::{Effort, by_steps};
 
 /// Checks calls against a specification and a model. Strict, linearizable and sequential accept any calls. The other models need
 /// a specification that declares them as calls on [registers](SequentialSpec::registers). Without a crash, the crash models mean
-/// linearizability. For histories with crashes see [`check_calls_after`].
+/// linearizability. For histories with crashes, use `tribunal::Check`.
 ///
 /// It gives no warnings, so prefer `tribunal::Check` unless you depend on this crate alone.
 ///
@@ -94,70 +93,7 @@ pub fn check_calls<S: SequentialSpec>(
     model: Model,
     limits: &Limits,
 ) -> Result<Verdict, CallError> {
-    check_calls_after(spec, calls, &[], model, limits)
-}
-
-/// Checks the calls of a system that crashed. It works like [`check_calls`], which knows of no crashes and so checks
-/// linearizability. A process that a crash ended may call again. In a test, prefer `tribunal::Check`.
-///
-/// # Errors
-/// As [`check_calls`]. Buffered-durable linearizability can be checked only for [registers](SequentialSpec::registers).
-///
-/// # Complexity
-/// As [`check_calls`].
-///
-/// # Examples
-/// ```
-/// use tribunal_checker::engine::{Call, CallCrash, check_calls_after};
-/// use tribunal_checker::history::Outcome;
-/// use tribunal_checker::limits::Limits;
-/// use tribunal_checker::model::Model;
-/// use tribunal_checker::spec::SequentialSpec;
-/// use tribunal_checker::verdict::Verdict;
-///
-/// /// A value: `Some(x)` writes it, `None` reads it.
-/// struct Cell;
-///
-/// impl SequentialSpec for Cell {
-///     type State = u8;
-///     type Op = Option<u8>;
-///     type Ret = u8;
-///
-///     fn initial(&self) -> u8 {
-///         0
-///     }
-///
-///     fn step(&self, state: &u8, op: &Option<u8>, ret: Option<&u8>, next: &mut Vec<u8>) {
-///         let after = op.unwrap_or(*state);
-///         if ret.is_none_or(|ret| *ret == after) {
-///             next.push(after);
-///         }
-///     }
-/// }
-///
-/// let call = |process, op, ret, start, end| {
-///     let outcome = if ret == None { Outcome::Info } else { Outcome::Ok };
-///     Call { process, op, ret, outcome, start, end }
-/// };
-/// // The write was cut off at 5; nobody saw it at 6, and somebody did at 8.
-/// let calls = [call(1, Some(7), None, 1, 1), call(2, None, Some(0), 6, 7), call(2, None, Some(7), 8, 9)];
-/// let crashes = [CallCrash { time: 5, process: None }];
-/// let holds = |model| {
-///     let verdict = check_calls_after(&Cell, &calls, &crashes, model, &Limits::default())?;
-///     Ok::<_, tribunal_checker::engine::CallError>(matches!(verdict, Verdict::Consistent(_)))
-/// };
-/// assert!(holds(Model::DurableLinearizable)?);
-/// assert!(!holds(Model::StrictLinearizable)?);
-/// # Ok::<(), tribunal_checker::engine::CallError>(())
-/// ```
-pub fn check_calls_after<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    crashes: &[CallCrash],
-    model: Model,
-    limits: &Limits,
-) -> Result<Verdict, CallError> {
-    let features = CallFeatures { crashes: crashes.to_vec(), ..CallFeatures::default() };
+    let features = CallFeatures::default();
     with_recording(
         spec,
         calls,

@@ -201,12 +201,6 @@ impl Online {
         }
     }
 
-    /// What is known now.
-    #[must_use]
-    pub fn standing(&self) -> &Standing {
-        &self.standing
-    }
-
     /// An event that nothing explains so far. It is a violation unless a value is written again.
     #[must_use]
     pub fn doubt(&self) -> Option<&Violation> {

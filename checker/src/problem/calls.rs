@@ -12,14 +12,14 @@ mod versioned;
 
 pub use by_parts::ByParts;
 pub(crate) use by_parts::parts_of;
-pub use crashes::{Attempt, Attempts, CallCrash, calls_after};
+pub use crashes::{Attempt, Attempts, CallCrash};
 pub use erased::{Adapter, Erased, Lens};
 pub(crate) use plan::{CallPlan, StepBounds};
 pub use plan::{Searched, Translation};
 pub(crate) use recording::Term;
 pub use recording::{CallFeatures, RecordedCall, Recording, with_recording};
-pub use registers::{register_history, register_history_after, register_kind, require_synchronisation};
-pub use versioned::{VersionClash, settle_calls};
+pub use registers::{register_kind, require_synchronisation};
+pub use versioned::VersionClash;
 
 use super::error::CheckError;
 use crate::history::{HistoryError, Outcome};

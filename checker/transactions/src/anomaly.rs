@@ -25,11 +25,6 @@ macro_rules! anomalies {
                 match self { $(Self::$variant => Isolation::$refutes),+ }
             }
 
-            /// A description in words.
-            #[must_use]
-            pub fn words(self) -> &'static str {
-                match self { $(Self::$variant => $words),+ }
-            }
         }
     };
 }

@@ -37,7 +37,7 @@ mod refute;
 mod senders;
 
 pub use anomaly::{Anomaly, Finding};
-pub use judge::{Survey, decide, judge, survey, unseen};
+pub use judge::{Survey, decide, judge, survey};
 pub use refute::{Rejection, confirm, refute, verify};
 
 #[cfg(test)]

@@ -27,6 +27,7 @@ pub struct GridHistory {
     pub id: u64,
     /// Such as `run=3`.
     pub title: String,
+    /// The rows, from the top.
     pub rows: Vec<GridRow>,
 }
 

@@ -30,7 +30,7 @@ pub(crate) fn stale() -> Calls<Store> {
 }
 
 fn failure<S: tribunal::spec::SequentialSpec>(trial: &Trial, calls: &Calls<S>, spec: &S) -> Failure {
-    trial.judge(calls, spec, Model::Linearizable).expect_err("a failure")
+    trial.check(calls, spec, Model::Linearizable).expect_err("a failure")
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn a_limit() {
     let message = failure.to_string();
     let first = message.lines().next().unwrap_or_default();
     assert_eq!(first, "nobody knows whether the history is linearizable: the check ended by memory");
-    let passed = trial.allow_unknown().judge(&recorder.finish(), &stack(), Model::Linearizable);
+    let passed = trial.allow_unknown().check(&recorder.finish(), &stack(), Model::Linearizable);
     assert!(passed.is_ok());
 }
 

@@ -50,7 +50,7 @@ pub(crate) fn comment_first() -> Calls<Store> {
 }
 
 fn judge<S: tribunal::spec::SequentialSpec>(calls: &Calls<S>, spec: &S, model: Model) -> Result<(), Failure> {
-    Trial::new().judge(calls, spec, model).map(drop)
+    Trial::new().check(calls, spec, model).map(drop)
 }
 
 fn message(calls: &Calls<Store>, model: Model) -> String {
@@ -98,7 +98,7 @@ fn replicas_that_never_agree_are_not_eventually_consistent() {
     let apart = record([&[write("x", 1), read("x", 1)], &[write("x", 2), read("x", 2)]]).finish();
     snapshot("eventual.txt", &message(&apart, Model::Eventual));
     // Time to settle makes no read final, and then nothing is shown.
-    let vacuous = Trial::new().settle(1000).judge(&apart, &Store::new(), Model::Eventual);
+    let vacuous = Trial::new().settle(1000).check(&apart, &Store::new(), Model::Eventual);
     assert!(matches!(&vacuous, Err(Failure::Vacuous { message }) if message.contains("no read is final")));
     let trial = Trial::new().settle(1000).require(Require::nothing());
     assert_consistent!(&apart, Store::new(), Model::Eventual, trial);

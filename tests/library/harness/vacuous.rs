@@ -8,7 +8,7 @@ use tribunal::{Calls, Client, Model, Recorder, assert_consistent};
 type Store = Registers<String, u32>;
 
 fn judge(calls: &Calls<Store>, require: Require) -> Result<tribunal::testing::Passed, Failure> {
-    untested().require(require).judge(calls, &Store::new(), Model::Linearizable)
+    untested().require(require).check(calls, &Store::new(), Model::Linearizable)
 }
 
 fn untested() -> Trial {

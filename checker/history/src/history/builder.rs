@@ -16,7 +16,7 @@ mod stream;
 pub use pairing::Response;
 
 use super::error::HistoryError;
-use super::event::{Event, LogLine, PendingLog, Span, Stamps};
+use super::event::{Event, LogLine, PendingLog, Stamps};
 use super::impossible::Impossible;
 use super::lines::Lines;
 use super::machines::Machines;
@@ -76,7 +76,6 @@ pub struct HistoryBuilder {
     pub(super) impossible: Impossible,
     pub(super) events: Vec<Event>,
     pub(super) logs: Vec<PendingLog>,
-    pub(super) extras: Vec<Span>,
     pub(super) lines: Lines,
     /// Writes that leave their keys without a value.
     pub(super) deletes: Vec<OpId>,
@@ -325,11 +324,6 @@ impl HistoryBuilder {
     /// Forgets all versions and returns how many there were. For inputs in which the field of that name meant something else.
     pub fn forget_versions(&mut self) -> usize {
         std::mem::take(&mut self.version_of).len()
-    }
-
-    /// Records the position of fields that the format does not know.
-    pub fn push_extra(&mut self, op: OpId, offset: u64, length: u32) {
-        self.extras.push(Span { op, offset, length });
     }
 
     /// Records an event; its position is where it is pushed. A crash ends the calls in flight: their processes may call

@@ -45,17 +45,6 @@ pub struct LogLine {
     pub writes: Vec<OpId>,
 }
 
-/// The position in the input of an operation's fields that the format does not know.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Span {
-    /// The operation.
-    pub op: OpId,
-    /// Offset in bytes from the start of the (decompressed) input.
-    pub offset: u64,
-    /// Length in bytes.
-    pub length: u32,
-}
-
 /// A line of a replica's log that is checked when the history is complete.
 #[derive(Clone, Debug)]
 pub(super) struct PendingLog {

@@ -44,13 +44,6 @@ pub enum EventOrder {
 }
 
 impl EventOrder {
-    /// How far a clock may step back, in a recording of this length, without contradicting the order of its
-    /// events.
-    #[must_use]
-    pub fn tolerated(span: i64) -> i64 {
-        Self::tolerated_between([0, span], Clock::Integers, None)
-    }
-
     /// The same, for a recording with this first and last time. Times that show no unit are taken for
     /// nanoseconds.
     pub fn tolerated_between([first, last]: [i64; 2], clock: Clock, unit: Option<i64>) -> i64 {

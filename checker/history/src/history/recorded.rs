@@ -9,8 +9,7 @@ use super::machines::Machines;
 use super::names::Names;
 use super::provenance::Provenance;
 use super::{
-    Clock, Drain, Event, History, KeyId, LockId, LogLine, OpId, OperationLevel, ReplicaId, Span, Value,
-    Values,
+    Clock, Drain, Event, History, KeyId, LockId, LogLine, OpId, OperationLevel, ReplicaId, Value, Values,
 };
 use crate::kept::Kept;
 use rustc_hash::FxHashMap;
@@ -49,7 +48,6 @@ pub struct Recorded {
     pub(super) impossible: Impossible,
     pub(super) events: Vec<Event>,
     pub(super) logs: Vec<LogLine>,
-    pub(super) extras: Vec<Span>,
     pub(super) lines: Lines,
     /// The answers of a versioned store. The operations here stand for them.
     pub(super) store: Option<Arc<tribunal_versions::History>>,

@@ -4,7 +4,7 @@
 //! verifier's search for an order, or by trying all choices of rows.
 
 use super::bridge::{Bridge, Choice, NotTransactions, Rows, bits};
-use crate::history::{History, KeyId, OpId, Outcome};
+use crate::history::{History, OpId};
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
 use tribunal_transactions::certificate::{ReadFrom, Witness};
@@ -128,14 +128,4 @@ pub fn has_choice(
             .enumerate()
             .for_each(|(place, &(at, read))| choice[at][read] = Some(place == next));
     }
-}
-
-/// What a key counts if the committed transactions take effect in the order of their answers: first the count at the start, then
-/// each transaction that changes it, with the new count. Empty if the key counts nothing. O(counts · rows).
-#[must_use]
-pub fn counts_by_answers(history: &History, key: KeyId) -> Vec<(Option<OpId>, i64)> {
-    let mut order: Vec<OpId> = history.ops().filter(|&op| history.outcome(op) == Outcome::Ok).collect();
-    order.sort_by_key(|&op| history.end(op));
-    let rows = Rows::of(history).ok().filter(|rows| rows.counts.iter().any(|count| count.key == key));
-    rows.map_or_else(Vec::new, |rows| rows.sums(history, key, &order))
 }

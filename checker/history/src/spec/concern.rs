@@ -16,12 +16,6 @@ pub enum Concern {
     Unknown,
 }
 
-impl Concern {
-    /// The earlier name of [`Ignored`](Self::Ignored).
-    #[expect(non_upper_case_globals, reason = "it was a variant")]
-    pub const PassedOver: Self = Self::Ignored;
-}
-
 /// How a data type treats a function.
 ///
 /// Types of keys ignore acquire, release and sync. Types of locks ignore sync and everything that works on keys.

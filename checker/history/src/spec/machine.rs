@@ -164,12 +164,6 @@ impl<'a, S: SequentialSpec> Interned<'a, S> {
         Ok(machine)
     }
 
-    /// A copy of the state of that number.
-    #[must_use]
-    pub fn state(&self, number: u32) -> S::State {
-        S::State::clone(&self.shared_state(number))
-    }
-
     fn shared_state(&self, number: u32) -> Arc<S::State> {
         let shard = self.states[(number as usize) & (SHARDS - 1)].lock();
         Arc::clone(&shard.states[(number >> SHARD_BITS) as usize])

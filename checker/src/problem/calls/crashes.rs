@@ -159,18 +159,6 @@ impl<S: SequentialSpec> Attempts<'_, S> {
     }
 }
 
-/// Converts the calls, one for one, for a linearizability check: a call that a crash cut off ends when the model says so. This
-/// does not cover buffered-durable linearizability.
-#[must_use]
-pub fn calls_after<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    crashes: &[CallCrash],
-    model: Model,
-) -> Vec<Call<Attempt<S::Op>, S::Ret>> {
-    attempts(spec, calls, crashes, model, true)
-}
-
 /// Like [`calls_after`]. A read needs no deadline, but gets one unless the caller `trusts_reads`.
 pub(super) fn attempts<S: SequentialSpec>(
     spec: &S,

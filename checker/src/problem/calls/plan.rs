@@ -3,7 +3,7 @@
 use super::crashes::{Attempt, attempts};
 use super::recording::{CallFeatures, RecordedCall, Recording, Term};
 use super::registers::register_kind;
-use super::versioned::{VersionClash, settle_named};
+use super::versioned::{VersionClash, settle_calls};
 use super::{Call, CallError, built_in, registers};
 use crate::history::{Function, History, OperationLevel, Outcome};
 use crate::model::Model;
@@ -186,7 +186,7 @@ impl<'a> Recording<'a> {
         }
 
         let CallFeatures { versions, names, .. } = self.features;
-        match settle_named(&self.spec, &calls, versions, self.has_sparse_versions, names, &[]) {
+        match settle_calls(&self.spec, &calls, versions, self.has_sparse_versions, names, &[]) {
             Some(Ok(settled)) => Searched::Plain(settled.into()),
             Some(Err(clash)) => Searched::Clash(clash),
             None => Searched::Plain(calls),
@@ -209,7 +209,7 @@ impl<'a> Recording<'a> {
     /// Whether the versions clash, but would not if the marked calls were declared as reads.
     pub(crate) fn clashes_unless_reads(&self, is_read: &[bool]) -> bool {
         let CallFeatures { versions, names, .. } = self.features;
-        let settle = |skips, is_read| settle_named(&self.spec, &self.calls, versions, skips, names, is_read);
+        let settle = |skips, is_read| settle_calls(&self.spec, &self.calls, versions, skips, names, is_read);
         let Some(Err(VersionClash { calls: [a, b], .. })) = settle(self.has_sparse_versions, &[]) else {
             return false;
         };

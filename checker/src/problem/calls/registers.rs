@@ -4,50 +4,11 @@
 //! id is its call's index. The ends of leases follow them. Keys and values are numbered before they get names, so those that differ by `Eq` also differ in the
 //! history.
 
-use super::recording::{CallFeatures, Recording, with_recording};
-use super::{Call, CallCrash, CallError};
+use super::CallError;
+use super::recording::Recording;
 use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
 use crate::model::Model;
-use crate::spec::{
-    LockDetails, RegisterCall, RegisterCalls, RegisterName, SequentialSpec, SpecKind, TransactionStep,
-};
-
-/// The calls as a history of registers, as a register model sees it. Operation ids are indices of the calls.
-///
-/// # Errors
-/// If the specification declares no registers, a call is malformed, or the model is about synchronisation and there is none.
-///
-/// # Complexity
-/// O(n log n) for n calls.
-pub fn register_history<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    model: Model,
-) -> Result<History, CallError> {
-    register_history_after(spec, calls, &[], model)
-}
-
-/// Like [`register_history`], for a system that crashed.
-///
-/// # Errors
-/// As [`register_history`].
-///
-/// # Complexity
-/// O(n log n) for n calls.
-pub fn register_history_after<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    crashes: &[CallCrash],
-    model: Model,
-) -> Result<History, CallError> {
-    let features = CallFeatures { crashes: crashes.to_vec(), ..CallFeatures::default() };
-    with_recording(spec, calls, &features, |recording| {
-        recording.validate()?;
-        let registers = recording.spec.registers(&recording.with_results());
-        let history = history_of(&recording, &registers.ok_or(CallError::NotOneView { model })?)?;
-        require_synchronisation(&history, model).map(|()| history)
-    })
-}
+use crate::spec::{LockDetails, RegisterCall, RegisterCalls, RegisterName, SpecKind, TransactionStep};
 
 /// Refuses a model of locks for calls that take none.
 ///

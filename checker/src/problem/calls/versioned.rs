@@ -27,54 +27,14 @@ type CallsOf<S> = Vec<Call<<S as SequentialSpec>::Op, <S as SequentialSpec>::Ret
 ///
 /// Each write makes one version of its part of the object ([`SequentialSpec::partition`]), or of all parts together. A read saw
 /// everything up to its version. No version is skipped, unless a call of unknown outcome can have made it or `skips` says that
-/// the system leaves numbers out.
+/// the system leaves numbers out. `is_read` marks further calls that only read.
 ///
 /// # Errors
 /// If two calls made the same version, versions go back in real time, or no call can have made a version.
 ///
 /// # Complexity
 /// O(n log n).
-///
-/// # Examples
-/// ```
-/// use tribunal_checker::engine::{Call, settle_calls};
-/// use tribunal_checker::history::Outcome;
-/// use tribunal_checker::spec::SequentialSpec;
-///
-/// /// A number that is set.
-/// struct Number;
-///
-/// impl SequentialSpec for Number {
-///     type State = u64;
-///     type Op = u64;
-///     type Ret = ();
-///
-///     fn initial(&self) -> u64 {
-///         0
-///     }
-///
-///     fn step(&self, _: &u64, op: &u64, _: Option<&()>, next: &mut Vec<u64>) {
-///         next.push(*op);
-///     }
-/// }
-///
-/// let set = |process, start, end| Call { process, op: process, ret: Some(()), outcome: Outcome::Ok, start, end };
-/// let calls = [set(0, 0, 3), set(1, 5, 9)];
-/// assert!(settle_calls(&Number, &calls, &[Some(1), Some(2)], false).unwrap().is_ok());
-/// let clash = settle_calls(&Number, &calls, &[Some(2), Some(1)], false).unwrap().unwrap_err();
-/// assert_eq!(clash.calls, [0, 1]);
-/// ```
-pub fn settle_calls<S: SequentialSpec>(
-    spec: &S,
-    calls: &[Call<S::Op, S::Ret>],
-    versions: &[Option<i64>],
-    skips: bool,
-) -> Option<Result<CallsOf<S>, VersionClash>> {
-    settle_named(spec, calls, versions, skips, &BTreeMap::new(), &[])
-}
-
-/// Like [`settle_calls`], for processes that may have names. `is_read` marks further calls that only read.
-pub(super) fn settle_named<S: SequentialSpec>(
+pub(super) fn settle_calls<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     versions: &[Option<i64>],

@@ -79,10 +79,3 @@ pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
     let survey = decide(log, &Limits::default());
     (survey.findings, survey.unseen)
 }
-
-/// The number of acknowledged records that come after the last polled record of their partition. It is unknown whether consumers
-/// would have received them.
-#[must_use]
-pub fn unseen(log: &Log) -> usize {
-    survey(log).1
-}

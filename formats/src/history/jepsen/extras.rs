@@ -3,7 +3,6 @@
 use crate::edn::Lexer;
 use crate::glance::Glance;
 use crate::json::Token;
-use std::ops::Range;
 use tribunal_history::history::Datum;
 
 /// An event with more takes the general path.
@@ -39,11 +38,6 @@ impl Extras {
         *self.places.get_mut(usize::from(self.count))? = [name as u8, start as u8, end];
         self.count += 1;
         Some(())
-    }
-
-    /// From the first name to the end of the last value.
-    pub(super) fn span(&self) -> Range<u8> {
-        self.places[0][0]..self.places[usize::from(self.count.saturating_sub(1))][2]
     }
 
     /// The name of each field of this event, and a function that parses its value.

@@ -252,7 +252,7 @@ impl<'a> Mapper<'a> {
             self.source.ask_for_all_records();
         }
 
-        let op = self.reader.event(&Scanned {
+        self.reader.event(&Scanned {
             event,
             outcome: (kind != Kind::Invoke).then(|| outcome(kind)),
             verb: client.verb,
@@ -260,9 +260,6 @@ impl<'a> Mapper<'a> {
             process,
             answer: is_mismatch.then_some(false),
         })?;
-        if let Some((op, (offset, length))) = op.zip(event.extra()) {
-            self.builder().push_extra(op, offset, length);
-        }
         Ok(())
     }
 

@@ -91,7 +91,7 @@ pub(super) fn events(
             };
             let is_taken = match event.extras.is_empty() {
                 true => mapper.push_plain(&event, (steps, input.bytes()), line)?,
-                false => mapper.push_with_extras(&event, (steps, input.bytes()), (line, input.offset()))?,
+                false => mapper.push_with_extras(&event, (steps, input.bytes()), line)?,
             };
             if is_taken {
                 input.advance(end - start);
@@ -182,7 +182,7 @@ impl Mapper<'_> {
         &mut self,
         event: &Plain,
         (steps, bytes): (&[Access], &[u8]),
-        (line, offset): (u64, u64),
+        line: u64,
     ) -> Result<bool, FormatError> {
         // Beside a failure, such a field may say what was found.
         if event.kind == Kind::Fail
@@ -213,9 +213,6 @@ impl Mapper<'_> {
         for (name, value) in event.extras.fields(bytes) {
             self.reader.left_field(record, name, &value)?;
         }
-
-        let span = event.extras.span();
-        self.builder().push_extra(op, offset + u64::from(span.start), u32::from(span.end - span.start));
         Ok(true)
     }
 }

@@ -67,9 +67,6 @@ fn a_list_of_events_is_a_history() {
     let text = "{:process :nemesis, :type :info, :f :start, :value \"cut ]\"}";
     assert_eq!(history.events()[0].kind, EventKind::Annotation(text.into()));
     assert_eq!((history.events()[0].position, history.events()[0].time), (2, Some(3)));
-    let extra = history.extras()[0];
-    let (offset, length) = (usize::try_from(extra.offset).unwrap(), extra.length as usize);
-    assert_eq!((extra.op, &EVENTS[offset..offset + length]), (OpId(0), ":error nil"));
 }
 
 #[test]
@@ -102,7 +99,6 @@ fn json_says_the_same() {
         let history = record(&text, &ReadOptions::new().format(Format::JepsenJson)).history.unwrap();
         assert_eq!(words(&history), expected, "{text}");
         assert_eq!(history.events().len(), 1);
-        assert_eq!(history.extras().len(), 1);
     }
 }
 

@@ -119,7 +119,7 @@ impl Layout {
                 Some(_) if fields[..at].contains(&field) => return None,
                 Some(field) if is_plain(field, is_event) => Slot::Field(field),
                 _ => {
-                    layout.extras.push(Extra::of(cell.name, field, &line[from..cell.at], has_outcome)?);
+                    layout.extras.push(Extra::of(cell.name, field, has_outcome)?);
                     Slot::Extra
                 }
             };

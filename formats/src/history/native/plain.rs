@@ -53,7 +53,7 @@ impl Draft<'_> {
             while let Some((length, plain)) = layouts.read::<Plain<'_>>(&bytes[at..]) {
                 let pushed = match layouts.extras().len() {
                     0 => self.push(&plain, line),
-                    _ => self.push_with_extras(&plain, &bytes[at..], (line, offset + at as u64), layouts),
+                    _ => self.push_with_extras(&plain, &bytes[at..], line, layouts),
                 };
                 if pushed.is_none() {
                     break;

@@ -86,22 +86,6 @@ fn values_of_every_kind() {
 }
 
 #[test]
-fn unknown_members_are_kept_as_spans() {
-    let text = concat!(
-        "\n",
-        "{\"process\":0,\"node\":\"n1\", \"x\":{\"y\":[]},\"f\":\"write\",\"value\":1,\"id\":7}\n",
-        "{\"process\":0,\"f\":\"write\",\"value\":2}\n",
-    );
-    let history = history(text);
-    let kept: Vec<_> = history
-        .extras()
-        .iter()
-        .map(|span| (span.op.0, &text[span.offset as usize..][..span.length as usize]))
-        .collect();
-    assert_eq!(kept, [(0, "\"node\":\"n1\", \"x\":{\"y\":[]}"), (0, "\"id\":7")]);
-}
-
-#[test]
 fn events_are_paired_by_position() {
     let history = history(concat!(
         "{\"type\":\"invoke\",\"process\":0,\"f\":\"write\",\"value\":3,\"time\":900}\n",
@@ -124,7 +108,6 @@ fn events_are_paired_by_position() {
     let outcomes: Vec<_> = history.ops().map(|op| history.outcome(op).name()).collect();
     assert_eq!(outcomes, ["info", "ok", "ok", "fail", "info"]);
     assert_eq!(history.events().len(), 1);
-    assert!(history.extras().is_empty());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Joins histories that were built in pieces, when several threads read parts of one input.
 
 use super::HistoryBuilder;
-use crate::history::{OpId, ProcessId, ReplicaId, Span, Value};
+use crate::history::{OpId, ProcessId, ReplicaId, Value};
 use std::collections::TryReserveError;
 
 /// From this many operations on, room for [`MOST`] more is reserved at once. A column that outgrows its room is copied, so its
@@ -142,7 +142,6 @@ impl HistoryBuilder {
         self.impossible.extend(other.impossible.drain(..).map(|(op, reason)| (moved(op), reason)));
         self.versions_skip |= other.versions_skip;
         self.version_of.extend(other.version_of.iter().map(|(&op, &version)| (moved(op), version)));
-        self.extras.extend(other.extras.iter().map(|extra| Span { op: moved(extra.op), ..*extra }));
         self.deletes.extend(other.deletes.iter().map(|&op| moved(op)));
         self.lines.absorb(base, lines, &other.lines);
         if self.in_flight.calls().is_empty() {
@@ -214,7 +213,6 @@ mod tests {
             let replica = builder.text("a replica far away");
             let replica = builder.replica(replica);
             builder.set_replica(op, replica);
-            builder.push_extra(op, 100, 3);
         }
     }
 
@@ -229,7 +227,7 @@ mod tests {
             let names = (0..names.len()).map(|id| history.values.display(names.get(id)));
             write!(text, "{:?}", names.collect::<Vec<_>>()).unwrap();
         }
-        text + &format!("{:?} {:?}", history.extras, history.values.len())
+        text + &history.values.len().to_string()
     }
 
     #[test]

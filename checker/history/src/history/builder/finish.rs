@@ -58,7 +58,6 @@ impl HistoryBuilder {
             provenance: self.provenance,
             events: self.events,
             logs: self.logs.into_iter().map(|pending| pending.log).collect(),
-            extras: self.extras,
             lines: self.lines,
             store: None,
             log: None,

@@ -180,17 +180,6 @@ impl HistoryBuilder {
         self.columns.start.iter_mut().chain(&mut self.columns.end).chain(events).all(scale)
     }
 
-    /// Puts the events in the order that they record, or in the wanted order. Returns that order if it is not the order of the
-    /// list. This applies only to lists whose events were all [marked](Self::mark_event). Other lists stay as they are.
-    ///
-    /// # Complexity
-    /// O(n) where indices ascend; else O(n log n).
-    pub fn order_events(&mut self, wanted: Option<EventOrder>) -> Option<EventOrder> {
-        let order = self.orders().choose(wanted).taken;
-        self.put_in_order(order);
-        Some(order).filter(|&order| order != EventOrder::Position)
-    }
-
     /// What the events say about their order.
     pub fn orders(&self) -> Orders {
         let marks = &self.marks;
@@ -381,6 +370,15 @@ impl History {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl HistoryBuilder {
+        /// Chooses the order as a reader does. Returns it if it is not that of the positions.
+        fn order_events(&mut self, wanted: Option<EventOrder>) -> Option<EventOrder> {
+            let order = self.orders().choose(wanted).taken;
+            self.put_in_order(order);
+            Some(order).filter(|&order| order != EventOrder::Position)
+        }
+    }
     use crate::history::{Function, HistoryBuilder, Micro, OpId, Operation, Outcome, Response};
 
     /// A list of events, each given as (process, is it a call, time, index).

@@ -83,7 +83,7 @@ impl HistoryBuilder {
             };
         }
         swap!(columns, lines, processes, keys, initial, spec, provenance, written, versions_skip, impossible);
-        swap_if_any!(name, values, locks, replicas, initial_of, guards, events, extras, deletes, orders);
+        swap_if_any!(name, values, locks, replicas, initial_of, guards, events, deletes, orders);
         swap_if_any!(replica_of, hint_of, returned_of, until_of, level_of, version_of, lease_of);
         if !(self.stamps.0.is_empty() && recorded.stamps.0.is_empty()) {
             swap!(stamps);
@@ -104,7 +104,6 @@ impl HistoryBuilder {
         self.lines = Lines::default();
         self.events.clear();
         self.logs.clear();
-        self.extras.clear();
         self.replica_of.clear();
         self.hint_of.clear();
         self.stamps.0.clear();

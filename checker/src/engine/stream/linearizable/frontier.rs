@@ -151,19 +151,6 @@ impl<S: SequentialSpec> Frontier<S> {
         self.tidy();
     }
 
-    /// The call returns; `known` is the operation and its result, where they were not known before.
-    ///
-    /// # Errors
-    /// The limit that was reached. The frontier cannot be used after that.
-    pub fn ok(
-        &mut self,
-        token: Token,
-        known: Option<(S::Op, Option<S::Ret>)>,
-        meter: &Meter,
-    ) -> Result<Step, Stop> {
-        self.ok_within(token, known, usize::MAX, meter)
-    }
-
     /// Like [`ok`](Self::ok), but it ends with [`Stop::Budget`] after about `most` steps.
     pub(super) fn ok_within(
         &mut self,
@@ -213,14 +200,6 @@ impl<S: SequentialSpec> Frontier<S> {
     #[must_use]
     pub fn size(&self) -> (usize, usize) {
         (self.configs.len(), self.slots.iter().flatten().count())
-    }
-
-    /// The states that the object may be in, each once, in no particular order.
-    pub fn possible(&self) -> impl Iterator<Item = &S::State> {
-        let mut numbers: Vec<u32> = self.configs.iter().map(|config| config.state).collect();
-        numbers.sort_by_rank();
-        numbers.dedup();
-        numbers.into_iter().map(|number| self.states.get(number))
     }
 
     /// The steps since the last call of this.

@@ -6,8 +6,6 @@ use super::Field;
 pub(in crate::history::native) struct Extra {
     pub name: Box<str>,
     pub purpose: Purpose,
-    /// The bytes from the beginning of its name to its value, if the history keeps its position.
-    pub name_length: Option<usize>,
     /// Its line has the field `outcome`, under that name.
     pub is_beside_outcome: bool,
 }
@@ -22,13 +20,8 @@ pub(in crate::history::native) enum Purpose {
 }
 
 impl Extra {
-    /// `None` if the field needs the general path. `before` is the text between the last value and its own.
-    pub(super) fn of(
-        name: &str,
-        field: Option<Field>,
-        before: &str,
-        is_beside_outcome: bool,
-    ) -> Option<Self> {
+    /// `None` if the field needs the general path.
+    pub(super) fn of(name: &str, field: Option<Field>, is_beside_outcome: bool) -> Option<Self> {
         let purpose = match field {
             None | Some(Field::Time | Field::Index) => Purpose::Unused,
             Some(Field::Id) => Purpose::Id,
@@ -36,8 +29,6 @@ impl Extra {
             Some(_) => return None,
         };
 
-        let is_kept = field.is_none_or(|field| purpose != Purpose::Unused && name == field.name());
-        let name_length = is_kept.then_some(before.len() - before.find('"')?);
-        Some(Self { name: name.into(), purpose, name_length, is_beside_outcome })
+        Some(Self { name: name.into(), purpose, is_beside_outcome })
     }
 }

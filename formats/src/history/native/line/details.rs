@@ -6,7 +6,6 @@ use super::{Draft, Scratch};
 use crate::error::FormatError;
 use crate::json::Token;
 use crate::{ledger, names, stamps, usage, words};
-use std::ops::Range;
 use tribunal_history::history::{Datum, Function, OpId, OperationLevel, Outcome};
 
 impl Draft<'_> {
@@ -58,9 +57,6 @@ impl Draft<'_> {
             || self.builder.function(op) == Function::Call && self.may_say_more(row, &scratch.found)
         {
             self.source.ask_for_all_records();
-        }
-        if !scratch.found.beside.is_empty() {
-            self.keep_extras(op, (row.text.as_bytes(), row.offset), scratch.found.beside.iter().cloned());
         }
         self.account(row, op, &scratch.found)?;
         let says_more = row.has(Field::Result) || matches!(row.get(Field::Value), Token::Bool(_));
@@ -193,26 +189,5 @@ impl Draft<'_> {
             }
         }
         Ok(())
-    }
-
-    /// Keeps the positions of the members that no operation stores, in a line at this offset.
-    #[inline]
-    pub(in crate::history::native) fn keep_extras(
-        &mut self,
-        op: OpId,
-        (line, offset): (&[u8], u64),
-        members: impl Iterator<Item = Range<usize>>,
-    ) {
-        let mut members = members.peekable();
-        while let Some(Range { start, mut end }) = members.next() {
-            while let Some(next) = members.next_if(|next| line[end..next.start].trim_ascii() == b",") {
-                end = next.end;
-            }
-            self.builder.push_extra(
-                op,
-                offset + start as u64,
-                u32::try_from(end - start).unwrap_or(u32::MAX),
-            );
-        }
     }
 }

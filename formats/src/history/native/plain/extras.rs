@@ -14,7 +14,7 @@ impl Draft<'_> {
         &mut self,
         plain: &Plain<'_>,
         bytes: &[u8],
-        (line, offset): (u64, u64),
+        line: u64,
         layouts: &Layouts,
     ) -> Option<OpId> {
         let has_own_id = plain.step == Step::Whole && !self.is_joined();
@@ -24,10 +24,6 @@ impl Draft<'_> {
             Purpose::Severity => bytes[value].eq_ignore_ascii_case(b"\"info\""),
         });
         let op = are_plain.then(|| self.push(plain, line))??;
-
-        let spans =
-            layouts.extras().filter_map(|(extra, value)| Some(value.start - extra.name_length?..value.end));
-        self.keep_extras(op, (bytes, offset), spans);
 
         if plain.says_no() {
             let is_standard = layouts.extras().any(|(extra, _)| extra.is_beside_outcome);
