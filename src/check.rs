@@ -7,7 +7,7 @@ use tribunal_checker::engine::{Call, CallError, CheckError, Options};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::limits::Meter;
 use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_pipeline::{verified, verified_calls};
 use tribunal_report::{Warning, WarningKind};
 
@@ -21,14 +21,14 @@ pub trait Judged<S: ?Sized> {
     ///
     /// # Errors
     /// If it cannot be checked.
-    fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, Self::Error>;
+    fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Decision, Self::Error>;
 }
 
 impl<S: SequentialSpec> Judged<S> for [Call<S::Op, S::Ret>] {
     type Error = CallError;
 
     #[track_caller]
-    fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
+    fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Decision, CallError> {
         let features = engine::CallFeatures::default();
         announced(engine::with_recording(spec, self, &features, |recording| {
             verdict(&recording, model, limits)
@@ -40,15 +40,15 @@ impl<S: SequentialSpec> Judged<S> for Calls<S> {
     type Error = CallError;
 
     #[track_caller]
-    fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Verdict, CallError> {
+    fn judge(&self, spec: &S, model: Model, limits: &Limits) -> Result<Decision, CallError> {
         announced(self.erased(spec, |recording| verdict_on_large_stack(&recording, model, limits)))
     }
 }
 
 /// A verdict, and the warning about its partition.
-type Doubted = Result<(Verdict, Option<String>), CallError>;
+type Doubted = Result<(Decision, Option<String>), CallError>;
 
-fn verdict(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Doubted {
+fn verdict(recording: &engine::CallRecording<'_>, model: Model, limits: &Limits) -> Doubted {
     let meter = Meter::start(limits);
     let found = engine::check_recording(recording, model, limits)?;
     let verdict = verified_calls(recording, model, found, limits);
@@ -56,13 +56,13 @@ fn verdict(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> 
     Ok((verdict, doubt))
 }
 
-fn verdict_on_large_stack(recording: &engine::Recording<'_>, model: Model, limits: &Limits) -> Doubted {
+fn verdict_on_large_stack(recording: &engine::CallRecording<'_>, model: Model, limits: &Limits) -> Doubted {
     tribunal_base::threads::on_large_stack(|| verdict(recording, model, limits))
 }
 
 /// A bare verdict has no room for a warning, but a wrong partition must not pass in silence.
 #[track_caller]
-fn announced(doubted: Doubted) -> Result<Verdict, CallError> {
+fn announced(doubted: Doubted) -> Result<Decision, CallError> {
     let (verdict, doubt) = doubted?;
     if let Some(doubt) = doubt {
         warn(&Warning::new(WarningKind::SpecDeclaration, doubt));
@@ -73,14 +73,14 @@ fn announced(doubted: Doubted) -> Result<Verdict, CallError> {
 impl Judged<SpecKind> for History {
     type Error = CheckError;
 
-    fn judge(&self, spec: &SpecKind, model: Model, limits: &Limits) -> Result<Verdict, CheckError> {
+    fn judge(&self, spec: &SpecKind, model: Model, limits: &Limits) -> Result<Decision, CheckError> {
         let options = Options { spec: Some(*spec), settle: 0, limits: limits.clone() };
         let found = engine::check(self, model, &options)?;
         Ok(verified(self, model, options.settle, found, limits).verdict)
     }
 }
 
-/// Returns the engine's bare verdict on a history. Prefer [`Check`](crate::Check), unless you need only the
+/// Returns the engine's decision on a history. Prefer [`Check`](crate::Check), unless you need only the
 /// evidence.
 ///
 /// This function explains nothing, and accepts a pass that proves nothing. Its only warning, about a doubtful
@@ -89,11 +89,9 @@ impl Judged<SpecKind> for History {
 /// Typed calls can be checked against the one-view models (strict, linearizable, sequential). They can be checked against every
 /// other model if their specification says that they are calls on [registers](SequentialSpec::registers), as
 /// [`Registers`](crate::spec::Registers) does. A recorded [`History`] of registers can be checked against any model.
-/// [`checker::engine::check`] returns more than the verdict.
 ///
-/// [`Verdict::Violated`] has a refutation that names the operations. [`Verdict::Unknown`] comes from [`Limits`], or replaces a
+/// [`Decision::Violated`] has a refutation that names the operations. [`Decision::Unknown`] comes from [`Limits`], or replaces a
 /// violation that the verifier refutes; never treat it as a pass.
-/// [`verify`](crate::checker::certificate::verify) checks the evidence of either verdict without the engine.
 ///
 /// # Errors
 /// If the history cannot be checked: it is malformed, or the model does not apply to its data type.
@@ -105,7 +103,7 @@ impl Judged<SpecKind> for History {
 /// ```
 /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
 /// use tribunal::testing::{Limits, check};
-/// use tribunal_checker::verdict::Verdict;
+/// use tribunal::checker::Decision;
 /// use tribunal::{Model, Recorder};
 ///
 /// let recorder = Recorder::<Registers<String, u32>>::default();
@@ -113,17 +111,15 @@ impl Judged<SpecKind> for History {
 /// client.invoke(RegistersOp::write("x", 1)).ok(RegistersRet::Written);
 /// client.invoke(RegistersOp::read("x")).ok(RegistersRet::read(None));
 /// let verdict = check(&recorder.finish(), &Registers::new(), Model::Linearizable, &Limits::default())?;
-/// assert!(matches!(verdict, Verdict::Violated(_)), "the write is lost");
+/// assert!(matches!(verdict, Decision::Violated(_)), "the write is lost");
 /// # Ok::<(), tribunal::record::CallError>(())
 /// ```
-///
-/// [`checker::engine::check`]: crate::checker::engine::check
 #[track_caller]
 pub fn check<S: ?Sized, H: Judged<S> + ?Sized>(
     history: &H,
     spec: &S,
     model: Model,
     limits: &Limits,
-) -> Result<Verdict, H::Error> {
+) -> Result<Decision, H::Error> {
     history.judge(spec, model, limits)
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 use tribunal_base::threads::{in_pool, on_large_stack};
-use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::CallRecording;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::limits::Limits;
 use tribunal_checker::spec::SequentialSpec;
@@ -278,8 +278,7 @@ impl Check {
     ///
     /// # Examples
     /// ```
-    /// use tribunal_checker::history::{Function, Micro, Operation};
-    /// use tribunal::{Check, HistoryBuilder, Model};
+    /// use tribunal::{Check, Function, HistoryBuilder, Micro, Model, Operation};
     ///
     /// let mut builder = HistoryBuilder::new();
     /// let ann = builder.process_text("ann");
@@ -297,9 +296,9 @@ impl Check {
         self.run(&|| {
             let report = caught(|| {
                 let history = pipeline.reader.adapt(history.clone());
-                let outcomes =
-                    pipeline.outcomes(Case { name, history: &history, notes: &[], supervisor: limits });
-                pipeline.conclude(outcomes, Some(history))
+                let results =
+                    pipeline.results(Case { name, history: &history, notes: &[], supervisor: limits });
+                pipeline.conclude(results, Some(history))
             });
             vec![report.unwrap_or_else(|fault| pipeline.without_history(name, &error(fault)))]
         })
@@ -332,7 +331,7 @@ impl Check {
         calls.erased(spec, |recording| self.recording(recording, &calls.context))
     }
 
-    fn recording(&self, mut recording: Recording<'_>, context: &Context) -> Report {
+    fn recording(&self, mut recording: CallRecording<'_>, context: &Context) -> Report {
         let Self { pipeline, limits, has_sparse_versions } = self;
         recording.has_sparse_versions = *has_sparse_versions;
 

@@ -52,8 +52,6 @@ pub mod spec;
 pub use checking::Check;
 pub use driver::Driver;
 pub use harness::{Log, Recorder};
-#[doc(inline)]
-pub use report::{Report, Verdict};
 pub use tribunal_checker::history::{
     Datum, Function, History, HistoryBuilder, HistoryError, Micro, OpId, Operation, Value,
 };
@@ -61,6 +59,7 @@ pub use tribunal_checker::model::Model;
 #[doc(no_inline)]
 pub use {
     record::{Calls, Client, Outcome},
+    report::{Report, Verdict},
     spec::SpecKind,
 };
 
@@ -100,7 +99,7 @@ pub mod versions {
 /// The engine's own result and its evidence.
 pub mod checker {
     pub use tribunal_checker::limits::Stop;
-    pub use tribunal_checker::verdict::{Unknown, Verdict};
+    pub use tribunal_checker::verdict::{Decision, Unknown};
 
     /// The evidence for a verdict.
     pub mod certificate {
@@ -112,9 +111,11 @@ pub mod checker {
         pub use tribunal_checker::engine::{CheckError, check_calls};
     }
 
-    /// What a [`History`](crate::History) holds beside its operations.
+    /// The parts of a [`History`](crate::History).
     pub mod history {
-        pub use tribunal_checker::history::{Event, EventKind, OperationLevel};
+        pub use tribunal_checker::history::{
+            Event, EventKind, KeyId, LockId, MicroOp, OperationLevel, ProcessId, Values,
+        };
     }
 }
 

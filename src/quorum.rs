@@ -22,7 +22,7 @@ use std::time::Duration;
 use tribunal_formats::quorum_config::Value;
 use tribunal_pipeline::quorum::{Request, evaluate};
 use tribunal_report::Look;
-use tribunal_report::quorum::{Outcome, human, json};
+use tribunal_report::quorum::{QuorumResult, human, json};
 
 /// The program's defaults for JSON.
 const REQUEST: Request = Request { timeout: Duration::from_secs(30), quorums: 0, shows_load: true };
@@ -52,7 +52,7 @@ pub fn check(n: u64, r: u64, w: u64) -> Result<QuorumReport, QuorumError> {
 
 /// The result of [`check`]. It displays as the output of `tribunal quorum`, and serialises as that of `--format json`.
 #[must_use = "the configuration may be unsafe: look at `is_safe`"]
-pub struct QuorumReport(Outcome);
+pub struct QuorumReport(QuorumResult);
 
 impl QuorumReport {
     /// Whether every write quorum was shown to intersect every read quorum and every other write quorum.

@@ -38,14 +38,14 @@ impl Report {
     /// One result for each history and model, in the order of the input.
     pub fn results(&self) -> impl Iterator<Item = ModelResult<'_>> {
         self.histories.iter().flat_map(|report| {
-            report.outcomes.iter().map(|outcome| ModelResult { outcome, history: report.history.as_ref() })
+            report.results.iter().map(|result| ModelResult { result, history: report.history.as_ref() })
         })
     }
 
     /// For a [profile](crate::Check::profile): the name of each history whose reads were counted, with how many are stale or go
     /// against a session guarantee.
     pub fn anomalies(&self) -> impl Iterator<Item = (&str, &Anomalies)> {
-        self.results().filter_map(|result| Some((result.name(), result.outcome.anomalies.as_deref()?)))
+        self.results().filter_map(|result| Some((result.name(), result.result.anomalies.as_deref()?)))
     }
 
     /// The program's exit code, which is the first of these that applies. A [`Problem`] counts as its [kind](ProblemKind) says.
@@ -73,8 +73,8 @@ impl Report {
     pub fn assert_ok(&self) {
         assert!(self.exit_code() == 0, "{self}");
 
-        for ModelResult { outcome, .. } in self.results() {
-            let record = Record::of(&outcome.addressed_to(Audience::Library));
+        for ModelResult { result, .. } in self.results() {
+            let record = Record::of(&result.addressed_to(Audience::Library));
             for warning in record.warnings.iter().filter(|warning| !warning.allowed) {
                 warn(warning);
             }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{ReadOptions, read_path};
 
 /// The first argument of such a process.
@@ -56,9 +56,9 @@ pub(crate) fn run(args: &[String]) {
             cost.check = cost.check.min(started.elapsed());
             cost.method = judgement.method.into();
             cost.verdict = match judgement.verdict {
-                Verdict::Consistent(_) => "consistent".into(),
-                Verdict::Violated(_) => "violated".into(),
-                Verdict::Unknown(unknown) => format!("unknown ({})", unknown.reason),
+                Decision::Consistent(_) => "consistent".into(),
+                Decision::Violated(_) => "violated".into(),
+                Decision::Unknown(unknown) => format!("unknown ({})", unknown.reason),
             };
             if cost.check > SHORT {
                 break;

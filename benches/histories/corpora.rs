@@ -15,7 +15,7 @@ use tribunal_checker::history::{Datum, History};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{NilRead, ReadOptions, read_path};
 
 /// How often a file is checked. The fastest run counts.
@@ -157,9 +157,9 @@ fn judge(path: &Path, rules: &Rules, arguments: &Arguments) -> (String, Duration
         let verdict = match check(&history, Model::Linearizable, &options) {
             _ if empty => "empty-file".into(),
             Ok(judgement) => match judgement.verdict {
-                Verdict::Consistent(_) => "linearizable".into(),
-                Verdict::Violated(_) => "not-linearizable".into(),
-                Verdict::Unknown(unknown) => format!("unknown ({})", unknown.reason),
+                Decision::Consistent(_) => "linearizable".into(),
+                Decision::Violated(_) => "not-linearizable".into(),
+                Decision::Unknown(unknown) => format!("unknown ({})", unknown.reason),
             },
             Err(error) => error.to_string(),
         };

@@ -34,7 +34,7 @@ mod work;
 
 pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};
 pub use crate::problem::calls::{
-    Adapter, ByParts, CallFeatures, Erased, Lens, RecordedCall, Recording, Searched, Translation,
+    Adapter, ByParts, CallFeatures, CallRecording, Erased, Lens, RecordedCall, Searched, Translation,
     require_synchronisation, with_recording,
 };
 pub use crate::problem::calls::{Attempt, Attempts, VersionClash, register_kind};
@@ -53,7 +53,7 @@ pub use judgement::{CheckError, Judgement, Missing, Options};
 pub use labelling::Labelling;
 pub use procedures::{COLUMNS, RETIRED};
 pub use procedures::{PROCEDURES, Procedure, procedure_named};
-pub use profile::{Answer as ProfileAnswer, Entry, Profile, profile};
+pub use profile::{Entry, Profile, ProfileVerdict, profile};
 pub use profile::{ProfileBudget, is_aside};
 pub use violates::violates;
 pub(crate) use violates::{violates_at_length, violates_briefly, violates_for};

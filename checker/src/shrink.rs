@@ -17,7 +17,7 @@ use crate::problem::crashes::after_crashes;
 use crate::problem::levels;
 use crate::spec::SpecKind;
 use crate::spec::replicated::as_operations;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use budget::Questions;
 use std::borrow::Cow;
 
@@ -65,7 +65,7 @@ impl Shrunk {
     #[must_use]
     pub fn refutation(&self) -> Option<Refutation> {
         match &self.judgement.as_ref()?.verdict {
-            Verdict::Violated(refutation) => Some(refutation.renamed(&|op| self.operations[op.index()])),
+            Decision::Violated(refutation) => Some(refutation.renamed(&|op| self.operations[op.index()])),
             _ => None,
         }
     }
@@ -81,7 +81,7 @@ impl Shrunk {
 /// use tribunal_checker::history::{Function, HistoryBuilder, Micro, OpId, Operation};
 /// use tribunal_checker::model::Model;
 /// use tribunal_checker::shrink::{ShrinkOptions, shrink};
-/// use tribunal_checker::verdict::Verdict;
+/// use tribunal_checker::verdict::Decision;
 ///
 /// let mut builder = HistoryBuilder::new();
 /// let (x, process) = (builder.key_text("x"), builder.process_text("P1"));
@@ -101,7 +101,7 @@ impl Shrunk {
 /// builder.push(&Operation { start: Some(30), end: Some(35), ..Operation::new(reader, Function::Read, &read) })?;
 /// let history = builder.finish()?;
 /// let judgement = check(&history, Model::Linearizable, &Options::default())?;
-/// let Verdict::Violated(refutation) = judgement.verdict else { panic!("P2 read what was replaced") };
+/// let Decision::Violated(refutation) = judgement.verdict else { panic!("P2 read what was replaced") };
 /// let options = ShrinkOptions::default();
 /// let shrunk = shrink(&history, Model::Linearizable, judgement.spec, &refutation, &options);
 /// assert_eq!(shrunk.operations, [OpId(1), OpId(2), OpId(3)]);
@@ -233,7 +233,7 @@ fn shrunk(
         return Shrunk::new(smallest, None);
     }
     let judgement = check(&smallest.history, model, Request::new(&left(), Purpose::FULL.briefly())).ok();
-    if judgement.as_ref().is_some_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_))) {
+    if judgement.as_ref().is_some_and(|judgement| matches!(judgement.verdict, Decision::Consistent(_))) {
         // Only the whole history shows that nobody made a version. The same may hold for what a call without effect says about a
         // crash.
         let judgement = check(history, model, Request::new(&left(), Purpose::FULL.briefly())).ok();

@@ -28,7 +28,7 @@ use crate::history::{History, OpId, Outcome, Value};
 use crate::limits::{Meter, Purpose};
 use crate::model::Model;
 use crate::spec::{AnyState, Contents, Decoder, Object, Snapshot, SpecKind, has_result, kept, object_of};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use order::{moments, replay, telling};
 use possible::Answers;
 use tribunal_base::sort::Sort;
@@ -162,8 +162,8 @@ fn up_to_misfit(
         let others = scene.without_misfit();
         let purpose = Purpose { wants_small_evidence: model == Model::Sequential, ..Purpose::FULL.briefly() };
         match check(&others, model, Request::new(&options(), purpose)).ok()?.verdict {
-            Verdict::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
-            Verdict::Violated(refutation) => {
+            Decision::Consistent(witness) => return scene.steps(model, options, order_of(witness)?),
+            Decision::Violated(refutation) => {
                 // Find the first of many violations. The part that a refutation names does not show it, but the prefixes do.
                 let others = match model {
                     Model::Sequential => earlier(&refutation).iter().map(|op| scene.other(*op)).collect(),
@@ -171,7 +171,7 @@ fn up_to_misfit(
                 };
                 misfit = first_wrong(history, &others, model, spec, options)?;
             }
-            Verdict::Unknown(_) => return None,
+            Decision::Unknown(_) => return None,
         }
     }
     None
@@ -227,9 +227,9 @@ fn first_wrong(
         .ok()?
         .verdict
         {
-            Verdict::Violated(_) => wrong = middle,
-            Verdict::Consistent(_) => right = middle + 1,
-            Verdict::Unknown(_) => return None,
+            Decision::Violated(_) => wrong = middle,
+            Decision::Consistent(_) => right = middle + 1,
+            Decision::Unknown(_) => return None,
         }
     }
     // For a blocking call, the second half is the one that should not have happened.
@@ -305,7 +305,7 @@ impl<'a> Scene<'a> {
         let misfit = own(self.misfit)?;
         if !matches!(
             check(&history, model, Request::new(&options(), Purpose::VERDICT.briefly())).ok()?.verdict,
-            Verdict::Violated(_)
+            Decision::Violated(_)
         ) {
             return None;
         }
@@ -340,7 +340,7 @@ impl<'a> Scene<'a> {
         let judge = |instead: &History| {
             Some(matches!(
                 check(instead, model, Request::new(&options(), Purpose::VERDICT.briefly())).ok()?.verdict,
-                Verdict::Consistent(_)
+                Decision::Consistent(_)
             ))
         };
         let is_exact = self

@@ -1,6 +1,6 @@
 //! Warnings about a whole job, which belong to none of its histories.
 
-use crate::report::{Answer, Carried, Note, Outcome, Piece, Renderer, ReportFormat, Tally, Warning};
+use crate::report::{Carried, CheckResult, CheckStatus, Note, Piece, Renderer, ReportFormat, Tally, Warning};
 use std::collections::BTreeMap;
 use tribunal_checker::model::Model;
 use tribunal_pipeline::{HistoryReport, WarningPolicy, shared_file};
@@ -47,23 +47,25 @@ impl Denied {
         model: Model,
         tally: &mut Tally,
     ) -> Option<Self> {
-        let answer =
-            Answer::Inapplicable { reason: "job", message: "these warnings are about the whole job".into() };
-        let mut outcome = Outcome::new(NAME, model, None, answer);
+        let status = CheckStatus::Inapplicable {
+            reason: "job",
+            message: "these warnings are about the whole job".into(),
+        };
+        let mut result = CheckResult::new(NAME, model, None, status);
 
         for warning in warnings.iter().filter(|warning| !warning.allowed) {
             if let Some(problem) = policy.problem(warning.name) {
                 tally.add_problem(problem.kind);
-                outcome.notes.push(Note::warn(warning.name, warning.message.clone()));
-                outcome.problems.push(problem);
+                result.notes.push(Note::warn(warning.name, warning.message.clone()));
+                result.problems.push(problem);
             }
         }
-        outcome.problems.dedup();
+        result.problems.dedup();
 
-        if outcome.problems.is_empty() {
+        if result.problems.is_empty() {
             return None;
         }
-        Some(Self(HistoryReport { history: None, outcomes: vec![outcome], tally: Tally::default() }))
+        Some(Self(HistoryReport { history: None, results: vec![result], tally: Tally::default() }))
     }
 
     /// People read the warnings on standard error.

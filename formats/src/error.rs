@@ -81,6 +81,7 @@ pub(crate) enum Cause {
     Unfinished,
 }
 
+#[doc(hidden)]
 impl FormatError {
     /// An error of syntax: `found` is shortened.
     pub fn new(file: &str, line: u64, column: u64, found: &str, expected: impl Into<Phrase>) -> Self {

@@ -304,7 +304,10 @@ impl ReadOptions {
         self.is_strict = is_strict;
         self
     }
+}
 
+#[doc(hidden)]
+impl ReadOptions {
     /// Makes it an error, and not a warning, if `keyed` is true and a format has no such pairs.
     #[must_use]
     pub fn insist_on_keys(self, insists_on_keys: bool) -> Self {

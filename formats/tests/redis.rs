@@ -4,7 +4,7 @@ use std::alloc::{GlobalAlloc, Layout, System};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{ReadOptions, read_bytes};
 
 /// All bytes that were ever allocated. They bound the bytes that were copied, too.
@@ -42,7 +42,7 @@ fn cost(appends: usize, kept: usize) -> usize {
     let history =
         read_bytes(text.as_bytes(), "test", &ReadOptions::new()).unwrap().remove(0).history.unwrap();
     let verdict = check(&history, Model::Linearizable, &Options::default()).unwrap().verdict;
-    assert_eq!(matches!(verdict, Verdict::Consistent(_)), kept == appends, "{verdict:?}");
+    assert_eq!(matches!(verdict, Decision::Consistent(_)), kept == appends, "{verdict:?}");
     ALLOCATED.load(Ordering::Relaxed) - before
 }
 

@@ -6,7 +6,7 @@ use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_checker::history::{Clock, History};
 use tribunal_checker::model::Model;
-use tribunal_report::{Answer, Note, Outcome};
+use tribunal_report::{CheckResult, CheckStatus, Note};
 
 /// The model that a name stands for on a history. A bound stays as it was written, because results go by that name.
 pub(crate) fn meant(model: Model, history: &History) -> Model {
@@ -37,11 +37,11 @@ impl Pipeline {
     }
 
     /// Gives a result the name of the model that was asked for, and says how its length of time was understood.
-    pub(crate) fn name_bound(&self, outcome: &mut Outcome, asked: Model, history: &History) {
-        let (option, length) = match (asked.delta(), outcome.model) {
+    pub(crate) fn name_bound(&self, result: &mut CheckResult, asked: Model, history: &History) {
+        let (option, length) = match (asked.delta(), result.model) {
             (Some(delta), Model::DeltaAtomic(ticks)) => {
-                outcome.bound = ticks.filter(|_| asked != outcome.model);
-                outcome.model = asked;
+                result.bound = ticks.filter(|_| asked != result.model);
+                result.model = asked;
                 (say("the bound"), delta)
             }
             (_, Model::Eventual | Model::Protocol(_)) => {
@@ -49,7 +49,7 @@ impl Pipeline {
             }
             _ => return,
         };
-        if !outcome.is_telling() && !outcome.vacuous {
+        if !result.is_telling() && !result.vacuous {
             return;
         }
 
@@ -62,22 +62,22 @@ impl Pipeline {
 
             // Nobody means less than a microsecond, so such a bound convicts no run.
             let microsecond = history.likely_ticks_per_second().unwrap_or(SECOND) / 1_000_000;
-            if length.ticks(history) < microsecond && matches!(outcome.answer, Answer::Violated(_)) {
-                (outcome.staleness, outcome.explanation) = (None, None);
-                outcome.answer = crate::error(message);
+            if length.ticks(history) < microsecond && matches!(result.status, CheckStatus::Violated(_)) {
+                (result.staleness, result.explanation) = (None, None);
+                result.status = crate::error(message);
             } else {
-                outcome.notes.push(Note::info(message));
+                result.notes.push(Note::info(message));
             }
         } else if length.assumes_unit(history) {
             let is_unlikely =
                 history.likely_ticks_per_second().is_none() && length.ticks(history) > history.length();
-            if is_unlikely && asked.delta().is_some() && matches!(outcome.answer, Answer::Consistent(_)) {
-                outcome.staleness = None;
-                outcome.answer = crate::error(format!(
+            if is_unlikely && asked.delta().is_some() && matches!(result.status, CheckStatus::Consistent(_)) {
+                result.staleness = None;
+                result.status = crate::error(format!(
                     "{asked} needs the unit of the times; give a number in their unit, or set `units` in a mapping"
                 ));
             } else {
-                outcome.notes.push(Note::AssumedTimeUnit);
+                result.notes.push(Note::AssumedTimeUnit);
             }
         }
     }

@@ -22,16 +22,16 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use tribunal_checker::certificate::Witness;
 use tribunal_checker::engine::{
-    CallError, CheckError, Judgement, Recording, Translation, confirm_by_step, doubt_partition,
+    CallError, CallRecording, CheckError, Judgement, Translation, confirm_by_step, doubt_partition,
     judge_recording,
 };
 use tribunal_checker::history::{Function, History, MicroOp};
 use tribunal_checker::limits::{Limits, Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SequentialSpec, SpecKind};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_explain::make::{explain_calls, in_own_words, justify_in_own_words, outline, without_ranks};
-use tribunal_report::{Answer, Kind, Note, Outcome, WarningKind};
+use tribunal_report::{CheckResult, CheckStatus, Note, VerdictKind, WarningKind};
 
 /// The name of the history in its report.
 const NAME: &str = "calls";
@@ -54,7 +54,7 @@ impl Pipeline {
     /// [`CallFacts::telling`] counts at least up to `enough_telling`.
     pub fn calls(
         mut self,
-        recording: &Recording<'_>,
+        recording: &CallRecording<'_>,
         notes: &[Note],
         enough_telling: usize,
         limits: &Limits,
@@ -87,27 +87,27 @@ impl Pipeline {
             facts: RefCell::default(),
             panic: RefCell::default(),
         };
-        let outcomes =
-            caught(|| self.outcomes(Case { name: NAME, history: &history, notes: &[], supervisor: &typed }));
+        let results =
+            caught(|| self.results(Case { name: NAME, history: &history, notes: &[], supervisor: &typed }));
         if let Some(panic) = typed.panic.take() {
             resume_unwind(panic);
         }
 
         // A profile would only say that some models do not apply.
         let fault = typed.fault.take().filter(|_| matches!(self.question, Question::Profile { .. }));
-        let outcomes = fault.map_or(outcomes, Err);
+        let results = fault.map_or(results, Err);
 
-        let mut outcomes = outcomes.unwrap_or_else(|fault| self.unchecked(NAME, &error(fault)));
-        typed.add_notes(&mut outcomes, notes, &history);
-        facts::correct(&mut outcomes, recording, &history);
+        let mut results = results.unwrap_or_else(|fault| self.unchecked(NAME, &error(fault)));
+        typed.add_notes(&mut results, notes, &history);
+        facts::correct(&mut results, recording, &history);
         if self.detail != Detail::Verdicts {
-            outcomes.iter_mut().for_each(|outcome| explain(outcome, recording, &history));
+            results.iter_mut().for_each(|result| explain(result, recording, &history));
         }
-        (self.conclude(outcomes, Some(history)), typed.facts.take())
+        (self.conclude(results, Some(history)), typed.facts.take())
     }
 }
 
-fn read(recording: &Recording<'_>) -> Result<(Translation, History, SpecKind), CallError> {
+fn read(recording: &CallRecording<'_>) -> Result<(Translation, History, SpecKind), CallError> {
     recording.validate()?;
     let translation = recording.translate();
 
@@ -119,7 +119,7 @@ fn read(recording: &Recording<'_>) -> Result<(Translation, History, SpecKind), C
 }
 
 /// The warning about a response that repeats a read of its request without a value.
-fn unanswered_read(recording: &Recording<'_>, history: &History) -> Option<Note> {
+fn unanswered_read(recording: &CallRecording<'_>, history: &History) -> Option<Note> {
     if !history.has(Function::Txn) {
         return None;
     }
@@ -138,7 +138,7 @@ fn unanswered_read(recording: &Recording<'_>, history: &History) -> Option<Note>
 }
 
 /// The warning about the first response that can be checked, but looks like a mistake of the harness.
-fn doubtful_response(recording: &Recording<'_>) -> Option<Note> {
+fn doubtful_response(recording: &CallRecording<'_>) -> Option<Note> {
     recording.calls.iter().enumerate().find_map(|(index, call)| {
         let doubt = recording.spec.doubt_about(&call.op, call.ret.as_ref()?)?;
         Some(Note::Unused(
@@ -157,21 +157,21 @@ fn unknown_to_steps(reader: &Reader) -> Option<&'static str> {
     options.into_iter().find_map(|(name, is_set)| is_set.then_some(name))
 }
 
-fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) {
-    if let Some(justification) = &mut outcome.justification {
+fn explain(result: &mut CheckResult, recording: &CallRecording<'_>, history: &History) {
+    if let Some(justification) = &mut result.justification {
         justify_in_own_words(recording, history, justification);
     }
-    let Answer::Violated(refutation) = &outcome.answer else { return };
+    let CheckStatus::Violated(refutation) = &result.status else { return };
 
-    outcome.explanation = if is_by_steps(outcome, history) {
-        let refuted = outcome.standing.and_then(|standing| standing.because).unwrap_or(outcome.model);
+    result.explanation = if is_by_steps(result, history) {
+        let refuted = result.standing.and_then(|standing| standing.because).unwrap_or(result.model);
         Some(explain_calls(recording, history, recording.model_of_steps(refuted), refutation))
     } else {
-        outcome.explanation.take().map(|explanation| in_own_words(recording, history, explanation))
+        result.explanation.take().map(|explanation| in_own_words(recording, history, explanation))
     };
 
-    for note in &mut outcome.notes {
-        if let (Note::Mistake(_, message), Some(explanation)) = (note, &outcome.explanation)
+    for note in &mut result.notes {
+        if let (Note::Mistake(_, message), Some(explanation)) = (note, &result.explanation)
             && message.is_plain()
         {
             *message = without_ranks(history, &explanation.operations, message).into();
@@ -181,7 +181,7 @@ fn explain(outcome: &mut Outcome, recording: &Recording<'_>, history: &History) 
 
 /// Gives the engine the calls together with their history.
 struct Typed<'r, 'a> {
-    recording: &'r Recording<'a>,
+    recording: &'r CallRecording<'a>,
     translation: Translation,
     limits: &'r Limits,
     option: Option<&'static str>,
@@ -230,7 +230,7 @@ impl Supervisor for Typed<'_, '_> {
     }
 
     fn decided(&self, judgement: &Judgement) {
-        if let Verdict::Unknown(unknown) = &judgement.verdict {
+        if let Decision::Unknown(unknown) = &judgement.verdict {
             self.facts.borrow_mut().stop = Some(unknown.reason);
         }
     }
@@ -238,37 +238,37 @@ impl Supervisor for Typed<'_, '_> {
 
 impl Typed<'_, '_> {
     /// Gives each result the notes of the recorder, and the doubts about it.
-    fn add_notes(&self, outcomes: &mut [Outcome], of_recorder: &[Note], history: &History) {
+    fn add_notes(&self, results: &mut [CheckResult], of_recorder: &[Note], history: &History) {
         let unanswered = unanswered_read(self.recording, history);
         let response = doubtful_response(self.recording);
 
-        for outcome in outcomes {
-            outcome.notes.splice(..0, of_recorder.iter().cloned());
-            if matches!(outcome.answer, Answer::Consistent(_) | Answer::Violated(_)) {
-                let source = outcome.standing.and_then(|standing| standing.because).unwrap_or(outcome.model);
-                outcome
+        for result in results {
+            result.notes.splice(..0, of_recorder.iter().cloned());
+            if matches!(result.status, CheckStatus::Consistent(_) | CheckStatus::Violated(_)) {
+                let source = result.standing.and_then(|standing| standing.because).unwrap_or(result.model);
+                result
                     .notes
                     .extend(self.doubts.borrow().get(&source.on(history)).cloned().unwrap_or_default());
-                outcome.notes.extend(response.clone());
+                result.notes.extend(response.clone());
             }
-            if matches!(outcome.answer, Answer::Consistent(_)) {
-                outcome.notes.extend(unanswered.clone());
+            if matches!(result.status, CheckStatus::Consistent(_)) {
+                result.notes.extend(unanswered.clone());
             }
-            if outcome.answer.kind() == Kind::Unknown
-                && !outcome.is_left_open
-                && !outcome.answer.is_bug()
-                && self.is_own_spec(outcome, history)
+            if result.status.kind() == VerdictKind::Unknown
+                && !result.is_left_open
+                && !result.status.is_bug()
+                && self.is_own_spec(result, history)
             {
-                outcome.notes.push(Note::info(ABOUT_REGISTERS));
+                result.notes.push(Note::info(ABOUT_REGISTERS));
             }
         }
     }
 
     /// Whether the steps of the user's own spec had to search.
-    fn is_own_spec(&self, outcome: &Outcome, history: &History) -> bool {
+    fn is_own_spec(&self, result: &CheckResult, history: &History) -> bool {
         self.recording.built_in_type.is_none()
             && self.recording.spec.registers(&[]).is_none()
-            && is_by_steps(outcome, history)
+            && is_by_steps(result, history)
     }
 
     fn judge(&self, task: &Task<'_>) -> Result<Judgement, CallError> {
@@ -303,13 +303,13 @@ impl Typed<'_, '_> {
 
         let facts = &mut *self.facts.borrow_mut();
         match &judgement.verdict {
-            Verdict::Consistent(Witness::View(view)) if is_by_steps => {
+            Decision::Consistent(Witness::View(view)) if is_by_steps => {
                 facts.telling = Some(telling::by_steps(recording, view, self.enough_telling));
                 let has_reads = matches!(translation, Ok(Some((_, kind))) if !proves_nothing(task.history, Some(*kind), task.model));
                 judgement.vacuous = facts.telling == Some(0) && !has_reads;
             }
-            Verdict::Consistent(_) => facts.telling = Some(telling::in_history(task.history, &judgement)),
-            Verdict::Violated(_) | Verdict::Unknown(_) => {}
+            Decision::Consistent(_) => facts.telling = Some(telling::in_history(task.history, &judgement)),
+            Decision::Violated(_) | Decision::Unknown(_) => {}
         }
         Ok(judgement)
     }

@@ -7,8 +7,8 @@ use tribunal_checker::history::units::{Length, SECOND};
 use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
-use tribunal_report::Outcome;
+use tribunal_checker::verdict::Decision;
+use tribunal_report::CheckResult;
 
 /// A counterexample with more operations is not checked again.
 const MOST: usize = 1 << 10;
@@ -66,8 +66,8 @@ pub(crate) fn span(history: &History) -> i64 {
 }
 
 /// For a violation in a joined history: a sentence with the least clock error under which its counterexample is consistent.
-pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<Message> {
-    let (model, explanation) = (outcome.model, outcome.explanation.as_ref()?);
+pub(crate) fn excuse(history: &History, result: &CheckResult) -> Option<Message> {
+    let (model, explanation) = (result.model, result.explanation.as_ref()?);
     if history.files().is_none()
         || !history.is_timed()
         || !uses_times(model)
@@ -77,17 +77,17 @@ pub(crate) fn excuse(history: &History, outcome: &Outcome) -> Option<Message> {
     }
 
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
-    let options = Options { spec: outcome.spec, settle: outcome.settle, limits };
+    let options = Options { spec: result.spec, settle: result.settle, limits };
     let holds = |part: &History, error: i64| {
         let part = part.clone().with_clock_error(error).widened();
         match check(&part, model, Request::new(&options, Purpose::VERDICT)).ok()?.verdict {
-            Verdict::Unknown(_) => None,
-            verdict => Some(matches!(verdict, Verdict::Consistent(_))),
+            Decision::Unknown(_) => None,
+            verdict => Some(matches!(verdict, Decision::Consistent(_))),
         }
     };
 
     // The operations that are shown may have read from others that are not.
-    let whole = clocked(history, model, outcome.settle).by_clock().narrowed();
+    let whole = clocked(history, model, result.settle).by_clock().narrowed();
     let shown = whole.subset(&explanation.operations, &[]);
     let shown = if explanation.complete { shown } else { shown.as_excerpt() };
     let is_violated =

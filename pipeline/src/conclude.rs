@@ -13,7 +13,9 @@ use tribunal_checker::advice::{Message, Phrase, Setting, say};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_explain::notation::grouped;
-use tribunal_report::{Answer, Kind, Note, Outcome, Problem, ProblemKind, Record, Relevance, Tally};
+use tribunal_report::{
+    CheckResult, CheckStatus, Note, Problem, ProblemKind, Record, Relevance, Tally, VerdictKind,
+};
 use tribunal_report::{VACUOUS, WarningKind, count};
 
 /// A pass warns unless one in this many operations succeeded.
@@ -21,19 +23,19 @@ const SUCCESS_ONE_IN: usize = 10;
 
 impl Pipeline {
     /// The report of one history with these results.
-    pub fn conclude(&self, outcomes: Vec<Outcome>, history: Option<History>) -> HistoryReport {
+    pub fn conclude(&self, results: Vec<CheckResult>, history: Option<History>) -> HistoryReport {
         let recorded = history.as_ref().map(conclusion::read).unwrap_or_default();
-        self.conclude_with(outcomes, history, recorded)
+        self.conclude_with(results, history, recorded)
     }
 
     /// Like `conclude`, for a caller that has read the [`conclusion`] of the history itself.
     pub fn conclude_with(
         &self,
-        mut outcomes: Vec<Outcome>,
+        mut results: Vec<CheckResult>,
         history: Option<History>,
         recorded: Vec<Problem>,
     ) -> HistoryReport {
-        outcomes.iter_mut().for_each(|outcome| self.compare_with_rules(outcome, history.as_ref()));
+        results.iter_mut().for_each(|result| self.compare_with_rules(result, history.as_ref()));
 
         let models = match &self.question {
             Question::Models(_) => None,
@@ -41,12 +43,12 @@ impl Pipeline {
                 Some(required.iter().map(|&model| meant(model, history.as_ref()).to_string()).collect())
             }
         };
-        let name = outcomes.first().map_or("", |outcome| &outcome.history);
+        let name = results.first().map_or("", |result| &result.history);
         let mut warnings = self.warnings.for_history(name, &self.rules);
         // The author of a figure sees which models it tests, so one of them is enough.
         if !warnings.denies
             && history.as_ref().is_some_and(is_figure)
-            && outcomes.iter().any(|outcome| outcome.standing.is_none() && outcome.is_telling())
+            && results.iter().any(|result| result.standing.is_none() && result.is_telling())
         {
             warnings.allowed.push(WarningKind::Vacuous);
         }
@@ -58,30 +60,30 @@ impl Pipeline {
             is_one_of_many: if self.are_one_file { Some(true) } else { None },
             warnings,
         };
-        let mut problems = self.problems_of_run(recorded, &mut outcomes);
-        problems.extend(self.problems_of_bounds(&outcomes, history.as_ref()));
+        let mut problems = self.problems_of_run(recorded, &mut results);
+        problems.extend(self.problems_of_bounds(&results, history.as_ref()));
 
-        let mut records: Vec<Record> = outcomes.iter().map(Record::of).collect();
+        let mut records: Vec<Record> = results.iter().map(Record::of).collect();
         let tally = requirements.apply(&mut records, problems);
-        for (outcome, record) in outcomes.iter_mut().zip(records) {
-            outcome.notes = record.notes;
-            outcome.hardly_tested = record.hardly_tested;
-            outcome.allowed.clone_from(&requirements.warnings.allowed);
-            outcome.problems = record.problems;
-            outcome.is_optional = record.is_optional;
+        for (result, record) in results.iter_mut().zip(records) {
+            result.notes = record.notes;
+            result.hardly_tested = record.hardly_tested;
+            result.allowed.clone_from(&requirements.warnings.allowed);
+            result.problems = record.problems;
+            result.is_optional = record.is_optional;
         }
-        HistoryReport { history, outcomes, tally }
+        HistoryReport { history, results, tally }
     }
 
     /// The report of an input that gave no history.
-    pub fn without_history(&self, name: &str, answer: &Answer) -> HistoryReport {
-        self.conclude(self.unchecked(name, answer), None)
+    pub fn without_history(&self, name: &str, status: &CheckStatus) -> HistoryReport {
+        self.conclude(self.unchecked(name, status), None)
     }
 
     /// People stop a long run by hand, and check what it has recorded. They can then allow its warning.
-    fn problems_of_run(&self, recorded: Vec<Problem>, outcomes: &mut [Outcome]) -> Vec<Problem> {
+    fn problems_of_run(&self, recorded: Vec<Problem>, results: &mut [CheckResult]) -> Vec<Problem> {
         let mut problems = self.run_problems.clone();
-        if self.needs_some_model && violates_all_main_models(outcomes) {
+        if self.needs_some_model && violates_all_main_models(results) {
             let message = "the store violates every main model that the run has tested";
             problems.push(Problem::new(ProblemKind::RunFailed, message));
         }
@@ -89,9 +91,11 @@ impl Pipeline {
         for problem in recorded.into_iter().filter(|problem| !self.run_problems.contains(problem)) {
             if problem.kind == ProblemKind::RunIncomplete {
                 let note = Note::IncompleteRun(problem.message.into());
-                for outcome in outcomes.iter_mut().filter(|outcome| outcome.answer.kind() != Kind::Violated) {
-                    if !outcome.notes.contains(&note) {
-                        outcome.notes.push(note.clone());
+                for result in
+                    results.iter_mut().filter(|result| result.status.kind() != VerdictKind::Violated)
+                {
+                    if !result.notes.contains(&note) {
+                        result.notes.push(note.clone());
                     }
                 }
             } else {
@@ -101,13 +105,13 @@ impl Pipeline {
         problems
     }
 
-    fn problems_of_bounds(&self, outcomes: &[Outcome], history: Option<&History>) -> Vec<Problem> {
+    fn problems_of_bounds(&self, results: &[CheckResult], history: Option<&History>) -> Vec<Problem> {
         // An error already says why nothing was measured.
-        let Some(checked) = outcomes.iter().find(|outcome| outcome.answer.kind() != Kind::Error) else {
+        let Some(checked) = results.iter().find(|result| result.status.kind() != VerdictKind::Error) else {
             return Vec::new();
         };
 
-        let anomalies = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
+        let anomalies = results.iter().find_map(|result| result.anomalies.as_deref());
         self.bounds_for(&checked.history)
             .iter()
             .filter_map(|bound| bound.problem(anomalies, history))
@@ -115,37 +119,37 @@ impl Pipeline {
     }
 
     /// Marks a tolerated unknown verdict, a known violation, or the absence of one.
-    fn compare_with_rules(&self, outcome: &mut Outcome, history: Option<&History>) {
-        outcome.tolerated = outcome.answer.kind() == Kind::Unknown
-            && self.rules_for(&outcome.history).any(|rule| rule.tolerates_unknown)
-            && !Record::of(outcome).is_interrupted();
+    fn compare_with_rules(&self, result: &mut CheckResult, history: Option<&History>) {
+        result.tolerated = result.status.kind() == VerdictKind::Unknown
+            && self.rules_for(&result.history).any(|rule| rule.tolerates_unknown)
+            && !Record::of(result).is_interrupted();
 
-        let model = outcome.model;
+        let model = result.model;
         let rule = self
-            .rules_for(&outcome.history)
+            .rules_for(&result.history)
             .find(|rule| rule.violates.iter().any(|&one| meant(one, history) == model));
         let Some(rule) = rule else { return };
 
-        match outcome.answer.kind() {
-            Kind::Violated => outcome.known = Some(rule.reason.clone()),
-            Kind::Consistent | Kind::Inapplicable => {
+        match result.status.kind() {
+            VerdictKind::Violated => result.known = Some(rule.reason.clone()),
+            VerdictKind::Consistent | VerdictKind::Inapplicable => {
                 let message = format!(
                     "the known violation of {model} no longer occurs ({}); if it is fixed, remove it from the \
                      entry for \"{}\"",
                     rule.reason, rule.pattern
                 );
-                outcome.problems.push(Problem::new(ProblemKind::UnexpectedPass, message));
+                result.problems.push(Problem::new(ProblemKind::UnexpectedPass, message));
             }
-            Kind::Unknown | Kind::Error => {}
+            VerdictKind::Unknown | VerdictKind::Error => {}
         }
     }
 }
 
 /// Whether a profile has violated a model that it leads with, and none of those holds or may hold.
-fn violates_all_main_models(outcomes: &[Outcome]) -> bool {
-    let is_main = |outcome: &&Outcome| outcome.relevance() == Some(Relevance::Main) && outcome.is_telling();
-    let mut main = outcomes.iter().filter(is_main).peekable();
-    main.peek().is_some() && main.all(|outcome| outcome.answer.kind() == Kind::Violated)
+fn violates_all_main_models(results: &[CheckResult]) -> bool {
+    let is_main = |result: &&CheckResult| result.relevance() == Some(Relevance::Main) && result.is_telling();
+    let mut main = results.iter().filter(is_main).peekable();
+    main.peek().is_some() && main.all(|result| result.status.kind() == VerdictKind::Violated)
 }
 
 /// The file of a history that is named `PATH#NAME`, and so may be one of many.
@@ -178,7 +182,7 @@ impl Requirements {
         records.iter_mut().for_each(|record| record.is_optional = !self.requires(record));
 
         for record in records.iter_mut().filter(|record| self.models.is_some() && self.requires(record)) {
-            if record.verdict == Kind::Inapplicable && !record.has_nothing_to_check() {
+            if record.verdict == VerdictKind::Inapplicable && !record.has_nothing_to_check() {
                 let reason = record.reason.as_deref().unwrap_or_default();
                 let message = format!("{} is required, but does not apply: {reason}", record.model);
                 add(record, &[Problem::new(ProblemKind::Inapplicable, message)]);
@@ -211,8 +215,9 @@ impl Requirements {
 
     fn too_few(&self, records: &[Record]) -> Option<Problem> {
         // The size of a history that was not read is not known.
-        let checked =
-            records.iter().find(|record| record.verdict == Kind::Consistent || record.method.is_some())?;
+        let checked = records
+            .iter()
+            .find(|record| record.verdict == VerdictKind::Consistent || record.method.is_some())?;
 
         (checked.operations < self.operations).then(|| {
             let found = count(checked.operations, "operation");
@@ -248,8 +253,9 @@ impl Requirements {
 
     /// Nearly every profile has some vacuous verdict, so only all of them together count.
     fn warn_of_vacuous_profile(records: &mut [Record]) {
-        let is_idle =
-            |record: &Record| record.is_optional && !record.is_telling() && record.verdict != Kind::Error;
+        let is_idle = |record: &Record| {
+            record.is_optional && !record.is_telling() && record.verdict != VerdictKind::Error
+        };
         let is_listed = |record: &Record| {
             record.notes.iter().any(|note| note.warning_kind() == Some(WarningKind::Vacuous))
         };
@@ -271,7 +277,7 @@ impl Requirements {
             |record: &Record| self.is_one_of_many.unwrap_or_else(|| shared_file(&record.history).is_some());
 
         let mut of_history = Vec::new();
-        for record in records.iter_mut().filter(|record| record.verdict != Kind::Error) {
+        for record in records.iter_mut().filter(|record| record.verdict != VerdictKind::Error) {
             let has_violated_pair =
                 record.problems.iter().any(|problem| problem.kind == ProblemKind::ViolatedPair);
             let problem = |kind: WarningKind| {
@@ -293,7 +299,7 @@ impl Requirements {
 
             if record.is_optional {
                 of_history.extend(denied);
-            } else if record.verdict != Kind::Violated || record.known.is_some() {
+            } else if record.verdict != VerdictKind::Violated || record.known.is_some() {
                 add(record, &denied);
             }
         }
@@ -303,7 +309,7 @@ impl Requirements {
     fn vacuous(&self, records: &[Record]) -> Option<Problem> {
         let counts = |record: &&Record| !record.is_optional || self.models.as_deref() == Some(&[]);
         let is_vacuous = !records.iter().filter(counts).any(Record::is_telling)
-            && records.iter().all(|record| record.verdict != Kind::Error);
+            && records.iter().all(|record| record.verdict != VerdictKind::Error);
         if !self.is_strict || !is_vacuous {
             return None;
         }
@@ -318,7 +324,7 @@ impl Requirements {
             return required;
         }
         let best = (0..records.len())
-            .min_by_key(|&at| (!records[at].strongest, records[at].verdict == Kind::Violated));
+            .min_by_key(|&at| (!records[at].strongest, records[at].verdict == VerdictKind::Violated));
         Vec::from_iter(best)
     }
 }

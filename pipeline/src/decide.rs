@@ -14,31 +14,36 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, Kind, Machines, Note, Outcome, Size};
+use tribunal_checker::verdict::Decision;
+use tribunal_report::{CheckResult, CheckStatus, Machines, Note, Size, VerdictKind};
 
 impl Pipeline {
     /// The engine's verdict as a result. It is neither qualified nor explained.
-    pub fn decide(&self, case: Case<'_>, model: Model) -> Outcome {
+    pub fn decide(&self, case: Case<'_>, model: Model) -> CheckResult {
         self.decide_or(case, model, &|error| inapplicable(error, case.history))
     }
 
     /// Like `decide`, with the caller's answer for a model that does not apply.
-    pub fn decide_or(&self, case: Case<'_>, model: Model, unfit: &dyn Fn(&CheckError) -> Answer) -> Outcome {
+    pub fn decide_or(
+        &self,
+        case: Case<'_>,
+        model: Model,
+        unfit: &dyn Fn(&CheckError) -> CheckStatus,
+    ) -> CheckResult {
         if let Some((_, refusal)) = refusal(case.history, model) {
-            return Outcome { answer: error(refusal), ..self.outcome(case, model) };
+            return CheckResult { status: error(refusal), ..self.result(case, model) };
         }
 
         let begin = Instant::now();
-        let result = caught(|| self.judgement(case, model, Purpose::FULL));
-        let mut outcome = Outcome { elapsed: begin.elapsed(), ..self.outcome(case, model) };
+        let judged = caught(|| self.judgement(case, model, Purpose::FULL));
+        let mut result = CheckResult { elapsed: begin.elapsed(), ..self.result(case, model) };
 
-        match result {
-            Ok(Ok(judgement)) => fill(&mut outcome, judgement),
-            Ok(Err(error)) => outcome.answer = unfit(&error),
-            Err(fault) => outcome.answer = error(fault),
+        match judged {
+            Ok(Ok(judgement)) => fill(&mut result, judgement),
+            Ok(Err(error)) => result.status = unfit(&error),
+            Err(fault) => result.status = error(fault),
         }
-        outcome
+        result
     }
 
     /// Every verdict of a result comes from here, so that each violation has been before the verifier.
@@ -69,11 +74,11 @@ impl Pipeline {
     }
 
     /// A result without an answer.
-    pub(crate) fn outcome(&self, case: Case<'_>, model: Model) -> Outcome {
-        let answer = Answer::Unknown { reason: Stop::Interrupted.reason(), progress: String::new() };
+    pub(crate) fn result(&self, case: Case<'_>, model: Model) -> CheckResult {
+        let status = CheckStatus::Unknown { reason: Stop::Interrupted.reason(), progress: String::new() };
         let mut notes = RecorderFacts::of(case.history).warnings();
         notes.extend(case.notes.iter().map(Note::from));
-        Outcome {
+        CheckResult {
             size: Size::of(case.history),
             machines: Machines::of(case.history),
             clock: case.history.clock(),
@@ -81,14 +86,14 @@ impl Pipeline {
             notes,
             settle: self.settle(case.history),
             options: self.typed_options.clone(),
-            ..Outcome::new(case.name, model, self.reader.spec(), answer)
+            ..CheckResult::new(case.name, model, self.reader.spec(), status)
         }
     }
 
     /// The results of a history that was not checked.
-    pub fn unchecked(&self, name: &str, answer: &Answer) -> Vec<Outcome> {
+    pub fn unchecked(&self, name: &str, status: &CheckStatus) -> Vec<CheckResult> {
         let models = self.models(name).into_iter();
-        models.map(|model| Outcome::new(name, model, self.reader.spec(), answer.clone())).collect()
+        models.map(|model| CheckResult::new(name, model, self.reader.spec(), status.clone())).collect()
     }
 }
 
@@ -130,57 +135,59 @@ fn needs_clients(history: &History, model: Model) -> bool {
 }
 
 /// Whether the steps of a typed spec gave a result. Its history then has no definition of the data type.
-pub(crate) fn is_by_steps(outcome: &Outcome, history: &History) -> bool {
-    outcome.spec == Some(SpecKind::Custom) && history.custom_type().is_none()
+pub(crate) fn is_by_steps(result: &CheckResult, history: &History) -> bool {
+    result.spec == Some(SpecKind::Custom) && history.custom_type().is_none()
 }
 
 /// Puts a verdict and the engine's other information into a result.
-pub fn fill(outcome: &mut Outcome, judgement: Judgement) {
-    outcome.spec = Some(judgement.spec);
-    outcome.method = Some(judgement.method);
-    outcome.vacuous = judgement.vacuous;
-    outcome.labelling = judgement.labelling;
-    outcome.staleness = judgement.staleness;
-    outcome.least_bound = judgement.least_bound;
-    outcome.missing = judgement.missing;
-    outcome.notes.extend(judgement.notes.iter().map(Note::from));
+pub fn fill(result: &mut CheckResult, judgement: Judgement) {
+    result.spec = Some(judgement.spec);
+    result.method = Some(judgement.method);
+    result.vacuous = judgement.vacuous;
+    result.labelling = judgement.labelling;
+    result.staleness = judgement.staleness;
+    result.least_bound = judgement.least_bound;
+    result.missing = judgement.missing;
+    result.notes.extend(judgement.notes.iter().map(Note::from));
 
-    outcome.answer = match judgement.verdict {
-        Verdict::Consistent(witness) => Answer::Consistent(witness),
-        Verdict::Violated(refutation) => Answer::Violated(refutation),
-        Verdict::Unknown(unknown) => unknown.into(),
+    result.status = match judgement.verdict {
+        Decision::Consistent(witness) => CheckStatus::Consistent(witness),
+        Decision::Violated(refutation) => CheckStatus::Violated(refutation),
+        Decision::Unknown(unknown) => unknown.into(),
     };
 }
 
 /// The answer for an input whose parser reached a limit.
-pub fn unfinished(stop: Stop) -> Answer {
-    Answer::Unknown { reason: stop.reason(), progress: "it was not read to its end".into() }
+pub fn unfinished(stop: Stop) -> CheckStatus {
+    CheckStatus::Unknown { reason: stop.reason(), progress: "it was not read to its end".into() }
 }
 
 /// An error that concerns the whole history.
-pub fn error(message: impl Into<Message>) -> Answer {
-    Answer::Error { message: message.into(), line: 0, column: 0 }
+pub fn error(message: impl Into<Message>) -> CheckStatus {
+    CheckStatus::Error { message: message.into(), line: 0, column: 0 }
 }
 
 /// The replacement for a result that could not be reported.
-pub fn unreported(outcome: &Outcome, fault: &str) -> Outcome {
-    let verdict = match outcome.answer.kind() {
-        Kind::Error => String::new(),
+pub fn unreported(result: &CheckResult, fault: &str) -> CheckResult {
+    let verdict = match result.status.kind() {
+        VerdictKind::Error => String::new(),
         kind => format!("; the verdict was {}", kind.word()),
     };
-    let answer = error(format!("{fault}{verdict}"));
-    Outcome { size: outcome.size, ..Outcome::new(&outcome.history, outcome.model, outcome.spec, answer) }
+    let status = error(format!("{fault}{verdict}"));
+    CheckResult { size: result.size, ..CheckResult::new(&result.history, result.model, result.spec, status) }
 }
 
 /// The answer for an input that cannot be parsed. Its message lacks the place, which has fields of its own.
 #[cfg(feature = "formats")]
-pub fn unreadable(error: &tribunal_formats::FormatError) -> Answer {
-    Answer::Error { message: error.message(), line: error.line, column: error.column }
+pub fn unreadable(error: &tribunal_formats::FormatError) -> CheckStatus {
+    CheckStatus::Error { message: error.message(), line: error.line, column: error.column }
 }
 
-pub(crate) fn inapplicable(error: &CheckError, history: &History) -> Answer {
+pub(crate) fn inapplicable(error: &CheckError, history: &History) -> CheckStatus {
     match error {
-        CheckError::Spec(error) => Answer::Error { message: error.message(), line: error.line(), column: 0 },
+        CheckError::Spec(error) => {
+            CheckStatus::Error { message: error.message(), line: error.line(), column: 0 }
+        }
         _ => self::error(error.message(history)),
     }
 }

@@ -23,7 +23,7 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_checker::steps::steps;
 use tribunal_explain::Explanation;
 use tribunal_explain::make::{Numbered, Smallest, explain, settled, smallest};
-use tribunal_report::{Answer, Note, Outcome};
+use tribunal_report::{CheckResult, CheckStatus, Note};
 
 const OUT_OF_STEPS: &str = "shrinking ran out of steps, so there may be a smaller counterexample; \
                             `tribunal shrink` searches for longer";
@@ -132,16 +132,16 @@ fn unexplained() -> Explanation {
 
 impl Pipeline {
     /// Explains a violation in the time that is left. Its verdict took so many `looks` of an [`Allowance`].
-    pub(crate) fn explain(&self, outcome: &mut Outcome, case: Case<'_>, looks: i64) {
-        let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
-        if self.detail == Detail::Verdicts || is_by_steps(outcome, case.history) {
+    pub(crate) fn explain(&self, result: &mut CheckResult, case: Case<'_>, looks: i64) {
+        let (CheckStatus::Violated(refutation), Some(spec)) = (&result.status, result.spec) else { return };
+        if self.detail == Detail::Verdicts || is_by_steps(result, case.history) {
             return;
         }
         let (mut limits, _guard) = case.supervisor.begin();
-        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(result.elapsed));
         let _step = case.supervisor.explaining(limits.timeout);
 
-        let (model, settle) = (outcome.model, self.settle(case.history));
+        let (model, settle) = (result.model, self.settle(case.history));
         let explained = caught(|| {
             let violation =
                 Violation { history: &clocked(case.history, model, settle), model, spec, settle, refutation };
@@ -159,7 +159,7 @@ impl Pipeline {
         });
         let (explanation, simpler, note) = match explained {
             Ok(explained) => explained,
-            Err(fault) => return note_fault(outcome, &fault),
+            Err(fault) => return note_fault(result, &fault),
         };
 
         // The claim of a counterexample was verified as a core. That need not be repeated if it was about the same check.
@@ -171,13 +171,13 @@ impl Pipeline {
                 || self.proves(case, model, spec, &Certificate::Refutation(simpler.clone()))
         };
 
-        outcome.explanation = Some(explanation);
-        outcome.notes.extend(note);
+        result.explanation = Some(explanation);
+        result.notes.extend(note);
         if let Some(simpler) = simpler.into_iter().find(is_valid) {
-            outcome.answer = Answer::Violated(simpler);
+            result.status = CheckStatus::Violated(simpler);
         }
         #[cfg(feature = "formats")]
-        self.question_counterexample(outcome, case);
+        self.question_counterexample(result, case);
     }
 
     /// Whether evidence that did not come from the check of a model is valid for it.
@@ -198,25 +198,25 @@ impl Pipeline {
 /// Gives the results of one history the text of its input, and its explanations the ids that stand there.
 #[cfg(feature = "formats")]
 pub fn attach_lines(
-    outcomes: &mut [Outcome],
+    results: &mut [CheckResult],
     history: &History,
     lines: &std::sync::Arc<tribunal_formats::Lines>,
 ) {
-    let explanations = outcomes.iter().filter_map(|outcome| outcome.explanation.as_ref());
+    let explanations = results.iter().filter_map(|result| result.explanation.as_ref());
     let shown = Vec::from_iter(explanations.flat_map(|explanation| explanation.operations.iter().copied()));
     let ids = if shown.is_empty() { Default::default() } else { lines.ids(history, &shown) };
 
-    for outcome in outcomes {
+    for result in results {
         #[cfg(feature = "verdict")]
-        outcome.lines.replace(lines.clone());
-        outcome.explanation.iter_mut().for_each(|explanation| explanation.ids.clone_from(&ids));
+        result.lines.replace(lines.clone());
+        result.explanation.iter_mut().for_each(|explanation| explanation.ids.clone_from(&ids));
     }
 }
 
 /// A fault beside a verdict must not lose it. But a test must see the fault, and a false claim is one.
-pub(crate) fn note_fault(outcome: &mut Outcome, fault: &str) {
+pub(crate) fn note_fault(result: &mut CheckResult, fault: &str) {
     if tribunal_explain::self_check::is_enabled() {
-        *outcome = unreported(outcome, fault);
+        *result = unreported(result, fault);
     }
 }
 

@@ -7,26 +7,26 @@ use crate::explain::note_fault;
 use crate::pipeline::{Case, Pipeline};
 use tribunal_checker::certificate::{Certificate, Witness};
 use tribunal_explain::make::justify;
-use tribunal_report::{Answer, Outcome};
+use tribunal_report::{CheckResult, CheckStatus};
 
 impl Pipeline {
     /// Says why a history passes, if that was asked for.
-    pub(crate) fn justify(&self, outcome: &mut Outcome, case: Case<'_>) {
-        let (Answer::Consistent(witness), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
+    pub(crate) fn justify(&self, result: &mut CheckResult, case: Case<'_>) {
+        let (CheckStatus::Consistent(witness), Some(spec)) = (&result.status, result.spec) else { return };
         // The log of a protocol has no witness. Its events are drawn instead.
-        if !self.justifies() || case.history.is_protocol() || is_by_steps(outcome, case.history) {
+        if !self.justifies() || case.history.is_protocol() || is_by_steps(result, case.history) {
             return;
         }
 
-        let model = outcome.model;
+        let model = result.model;
         let is_verified =
             |witness: &Witness| self.proves(case, model, spec, &Certificate::Witness(witness.clone()));
 
         match caught(|| {
             justify(&clocked(case.history, model, self.settle(case.history)), model, witness, &is_verified)
         }) {
-            Ok(justification) => outcome.justification = Some(justification),
-            Err(fault) => note_fault(outcome, &fault),
+            Ok(justification) => result.justification = Some(justification),
+            Err(fault) => note_fault(result, &fault),
         }
     }
 }

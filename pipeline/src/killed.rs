@@ -8,7 +8,7 @@ use crate::conclusion::{self, MARKS_END};
 use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::history::{Datum, History, NEVER, OpId, Outcome, ProcessId};
 use tribunal_checker::limits::Stop;
-use tribunal_checker::verdict::{Unknown, Verdict};
+use tribunal_checker::verdict::{Decision, Unknown};
 
 /// The runner abandons a call at its timeout, or soon after. This many timeouts leave room for that.
 const TIMEOUTS: f64 = 2.0;
@@ -74,7 +74,7 @@ pub(crate) fn without_false_violation(
     found: Judgement,
     check: &dyn Fn(&History) -> Result<Judgement, CheckError>,
 ) -> Judgement {
-    let Verdict::Violated(refutation) = &found.verdict else { return found };
+    let Decision::Violated(refutation) = &found.verdict else { return found };
     if !history.is_timed() || !was_killed(history) {
         return found;
     }
@@ -92,18 +92,18 @@ pub(crate) fn without_false_violation(
         let is_open = |op: &OpId| has_late_result(op) && history.outcome(*op) == Outcome::Ok;
         let open = Vec::from_iter(begun.iter().copied().filter(is_open));
         match check(&history.subset(&begun, &open)).map(|part| part.verdict) {
-            Ok(Verdict::Violated(early)) => {
-                let verdict = Verdict::Violated(early.renamed(&|op| begun[op.index()]));
+            Ok(Decision::Violated(early)) => {
+                let verdict = Decision::Violated(early.renamed(&|op| begun[op.index()]));
                 return Judgement::new(found.model, found.spec, verdict, found.method);
             }
-            Ok(Verdict::Unknown(unknown)) => {
-                return Judgement::new(found.model, found.spec, Verdict::Unknown(unknown), found.method);
+            Ok(Decision::Unknown(unknown)) => {
+                return Judgement::new(found.model, found.spec, Decision::Unknown(unknown), found.method);
             }
-            Ok(Verdict::Consistent(_)) | Err(_) => {}
+            Ok(Decision::Consistent(_)) | Err(_) => {}
         }
     }
 
     let progress = "its last calls show a violation, but the history lacks the calls that were in flight, which may explain it";
     let unknown = Unknown { reason: Stop::Killed, progress: progress.into() };
-    Judgement::new(found.model, found.spec, Verdict::Unknown(unknown), found.method)
+    Judgement::new(found.model, found.spec, Decision::Unknown(unknown), found.method)
 }

@@ -68,7 +68,7 @@ pub use qualify::{coverage, substance};
 pub use recorder_facts::RecorderFacts;
 pub use report::{HistoryReport, INLINE, carried_by_default};
 pub use supervisor::{Guard, Supervisor, Task};
-pub use tribunal_report::Kind;
+pub use tribunal_report::VerdictKind;
 pub use verify::{contradicted, verified, verified_calls};
 pub use violation::Violation;
 

@@ -10,7 +10,7 @@ use tribunal_checker::engine::{COLUMNS, Options};
 use tribunal_checker::history::{Function, History, OpId};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_explain::notation::{who, words};
-use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, Severity, WarningKind, rates};
+use tribunal_report::{Anomalies, AnomalyKind, CheckResult, Note, Severity, VerdictKind, WarningKind, rates};
 
 const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
     (Guarantees::READ_YOUR_WRITES, AnomalyKind::ReadYourWrites),
@@ -21,52 +21,52 @@ const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
 
 impl Pipeline {
     /// Adds the counts to the results of one history.
-    pub(crate) fn measure(&self, outcomes: &mut [Outcome], case: Case<'_>) {
-        if !self.counts_anomalies || outcomes.iter().all(|outcome| outcome.answer.kind() == Kind::Error) {
+    pub(crate) fn measure(&self, results: &mut [CheckResult], case: Case<'_>) {
+        if !self.counts_anomalies || results.iter().all(|result| result.status.kind() == VerdictKind::Error) {
             return;
         }
 
         let mut bounds = self.bounds_for(case.name);
         bounds.sort_by_key(|bound| bound.kind());
         if let Question::Models(_) = self.question {
-            self.measure_models(outcomes, case, &Vec::from_iter(bounds.iter().map(|bound| bound.kind())));
+            self.measure_models(results, case, &Vec::from_iter(bounds.iter().map(|bound| bound.kind())));
         } else {
-            self.measure_profile(outcomes, case);
+            self.measure_profile(results, case);
         }
 
         #[cfg(feature = "formats")]
-        self.question_bounds(&bounds, outcomes, case);
+        self.question_bounds(&bounds, results, case);
 
-        let Some(anomalies) = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref()) else {
+        let Some(anomalies) = results.iter().find_map(|result| result.anomalies.as_deref()) else {
             return;
         };
         let by_kind = bounds.chunk_by(|one, next| one.kind() == next.kind());
         let warnings =
-            Vec::from_iter(by_kind.flat_map(|bounds| self.safeguards(bounds, anomalies, outcomes, case)));
-        for outcome in outcomes.iter_mut().filter(|outcome| self.answers_for_bounds(outcome, case)) {
-            warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
+            Vec::from_iter(by_kind.flat_map(|bounds| self.safeguards(bounds, anomalies, results, case)));
+        for result in results.iter_mut().filter(|result| self.answers_for_bounds(result, case)) {
+            warnings.iter().for_each(|warning| add_note(result, warning.clone()));
         }
     }
 
     /// Whether a result gets the warnings about bounds. In a profile, those of a required model fail the job.
-    fn answers_for_bounds(&self, outcome: &Outcome, case: Case<'_>) -> bool {
-        outcome.anomalies.is_some() || outcome.standing.is_some() && self.asks_for(case.name, outcome.model)
+    fn answers_for_bounds(&self, result: &CheckResult, case: Case<'_>) -> bool {
+        result.anomalies.is_some() || result.standing.is_some() && self.asks_for(case.name, result.model)
     }
 
     /// Warns of bounds that rest on an assumption. If one is exceeded only for that reason, its kind has no count.
     #[cfg(feature = "formats")]
-    fn question_bounds(&self, bounds: &[&crate::Bound], outcomes: &mut [Outcome], case: Case<'_>) {
+    fn question_bounds(&self, bounds: &[&crate::Bound], results: &mut [CheckResult], case: Case<'_>) {
         for bound in bounds {
-            let Some(anomalies) = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref()) else {
+            let Some(anomalies) = results.iter().find_map(|result| result.anomalies.as_deref()) else {
                 return;
             };
             let questioned = self.question_bound(bound, anomalies, case);
 
-            for outcome in &mut *outcomes {
-                let is_warned = self.answers_for_bounds(outcome, case);
-                match (&questioned, &mut outcome.anomalies) {
+            for result in &mut *results {
+                let is_warned = self.answers_for_bounds(result, case);
+                match (&questioned, &mut result.anomalies) {
                     (Ok(warnings), _) if is_warned => {
-                        warnings.iter().for_each(|warning| add_note(outcome, warning.clone()));
+                        warnings.iter().for_each(|warning| add_note(result, warning.clone()));
                     }
                     (Err(question), Some(anomalies)) => {
                         let others =
@@ -80,25 +80,25 @@ impl Pipeline {
         }
     }
 
-    fn measure_profile(&self, outcomes: &mut [Outcome], case: Case<'_>) {
+    fn measure_profile(&self, results: &mut [CheckResult], case: Case<'_>) {
         let Some(all) = self.count(case, Request::FULL) else { return };
 
         // A required model warns as its check would.
-        for outcome in outcomes.iter_mut().filter(|outcome| self.asks_for(case.name, outcome.model)) {
-            if outcome.answer.kind() == Kind::Consistent {
-                outcome.notes.extend(warning(&all, &self.kinds_to_show(outcome, case.history), case.history));
+        for result in results.iter_mut().filter(|result| self.asks_for(case.name, result.model)) {
+            if result.status.kind() == VerdictKind::Consistent {
+                result.notes.extend(warning(&all, &self.kinds_to_show(result, case.history), case.history));
             }
         }
 
-        let at = outcomes.iter().position(|outcome| outcome.model == Model::Linearizable).unwrap_or(0);
-        outcomes[at].anomalies = Some(Box::new(all));
+        let at = results.iter().position(|result| result.model == Model::Linearizable).unwrap_or(0);
+        results[at].anomalies = Some(Box::new(all));
     }
 
-    fn measure_models(&self, outcomes: &mut [Outcome], case: Case<'_>, bounded: &[AnomalyKind]) {
+    fn measure_models(&self, results: &mut [CheckResult], case: Case<'_>, bounded: &[AnomalyKind]) {
         let only_names = bounded.is_empty() && case.supervisor.only_names(Severity::Failing);
-        let own = Vec::from_iter(outcomes.iter().map(|outcome| match outcome.answer.kind() {
-            Kind::Violated if only_names => Vec::new(),
-            _ => self.kinds_to_show(outcome, case.history),
+        let own = Vec::from_iter(results.iter().map(|result| match result.status.kind() {
+            VerdictKind::Violated if only_names => Vec::new(),
+            _ => self.kinds_to_show(result, case.history),
         }));
         let mut kinds = AnomalyKind::ALL.to_vec();
         kinds.retain(|kind| bounded.contains(kind) || own.iter().any(|own| own.contains(kind)));
@@ -106,9 +106,9 @@ impl Pipeline {
         let request = Request { kinds: &kinds, is_detailed: false, is_brief: bounded.is_empty() };
         let Some(all) = (!kinds.is_empty()).then(|| self.count(case, request)).flatten() else { return };
 
-        for (outcome, own) in outcomes.iter_mut().zip(own) {
-            let line = match outcome.answer.kind() {
-                Kind::Consistent => warning(&all, &own, case.history),
+        for (result, own) in results.iter_mut().zip(own) {
+            let line = match result.status.kind() {
+                VerdictKind::Consistent => warning(&all, &own, case.history),
                 _ => rates::sentence(&all, &own, case.history).map(|text| Note::Anomalies(text.into())),
             };
             if line.is_none() && bounded.is_empty() {
@@ -116,31 +116,31 @@ impl Pipeline {
             }
 
             // A result does not depend on the other models of its check.
-            outcome.anomalies = Some(Box::new(only(all.clone(), &[&own, bounded].concat())));
+            result.anomalies = Some(Box::new(only(all.clone(), &[&own, bounded].concat())));
             if let Some(line) = line {
-                add_note(outcome, line);
+                add_note(result, line);
                 continue;
             }
 
             let uncounted = rates::uncounted(&all).map(|text| Note::warn(WarningKind::UncountedReads, text));
             for note in uncounted.into_iter().chain(rates::lower_bounds(&all).map(Note::info)) {
-                add_note(outcome, note);
+                add_note(result, note);
             }
         }
     }
 
     /// The kinds for the line of a result. Most passes have none, and so cost nothing.
-    fn kinds_to_show(&self, outcome: &Outcome, history: &History) -> Vec<AnomalyKind> {
-        let is_of_sessions = matches!(outcome.model, Model::Session(_));
-        let is_shown = match outcome.answer.kind() {
+    fn kinds_to_show(&self, result: &CheckResult, history: &History) -> Vec<AnomalyKind> {
+        let is_of_sessions = matches!(result.model, Model::Session(_));
+        let is_shown = match result.status.kind() {
             // The verdict rests on the order in the logs of replicas, which the counts do not know.
             _ if is_of_sessions && !history.logs().is_empty() => false,
-            Kind::Violated => self.detail != Detail::Verdicts && !self.ends_at_violation,
+            VerdictKind::Violated => self.detail != Detail::Verdicts && !self.ends_at_violation,
             // That procedure has shown that the history is linearizable.
-            Kind::Consistent => is_of_sessions && outcome.method != Some(COLUMNS),
+            VerdictKind::Consistent => is_of_sessions && result.method != Some(COLUMNS),
             _ => false,
         };
-        if is_shown { kinds_of(outcome.model) } else { Vec::new() }
+        if is_shown { kinds_of(result.model) } else { Vec::new() }
     }
 
     pub(crate) fn count(&self, case: Case<'_>, request: Request<'_>) -> Option<Anomalies> {
@@ -239,8 +239,8 @@ fn only(mut anomalies: Anomalies, kinds: &[AnomalyKind]) -> Anomalies {
 }
 
 /// A retry brings earlier results here again.
-fn add_note(outcome: &mut Outcome, note: Note) {
-    if !outcome.notes.contains(&note) {
-        outcome.notes.push(note);
+fn add_note(result: &mut CheckResult, note: Note) {
+    if !result.notes.contains(&note) {
+        result.notes.push(note);
     }
 }

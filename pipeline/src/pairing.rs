@@ -15,9 +15,9 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Meter, Purpose};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_explain::notation::words;
-use tribunal_report::{Answer, Explanation, Kind, Note, Outcome, Problem, ProblemKind};
+use tribunal_report::{CheckResult, CheckStatus, Explanation, Note, Problem, ProblemKind, VerdictKind};
 
 /// The bytes for the tables of the pair's check, and more for each operation.
 const MEMORY: (u64, u64) = (1 << 28, 1 << 11);
@@ -60,8 +60,8 @@ impl Unpaired {
         };
 
         let alone = verdict(Model::Session(Guarantees::MONOTONIC_READS), Purpose::VERDICT)?;
-        match matches!(alone, Verdict::Consistent(_)).then(|| verdict(self.pair(), Purpose::ANSWER))?? {
-            Verdict::Violated(refutation) => Some(refutation),
+        match matches!(alone, Decision::Consistent(_)).then(|| verdict(self.pair(), Purpose::ANSWER))?? {
+            Decision::Violated(refutation) => Some(refutation),
             _ => None,
         }
     }
@@ -69,9 +69,9 @@ impl Unpaired {
 
 impl Pipeline {
     /// Gives a pass of [`Unpaired`] guarantees its advice, and the counterexample of the pair as a problem.
-    pub(crate) fn check_pair(&self, outcome: &mut Outcome, case: Case<'_>) {
-        let (Some(unpaired), Some(spec), Kind::Consistent) =
-            (Unpaired::of(outcome.model), outcome.spec, outcome.answer.kind())
+    pub(crate) fn check_pair(&self, result: &mut CheckResult, case: Case<'_>) {
+        let (Some(unpaired), Some(spec), VerdictKind::Consistent) =
+            (Unpaired::of(result.model), result.spec, result.status.kind())
         else {
             return;
         };
@@ -84,11 +84,11 @@ impl Pipeline {
         }
 
         // For a vacuous result, the advice is the remedy, which belongs right below the reason.
-        let at = if outcome.vacuous { 0 } else { outcome.notes.len() };
-        outcome.notes.insert(at, Note::info(unpaired.advice()));
+        let at = if result.vacuous { 0 } else { result.notes.len() };
+        result.notes.insert(at, Note::info(unpaired.advice()));
 
         let (mut limits, _guard) = case.supervisor.begin();
-        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(result.elapsed));
         let history = &*clocked(case.history, pair, 0);
         let Ok(Some(refutation)) = caught(|| unpaired.refutation(history, spec, &limits)) else { return };
 
@@ -96,16 +96,19 @@ impl Pipeline {
         if !self.trusts_engine
             && let Some(bug) = objection(&found, case.supervisor)
         {
-            return outcome.notes.push(Note::info(format!("{pair} is unknown: {}", bug.progress)));
+            return result.notes.push(Note::info(format!("{pair} is unknown: {}", bug.progress)));
         }
 
-        let mut violation =
-            Outcome { answer: Answer::Violated(refutation), spec: Some(spec), ..self.outcome(case, pair) };
+        let mut violation = CheckResult {
+            status: CheckStatus::Violated(refutation),
+            spec: Some(spec),
+            ..self.result(case, pair)
+        };
         self.explain(&mut violation, case, 0);
 
         let mut message = format!("the history violates {pair}, although monotonic-reads alone holds");
         message.extend(violation.explanation.map(|explanation| counterexample(case.history, &explanation)));
-        outcome.problems.push(Problem::new(ProblemKind::ViolatedPair, message));
+        result.problems.push(Problem::new(ProblemKind::ViolatedPair, message));
     }
 }
 

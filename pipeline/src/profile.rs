@@ -9,17 +9,19 @@ use crate::remarks;
 use crate::supervisor::allowance_for;
 use tribunal_checker::advice::Notice;
 use tribunal_checker::certificate::{Certificate, Staleness, Witness};
-use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileAnswer, ProfileBudget};
+use tribunal_checker::engine::{self, CheckError, Entry, Options, Profile, ProfileBudget, ProfileVerdict};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, replicated};
-use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Answer, CORE, Kind, Note, Outcome, ProfileFeatures, Severity, Standing, has_locks};
+use tribunal_checker::verdict::Decision;
+use tribunal_report::{
+    CORE, CheckResult, CheckStatus, Note, ProfileFeatures, ProfileStanding, Severity, VerdictKind, has_locks,
+};
 
 impl Pipeline {
     /// The results of all models, each checked or settled by another.
-    pub(super) fn profile(&self, case: Case<'_>, required: &[Model], has_instants: bool) -> Vec<Outcome> {
+    pub(super) fn profile(&self, case: Case<'_>, required: &[Model], has_instants: bool) -> Vec<CheckResult> {
         let options = Options {
             spec: self.reader.spec(),
             settle: self.settle(case.history),
@@ -39,24 +41,25 @@ impl Pipeline {
         };
         let unbounded = self.unbounded_models(case, required);
         let budget = unbounded.as_deref().map(|unbounded| ProfileBudget { unbounded, preferred: &CORE });
-        let result = caught(|| engine::profile(case.history, required, &options, budget, &mut judged_beside));
+        let profiled =
+            caught(|| engine::profile(case.history, required, &options, budget, &mut judged_beside));
         case.supervisor.leaving_open(&[]);
 
-        let failed = match result {
+        let failed = match profiled {
             Ok(Ok(profile)) => {
                 let entry = |entry: &Entry| {
-                    let outcome = self.outcome(case, entry.model);
-                    self.entry(outcome, entry, &profile, case)
+                    let result = self.result(case, entry.model);
+                    self.entry(result, entry, &profile, case)
                 };
-                let mut outcomes: Vec<Outcome> = profile.entries.iter().map(entry).collect();
+                let mut results: Vec<CheckResult> = profile.entries.iter().map(entry).collect();
                 if let Some(unbounded) = &unbounded {
-                    mark_open(&mut outcomes, unbounded);
+                    mark_open(&mut results, unbounded);
                 }
                 let required = Vec::from_iter(required.iter().map(|model| model.on(case.history)));
-                match self.qualify_profile(&mut outcomes, case, &profile, &required) {
+                match self.qualify_profile(&mut results, case, &profile, &required) {
                     Ok(()) => {
-                        mark_relevance(&mut outcomes, case.history);
-                        return self.explained(outcomes, case, &required);
+                        mark_relevance(&mut results, case.history);
+                        return self.explained(results, case, &required);
                     }
                     Err(question) => question,
                 }
@@ -64,8 +67,8 @@ impl Pipeline {
             Ok(Err(error)) => inapplicable(&error, case.history),
             Err(fault) => error(fault),
         };
-        let outcome = |model| Outcome { answer: failed.clone(), ..self.outcome(case, model) };
-        self.models(case.name).into_iter().map(outcome).collect()
+        let result = |model| CheckResult { status: failed.clone(), ..self.result(case, model) };
+        self.models(case.name).into_iter().map(result).collect()
     }
 
     /// The models whose verdicts can change the exit code, if all others get a budget.
@@ -85,37 +88,43 @@ impl Pipeline {
     /// The error that replaces the whole profile.
     fn qualify_profile(
         &self,
-        outcomes: &mut [Outcome],
+        results: &mut [CheckResult],
         case: Case<'_>,
         profile: &Profile,
         required: &[Model],
-    ) -> Result<(), Answer> {
+    ) -> Result<(), CheckStatus> {
         let (wanted, mut others): (Vec<_>, Vec<_>) =
-            outcomes.iter_mut().partition(|outcome| required.contains(&outcome.model));
-        for outcome in wanted {
-            outcome.vacuous |= self.is_implied_but_vacuous(outcome, case);
-            self.confirm(outcome, case)?;
+            results.iter_mut().partition(|result| required.contains(&result.model));
+        for result in wanted {
+            result.vacuous |= self.is_implied_but_vacuous(result, case);
+            self.confirm(result, case)?;
         }
 
         let extremes = [&profile.weakest[..], &profile.strongest].concat();
-        let mut extremes = others.iter_mut().filter(|outcome| extremes.contains(&outcome.model));
-        match extremes.try_for_each(|outcome| self.confirm(outcome, case)) {
+        let mut extremes = others.iter_mut().filter(|result| extremes.contains(&result.model));
+        match extremes.try_for_each(|result| self.confirm(result, case)) {
             // The required verdicts do not depend on the guess, so they stand.
-            Err(Answer::Error { message, .. }) if !required.is_empty() => {
-                for outcome in others.into_iter().filter(|outcome| outcome.is_telling()) {
-                    outcome.answer =
-                        Answer::Inapplicable { reason: "unclear reading", message: message.clone() };
-                    outcome.standing = Some(Standing::default());
-                    outcome.staleness = None;
-                    outcome.notes = vec![Note::info(message.clone())];
+            Err(CheckStatus::Error { message, .. }) if !required.is_empty() => {
+                for result in others.into_iter().filter(|result| result.is_telling()) {
+                    result.status =
+                        CheckStatus::Inapplicable { reason: "unclear reading", message: message.clone() };
+                    result.standing = Some(ProfileStanding::default());
+                    result.staleness = None;
+                    result.notes = vec![Note::info(message.clone())];
                 }
-                for outcome in outcomes.iter_mut().filter(|outcome| outcome.is_telling()) {
-                    *outcome = self.decide(case, outcome.model);
-                    let (strongest, weakest) =
-                        (outcome.answer.kind() == Kind::Consistent, outcome.answer.kind() == Kind::Violated);
-                    outcome.standing =
-                        Some(Standing { strongest, weakest, evident: true, ..Standing::default() });
-                    self.qualify(outcome, case);
+                for result in results.iter_mut().filter(|result| result.is_telling()) {
+                    *result = self.decide(case, result.model);
+                    let (strongest, weakest) = (
+                        result.status.kind() == VerdictKind::Consistent,
+                        result.status.kind() == VerdictKind::Violated,
+                    );
+                    result.standing = Some(ProfileStanding {
+                        strongest,
+                        weakest,
+                        evident: true,
+                        ..ProfileStanding::default()
+                    });
+                    self.qualify(result, case);
                 }
                 Ok(())
             }
@@ -125,66 +134,73 @@ impl Pipeline {
 
     /// A model that follows from a stronger one may have had nothing to check, such as `eventual` without a final read. Only its
     /// own procedure knows that, and then it needs no search.
-    fn is_implied_but_vacuous(&self, outcome: &Outcome, case: Case<'_>) -> bool {
-        outcome.verdict() == (Kind::Consistent, false)
-            && outcome.standing.is_some_and(|standing| standing.because.is_some())
-            && allowance_for(case.history.len() / 4).during(|| self.decide(case, outcome.model)).vacuous
+    fn is_implied_but_vacuous(&self, result: &CheckResult, case: Case<'_>) -> bool {
+        result.verdict() == (VerdictKind::Consistent, false)
+            && result.standing.is_some_and(|standing| standing.because.is_some())
+            && allowance_for(case.history.len() / 4).during(|| self.decide(case, result.model)).vacuous
     }
 
     /// Explains the violations of a profile. A violation that follows from another one shares its explanation.
-    fn explained(&self, mut outcomes: Vec<Outcome>, case: Case<'_>, required: &[Model]) -> Vec<Outcome> {
-        let because = |outcome: &Outcome| outcome.standing.and_then(|standing| standing.because);
-        if !severity(&outcomes, required).is_some_and(|severity| case.supervisor.only_names(severity)) {
-            for outcome in outcomes.iter_mut().filter(|outcome| because(outcome).is_none()) {
-                self.explain(outcome, case, 0);
+    fn explained(
+        &self,
+        mut results: Vec<CheckResult>,
+        case: Case<'_>,
+        required: &[Model],
+    ) -> Vec<CheckResult> {
+        let because = |result: &CheckResult| result.standing.and_then(|standing| standing.because);
+        if !severity(&results, required).is_some_and(|severity| case.supervisor.only_names(severity)) {
+            for result in results.iter_mut().filter(|result| because(result).is_none()) {
+                self.explain(result, case, 0);
             }
         }
-        for index in 0..outcomes.len() {
-            let is_violated = matches!(outcomes[index].answer, Answer::Violated(_));
-            if let Some(source) = because(&outcomes[index]).filter(|_| is_violated) {
-                let source = outcomes.iter().find(|outcome| outcome.model == source);
-                outcomes[index].explanation = source.and_then(|source| source.explanation.clone());
+        for index in 0..results.len() {
+            let is_violated = matches!(results[index].status, CheckStatus::Violated(_));
+            if let Some(source) = because(&results[index]).filter(|_| is_violated) {
+                let source = results.iter().find(|result| result.model == source);
+                results[index].explanation = source.and_then(|source| source.explanation.clone());
             }
         }
-        for outcome in outcomes.iter_mut().filter(|outcome| required.contains(&outcome.model)) {
-            self.check_pair(outcome, case);
+        for result in results.iter_mut().filter(|result| required.contains(&result.model)) {
+            self.check_pair(result, case);
         }
-        remarks::add(&mut outcomes, case.history, required);
+        remarks::add(&mut results, case.history, required);
 
         #[cfg(feature = "formats")]
-        if let Some(first) = outcomes.iter_mut().find(|outcome| outcome.is_telling()) {
+        if let Some(first) = results.iter_mut().find(|result| result.is_telling()) {
             first.notes.extend(crate::qualify::coverage::offer_of_times(case.history));
         }
-        outcomes
+        results
     }
 
     /// The result of one model of a profile.
-    fn entry(&self, outcome: Outcome, entry: &Entry, profile: &Profile, case: Case<'_>) -> Outcome {
+    fn entry(&self, result: CheckResult, entry: &Entry, profile: &Profile, case: Case<'_>) -> CheckResult {
         let history = case.history;
         let model = entry.model;
-        let mut outcome = Outcome { elapsed: entry.elapsed, ..outcome };
+        let mut result = CheckResult { elapsed: entry.elapsed, ..result };
         // The lattice may have settled a model that a check refuses.
         if let Some((reason, message)) = refusal(history, model) {
-            let answer = Answer::Inapplicable { reason, message };
-            return Outcome { answer, standing: Some(Standing::default()), ..outcome };
+            let status = CheckStatus::Inapplicable { reason, message };
+            return CheckResult { status, standing: Some(ProfileStanding::default()), ..result };
         }
 
-        let mut standing = Standing {
+        let mut standing = ProfileStanding {
             because: entry.because,
             strongest: profile.strongest.contains(&model),
             weakest: profile.weakest.contains(&model),
             evident: true,
-            ..Standing::default()
+            ..ProfileStanding::default()
         };
         let source = entry.because.and_then(|because| profile.entry(because)).unwrap_or(entry);
         match (&source.judgement, &entry.answer) {
-            (_, ProfileAnswer::Inapplicable(error)) => {
-                outcome.answer =
-                    Answer::Inapplicable { reason: error.reason(), message: error.message(history).into() };
+            (_, ProfileVerdict::Inapplicable(error)) => {
+                result.status = CheckStatus::Inapplicable {
+                    reason: error.reason(),
+                    message: error.message(history).into(),
+                };
             }
             (Some(judgement), _) if entry.because.is_none() => {
                 fill(
-                    &mut outcome,
+                    &mut result,
                     if self.wants_evidence(history) {
                         judgement.clone()
                     } else {
@@ -197,58 +213,56 @@ impl Pipeline {
                     || matches!(source.model, Model::Isolation(_))
                     || replicated::applies(model, judgement.spec);
                 let spec = if own { judgement.spec } else { SpecKind::Register };
-                outcome.spec = Some(spec);
-                outcome.method = Some("lattice");
+                result.spec = Some(spec);
+                result.method = Some("lattice");
                 let remarks = judgement.notes.iter().filter(|note| matches!(note, Notice::Observed(_)));
-                outcome.notes.extend(remarks.map(Note::from));
+                result.notes.extend(remarks.map(Note::from));
                 // Only linearizable implies that no read is stale.
-                outcome.staleness = match (model, &judgement.verdict) {
-                    (Model::KAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Versions(1)),
-                    (Model::DeltaAtomic(_), Verdict::Consistent(_)) => Some(Staleness::Time(0)),
+                result.staleness = match (model, &judgement.verdict) {
+                    (Model::KAtomic(_), Decision::Consistent(_)) => Some(Staleness::Versions(1)),
+                    (Model::DeltaAtomic(_), Decision::Consistent(_)) => Some(Staleness::Time(0)),
                     _ => None,
                 };
                 let evidence =
                     self.wants_evidence(history).then(|| profile.evidence(history, model)).flatten();
                 standing.evident =
                     evidence.as_ref().is_some_and(|evidence| self.proves(case, model, spec, evidence));
-                outcome.answer = match (evidence, &judgement.verdict) {
-                    (Some(Certificate::Witness(witness)), _) => Answer::Consistent(witness),
-                    (_, Verdict::Violated(refutation)) => Answer::Violated(refutation.clone()),
-                    _ => Answer::Consistent(Witness::Omitted),
+                result.status = match (evidence, &judgement.verdict) {
+                    (Some(Certificate::Witness(witness)), _) => CheckStatus::Consistent(witness),
+                    (_, Decision::Violated(refutation)) => CheckStatus::Violated(refutation.clone()),
+                    _ => CheckStatus::Consistent(Witness::Omitted),
                 };
             }
             (None, _) => {}
         }
-        outcome.standing = Some(standing);
-        without_pretence(&mut outcome, history);
-        outcome
+        result.standing = Some(standing);
+        without_pretence(&mut result, history);
+        result
     }
 }
 
 /// What the violations of a profile will mean for its job, if none of them is known.
-fn severity(outcomes: &[Outcome], required: &[Model]) -> Option<Severity> {
-    let violated = outcomes.iter().filter(|outcome| outcome.answer.kind() == Kind::Violated);
+fn severity(results: &[CheckResult], required: &[Model]) -> Option<Severity> {
+    let violated = results.iter().filter(|result| result.status.kind() == VerdictKind::Violated);
     violated
-        .filter_map(|outcome| {
-            Severity::if_unexpected(required.contains(&outcome.model), outcome.relevance()?)
-        })
+        .filter_map(|result| Severity::if_unexpected(required.contains(&result.model), result.relevance()?))
         .min()
 }
 
 /// Decides how much each model matters, for all reports.
-fn mark_relevance(outcomes: &mut [Outcome], history: &History) {
-    let applicable = outcomes.iter().filter(|outcome| outcome.answer.kind() != Kind::Inapplicable);
-    let applicable = Vec::from_iter(applicable.map(|outcome| outcome.model));
+fn mark_relevance(results: &mut [CheckResult], history: &History) {
+    let applicable = results.iter().filter(|result| result.status.kind() != VerdictKind::Inapplicable);
+    let applicable = Vec::from_iter(applicable.map(|result| result.model));
     let features = ProfileFeatures::of(&applicable, has_locks(history));
-    for outcome in outcomes {
-        outcome.standing.get_or_insert_default().relevance = features.relevance(outcome.model);
+    for result in results {
+        result.standing.get_or_insert_default().relevance = features.relevance(result.model);
     }
 }
 
 /// Marks the results that only ran out of their budget.
-fn mark_open(outcomes: &mut [Outcome], unbounded: &[Model]) {
-    for outcome in outcomes.iter_mut().filter(|outcome| !unbounded.contains(&outcome.model)) {
-        outcome.is_left_open =
-            matches!(outcome.answer, Answer::Unknown { reason, .. } if reason == Stop::Budget.reason());
+fn mark_open(results: &mut [CheckResult], unbounded: &[Model]) {
+    for result in results.iter_mut().filter(|result| !unbounded.contains(&result.model)) {
+        result.is_left_open =
+            matches!(result.status, CheckStatus::Unknown { reason, .. } if reason == Stop::Budget.reason());
     }
 }

@@ -17,7 +17,7 @@ use crate::pipeline::{Case, Pipeline};
 use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_report::{Answer, Note, Outcome, Remark};
+use tribunal_report::{CheckResult, CheckStatus, Note, Remark};
 
 /// A history with fewer operations is an example, whose author sees what it tests.
 pub(crate) const FEWEST: usize = 6;
@@ -30,12 +30,12 @@ struct Question {
 }
 
 impl Pipeline {
-    pub(crate) fn qualify(&self, outcome: &mut Outcome, case: Case<'_>) {
-        substance::without_pretence(outcome, case.history);
+    pub(crate) fn qualify(&self, result: &mut CheckResult, case: Case<'_>) {
+        substance::without_pretence(result, case.history);
 
-        if let Err(question) = self.confirm(outcome, case) {
-            outcome.answer = question;
-            outcome.vacuous = false;
+        if let Err(question) = self.confirm(result, case) {
+            result.status = question;
+            result.vacuous = false;
         }
     }
 
@@ -43,29 +43,29 @@ impl Pipeline {
     ///
     /// # Errors
     /// The error that replaces the verdict.
-    pub(crate) fn confirm(&self, outcome: &mut Outcome, case: Case<'_>) -> Result<(), Answer> {
+    pub(crate) fn confirm(&self, result: &mut CheckResult, case: Case<'_>) -> Result<(), CheckStatus> {
         #[cfg(feature = "formats")]
-        self.question_verdict(outcome, case)?;
+        self.question_verdict(result, case)?;
 
-        match overdraft(outcome) {
+        match overdraft(result) {
             Some(question) if self.reader.infers_type(case.history) => Err(question.into()),
             _ => Ok(()),
         }
     }
 }
 
-impl From<Question> for Answer {
+impl From<Question> for CheckStatus {
     fn from(Question { message, line }: Question) -> Self {
         Self::Error { message, line, column: 0 }
     }
 }
 
 /// The question about a pass in which a bank was taken for a set of counters, and an account was overdrawn.
-fn overdraft(outcome: &Outcome) -> Option<Question> {
-    if !matches!(outcome.answer, Answer::Consistent(_)) || matches!(outcome.model, Model::Isolation(_)) {
+fn overdraft(result: &CheckResult) -> Option<Question> {
+    if !matches!(result.status, CheckStatus::Consistent(_)) || matches!(result.model, Model::Isolation(_)) {
         return None;
     }
-    let balances = outcome.notes.iter().find_map(|note| match note {
+    let balances = result.notes.iter().find_map(|note| match note {
         Note::Observed(Remark::Overdraft(balances)) => Some(balances),
         _ => None,
     })?;

@@ -12,7 +12,7 @@ use tribunal_quorum::{
 };
 use tribunal_report::quorum::clients::Clients;
 use tribunal_report::quorum::{
-    Listing, ONE_LEADER, OWN_TERMS, Outcome, Product, SIGNED_DATA, Stale, Visibility,
+    Listing, ONE_LEADER, OWN_TERMS, Product, QuorumResult, SIGNED_DATA, Stale, Visibility,
 };
 
 use crate::supervisor::Guard;
@@ -63,7 +63,7 @@ pub fn evaluate(
     configuration: &Value,
     request: Request,
     on_step: &dyn Fn(&str, Option<Duration>) -> Guard,
-) -> Result<Outcome, QuorumError> {
+) -> Result<QuorumResult, QuorumError> {
     let config = &decode(configuration)?;
     let work = Work { limits: Limits::within(request.timeout), on_step };
 
@@ -81,13 +81,13 @@ pub fn evaluate(
             // Stand-ins answer in the replicas' place, whatever the thresholds are.
             let sloppy = matches!(rules.protocol, Protocol::Sloppy);
             let caveats = if sloppy { Caveats::sloppy(Side::BOTH) } else { Caveats::default() };
-            let mut outcome = measured(config, system, judgement, has_load, caveats, request.quorums, &work)?;
+            let mut result = measured(config, system, judgement, has_load, caveats, request.quorums, &work)?;
 
             if !sloppy {
-                outcome.what_ifs =
+                result.what_ifs =
                     work.step("trying other configurations", |limits| what_ifs(system, rules, limits));
             }
-            outcome.safe_protocol = safe_protocol(system, rules, &outcome.judgement, &work.limits);
+            result.safe_protocol = safe_protocol(system, rules, &result.judgement, &work.limits);
 
             // Replicas that lie or stand in may hold nothing, and a change of members has no single set of
             // write quorums.
@@ -97,9 +97,13 @@ pub fn evaluate(
                     | Protocol::FlexiblePaxos
                     | Protocol::Raft { change: MembershipChange::None }
             ) {
-                add_durability(&mut outcome, &work);
+                add_durability(&mut result, &work);
             }
-            Ok(Outcome { clients, asks_for_staleness: configuration.get("staleness").is_some(), ..outcome })
+            Ok(QuorumResult {
+                clients,
+                asks_for_staleness: configuration.get("staleness").is_some(),
+                ..result
+            })
         }
         Subject::Product(settings) => {
             let DialectReport { product, mut system, judgement, statements, pairs } =
@@ -112,17 +116,16 @@ pub fn evaluate(
             }
 
             let (has_load, caveats) = (asks_for_load(config), settings.caveats());
-            let mut outcome =
-                measured(config, &system, judgement, has_load, caveats, request.quorums, &work)?;
+            let mut result = measured(config, &system, judgement, has_load, caveats, request.quorums, &work)?;
             if config.down.is_empty() {
-                outcome.requirements.iter_mut().for_each(accept_full_load);
+                result.requirements.iter_mut().for_each(accept_full_load);
             }
 
             // The writes of the other products also model elections, or have their own statement on this.
             if matches!(settings, Dialect::Cassandra(_) | Dialect::Etcd(_) | Dialect::Zookeeper(_)) {
-                add_durability(&mut outcome, &work);
+                add_durability(&mut result, &work);
             }
-            Ok(Outcome { product: Some(Product { name: product, statements, pairs }), ..outcome })
+            Ok(QuorumResult { product: Some(Product { name: product, statements, pairs }), ..result })
         }
     }
 }
@@ -154,12 +157,12 @@ fn safe_protocol(
     (other.verdict == Verdict::Safe).then_some(sentence)
 }
 
-fn add_durability(outcome: &mut Outcome, work: &Work<'_>) {
-    if outcome.caveats.knows(Figure::Quorums(Side::Write)) {
+fn add_durability(result: &mut QuorumResult, work: &Work<'_>) {
+    if result.caveats.knows(Figure::Quorums(Side::Write)) {
         let found = work.step("counting the copies of a write", |limits| {
-            durability::of(&outcome.system, &outcome.down, limits)
+            durability::of(&result.system, &result.down, limits)
         });
-        outcome.durability = Some(found);
+        result.durability = Some(found);
     }
 }
 
@@ -176,7 +179,7 @@ fn measured(
     caveats: Caveats,
     quorums: usize,
     work: &Work<'_>,
-) -> Result<Outcome, QuorumError> {
+) -> Result<QuorumResult, QuorumError> {
     let workload = config.workload.clone().or_else(|| has_load.then(|| Workload::reads(0.5)));
     let down = system.set_of("down", &config.down)?;
     let measures = work.step("computing resilience, availability and load", |limits| {
@@ -192,7 +195,7 @@ fn measured(
         let list = || work.step("listing quorums", |limits| minimal_quorums(formula, quorums, limits));
         (quorums > 0).then(|| list().map(|(quorums, all)| Listing { quorums, all }))
     };
-    Ok(Outcome {
+    Ok(QuorumResult {
         requirements,
         unknown_load: workload.and(caveats.why_unknown(Figure::Load)),
         caveats,

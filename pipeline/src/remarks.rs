@@ -8,93 +8,93 @@ use crate::qualify::{coverage, guards, races, reads};
 use crate::{caught, clock_error};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_report::{Answer, Kind, Mistake, Note, Outcome};
+use tribunal_report::{CheckResult, CheckStatus, Mistake, Note, VerdictKind};
 
 /// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
-pub(super) fn add(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
+pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Model]) {
     if !history.is_protocol() {
         let (reads, succeeded) = reads::of(history);
-        for outcome in &mut *outcomes {
-            (outcome.reads, outcome.succeeded) = (Some(reads), Some(succeeded));
+        for result in &mut *results {
+            (result.reads, result.succeeded) = (Some(reads), Some(succeeded));
         }
     }
 
     // Warnings differ only in whether the model needs times.
     let mut warnings = [None, None];
-    for outcome in outcomes.iter_mut().filter(|outcome| is_pass(outcome, required)) {
-        let needs_times = outcome.model.needs_times();
+    for result in results.iter_mut().filter(|result| is_pass(result, required)) {
+        let needs_times = result.model.needs_times();
         let warnings = warnings[usize::from(needs_times)]
             .get_or_insert_with(|| coverage::warnings(history, needs_times));
-        outcome.notes.extend_from_slice(warnings);
-        outcome.notes.extend(coverage::split_clients(history, outcome.model));
-        outcome.notes.extend(coverage::of_machines(history, outcome.model));
+        result.notes.extend_from_slice(warnings);
+        result.notes.extend(coverage::split_clients(history, result.model));
+        result.notes.extend(coverage::of_machines(history, result.model));
         // In a profile, a model of locks may be among the strongest without anybody asking for it.
-        if outcome.standing.is_none() || required.contains(&outcome.model) {
-            outcome.notes.extend(guards::unchecked_locks(history, outcome.model));
-            outcome.notes.extend(races::warning(history, outcome.model, outcome.labelling));
+        if result.standing.is_none() || required.contains(&result.model) {
+            result.notes.extend(guards::unchecked_locks(history, result.model));
+            result.notes.extend(races::warning(history, result.model, result.labelling));
         }
     }
 
-    warn_of_few_values(outcomes, history, required);
-    mark_untested(outcomes, history, required);
-    point_to_logs(outcomes, history);
+    warn_of_few_values(results, history, required);
+    mark_untested(results, history, required);
+    point_to_logs(results, history);
 
-    let has_failed = |outcome: &Outcome| {
-        outcome.answer.kind() == Kind::Unknown && !outcome.is_left_open && !outcome.answer.is_bug()
+    let has_failed = |result: &CheckResult| {
+        result.status.kind() == VerdictKind::Unknown && !result.is_left_open && !result.status.is_bug()
     };
-    for outcome in outcomes.iter_mut().filter(|outcome| has_failed(outcome)) {
-        outcome.notes.extend(what_would_help(history).map(Note::info));
+    for result in results.iter_mut().filter(|result| has_failed(result)) {
+        result.notes.extend(what_would_help(history).map(Note::info));
     }
 
     // In a profile, the other violations follow from the weakest. It takes no mistake to violate `strict`.
-    let is_telling = |outcome: &Outcome| {
-        let is_wanted = outcome.model != Model::Strict || required.contains(&Model::Strict);
-        outcome.standing.is_none_or(|standing| standing.weakest && is_wanted)
+    let is_telling = |result: &CheckResult| {
+        let is_wanted = result.model != Model::Strict || required.contains(&Model::Strict);
+        result.standing.is_none_or(|standing| standing.weakest && is_wanted)
     };
-    for outcome in outcomes.iter_mut().filter(|outcome| is_telling(outcome)) {
-        let (Some(explanation), Some(spec)) = (&outcome.explanation, outcome.spec) else { continue };
+    for result in results.iter_mut().filter(|result| is_telling(result)) {
+        let (Some(explanation), Some(spec)) = (&result.explanation, result.spec) else { continue };
         // An error here must not lose the verdict.
         let sign = caught(|| {
-            let settling = match (&outcome.answer, outcome.model) {
-                (Answer::Violated(refutation), Model::Eventual) => {
+            let settling = match (&result.status, result.model) {
+                (CheckStatus::Violated(refutation), Model::Eventual) => {
                     signs::settling::advice(history, spec, refutation)
                 }
                 _ => None,
             };
             settling
-                .or_else(|| unsupported::note(history, outcome.model, spec, &explanation.operations))
+                .or_else(|| unsupported::note(history, result.model, spec, &explanation.operations))
                 .map(Note::info)
-                .or_else(|| signs::of_violation(history, outcome.model, spec, explanation))
+                .or_else(|| signs::of_violation(history, result.model, spec, explanation))
         });
         let sign = sign.ok().flatten();
         if !matches!(sign, Some(Note::Mistake(Mistake::InitialValues, _))) {
             let unmatched = caught(|| signs::unmatched::advice(history, spec)).ok().flatten();
-            outcome.notes.extend(unmatched.map(Note::info));
+            result.notes.extend(unmatched.map(Note::info));
         }
-        outcome.notes.extend(signs::renamed::advice(history, &explanation.operations).map(Note::info));
-        let excuse = caught(|| clock_error::excuse(history, outcome)).ok().flatten();
+        result.notes.extend(signs::renamed::advice(history, &explanation.operations).map(Note::info));
+        let excuse = caught(|| clock_error::excuse(history, result)).ok().flatten();
 
         // The size of the error says more than the sign of one.
         let is_needed = |sign: &Note| excuse.is_none() || !matches!(sign, Note::Mistake(Mistake::Clocks, _));
-        outcome.notes.extend(sign.filter(is_needed));
-        outcome.notes.extend(excuse.map(Note::info));
+        result.notes.extend(sign.filter(is_needed));
+        result.notes.extend(excuse.map(Note::info));
     }
 }
 
 /// Warns of the passes in which most reads could have seen several writes.
-fn warn_of_few_values(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
+fn warn_of_few_values(results: &mut [CheckResult], history: &History, required: &[Model]) {
     // A profile that has passed in real time does not rest on the models that nobody has asked for.
-    let holds_in_real_time = outcomes
+    let holds_in_real_time = results
         .iter()
-        .any(|outcome| outcome.model.is_in_real_time() && outcome.verdict() == (Kind::Consistent, false));
+        .any(|result| result.model.is_in_real_time() && result.verdict() == (VerdictKind::Consistent, false));
     let mut warning = None;
 
-    for outcome in outcomes.iter_mut().filter(|outcome| is_pass(outcome, required)) {
-        let is_relied_on = !holds_in_real_time || required.contains(&outcome.model);
-        if is_relied_on && AmbiguousReads::matter(history, outcome.model) {
+    for result in results.iter_mut().filter(|result| is_pass(result, required)) {
+        let is_relied_on = !holds_in_real_time || required.contains(&result.model);
+        if is_relied_on && AmbiguousReads::matter(history, result.model) {
             let warning = warning
                 .get_or_insert_with(|| AmbiguousReads::of(history).warning(WrittenValues::of(history)));
-            outcome.notes.extend(warning.clone());
+            result.notes.extend(warning.clone());
         }
     }
 }
@@ -102,26 +102,26 @@ fn warn_of_few_values(outcomes: &mut [Outcome], history: &History, required: &[M
 /// Marks the passes that no read has tested, and warns of those that the user has asked for.
 ///
 /// Few runs test every model. So a profile warns of another one only if it has tested none of those that hold.
-fn mark_untested(outcomes: &mut [Outcome], history: &History, required: &[Model]) {
-    let holds = |outcome: &&mut Outcome| outcome.verdict() == (Kind::Consistent, false);
+fn mark_untested(results: &mut [CheckResult], history: &History, required: &[Model]) {
+    let holds = |result: &&mut CheckResult| result.verdict() == (VerdictKind::Consistent, false);
     let (mut is_any_tested, mut has_warned) = (false, false);
     let mut strongest = None;
 
-    for outcome in outcomes.iter_mut().filter(holds) {
-        let Some(obligations) = Obligations::of(outcome.model, history) else { continue };
-        let Some(spec) = outcome.spec.filter(|&spec| tested::applies(history, spec)) else { continue };
+    for result in results.iter_mut().filter(holds) {
+        let Some(obligations) = Obligations::of(result.model, history) else { continue };
+        let Some(spec) = result.spec.filter(|&spec| tested::applies(history, spec)) else { continue };
         let Some(link) = tested::missing_link(history, spec, obligations) else {
             is_any_tested = true;
             continue;
         };
 
-        outcome.hardly_tested = true;
-        let warning = tested::warning(outcome.model.to_string(), &link);
-        if outcome.standing.is_none() || required.contains(&outcome.model) {
-            outcome.notes.push(warning.clone());
+        result.hardly_tested = true;
+        let warning = tested::warning(result.model.to_string(), &link);
+        if result.standing.is_none() || required.contains(&result.model) {
+            result.notes.push(warning.clone());
             has_warned = true;
         }
-        strongest.get_or_insert((outcome, warning));
+        strongest.get_or_insert((result, warning));
     }
 
     let Some((strongest, warning)) = strongest.filter(|_| !is_any_tested) else { return };
@@ -131,25 +131,25 @@ fn mark_untested(outcomes: &mut [Outcome], history: &History, required: &[Model]
 
     // The models outside the core rest on the same orders, and on real time.
     let is_time_untested = strongest.model.needs_times();
-    for outcome in outcomes.iter_mut().filter(holds) {
-        outcome.hardly_tested |= is_time_untested || !outcome.model.needs_times();
+    for result in results.iter_mut().filter(holds) {
+        result.hardly_tested |= is_time_untested || !result.model.needs_times();
     }
 }
 
 /// Says why a profile has a session guarantee violated, and a model that implies it but for the logs.
-fn point_to_logs(outcomes: &mut [Outcome], history: &History) {
+fn point_to_logs(results: &mut [CheckResult], history: &History) {
     if history.logs().is_empty() {
         return;
     }
 
     let stronger = [Model::Linearizable, Model::Sequential].into_iter().find(|&model| {
-        outcomes.iter().any(|outcome| outcome.model == model && outcome.answer.kind() == Kind::Consistent)
+        results.iter().any(|result| result.model == model && result.status.kind() == VerdictKind::Consistent)
     });
     let Some(stronger) = stronger else { return };
 
-    for outcome in outcomes {
-        if matches!(outcome.model, Model::Session(_)) && outcome.answer.kind() == Kind::Violated {
-            outcome.notes.push(Note::info(format!(
+    for result in results {
+        if matches!(result.model, Model::Session(_)) && result.status.kind() == VerdictKind::Violated {
+            result.notes.push(Note::info(format!(
                 "client-centric and its guarantees are checked against the logs of the replicas; \
                  {stronger} holds because it looks only at what clients wrote and read"
             )));
@@ -176,8 +176,8 @@ fn what_would_help(history: &History) -> Option<String> {
 }
 
 /// Whether a result is a pass that a reader relies on. A vacuous one already says that nothing was tested.
-fn is_pass(outcome: &Outcome, required: &[Model]) -> bool {
-    matches!(outcome.answer, Answer::Consistent(_))
-        && !outcome.vacuous
-        && outcome.standing.is_none_or(|standing| standing.strongest || required.contains(&outcome.model))
+fn is_pass(result: &CheckResult, required: &[Model]) -> bool {
+    matches!(result.status, CheckStatus::Consistent(_))
+        && !result.vacuous
+        && result.standing.is_none_or(|standing| standing.strongest || required.contains(&result.model))
 }

@@ -4,7 +4,7 @@ use tribunal_checker::advice::Audience;
 use tribunal_checker::history::History;
 use tribunal_explain::Overview;
 use tribunal_explain::make::{Findings, overview};
-use tribunal_report::{Answer, Carried, Outcome, Piece, Renderer, Tally};
+use tribunal_report::{Carried, CheckResult, CheckStatus, Piece, Renderer, Tally};
 
 /// Up to this many operations, results include their certificates by default.
 pub const INLINE: usize = 1_000;
@@ -20,7 +20,7 @@ pub struct HistoryReport {
     /// `None` if it could not be read, or is no longer at hand.
     pub history: Option<History>,
     /// One for each model.
-    pub outcomes: Vec<Outcome>,
+    pub results: Vec<CheckResult>,
     /// The sum of these over all histories gives the exit code.
     pub tally: Tally,
 }
@@ -33,33 +33,31 @@ impl HistoryReport {
     /// The same with its messages in the terms of this audience.
     #[must_use]
     pub fn addressed_to(&self, audience: Audience) -> Self {
-        let outcomes = self.outcomes.iter().map(|outcome| outcome.addressed_to(audience)).collect();
-        Self { history: self.history.clone(), outcomes, tally: self.tally }
+        let results = self.results.iter().map(|result| result.addressed_to(audience)).collect();
+        Self { history: self.history.clone(), results, tally: self.tally }
     }
 
     /// The results in one format, for its [`Joiner`](tribunal_report::Joiner).
     pub fn render(&self, renderer: &Renderer, carried: Carried) -> Vec<Piece> {
         let overview = match &self.history {
-            Some(history) if renderer.shows_overview() => overview(history, &findings(&self.outcomes)),
+            Some(history) if renderer.shows_overview() => overview(history, &findings(&self.results)),
             _ => Overview::default(),
         };
-        renderer.render(&self.outcomes, self.history.as_ref(), &self.tally, &overview, carried)
+        renderer.render(&self.results, self.history.as_ref(), &self.tally, &overview, carried)
     }
 }
 
 /// What the overview of a history needs to know about its results.
-fn findings(outcomes: &[Outcome]) -> Findings<'_> {
-    let is_violated = |outcome: &Outcome| matches!(outcome.answer, Answer::Violated(_));
+fn findings(results: &[CheckResult]) -> Findings<'_> {
+    let is_violated = |result: &CheckResult| matches!(result.status, CheckStatus::Violated(_));
     let is_decided =
-        |outcome: &Outcome| is_violated(outcome) || matches!(outcome.answer, Answer::Consistent(_));
-    let shown = || outcomes.iter().filter(|outcome| !outcome.is_incidental());
+        |result: &CheckResult| is_violated(result) || matches!(result.status, CheckStatus::Consistent(_));
+    let shown = || results.iter().filter(|result| !result.is_incidental());
 
     Findings {
-        spec: outcomes.iter().find_map(|outcome| outcome.spec),
-        explanations: shown().filter_map(|outcome| outcome.explanation.as_ref()).collect(),
+        spec: results.iter().find_map(|result| result.spec),
+        explanations: shown().filter_map(|result| result.explanation.as_ref()).collect(),
         is_violated: shown().any(is_violated),
-        is_decided_in_time: outcomes
-            .iter()
-            .any(|outcome| outcome.model.is_in_real_time() && is_decided(outcome)),
+        is_decided_in_time: results.iter().any(|result| result.model.is_in_real_time() && is_decided(result)),
     }
 }

@@ -11,12 +11,12 @@ use crate::supervisor::Supervisor;
 use crate::violation::Violation;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::certificate::{Certificate, Refutation};
-use tribunal_checker::engine::{Judgement, Recording};
+use tribunal_checker::engine::{CallRecording, Judgement};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Stop, apart};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::{Unknown, Verdict};
+use tribunal_checker::verdict::{Decision, Unknown};
 use tribunal_explain::make::{afresh, has_legal_order};
 use tribunal_explain::self_check;
 
@@ -35,21 +35,26 @@ pub fn verified(
     found: Judgement,
     supervisor: &dyn Supervisor,
 ) -> Judgement {
-    let Verdict::Violated(refutation) = &found.verdict else { return found };
+    let Decision::Violated(refutation) = &found.verdict else { return found };
 
     match objection(&Violation { history, model, spec: found.spec, settle, refutation }, supervisor) {
-        Some(bug) => Judgement::new(found.model, found.spec, Verdict::Unknown(bug), found.method),
+        Some(bug) => Judgement::new(found.model, found.spec, Decision::Unknown(bug), found.method),
         None => found,
     }
 }
 
 /// The same for typed calls that take no other stage.
-pub fn verified_calls(recording: &Recording<'_>, model: Model, found: Judgement, limits: &Limits) -> Verdict {
-    let Verdict::Violated(refutation) = &found.verdict else { return found.verdict };
+pub fn verified_calls(
+    recording: &CallRecording<'_>,
+    model: Model,
+    found: Judgement,
+    limits: &Limits,
+) -> Decision {
+    let Decision::Violated(refutation) = &found.verdict else { return found.verdict };
 
     if found.spec == SpecKind::Custom {
         let why = why_steps_refute(recording, model, refutation);
-        return why.map_or(found.verdict, |why| Verdict::Unknown(refuted(&why)));
+        return why.map_or(found.verdict, |why| Decision::Unknown(refuted(&why)));
     }
 
     let Ok(Some((history, _))) = recording.translate() else { return found.verdict };
@@ -59,7 +64,7 @@ pub fn verified_calls(recording: &Recording<'_>, model: Model, found: Judgement,
 
 /// What the verifier finds wrong with a violation that the steps of a spec have decided.
 pub(crate) fn why_steps_refute(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     model: Model,
     refutation: &Refutation,
 ) -> Option<String> {

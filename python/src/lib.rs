@@ -24,7 +24,7 @@ use std::sync::{Arc, Mutex};
 use tribunal_checker::model::Model;
 use tribunal_cli::{Host, run};
 use tribunal_formats::columns::Heading;
-use tribunal_pipeline::Kind;
+use tribunal_pipeline::VerdictKind;
 
 /// Checks recorded histories.
 #[pymodule]
@@ -85,7 +85,7 @@ fn needs_times(model: &str) -> bool {
 /// The verdicts, with the gravest first.
 #[pyfunction]
 fn verdicts_by_gravity() -> Vec<&'static str> {
-    Kind::BY_GRAVITY.map(Kind::word).into()
+    VerdictKind::BY_GRAVITY.map(VerdictKind::word).into()
 }
 
 /// An exit code, standard output and standard error.

@@ -1,14 +1,14 @@
 //! A result as a test case for CI systems.
 
-use super::finding::{Finding, cycle_text};
+use super::case_status::{CaseFact, CaseNote, CaseStatus, Stake};
+use super::finding::{BugReport, cycle_text};
 use super::headline::{Headline, lead};
 use super::human;
 use super::leading::{LeadingModels, is_counted};
 use super::look::Look;
 use super::mark::{Mark, OpenModel, incidental};
-use super::record::{Kind, Record, Shown};
-use super::upshot::{CaseFact, CaseNote, Stake, Upshot};
-use super::{Exit, Outcome, Problem, ReportFormat, Tally, VACUOUS, Warning, WarningKind};
+use super::record::{Record, Shown, VerdictKind};
+use super::{CheckResult, Exit, Problem, ReportFormat, Tally, VACUOUS, Warning, WarningKind};
 use crate::text::clean_lines;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -40,7 +40,7 @@ pub struct Case {
     /// The model; empty where a certificate does not say it.
     pub(crate) model: String,
     pub(crate) status: Status,
-    pub(crate) verdict: Upshot,
+    pub(crate) verdict: CaseStatus,
     /// One line: what is wrong. Empty if it passed.
     pub(crate) message: String,
     /// For a consistent k-atomic or delta-atomic: how stale reads are.
@@ -70,7 +70,7 @@ pub struct Case {
     #[serde(skip)]
     pub(crate) open: Option<OpenModel>,
     #[serde(default)]
-    pub(crate) finding: Finding,
+    pub(crate) finding: BugReport,
     /// How the history was recorded, by label.
     #[serde(default)]
     pub(crate) provenance: BTreeMap<String, String>,
@@ -111,7 +111,7 @@ impl Case {
         let (status, verdict) = ending(record, unknown_passes);
 
         let mut details = String::new();
-        let mut finding = Finding { anomaly: record.anomaly().map(Into::into), ..Finding::default() };
+        let mut finding = BugReport { anomaly: record.anomaly().map(Into::into), ..BugReport::default() };
         if let Some(shown) = &record.explanation
             && record.known.is_none()
             && !is_aside
@@ -185,7 +185,9 @@ impl Case {
         let Some((answer, reason)) = headline.answer().zip(headline.reason()) else { return };
 
         // A verdict that is no pass itself has a message, which must not be lost.
-        if matches!(record.verdict, Kind::Violated | Kind::Unknown | Kind::Error) && !record.is_optional {
+        if matches!(record.verdict, VerdictKind::Violated | VerdictKind::Unknown | VerdictKind::Error)
+            && !record.is_optional
+        {
             self.notes.push(CaseNote::Other(format!("{}: {}", record.model, message(record))));
         }
         self.warnings.retain(|warning| warning.name != WarningKind::Vacuous);
@@ -197,7 +199,13 @@ impl Case {
 
     /// A case that is no result of a check.
     #[cfg(feature = "verdict")]
-    pub(crate) fn new(history: &str, model: &str, status: Status, verdict: Upshot, message: &str) -> Self {
+    pub(crate) fn new(
+        history: &str,
+        model: &str,
+        status: Status,
+        verdict: CaseStatus,
+        message: &str,
+    ) -> Self {
         Self {
             history: history.into(),
             model: model.into(),
@@ -217,7 +225,7 @@ impl Case {
             is_frontier: false,
             stake: Stake::Required,
             open: None,
-            finding: Finding::default(),
+            finding: BugReport::default(),
             provenance: BTreeMap::new(),
             options: None,
             lead: None,
@@ -227,12 +235,12 @@ impl Case {
     /// The case that stands for a whole run, whose exit code no other case explains.
     #[cfg(feature = "verdict")]
     pub(crate) fn of_run(reason: &str) -> Self {
-        Self::new("tribunal", "all histories", Status::Errored, Upshot::NoPass, reason)
+        Self::new("tribunal", "all histories", Status::Errored, CaseStatus::NoPass, reason)
     }
 
     /// Its verdict in a headline, which must not suggest a failure where there is none.
     pub(crate) fn answer(&self) -> &str {
-        let is_tolerated = self.status == Status::Skipped && self.verdict == Upshot::Unknown;
+        let is_tolerated = self.status == Status::Skipped && self.verdict == CaseStatus::Unknown;
         if is_tolerated { "unknown (tolerated)" } else { self.verdict.word() }
     }
 
@@ -269,21 +277,20 @@ impl Case {
             return self;
         }
         let status = if exit == Exit::Violated { Status::Failed } else { Status::Errored };
-        Self { status, verdict: Upshot::NoPass, message, ..self }
+        Self { status, verdict: CaseStatus::NoPass, message, ..self }
     }
 
-    /// The case of an outcome of this run: with the picture, and the line to look at.
+    /// The case of a result of this run: with the picture, and the line to look at.
     pub(crate) fn of_outcome(
-        outcome: &Outcome,
+        result: &CheckResult,
         history: Option<&History>,
         format: ReportFormat,
         unknown_passes: bool,
     ) -> Self {
-        let record = Record { explanation: shown(outcome, history), ..Record::of(outcome) };
+        let record = Record { explanation: shown(result, history), ..Record::of(result) };
         // Only a bug report shows the finding.
-        let explained =
-            history.zip(outcome.explanation.as_ref()).filter(|_| format == ReportFormat::Markdown);
-        let finding = explained.map(|(history, told)| Finding::of(history, told, &outcome.examples, &LOOK));
+        let explained = history.zip(result.explanation.as_ref()).filter(|_| format == ReportFormat::Markdown);
+        let finding = explained.map(|(history, told)| BugReport::of(history, told, &result.examples, &LOOK));
         Self {
             finding: finding.unwrap_or_default(),
             provenance: history.map(provenance).unwrap_or_default(),
@@ -293,21 +300,21 @@ impl Case {
 }
 
 /// How a result ends as a test, if it has no problem.
-fn ending(record: &Record, unknown_passes: bool) -> (Status, Upshot) {
+fn ending(record: &Record, unknown_passes: bool) -> (Status, CaseStatus) {
     match Mark::of(record) {
-        Mark::Holds | Mark::HardlyTested => (Status::Passed, Upshot::Consistent),
-        Mark::Measured => (Status::Passed, Upshot::Measured),
-        Mark::Vacuous => (Status::Skipped, Upshot::Vacuous),
-        Mark::Violated if record.known.is_some() => (Status::Skipped, Upshot::Known),
-        Mark::Violated => (Status::Failed, Upshot::Violated),
-        Mark::Incidental => (Status::Aside, Upshot::Incidental),
+        Mark::Holds | Mark::HardlyTested => (Status::Passed, CaseStatus::Consistent),
+        Mark::Measured => (Status::Passed, CaseStatus::Measured),
+        Mark::Vacuous => (Status::Skipped, CaseStatus::Vacuous),
+        Mark::Violated if record.known.is_some() => (Status::Skipped, CaseStatus::Known),
+        Mark::Violated => (Status::Failed, CaseStatus::Violated),
+        Mark::Incidental => (Status::Aside, CaseStatus::Incidental),
         Mark::Unknown => {
             let exit = Tally::of(std::slice::from_ref(record), None).exit_of_verdicts(unknown_passes);
-            (if exit == Exit::Good { Status::Skipped } else { Status::Errored }, Upshot::Unknown)
+            (if exit == Exit::Good { Status::Skipped } else { Status::Errored }, CaseStatus::Unknown)
         }
-        Mark::Inapplicable if record.has_nothing_to_check() => (Status::Skipped, Upshot::Empty),
-        Mark::Inapplicable => (Status::Aside, Upshot::Inapplicable),
-        Mark::Error => (Status::Errored, Upshot::Error),
+        Mark::Inapplicable if record.has_nothing_to_check() => (Status::Skipped, CaseStatus::Empty),
+        Mark::Inapplicable => (Status::Aside, CaseStatus::Inapplicable),
+        Mark::Error => (Status::Errored, CaseStatus::Error),
     }
 }
 
@@ -334,12 +341,12 @@ fn facts(record: &Record) -> Vec<CaseFact> {
 }
 
 /// The picture of a violation, and the line to look at.
-pub(crate) fn shown(outcome: &Outcome, history: Option<&History>) -> Option<Shown> {
-    let (explanation, history) = outcome.explanation.as_ref().zip(history)?;
+pub(crate) fn shown(result: &CheckResult, history: Option<&History>) -> Option<Shown> {
+    let (explanation, history) = result.explanation.as_ref().zip(history)?;
     let place = explanation.guilty.first().or_else(|| explanation.operations.last());
     let (file, line) = place.map_or((None, 0), |&op| history.origin(op));
     let (file, line) = (file.map(Into::into), Some(line).filter(|&line| line > 0));
-    let picture = human::violation(outcome, history, &LOOK);
+    let picture = human::violation(result, history, &LOOK);
     let cycle_text = cycle_text(history, explanation, &LOOK).unwrap_or_default();
     Some(Shown { line, file, picture, cycle_text, provenance: provenance(history), ..Shown::of(explanation) })
 }
@@ -356,11 +363,11 @@ fn message(record: &Record) -> String {
         return format!("known violation ({reason}): {summary}");
     }
     match (record.verdict, &record.error) {
-        (Kind::Consistent, _) if record.vacuous => VACUOUS.to_owned(),
-        (Kind::Consistent, _) => String::new(),
+        (VerdictKind::Consistent, _) if record.vacuous => VACUOUS.to_owned(),
+        (VerdictKind::Consistent, _) => String::new(),
         (_, Some(error)) => error.message.to_string(),
-        (Kind::Inapplicable, _) if !summary.is_empty() => summary.to_owned(),
-        (Kind::Unknown | Kind::Inapplicable, _) => {
+        (VerdictKind::Inapplicable, _) if !summary.is_empty() => summary.to_owned(),
+        (VerdictKind::Unknown | VerdictKind::Inapplicable, _) => {
             let reason = human::told(record.reason.as_deref().unwrap_or("no reason was given"));
             if summary.is_empty() { reason.to_owned() } else { format!("{reason}; {summary}") }
         }
@@ -388,7 +395,7 @@ mod tests {
         let case: Case = serde_json::from_value(stored_case("known violation", true, false)).unwrap();
         let warning = Warning::new(WarningKind::Untested, "a [b] c");
 
-        assert_eq!((&case.verdict, case.stake), (&Upshot::Known, Stake::Optional));
+        assert_eq!((&case.verdict, case.stake), (&CaseStatus::Known, Stake::Optional));
         assert_eq!(case.notes[..2], [CaseNote::Warning(warning), CaseNote::NoPass("d".into())]);
         assert_eq!((case.operations(), case.spec()), (Some(3), Some("queue")));
     }

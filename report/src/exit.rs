@@ -1,6 +1,6 @@
 //! The exit code, as a function of results.
 
-use crate::{Kind, ProblemKind, Record, Totals};
+use crate::{ProblemKind, Record, Totals, VerdictKind};
 use serde::{Deserialize, Serialize};
 
 /// Why a check that a signal has stopped is no pass.
@@ -86,14 +86,14 @@ impl Tally {
             if record.is_left_open {
                 tally.left_open += 1;
             } else {
-                tally.tolerated += usize::from(record.tolerated && record.verdict == Kind::Unknown);
+                tally.tolerated += usize::from(record.tolerated && record.verdict == VerdictKind::Unknown);
             }
 
-            if record.verdict == Kind::Violated && record.known.is_some() {
+            if record.verdict == VerdictKind::Violated && record.known.is_some() {
                 tally.totals.violated -= 1;
                 tally.totals.known += 1;
             } else {
-                tally.fails |= is_required && record.verdict == Kind::Violated;
+                tally.fails |= is_required && record.verdict == VerdictKind::Violated;
             }
             for problem in &record.problems {
                 tally.unfit |= problem.kind == ProblemKind::Inapplicable;
@@ -212,8 +212,8 @@ impl Totals {
         let is_untested = record.lacks_test() && !record.vacuous && !record.is_optional;
         let Some(exit) = of_problems.min().or(is_untested.then_some(Exit::Empty)) else { return };
         match record.verdict() {
-            (Kind::Consistent, true) => self.vacuous -= 1,
-            (Kind::Consistent, false) => self.consistent -= 1,
+            (VerdictKind::Consistent, true) => self.vacuous -= 1,
+            (VerdictKind::Consistent, false) => self.consistent -= 1,
             _ => return,
         }
 

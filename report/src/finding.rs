@@ -8,7 +8,7 @@ use tribunal_history::history::History;
 
 /// The parts of a bug report, as plain text.
 #[derive(Clone, Default, Serialize, Deserialize, Debug)]
-pub(crate) struct Finding {
+pub(crate) struct BugReport {
     /// The name of the anomaly.
     pub(crate) anomaly: Option<String>,
     /// The cycle, or else the diagram; the operations; further sentences.
@@ -17,7 +17,7 @@ pub(crate) struct Finding {
     pub(crate) examples: String,
 }
 
-impl Finding {
+impl BugReport {
     pub(crate) fn of(history: &History, explanation: &Explanation, examples: &[String], look: &Look) -> Self {
         let evidence =
             cycle_text(history, explanation, look).unwrap_or_else(|| evidence(history, explanation, look));

@@ -8,8 +8,8 @@
 
 use super::case::{Case, Status};
 use super::notation::count;
+use crate::case_status::{CaseNote, CaseStatus};
 use crate::text::{clean, clean_lines};
-use crate::upshot::{CaseNote, Upshot};
 use crate::warning::{Warning, WarningKind};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -60,7 +60,7 @@ impl Annotations {
             Status::Passed | Status::Aside if has_new_warning => 1,
             Status::Passed | Status::Aside => return String::new(),
             Status::Failed | Status::Skipped => 0,
-            Status::Errored if case.verdict == Upshot::Unknown => 2,
+            Status::Errored if case.verdict == CaseStatus::Unknown => 2,
             Status::Errored => 1,
         };
         let (kind, kept) =
@@ -174,7 +174,7 @@ fn warnings(case: &Case) -> Vec<String> {
 fn message(case: &Case) -> String {
     let mut parts = warnings(case);
     if !case.message.is_empty() {
-        let is_good = case.status == Status::Passed || case.verdict == Upshot::NoPass;
+        let is_good = case.status == Status::Passed || case.verdict == CaseStatus::NoPass;
         parts.insert(if is_good { parts.len() } else { 0 }, case.message.clone());
     }
     parts.join("; ")

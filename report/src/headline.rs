@@ -3,8 +3,8 @@
 //! A headline takes its exit code from the [`Tally`] that also ends the program, so the two cannot disagree.
 //! The terminal, Markdown and HTML all open with the [`lead`] of a history, and say no more of its reason.
 
-use crate::upshot::Upshot;
-use crate::{Exit, Outcome, ProblemKind, Record, Tally};
+use crate::case_status::CaseStatus;
+use crate::{CheckResult, Exit, ProblemKind, Record, Tally};
 use serde::{Deserialize, Serialize};
 use tribunal_base::limits::Stop;
 use tribunal_history::model::{Guarantees, Model};
@@ -62,7 +62,7 @@ impl Headline {
     }
 
     /// The answer, where it overrules the verdict.
-    pub(crate) fn answer(&self) -> Option<Upshot> {
+    pub(crate) fn answer(&self) -> Option<CaseStatus> {
         self.overrules.then(|| failure(self.exit, false))
     }
 
@@ -86,8 +86,8 @@ pub fn add_answers(records: &mut [Record], tally: &Tally, unknown_passes: bool) 
 }
 
 /// `inconclusive: REASON` or the like, if the verdict of a history's only result is not its answer.
-pub fn overruled(outcome: &Outcome) -> Option<String> {
-    let headline = Headline::all(&[Record::of(outcome)], &Tally::default(), false).pop()?;
+pub fn overruled(result: &CheckResult) -> Option<String> {
+    let headline = Headline::all(&[Record::of(result)], &Tally::default(), false).pop()?;
     let reasons = headline.reasons.iter().filter_map(|reason| reason.lines().next());
     Some(format!("{}: {}", headline.answer()?.in_terminal(), Vec::from_iter(reasons).join("; ")))
 }
@@ -111,7 +111,7 @@ impl JobFailure {
         Some(Self { exit, is_violated: tally.fails, reason: tally.reason(unknown_passes) })
     }
 
-    pub(crate) fn answer(self) -> Upshot {
+    pub(crate) fn answer(self) -> CaseStatus {
         failure(self.exit, self.is_violated)
     }
 
@@ -127,13 +127,13 @@ impl JobFailure {
 }
 
 /// The answer for an exit code other than 0.
-pub(crate) fn failure(exit: Exit, is_violated: bool) -> Upshot {
+pub(crate) fn failure(exit: Exit, is_violated: bool) -> CaseStatus {
     match exit {
-        Exit::Violated if is_violated => Upshot::Violated,
-        Exit::Violated => Upshot::Failed,
-        Exit::BadInput => Upshot::Error,
-        Exit::Unknown => Upshot::Unknown,
-        Exit::Empty | Exit::Good => Upshot::Inconclusive,
+        Exit::Violated if is_violated => CaseStatus::Violated,
+        Exit::Violated => CaseStatus::Failed,
+        Exit::BadInput => CaseStatus::Error,
+        Exit::Unknown => CaseStatus::Unknown,
+        Exit::Empty | Exit::Good => CaseStatus::Inconclusive,
     }
 }
 

@@ -35,13 +35,13 @@ pub use single::page;
 pub use svg::svg;
 
 use super::case::{Case, Status};
+use super::case_status::{CaseFact, CaseNote, CaseStatus, Stake};
 use super::headline::JobFailure;
 use super::human;
 use super::markdown::fitting;
 use super::matrix::{Matrix, Row};
 use super::notation::{count, grouped};
-use super::upshot::{CaseFact, CaseNote, Stake, Upshot};
-use super::{Outcome, Totals, Warning};
+use super::{CheckResult, Totals, Warning};
 use crate::text::clean_lines;
 use headline::{all_verdicts, colour, gist, gravest, reason};
 use maud::{DOCTYPE, Html, Output, ToHtml, html};
@@ -96,20 +96,20 @@ impl Section {
     /// The section for a history of this run. `history` is absent if it could not be read.
     pub(crate) fn of(
         cases: Vec<Case>,
-        outcomes: &[Outcome],
+        results: &[CheckResult],
         history: Option<&History>,
         overview: &Overview,
     ) -> Self {
         let stand = cases.iter().filter_map(|case| case.lead.as_ref()).all(|lead| !lead.headline.overrules);
         let details = history.map_or(String::new(), |history| {
-            section::details(outcomes, history, &overview.inapplicable, stand).into_string()
+            section::details(results, history, &overview.inapplicable, stand).into_string()
         });
-        let profile = outcomes.iter().any(|outcome| outcome.standing.is_some()).then(String::new);
+        let profile = results.iter().any(|result| result.standing.is_some()).then(String::new);
         // The violations of a profile lie all over the history, so its timeline marks only the one that is unfolded.
         let marked = if profile.is_some() { 1 } else { usize::MAX };
-        let explanations = Vec::from_iter(section::violations(outcomes).iter().take(marked).map(|one| one.1));
+        let explanations = Vec::from_iter(section::violations(results).iter().take(marked).map(|one| one.1));
         let clients = history.filter(|history| !history.is_protocol()).map_or(String::new(), |history| {
-            clients::draw(&explanations, outcomes[0].lines.as_deref(), history, overview).into_string()
+            clients::draw(&explanations, results[0].lines.as_deref(), history, overview).into_string()
         });
         Self { details, profile, clients, ..Self::of_cases(cases) }
     }
@@ -145,7 +145,7 @@ impl Section {
     /// The warnings about its results. A violation needs none.
     fn doubts(&self) -> impl Iterator<Item = &Warning> {
         let cases = self.cases.iter();
-        let doubted = cases.filter(|case| self.profile.is_some() || case.verdict != Upshot::Violated);
+        let doubted = cases.filter(|case| self.profile.is_some() || case.verdict != CaseStatus::Violated);
         doubted.flat_map(|case| &case.warnings)
     }
 
@@ -474,7 +474,7 @@ fn place(case: &Case) -> String {
 
 /// The class of a status, for its colour.
 fn class(case: Option<&Case>) -> &'static str {
-    match case.filter(|case| case.verdict != Upshot::Measured).map(|case| case.status) {
+    match case.filter(|case| case.verdict != CaseStatus::Measured).map(|case| case.status) {
         Some(Status::Passed) => "good",
         Some(Status::Failed) => "bad",
         Some(Status::Errored) => "doubt",
@@ -485,7 +485,7 @@ fn class(case: Option<&Case>) -> &'static str {
 /// A status also has a sign, for readers who cannot see its colour.
 fn sign(case: &Case) -> &'static str {
     match case.status {
-        Status::Passed if case.verdict == Upshot::Measured => "=",
+        Status::Passed if case.verdict == CaseStatus::Measured => "=",
         Status::Passed => "✓",
         Status::Failed => "✗",
         Status::Errored => "?",

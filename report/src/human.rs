@@ -9,9 +9,11 @@ use super::leading::has_locks;
 use super::look::{Look, Role, plain_width, wrap};
 use super::notation::{clip, count, grouped, words};
 use super::record::Named;
-use super::record::{Fault, Kind, Record};
+use super::record::{Fault, Record, VerdictKind};
 use super::timeline::{draw, figure};
-use super::{Answer, Exit, Explanation, NOTHING, Note, Outcome, Problem, ProblemKind, Totals, WarningKind};
+use super::{
+    CheckResult, CheckStatus, Exit, Explanation, NOTHING, Note, Problem, ProblemKind, Totals, WarningKind,
+};
 use crate::note::{WARNING, limit_in_words};
 use crate::stored::{width_of_drawings, without_drawings};
 use crate::text::{clean, clean_lines};
@@ -24,8 +26,8 @@ use tribunal_history::spec::SpecKind;
 use tribunal_protocols::diagram::Diagram;
 
 /// The results of one history in the order in which they are shown, each with its record and its headline.
-pub(crate) fn outcomes(
-    results: &[(&Outcome, &Record, &Headline)],
+pub(crate) fn results(
+    results: &[(&CheckResult, &Record, &Headline)],
     history: Option<&History>,
     look: &Look,
     walks: bool,
@@ -34,15 +36,15 @@ pub(crate) fn outcomes(
     let mut errors = Vec::new();
     let mut text = String::new();
 
-    for &(outcome, record, headline) in results {
+    for &(result, record, headline) in results {
         if repeats_error(record, &mut errors) {
             continue;
         }
         text.push_str(&openings.of_result(record, headline));
         text.push_str(&why_it_passes(record, headline, look));
-        if let (Answer::Violated(_), Some(history)) = (&outcome.answer, history) {
-            text.push_str(&violation(outcome, history, look));
-            let told = outcome.explanation.as_ref().filter(|told| walks && !is_step_by_step(told));
+        if let (CheckStatus::Violated(_), Some(history)) = (&result.status, history) {
+            text.push_str(&violation(result, history, look));
+            let told = result.explanation.as_ref().filter(|told| walks && !is_step_by_step(told));
             text.extend(told.map(|explanation| walk(history, explanation, look)));
         }
         text.push_str(&openings.rest(headline));
@@ -50,7 +52,7 @@ pub(crate) fn outcomes(
 
     let is_drawn = results
         .iter()
-        .filter_map(|(outcome, ..)| outcome.explanation.as_ref()?.figure.as_ref())
+        .filter_map(|(result, ..)| result.explanation.as_ref()?.figure.as_ref())
         .any(|drawn| drawn.left_out == 0);
     if let Some(log) = history.and_then(History::protocol).filter(|_| walks && !is_drawn) {
         text.push_str(&format!("\n{}\n", figure::draw(&Diagram::of(log, &[]), look)));
@@ -89,7 +91,7 @@ pub(crate) fn records(results: &[(&Record, &Headline)], openings: &mut Openings<
         text.push_str(&why_it_passes(record, headline, look));
         if let Some(picture) = record.picture() {
             text.push_str(&stored(&picture, look));
-        } else if let (Kind::Violated, Some(summary)) = (record.verdict, &record.summary) {
+        } else if let (VerdictKind::Violated, Some(summary)) = (record.verdict, &record.summary) {
             let summary = paragraph(&format!("{summary}."), "  ", look, Role::Plain);
             text.push_str(&format!("\n{summary}\n"));
         }
@@ -154,11 +156,11 @@ fn told_note(note: &Note, look: &Look) -> String {
 
 /// Whether it has a data race, if that was asked. Without synchronisation, or without guards for entry, that
 /// goes without saying.
-pub(crate) fn labels(outcome: &Outcome, history: &History) -> Option<String> {
-    let (model, labelling) = (outcome.model, outcome.labelling?);
+pub(crate) fn labels(result: &CheckResult, history: &History) -> Option<String> {
+    let (model, labelling) = (result.model, result.labelling?);
     let is_warning =
         |note: &Note| matches!(note.warning_kind(), Some(WarningKind::DataRace | WarningKind::WrongLock));
-    if !has_locks(history) || outcome.vacuous || outcome.notes.iter().any(is_warning) {
+    if !has_locks(history) || result.vacuous || result.notes.iter().any(is_warning) {
         return None;
     }
 
@@ -276,9 +278,9 @@ fn listing(list: &Listing, look: &Look) -> String {
 }
 
 /// What is wrong.
-pub(crate) fn violation(outcome: &Outcome, history: &History, look: &Look) -> String {
-    let Some(explanation) = &outcome.explanation else { return String::new() };
-    picture(history, explanation, look) + &outcome.examples.concat() + &super::script::paragraph(history)
+pub(crate) fn violation(result: &CheckResult, history: &History, look: &Look) -> String {
+    let Some(explanation) = &result.explanation else { return String::new() };
+    picture(history, explanation, look) + &result.examples.concat() + &super::script::paragraph(history)
 }
 
 /// An explanation for people: a sentence, a picture, where to look, and further sentences.

@@ -1,4 +1,4 @@
-//! From outcomes to one output: each history is rendered on the thread that checked it, and the pieces are joined in
+//! From results to one output: each history is rendered on the thread that checked it, and the pieces are joined in
 //! their order.
 
 mod abridged;
@@ -12,12 +12,12 @@ use super::human::opening::Openings;
 use super::matrix::{Matrix, Row, csv, terminal};
 use super::piece::{Piece, Renderer};
 use super::profile::{AtHand, ProfileStyle, ProfileView};
-use super::record::{Carried, Kind, Named, Record};
-use super::{
-    Exit, Outcome, ReportFormat, Role, Tally, Totals, WarningKind, github, human, json, markdown, profile,
-};
+use super::record::{Carried, Named, Record, VerdictKind};
 #[cfg(feature = "verdict")]
-use super::{Look, Upshot, junit};
+use super::{CaseStatus, Look, junit};
+use super::{
+    CheckResult, Exit, ReportFormat, Role, Tally, Totals, WarningKind, github, human, json, markdown, profile,
+};
 use abridged::Abridger;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
@@ -34,41 +34,41 @@ impl Renderer {
     #[cfg_attr(not(feature = "verdict"), expect(unused_variables, reason = "only the page has an overview"))]
     pub fn render(
         &self,
-        outcomes: &[Outcome],
+        results: &[CheckResult],
         history: Option<&History>,
         tally: &Tally,
         overview: &Overview,
         certificates: Carried,
     ) -> Vec<Piece> {
-        let has_row = self.has_row(outcomes.iter().any(|outcome| outcome.is_optional));
+        let has_row = self.has_row(results.iter().any(|result| result.is_optional));
 
         let needs_records = has_row || self.format.is_for_people();
-        let records = if needs_records { Record::all(outcomes, history) } else { Vec::new() };
+        let records = if needs_records { Record::all(results, history) } else { Vec::new() };
         let headlines = Headline::all(&records, tally, self.unknown_passes);
         let row = has_row.then(|| Row::of(&records, self.unknown_passes));
-        let case = |outcome: &Outcome| Case::of_outcome(outcome, history, self.format, self.unknown_passes);
+        let case = |result: &CheckResult| Case::of_outcome(result, history, self.format, self.unknown_passes);
 
         let pieces = match self.format {
             ReportFormat::Csv => Vec::new(),
             ReportFormat::Human => {
-                let at_hand = history.map(|history| AtHand { outcomes, history });
+                let at_hand = history.map(|history| AtHand { results, history });
                 vec![self.profile(&records, &headlines, row.as_ref(), at_hand).unwrap_or_else(|| {
                     let shown = self.shown(&records, &headlines);
-                    let told = Vec::from_iter(shown.map(|at| (&outcomes[at], &records[at], &headlines[at])));
-                    Piece::Told(human::outcomes(&told, history, &self.look, self.walks), gravest(&records))
+                    let told = Vec::from_iter(shown.map(|at| (&results[at], &records[at], &headlines[at])));
+                    Piece::Told(human::results(&told, history, &self.look, self.walks), gravest(&records))
                 })]
             }
             ReportFormat::Json | ReportFormat::Jsonl => {
-                let results = self.answered(outcomes, history, tally).into_iter().zip(outcomes);
+                let records = self.answered(results, history, tally).into_iter().zip(results);
                 let objects =
-                    results.map(|(record, outcome)| json::object(record, outcome, history, certificates));
+                    records.map(|(record, result)| json::object(record, result, history, certificates));
                 objects.map(Piece::Text).collect()
             }
             ReportFormat::Junit | ReportFormat::Github => {
-                outcomes.iter().map(case).map(Box::new).map(Piece::Case).collect()
+                results.iter().map(case).map(Box::new).map(Piece::Case).collect()
             }
             ReportFormat::Markdown => {
-                let cases = Case::for_people(outcomes.iter().map(case).collect(), &records, &headlines);
+                let cases = Case::for_people(results.iter().map(case).collect(), &records, &headlines);
                 cases.into_iter().map(Box::new).map(Piece::Case).collect()
             }
             #[cfg(not(feature = "verdict"))]
@@ -79,7 +79,7 @@ impl Renderer {
                 let look = Look { color: false, unicode: true, ..self.look };
                 let people = Self { format: ReportFormat::Human, look, ..*self };
                 let of_python = Vec::from_iter(
-                    outcomes.iter().map(|one| one.addressed_to(tribunal_history::advice::Audience::Python)),
+                    results.iter().map(|one| one.addressed_to(tribunal_history::advice::Audience::Python)),
                 );
                 let told = people.render(&of_python, history, tally, overview, certificates).into_iter().map(
                     |piece| match piece {
@@ -87,14 +87,14 @@ impl Renderer {
                         _ => String::new(),
                     },
                 );
-                let records = self.answered(outcomes, history, tally);
-                vec![Piece::Text(json::whole::line(told.collect(), records, outcomes, history, certificates))]
+                let records = self.answered(results, history, tally);
+                vec![Piece::Text(json::whole::line(told.collect(), records, results, history, certificates))]
             }
             #[cfg(feature = "check")]
             ReportFormat::Html => {
                 let cases = records.iter().map(|record| Case::of(record, self.unknown_passes)).collect();
                 let cases = Case::for_people(cases, &records, &headlines);
-                vec![Piece::Section(Box::new(Section::of(cases, outcomes, history, overview)))]
+                vec![Piece::Section(Box::new(Section::of(cases, results, history, overview)))]
             }
         };
         row.map(Box::new).map(Piece::Row).into_iter().chain(pieces).collect()
@@ -155,8 +155,8 @@ impl Renderer {
     }
 
     /// The results of one history, each with what it means for the job.
-    fn answered(&self, outcomes: &[Outcome], history: Option<&History>, tally: &Tally) -> Vec<Record> {
-        let mut records = Record::all(outcomes, history);
+    fn answered(&self, results: &[CheckResult], history: Option<&History>, tally: &Tally) -> Vec<Record> {
+        let mut records = Record::all(results, history);
         add_answers(&mut records, tally, self.unknown_passes);
         records
     }
@@ -176,17 +176,17 @@ impl Renderer {
     }
 
     /// A result as a JSON object, whatever the format: the content of a certificate's file.
-    pub fn object(outcome: &Outcome, history: Option<&History>) -> String {
-        json::object(Record::of(outcome), outcome, history, Carried::All)
+    pub fn object(result: &CheckResult, history: Option<&History>) -> String {
+        json::object(Record::of(result), result, history, Carried::All)
     }
 }
 
 impl Record {
     /// The results of one history, with the words that a report could not find without it.
-    pub fn all(outcomes: &[Outcome], history: Option<&History>) -> Vec<Self> {
-        let records = outcomes.iter().map(|outcome| Self {
-            labelling_text: history.and_then(|history| human::labels(outcome, history)),
-            ..Self::of(outcome)
+    pub fn all(results: &[CheckResult], history: Option<&History>) -> Vec<Self> {
+        let records = results.iter().map(|result| Self {
+            labelling_text: history.and_then(|history| human::labels(result, history)),
+            ..Self::of(result)
         });
         records.collect()
     }
@@ -195,16 +195,16 @@ impl Record {
 /// Whether a result is reported in spite of `--quiet`. With few successes, a pass is worth little more than a
 /// vacuous one.
 fn needs_attention(record: &Record) -> bool {
-    record.verdict() != (Kind::Consistent, false)
+    record.verdict() != (VerdictKind::Consistent, false)
         || !record.problems.is_empty()
         || record.open_warnings().any(|warning| warning.name == WarningKind::FewSuccesses)
 }
 
 /// The worst verdict of a history, with the history's name, if the verdict is serious.
-fn gravest(records: &[Record]) -> Option<(Kind, String)> {
+fn gravest(records: &[Record]) -> Option<(VerdictKind, String)> {
     let news = records.iter().filter(|record| record.known.is_none());
     let worst = news.max_by_key(|record| record.verdict.gravity())?;
-    if worst.verdict.gravity() <= Kind::Consistent.gravity() {
+    if worst.verdict.gravity() <= VerdictKind::Consistent.gravity() {
         return None;
     }
     Some((worst.verdict, worst.history.clone()))
@@ -338,7 +338,7 @@ impl Joiner {
             ReportFormat::Junit => unreachable!("only the program asks for this format"),
             #[cfg(feature = "verdict")]
             ReportFormat::Junit => {
-                let is_explained = self.cases.iter().any(|case| case.verdict == Upshot::NoPass);
+                let is_explained = self.cases.iter().any(|case| case.verdict == CaseStatus::NoPass);
                 self.cases.extend(conclusion.filter(|_| !is_explained).map(Case::of_run));
                 junit::document(&self.cases)
             }

@@ -6,7 +6,7 @@ pub(crate) mod whole;
 
 use super::record::Carried;
 use super::record::{Record, Shown};
-use super::{Answer, Explanation, Outcome};
+use super::{CheckResult, CheckStatus, Explanation};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -110,18 +110,18 @@ fn why(why: &Why) -> &'static str {
 /// One result, without a line end.
 pub(crate) fn object(
     record: Record,
-    outcome: &Outcome,
+    result: &CheckResult,
     history: Option<&History>,
     certificates: Carried,
 ) -> String {
     let object = Object {
         record: Record { advice: record.laid_out_messages(), ..record },
-        explanation: outcome.explanation.as_ref().map(|told| ExplanationObject {
-            shown: super::case::shown(outcome, history),
-            claims: claims::Claims::of(outcome, told, certificates),
+        explanation: result.explanation.as_ref().map(|told| ExplanationObject {
+            shown: super::case::shown(result, history),
+            claims: claims::Claims::of(result, told, certificates),
             ..ExplanationObject::new(told)
         }),
-        certificate: history.and_then(|history| evidence(outcome, history, certificates)),
+        certificate: history.and_then(|history| evidence(result, history, certificates)),
     };
     serde_json::to_string(&object).expect("strings and numbers are JSON")
 }
@@ -129,21 +129,21 @@ pub(crate) fn object(
 /// Bytes of a certificate that is small.
 const SMALL: usize = 4_096;
 
-fn evidence(outcome: &Outcome, history: &History, certificates: Carried) -> Option<Box<RawValue>> {
-    if outcome.standing.is_some_and(|standing| !standing.evident) {
+fn evidence(result: &CheckResult, history: &History, certificates: Carried) -> Option<Box<RawValue>> {
+    if result.standing.is_some_and(|standing| !standing.evident) {
         return None;
     }
-    let json = match (&outcome.answer, certificates) {
+    let json = match (&result.status, certificates) {
         (_, Carried::None) => return None,
-        (Answer::Violated(refutation), Carried::Small) => {
+        (CheckStatus::Violated(refutation), Carried::Small) => {
             Some(certificate::write_refutation(refutation)).filter(|json| json.len() <= SMALL)?
         }
-        (Answer::Violated(refutation), Carried::All) => certificate::write_refutation(refutation),
+        (CheckStatus::Violated(refutation), Carried::All) => certificate::write_refutation(refutation),
         // It names the processes of an encoding, which only plain registers have.
-        (Answer::Consistent(witness @ Witness::Clocked { .. }), Carried::All) => {
+        (CheckStatus::Consistent(witness @ Witness::Clocked { .. }), Carried::All) => {
             certificate::write_witness(as_registers(history).as_ref().unwrap_or(history), witness)
         }
-        (Answer::Consistent(witness), Carried::All) => certificate::write_witness(history, witness),
+        (CheckStatus::Consistent(witness), Carried::All) => certificate::write_witness(history, witness),
         _ => return None,
     };
     Some(RawValue::from_string(json).expect("certificates are JSON"))

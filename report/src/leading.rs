@@ -3,7 +3,7 @@
 use crate::Anomalies;
 use crate::mark::Mark;
 use crate::notation::count;
-use crate::record::{Kind, Record};
+use crate::record::{Record, VerdictKind};
 use crate::relevance::{CORE, Relevance};
 use tribunal_history::history::History;
 use tribunal_history::model::{Model, implied};
@@ -74,7 +74,8 @@ fn entry(record: &Record) -> Option<(Model, Mark)> {
 
 /// Whether headlines and tables show a result: it is required, or its model is a main one and applies.
 pub(crate) fn is_leading(record: &Record) -> bool {
-    !record.is_optional || record.relevance() == Relevance::Main && record.verdict != Kind::Inapplicable
+    !record.is_optional
+        || record.relevance() == Relevance::Main && record.verdict != VerdictKind::Inapplicable
 }
 
 pub fn has_locks(history: &History) -> bool {

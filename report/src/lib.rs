@@ -16,6 +16,7 @@ pub use tribunal_explain::Explanation;
 use tribunal_explain::{self as explain, notation, text};
 
 mod case;
+mod case_status;
 mod exit;
 mod finding;
 mod github;
@@ -33,7 +34,6 @@ mod markdown;
 mod matrix;
 mod nemesis;
 mod note;
-mod outcome;
 mod piece;
 mod problem;
 mod profile;
@@ -41,13 +41,14 @@ pub mod rates;
 mod record;
 mod relevance;
 mod repeat;
+mod result;
 mod script;
 mod severity;
 mod stored;
-mod upshot;
 mod warning;
 
 pub use {
+    case_status::CaseStatus,
     exit::{Exit, INTERRUPTED, Tally},
     github::plain,
     headline::{add_answers, overruled},
@@ -59,17 +60,19 @@ pub use {
     markdown::within_summary,
     notation::{count, short, who},
     note::{Mistake, Note},
-    outcome::{Answer, Machines, NOTHING, Outcome, Reads, ReportFormat, Size, Standing, Totals, VACUOUS},
     piece::{Abridgeable, Piece, Renderer},
     problem::{Problem, ProblemKind},
     profile::ProfileView,
-    record::{Carried, Kind, Record},
+    record::{Carried, Record, VerdictKind},
     relevance::{CORE, ProfileFeatures, Relevance},
+    result::{
+        CheckResult, CheckStatus, Machines, NOTHING, ProfileStanding, Reads, ReportFormat, Size, Totals,
+        VACUOUS,
+    },
     severity::Severity,
     stored::is_warning_of,
     tribunal_history::anomalies::{Anomalies, AnomalyKind, StalenessDistribution, Uncounted},
     tribunal_history::remark::Remark,
-    upshot::Upshot,
     warning::{Warning, WarningKind},
 };
 

@@ -1,9 +1,9 @@
 //! A verdict as a profile shows it to people, and the order in which they want to see the models.
 
 use crate::look::{Look, Role};
-use crate::outcome::{Kind, Outcome};
 use crate::record::Record;
 use crate::relevance::CORE;
+use crate::result::{CheckResult, VerdictKind};
 use serde::{Deserialize, Serialize};
 use tribunal_history::advice::{Phrase, Setting, say};
 use tribunal_history::model::Model;
@@ -66,7 +66,7 @@ pub(crate) enum Mark {
 
 /// What a mark depends on. A fresh result and a stored one both have it.
 struct Facts {
-    verdict: Kind,
+    verdict: VerdictKind,
     /// The model, if nobody has asked for it.
     unasked: Option<Model>,
     is_vacuous: bool,
@@ -90,15 +90,17 @@ impl Mark {
         let is_unbounded = matches!(facts.unasked, Some(Model::KAtomic(None) | Model::DeltaAtomic(None)));
 
         match facts.verdict {
-            Kind::Consistent if facts.is_vacuous => Self::Vacuous,
-            Kind::Consistent if is_unbounded => Self::Measured,
-            Kind::Consistent if facts.is_hardly_tested => Self::HardlyTested,
-            Kind::Consistent => Self::Holds,
-            Kind::Violated if facts.unasked == Some(Model::Strict) && facts.is_news => Self::Incidental,
-            Kind::Violated => Self::Violated,
-            Kind::Unknown => Self::Unknown,
-            Kind::Inapplicable => Self::Inapplicable,
-            Kind::Error => Self::Error,
+            VerdictKind::Consistent if facts.is_vacuous => Self::Vacuous,
+            VerdictKind::Consistent if is_unbounded => Self::Measured,
+            VerdictKind::Consistent if facts.is_hardly_tested => Self::HardlyTested,
+            VerdictKind::Consistent => Self::Holds,
+            VerdictKind::Violated if facts.unasked == Some(Model::Strict) && facts.is_news => {
+                Self::Incidental
+            }
+            VerdictKind::Violated => Self::Violated,
+            VerdictKind::Unknown => Self::Unknown,
+            VerdictKind::Inapplicable => Self::Inapplicable,
+            VerdictKind::Error => Self::Error,
         }
     }
 
@@ -145,15 +147,15 @@ impl Mark {
     }
 }
 
-impl Outcome {
+impl CheckResult {
     pub(crate) fn mark(&self) -> Mark {
         // As in its record, a history without operations has passed nothing.
-        if self.answer.kind() == Kind::Consistent && self.size.operations == 0 {
+        if self.status.kind() == VerdictKind::Consistent && self.size.operations == 0 {
             return Mark::Inapplicable;
         }
 
         Mark::of_facts(&Facts {
-            verdict: self.answer.kind(),
+            verdict: self.status.kind(),
             unasked: self.is_optional.then_some(self.model),
             is_vacuous: self.vacuous,
             is_hardly_tested: self.hardly_tested,

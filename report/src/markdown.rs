@@ -10,10 +10,10 @@ mod matrix;
 mod warnings;
 
 use super::case::{Case, Status};
+use super::case_status::CaseStatus;
 use super::headline::JobFailure;
 use super::matrix::Matrix;
 use super::notation::count;
-use super::upshot::Upshot;
 use bug::{Results, urgency};
 use code::span;
 use std::collections::BTreeSet;
@@ -64,7 +64,7 @@ pub(crate) fn document(
     histories.sort_by_key(|results| (results.worst().status == Status::Passed, urgency(results.worst())));
     let failing = histories.partition_point(|results| results.worst().status != Status::Passed);
     // A known violation passes, but has a report with its reason.
-    let known = histories.iter().filter(|results| results.worst().verdict == Upshot::Known).count();
+    let known = histories.iter().filter(|results| results.worst().verdict == CaseStatus::Known).count();
     let (passed, all) = (histories.len() - failing + known, count(histories.len(), "history"));
     let mut text = heading(&format!("{passed} of {all} passed"));
 

@@ -75,7 +75,7 @@ impl Matrix {
     }
 
     /// The models of some verdicts, each once, with the core models first.
-    fn models(&self, wanted: impl Fn(&row::Verdict) -> bool) -> Vec<&str> {
+    fn models(&self, wanted: impl Fn(&row::ModelCell) -> bool) -> Vec<&str> {
         let mut models = Vec::new();
         for verdict in self.rows.iter().flat_map(|row| &row.verdicts) {
             if wanted(verdict) && !models.contains(&&*verdict.model) {

@@ -5,7 +5,7 @@ use super::case::Case;
 use super::html::Section;
 use super::matrix::Row;
 use super::profile::ProfileView;
-use super::record::Kind;
+use super::record::VerdictKind;
 use super::severity::Severity;
 use super::{Look, ReportFormat};
 use serde::{Deserialize, Serialize};
@@ -42,7 +42,7 @@ pub enum Piece {
     /// Text as it stands.
     Text(String),
     /// For people: the report of a history, and its entry for the last line.
-    Told(String, Option<(Kind, String)>),
+    Told(String, Option<(VerdictKind, String)>),
     /// For people: the pieces of a violated history, which a long report may only name.
     Abridgeable(Abridgeable),
     /// For test reports.

@@ -16,6 +16,7 @@ pub struct Problem {
     source: Option<Message>,
 }
 
+#[doc(hidden)]
 impl Problem {
     pub fn new(kind: ProblemKind, message: impl Into<Message>) -> Self {
         let source = message.into();

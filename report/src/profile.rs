@@ -12,7 +12,7 @@ use super::look::{Look, Role};
 use super::mark::{Mark, OpenModel, incidental, left_open, precedence};
 use super::matrix::{Matrix, Row, terminal};
 use super::record::Record;
-use super::{Anomalies, Answer, Exit, Kind, NOTHING, Outcome};
+use super::{Anomalies, CheckResult, CheckStatus, Exit, NOTHING, VerdictKind};
 use tribunal_explain::{Explanation, Lattice};
 use tribunal_history::history::History;
 use tribunal_history::model::{Guarantees, Model};
@@ -46,16 +46,16 @@ pub(crate) const HINT: &str = "--all shows every model, and --explain draws a vi
 #[derive(Clone, Copy)]
 pub(crate) struct AtHand<'a> {
     /// One for each record.
-    pub(crate) outcomes: &'a [Outcome],
+    pub(crate) results: &'a [CheckResult],
     pub(crate) history: &'a History,
 }
 
 impl AtHand<'_> {
     /// Why the model at this place is violated, with a diagram.
     fn drawn(self, at: usize, look: &Look) -> String {
-        let outcome = &self.outcomes[at];
-        let Some(explanation) = &outcome.explanation else { return String::new() };
-        let why = paragraph(&format!("why not {}:", outcome.model), "  ", look, Role::Plain);
+        let result = &self.results[at];
+        let Some(explanation) = &result.explanation else { return String::new() };
+        let why = paragraph(&format!("why not {}:", result.model), "  ", look, Role::Plain);
         why + &picture(self.history, explanation, look)
     }
 }
@@ -89,11 +89,11 @@ pub(crate) fn human(
     let row = row.cloned().unwrap_or_else(|| Row::of(records, false));
     text += &terminal::counts(&Matrix { rows: vec![row] }, look);
 
-    if shows_all && let Some(AtHand { outcomes, history }) = at_hand {
+    if shows_all && let Some(AtHand { results, history }) = at_hand {
         text = text.trim_end().to_owned() + "\n\n";
-        text.extend(has_lattice.then(|| lattice(outcomes, history, look)));
-        text += &summary(outcomes, records, look);
-        if walks && let Some(at) = first_explained(outcomes) {
+        text.extend(has_lattice.then(|| lattice(results, history, look)));
+        text += &summary(results, records, look);
+        if walks && let Some(at) = first_explained(results) {
             text += &explanation(records, at, drawing, look);
         }
     } else {
@@ -117,9 +117,9 @@ fn explanation(records: &[Record], at: usize, drawing: Option<AtHand<'_>>, look:
 }
 
 /// The place of the first weakest violation that has an explanation.
-fn first_explained(outcomes: &[Outcome]) -> Option<usize> {
-    let weakest = frontier(outcomes, Mark::Violated).find(|outcome| outcome.explanation.is_some())?;
-    outcomes.iter().position(|outcome| outcome.model == weakest.model)
+fn first_explained(results: &[CheckResult]) -> Option<usize> {
+    let weakest = frontier(results, Mark::Violated).find(|result| result.explanation.is_some())?;
+    results.iter().position(|result| result.model == weakest.model)
 }
 
 /// `a.jsonl: profile: fifo holds; causal does not`. If the profile fails, it says that instead, and why.
@@ -159,7 +159,7 @@ pub(crate) fn opening(
 /// Whether a limit has ended a profile before any verdict, so that all its results say the same.
 pub(crate) fn is_stopped(records: &[Record]) -> bool {
     records.iter().any(|record| record.is_optional)
-        && records.iter().all(|record| record.verdict == Kind::Unknown)
+        && records.iter().all(|record| record.verdict == VerdictKind::Unknown)
 }
 
 /// The report of such a profile.
@@ -174,40 +174,40 @@ pub(crate) fn stopped(records: &[Record], headlines: &[Headline], look: &Look) -
 }
 
 /// Every model with its mark, and the legend.
-fn lattice(outcomes: &[Outcome], history: &History, look: &Look) -> String {
-    let levels = outcomes.iter().any(|outcome| matches!(outcome.model, Model::Isolation(_)));
+fn lattice(results: &[CheckResult], history: &History, look: &Look) -> String {
+    let levels = results.iter().any(|result| matches!(result.model, Model::Isolation(_)));
     let mut text = String::new();
 
-    let mark = |model: Model| mark_of(outcomes, model, look);
+    let mark = |model: Model| mark_of(results, model, look);
     let picture = if history.is_protocol() {
         Vec::new()
     } else if levels {
         draw_levels(look, &mark)
     } else {
-        draw(lines(outcomes, history), look, &mark)
+        draw(lines(results, history), look, &mark)
     };
     for line in picture {
         text.push_str(&line);
         text.push('\n');
     }
-    let others = outcomes.iter().filter(|outcome| {
-        !Model::NAMED.contains(&outcome.model) && !matches!(outcome.model, Model::Isolation(_))
+    let others = results.iter().filter(|result| {
+        !Model::NAMED.contains(&result.model) && !matches!(result.model, Model::Isolation(_))
     });
-    for outcome in others {
-        let (mark, role) = mark(outcome.model);
-        text.push_str(&format!("    {}\n", look.paint(role, &format!("{mark} {}", outcome.model))));
+    for result in others {
+        let (mark, role) = mark(result.model);
+        text.push_str(&format!("    {}\n", look.paint(role, &format!("{mark} {}", result.model))));
     }
     text.push('\n');
-    text.push_str(&terminal::legend(outcomes.iter().map(Outcome::mark).collect(), look));
+    text.push_str(&terminal::legend(results.iter().map(CheckResult::mark).collect(), look));
     text
 }
 
 /// Which lines of the picture hold for the history.
-fn lines(outcomes: &[Outcome], history: &History) -> Lines {
+fn lines(results: &[CheckResult], history: &History) -> Lines {
     let lattice = Lattice::of(history);
-    let registers = outcomes.iter().any(|outcome| {
-        !outcome.model.is_one_view()
-            && !matches!(outcome.answer, Answer::Inapplicable { reason: "not registers", .. })
+    let registers = results.iter().any(|result| {
+        !result.model.is_one_view()
+            && !matches!(result.status, CheckStatus::Inapplicable { reason: "not registers", .. })
     });
     Lines {
         sessions: lattice.implies(Model::CausalConvergent, Model::Session(Guarantees::ALL)),
@@ -216,35 +216,35 @@ fn lines(outcomes: &[Outcome], history: &History) -> Lines {
     }
 }
 
-fn mark_of(outcomes: &[Outcome], model: Model, look: &Look) -> (char, Role) {
-    let outcome = outcomes.iter().find(|outcome| outcome.model == model);
-    outcome.map(Outcome::mark).map_or((' ', Role::Plain), |mark| (mark.sign(look), mark.role()))
+fn mark_of(results: &[CheckResult], model: Model, look: &Look) -> (char, Role) {
+    let result = results.iter().find(|result| result.model == model);
+    result.map(CheckResult::mark).map_or((' ', Role::Plain), |mark| (mark.sign(look), mark.role()))
 }
 
 /// The results with a mark, in the order in which people want to see them.
-pub(crate) fn marked(outcomes: &[Outcome], mark: Mark) -> Vec<&Outcome> {
-    let mut marked = Vec::from_iter(outcomes.iter().filter(|outcome| outcome.mark() == mark));
-    marked.sort_by_key(|outcome| (outcome.is_optional, precedence(outcome.model, is_frontier(outcome))));
+pub(crate) fn marked(results: &[CheckResult], mark: Mark) -> Vec<&CheckResult> {
+    let mut marked = Vec::from_iter(results.iter().filter(|result| result.mark() == mark));
+    marked.sort_by_key(|result| (result.is_optional, precedence(result.model, is_frontier(result))));
     marked
 }
 
 /// The strongest models that hold, or the weakest that are violated.
-fn frontier(outcomes: &[Outcome], mark: Mark) -> impl Iterator<Item = &Outcome> {
-    marked(outcomes, mark).into_iter().filter(|outcome| is_frontier(outcome))
+fn frontier(results: &[CheckResult], mark: Mark) -> impl Iterator<Item = &CheckResult> {
+    marked(results, mark).into_iter().filter(|result| is_frontier(result))
 }
 
-fn is_frontier(outcome: &Outcome) -> bool {
-    outcome.standing.is_some_and(|standing| standing.strongest || standing.weakest)
+fn is_frontier(result: &CheckResult) -> bool {
+    result.standing.is_some_and(|standing| standing.strongest || standing.weakest)
 }
 
 /// The explanations of the weakest violated models, each once, with the names of the models that share it.
-fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
+fn weakest_violations(results: &[CheckResult]) -> Vec<(String, &Explanation)> {
     let mut violations: Vec<(String, &Explanation)> = Vec::new();
-    for outcome in frontier(outcomes, Mark::Violated) {
-        let Some(explanation) = &outcome.explanation else { continue };
+    for result in frontier(results, Mark::Violated) {
+        let Some(explanation) = &result.explanation else { continue };
         match violations.iter_mut().find(|(_, earlier)| earlier.summary == explanation.summary) {
-            Some((models, _)) => *models += &format!(", {}", outcome.model),
-            None => violations.push((outcome.model.to_string(), explanation)),
+            Some((models, _)) => *models += &format!(", {}", result.model),
+            None => violations.push((result.model.to_string(), explanation)),
         }
     }
     violations
@@ -253,8 +253,8 @@ fn weakest_violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
 /// A sentence about a profile, with its depth and what it is.
 pub(crate) type Remark = (usize, Role, String);
 
-fn summary(outcomes: &[Outcome], records: &[Record], look: &Look) -> String {
-    let mut text: String = remarks(outcomes)
+fn summary(results: &[CheckResult], records: &[Record], look: &Look) -> String {
+    let mut text: String = remarks(results)
         .iter()
         .map(|(depth, role, remark)| paragraph(remark, &"  ".repeat(1 + depth), look, *role))
         .collect();
@@ -264,30 +264,30 @@ fn summary(outcomes: &[Outcome], records: &[Record], look: &Look) -> String {
 }
 
 /// The remark on those of the results that ran out of their budget.
-fn open_models(outcomes: &[Outcome]) -> Option<String> {
-    let open = outcomes.iter().filter(|outcome| outcome.is_left_open).map(Record::of);
+fn open_models(results: &[CheckResult]) -> Option<String> {
+    let open = results.iter().filter(|result| result.is_left_open).map(Record::of);
     left_open(open.filter_map(|record| OpenModel::of(&record)))
 }
 
-fn counts(outcomes: &[Outcome]) -> impl Iterator<Item = &Anomalies> {
-    outcomes.iter().filter_map(|outcome| outcome.anomalies.as_deref())
+fn counts(results: &[CheckResult]) -> impl Iterator<Item = &Anomalies> {
+    results.iter().filter_map(|result| result.anomalies.as_deref())
 }
 
 /// The strongest models that hold, the weakest that break and why, how stale reads are, and the models that are unknown or do not
 /// apply.
-pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
+pub(crate) fn remarks(results: &[CheckResult]) -> Vec<Remark> {
     let mut remarks: Vec<Remark> = Vec::new();
     let mut say = |remark: String, depth: usize, role: Role| remarks.push((depth, role, remark));
-    let those = |wanted: &dyn Fn(&Outcome) -> bool| -> Vec<String> {
-        outcomes.iter().filter(|outcome| wanted(outcome)).map(|outcome| outcome.model.to_string()).collect()
+    let those = |wanted: &dyn Fn(&CheckResult) -> bool| -> Vec<String> {
+        results.iter().filter(|result| wanted(result)).map(|result| result.model.to_string()).collect()
     };
     // A model that allows the reads which are counted against it gets a remark of its own.
-    let is_lenient = |outcome: &Outcome| {
-        outcome.answer.kind() == Kind::Consistent && is_counted(outcome.model, counts(outcomes))
+    let is_lenient = |result: &CheckResult| {
+        result.status.kind() == VerdictKind::Consistent && is_counted(result.model, counts(results))
     };
     let names = |mark| {
-        let named = frontier(outcomes, mark).filter(|outcome| !is_lenient(outcome));
-        named.map(|outcome| outcome.model.to_string())
+        let named = frontier(results, mark).filter(|result| !is_lenient(result));
+        named.map(|result| result.model.to_string())
     };
     let strongest = Vec::from_iter(names(Mark::Holds).chain(names(Mark::HardlyTested)));
     let weakest = Vec::from_iter(names(Mark::Violated));
@@ -300,7 +300,7 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     }
 
     let mut previous: &[_] = &[];
-    for (models, explanation) in weakest_violations(outcomes) {
+    for (models, explanation) in weakest_violations(results) {
         let is_repeated = explanation.complete && !previous.is_empty() && explanation.operations == previous;
         let remark = if [&explanation.guarantee, &explanation.anomaly]
             .into_iter()
@@ -326,44 +326,44 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
             Role::Doubt,
         );
     }
-    let hardly_tested = those(&|outcome| outcome.hardly_tested);
+    let hardly_tested = those(&|result| result.hardly_tested);
     if !hardly_tested.is_empty() {
-        let models = if marked(outcomes, Mark::Holds).is_empty() {
+        let models = if marked(results, Mark::Holds).is_empty() {
             "all models that hold".into()
         } else {
             hardly_tested.join(", ")
         };
         say(format!("hardly tested: {models}"), 0, Role::Doubt);
     }
-    let vacuous = those(&|outcome| outcome.vacuous);
+    let vacuous = those(&|result| result.vacuous);
     // If all are, the headline says so.
-    if !vacuous.is_empty() && outcomes.iter().any(Outcome::is_telling) {
+    if !vacuous.is_empty() && results.iter().any(CheckResult::is_telling) {
         say(
             format!("vacuous, because no result could have been wrong: {}", vacuous.join(", ")),
             0,
             Role::Faint,
         );
     }
-    let telling = outcomes.iter().filter(|outcome| outcome.is_telling());
-    let bounds: Vec<String> = telling.filter_map(|outcome| Record::of(outcome).bound()).collect();
+    let telling = results.iter().filter(|result| result.is_telling());
+    let bounds: Vec<String> = telling.filter_map(|result| Record::of(result).bound()).collect();
     if !bounds.is_empty() {
         say(format!("least bounds of k-atomic and delta-atomic: {}", bounds.join(", ")), 0, Role::Plain);
     }
-    if let Some(remark) = open_models(outcomes) {
+    if let Some(remark) = open_models(results) {
         say(remark, 0, Role::Doubt);
     }
-    for outcome in outcomes.iter().filter(|outcome| !outcome.is_left_open) {
-        if let Answer::Unknown { reason, progress } = &outcome.answer {
+    for result in results.iter().filter(|result| !result.is_left_open) {
+        if let CheckStatus::Unknown { reason, progress } = &result.status {
             let progress = if progress.is_empty() { String::new() } else { format!("; {progress}") };
-            say(format!("{}: {}{progress}", outcome.model, told(reason)), 0, Role::Doubt);
+            say(format!("{}: {}{progress}", result.model, told(reason)), 0, Role::Doubt);
         }
     }
-    if let Some(strict) = outcomes.iter().find(|outcome| outcome.is_incidental()) {
+    if let Some(strict) = results.iter().find(|result| result.is_incidental()) {
         say(incidental().text(strict.audience), 0, Role::Faint);
     }
     let mut reasons: Vec<&str> = Vec::new();
-    for outcome in outcomes {
-        if let Answer::Inapplicable { reason, .. } = &outcome.answer
+    for result in results {
+        if let CheckStatus::Inapplicable { reason, .. } = &result.status
             && !reasons.contains(reason)
         {
             reasons.push(reason);
@@ -371,7 +371,7 @@ pub(crate) fn remarks(outcomes: &[Outcome]) -> Vec<Remark> {
     }
     for reason in reasons {
         let models = those(
-            &|outcome| matches!(outcome.answer, Answer::Inapplicable { reason: other, .. } if other == reason),
+            &|result| matches!(result.status, CheckStatus::Inapplicable { reason: other, .. } if other == reason),
         );
         let why = match reason {
             "no times" => "the history has no times",

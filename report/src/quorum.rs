@@ -21,7 +21,7 @@ pub const OWN_TERMS: &str =
 pub const SIGNED_DATA: &str = "safe if writers sign their data: --protocol byzantine-dissemination";
 
 /// All results for one configuration.
-pub struct Outcome {
+pub struct QuorumResult {
     pub system: QuorumSystem,
     pub judgement: Judgement,
     /// If it is unsafe: the sentence about a protocol under which it is safe.
@@ -48,7 +48,7 @@ pub struct Outcome {
     pub listings: [Option<Result<Listing, Stopped>>; 2],
 }
 
-impl Outcome {
+impl QuorumResult {
     pub fn exit(&self) -> Exit {
         let met = || self.requirements.iter().map(|requirement| requirement.met);
         match self.judgement.verdict {

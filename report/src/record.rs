@@ -1,8 +1,10 @@
 //! A result without its evidence. Every output format reports this for a history and a model, whether it was found in this run or
 //! read from the results of another.
 
-pub use super::outcome::Kind;
-use super::{Answer, Machines, NOTHING, Note, Outcome, Problem, ProblemKind, Reads, Upshot, VACUOUS};
+pub use super::result::VerdictKind;
+use super::{
+    CaseStatus, CheckResult, CheckStatus, Machines, NOTHING, Note, Problem, ProblemKind, Reads, VACUOUS,
+};
 use super::{Warning, WarningKind};
 use crate::relevance::{ProfileFeatures, Relevance};
 use crate::stored;
@@ -25,10 +27,10 @@ pub struct Record {
     pub model: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub spec: Option<String>,
-    /// See [`Outcome::type_name`]. Programs get the data type that a certificate is about.
+    /// See [`CheckResult::type_name`]. Programs get the data type that a certificate is about.
     #[serde(skip)]
     pub(crate) type_name: Option<&'static str>,
-    pub verdict: Kind,
+    pub verdict: VerdictKind,
     /// What it means for the job: see [`add_answers`](crate::add_answers). That follows from the options of
     /// the job, so it is never read back.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
@@ -68,7 +70,7 @@ pub struct Record {
     /// In a profile, unless an error or a limit came before its verdicts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relevance: Option<Relevance>,
-    /// See [`Outcome::is_optional`]. It follows from the options of a run, and is not stored.
+    /// See [`CheckResult::is_optional`]. It follows from the options of a run, and is not stored.
     #[serde(skip)]
     pub is_optional: bool,
     /// For `eventual`: how long after the last write a read must start to be final.
@@ -127,10 +129,10 @@ pub struct Record {
     /// Only reports for people have such a result, so it is never stored.
     #[serde(skip)]
     pub(crate) is_left_open: bool,
-    /// See [`Outcome::least_bound`]. Programs have it in the summary.
+    /// See [`CheckResult::least_bound`]. Programs have it in the summary.
     #[serde(skip)]
     pub(crate) least_bound: Option<LeastBound>,
-    /// See [`Outcome::options`]. Only a shard stores them, once for all its results.
+    /// See [`CheckResult::options`]. Only a shard stores them, once for all its results.
     #[serde(skip)]
     pub options: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -141,7 +143,7 @@ pub struct Record {
     /// Why it passes, if that was asked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) justification: Option<Justification>,
-    /// The JSON object gets it from the outcome, with much else.
+    /// The JSON object gets it from the result, with much else.
     #[serde(default, skip_serializing)]
     pub(crate) explanation: Option<Shown>,
 }
@@ -225,8 +227,8 @@ impl Record {
 
     /// Without operations there was nothing to check, although earlier versions, and streams that end at once, report consistent.
     pub fn without_pretence(mut self) -> Self {
-        if self.verdict == Kind::Consistent && self.operations == 0 {
-            self.verdict = Kind::Inapplicable;
+        if self.verdict == VerdictKind::Consistent && self.operations == 0 {
+            self.verdict = VerdictKind::Inapplicable;
             self.reason = Some(NOTHING.into());
             self.summary = Some("the history has no operations".into());
             self.vacuous = false;
@@ -285,13 +287,14 @@ impl Record {
 
     /// Whether it has a warning that nothing was tested, which the user has not accepted.
     pub(crate) fn lacks_test(&self) -> bool {
-        self.verdict != Kind::Violated && self.open_warnings().any(|warning| warning.name.is_lack_of_test())
+        self.verdict != VerdictKind::Violated
+            && self.open_warnings().any(|warning| warning.name.is_lack_of_test())
     }
 
     /// In a profile: whether it is a violation that tells something about the store. Nearly every run
     /// violates `strict`.
     pub fn shows_that_run_could_fail(&self) -> bool {
-        self.is_optional && self.verdict == Kind::Violated && self.model != Model::Strict.name()
+        self.is_optional && self.verdict == VerdictKind::Violated && self.model != Model::Strict.name()
     }
 
     /// Whether it is vacuous, and the user has accepted that. An empty history never makes a job pass.
@@ -303,7 +306,7 @@ impl Record {
     /// Why it is no pass if it could not have been wrong.
     pub fn problem_if_vacuous(&self) -> Problem {
         let message = if self.has_nothing_to_check() {
-            format!("{}: {}", Upshot::Empty, self.summary.as_deref().unwrap_or("no result was recorded"))
+            format!("{}: {}", CaseStatus::Empty, self.summary.as_deref().unwrap_or("no result was recorded"))
         } else {
             "no result could have been wrong".into()
         };
@@ -338,7 +341,7 @@ impl Record {
             return;
         }
 
-        let applicable = profile.iter().filter(|record| record.verdict != Kind::Inapplicable);
+        let applicable = profile.iter().filter(|record| record.verdict != VerdictKind::Inapplicable);
         let applicable = Vec::from_iter(applicable.filter_map(|record| record.model.parse().ok()));
         let features = ProfileFeatures::of(&applicable, true);
         for record in profile {
@@ -357,53 +360,54 @@ impl Record {
     }
 
     /// The verdict, and whether it is vacuous.
-    pub fn verdict(&self) -> (Kind, bool) {
+    pub fn verdict(&self) -> (VerdictKind, bool) {
         (self.verdict, self.vacuous)
     }
 
     /// Whether the check covered something that could have been wrong, even if it reached no verdict.
     pub fn is_telling(&self) -> bool {
-        matches!(self.verdict, Kind::Consistent | Kind::Violated | Kind::Unknown) && !self.vacuous
+        matches!(self.verdict, VerdictKind::Consistent | VerdictKind::Violated | VerdictKind::Unknown)
+            && !self.vacuous
     }
 
     /// Whether a signal, or the caller of the library, has left it without a verdict.
     pub fn is_interrupted(&self) -> bool {
-        self.verdict == Kind::Unknown && self.limit() == Some(Stop::Interrupted)
+        self.verdict == VerdictKind::Unknown && self.limit() == Some(Stop::Interrupted)
     }
 
-    /// What an outcome says.
-    pub fn of(outcome: &Outcome) -> Self {
-        let error = match &outcome.answer {
-            Answer::Error { message, line, column } => Some(Fault {
+    /// What a result says.
+    pub fn of(result: &CheckResult) -> Self {
+        let error = match &result.status {
+            CheckStatus::Error { message, line, column } => Some(Fault {
                 message: message.clone(),
                 line: Some(*line).filter(|&line| line > 0),
                 column: Some(*column).filter(|&column| column > 0),
             }),
             _ => None,
         };
-        let standing = outcome.standing.unwrap_or_default();
+        let standing = result.standing.unwrap_or_default();
         let mut record = Self {
-            history: outcome.history.clone(),
-            model: outcome.model.to_string(),
-            spec: outcome.spec.map(SpecKind::name).map(str::to_owned),
-            type_name: outcome.type_name,
-            verdict: outcome.answer.kind(),
+            history: result.history.clone(),
+            model: result.model.to_string(),
+            spec: result.spec.map(SpecKind::name).map(str::to_owned),
+            type_name: result.type_name,
+            verdict: result.status.kind(),
             answer: None,
             exit_code: None,
-            operations: outcome.size.operations,
-            processes: outcome.size.processes,
-            keys: outcome.size.keys,
-            method: outcome.method.map(str::to_owned),
-            elapsed_ms: (outcome.elapsed.as_secs_f64() * 1e6).round() / 1e3,
+            operations: result.size.operations,
+            processes: result.size.processes,
+            keys: result.size.keys,
+            method: result.method.map(str::to_owned),
+            elapsed_ms: (result.elapsed.as_secs_f64() * 1e6).round() / 1e3,
             tribunal: 1,
-            succeeded: outcome.succeeded.filter(|&succeeded| {
-                outcome.answer.kind() == Kind::Consistent && succeeded < outcome.size.operations
+            succeeded: result.succeeded.filter(|&succeeded| {
+                result.status.kind() == VerdictKind::Consistent && succeeded < result.size.operations
             }),
-            reads: outcome.checked_reads(),
-            anomalies: outcome.anomalies.clone(),
-            machines: outcome.machines.clone(),
-            reason: match &outcome.answer {
-                Answer::Unknown { reason, .. } | Answer::Inapplicable { reason, .. } => {
+            reads: result.checked_reads(),
+            anomalies: result.anomalies.clone(),
+            machines: result.machines.clone(),
+            reason: match &result.status {
+                CheckStatus::Unknown { reason, .. } | CheckStatus::Inapplicable { reason, .. } => {
                     Some((*reason).to_owned())
                 }
                 _ => None,
@@ -411,55 +415,55 @@ impl Record {
             because: standing.because.map(|model| model.to_string()),
             strongest: standing.strongest,
             weakest: standing.weakest,
-            relevance: outcome.relevance(),
-            is_optional: outcome.is_optional,
-            settle: Some(outcome.settle).filter(|&settle| settle != 0 && outcome.model == Model::Eventual),
-            bound: outcome.bound,
-            ticks_per_second: outcome.ticks_per_second,
-            k: match outcome.staleness {
+            relevance: result.relevance(),
+            is_optional: result.is_optional,
+            settle: Some(result.settle).filter(|&settle| settle != 0 && result.model == Model::Eventual),
+            bound: result.bound,
+            ticks_per_second: result.ticks_per_second,
+            k: match result.staleness {
                 Some(Staleness::Versions(k)) => Some(k),
                 _ => None,
             },
-            delta: match outcome.staleness {
+            delta: match result.staleness {
                 Some(Staleness::Time(delta)) => Some(delta),
                 _ => None,
             },
-            delta_text: match outcome.staleness {
+            delta_text: match result.staleness {
                 Some(Staleness::Time(delta))
-                    if !outcome.clock.is_integers() || outcome.ticks_per_second.is_some() =>
+                    if !result.clock.is_integers() || result.ticks_per_second.is_some() =>
                 {
                     i64::try_from(delta)
                         .ok()
-                        .map(|delta| outcome.clock.duration_at(outcome.ticks_per_second, delta))
+                        .map(|delta| result.clock.duration_at(result.ticks_per_second, delta))
                 }
                 _ => None,
             },
-            missing: outcome.missing.iter().take(MISSING).map(gap).collect(),
-            summary: summary(outcome),
-            vacuous: outcome.vacuous,
-            hardly_tested: outcome.hardly_tested,
-            properly_labelled: outcome.labelling.map(|labelling| labelling == Labelling::Proper),
-            race: match outcome.labelling {
+            missing: result.missing.iter().take(MISSING).map(gap).collect(),
+            summary: summary(result),
+            vacuous: result.vacuous,
+            hardly_tested: result.hardly_tested,
+            properly_labelled: result.labelling.map(|labelling| labelling == Labelling::Proper),
+            race: match result.labelling {
                 Some(Labelling::Race(a, b) | Labelling::Unpublished(a, b)) => Some([a.0, b.0]),
                 _ => None,
             },
             labelling_text: None,
-            notes: outcome.notes.clone(),
+            notes: result.notes.clone(),
             warnings: Vec::new(),
-            problems: outcome.problems.clone(),
-            known: outcome.known.clone(),
-            tolerated: outcome.tolerated,
-            is_left_open: outcome.is_left_open,
-            least_bound: outcome.least_bound,
-            options: Some(outcome.options.clone()),
-            justification: outcome.justification.clone(),
+            problems: result.problems.clone(),
+            known: result.known.clone(),
+            tolerated: result.tolerated,
+            is_left_open: result.is_left_open,
+            least_bound: result.least_bound,
+            options: Some(result.options.clone()),
+            justification: result.justification.clone(),
             error,
             advice: Vec::new(),
-            explanation: outcome.explanation.as_ref().map(Shown::of),
+            explanation: result.explanation.as_ref().map(Shown::of),
         }
         .without_pretence();
 
-        record.list_warnings(&outcome.allowed);
+        record.list_warnings(&result.allowed);
         record
     }
 }
@@ -469,15 +473,15 @@ fn gap(missing: &Missing) -> Gap {
     Gap { operation: change.0, read: read.0, time, lost }
 }
 
-fn summary(outcome: &Outcome) -> Option<String> {
-    match &outcome.answer {
-        Answer::Violated(_) => Some(match &outcome.explanation {
+fn summary(result: &CheckResult) -> Option<String> {
+    match &result.status {
+        CheckStatus::Violated(_) => Some(match &result.explanation {
             Some(explanation) => explanation.summary.clone(),
-            None => format!("{} is violated", outcome.model),
+            None => format!("{} is violated", result.model),
         }),
-        Answer::Unknown { progress, .. } if !progress.is_empty() => Some(progress.clone()),
-        Answer::Inapplicable { message, .. } => Some(message.to_string()),
-        Answer::Consistent(_) if outcome.vacuous => Some(VACUOUS.to_owned()),
+        CheckStatus::Unknown { progress, .. } if !progress.is_empty() => Some(progress.clone()),
+        CheckStatus::Inapplicable { message, .. } => Some(message.to_string()),
+        CheckStatus::Consistent(_) if result.vacuous => Some(VACUOUS.to_owned()),
         _ => None,
     }
 }
@@ -495,7 +499,7 @@ pub enum Carried {
 #[derive(Default, Debug)]
 pub(crate) struct Named {
     /// The worst kind of verdict so far.
-    pub(crate) kind: Option<Kind>,
+    pub(crate) kind: Option<VerdictKind>,
     pub(crate) names: Vec<String>,
     /// How many more there are.
     pub(crate) more: usize,
@@ -505,8 +509,8 @@ pub(crate) struct Named {
 const NAMED: usize = 5;
 
 impl Named {
-    pub(crate) fn add(&mut self, kind: Kind, name: String) {
-        let gravity = self.kind.map_or(0, Kind::gravity);
+    pub(crate) fn add(&mut self, kind: VerdictKind, name: String) {
+        let gravity = self.kind.map_or(0, VerdictKind::gravity);
         if kind.gravity() > gravity {
             *self = Self { kind: Some(kind), names: vec![name], more: 0 };
         } else if kind.gravity() == gravity && self.names.len() < NAMED {

@@ -19,7 +19,7 @@ impl RepeatCommand {
     /// The profile that gave these results.
     #[cfg(feature = "check")]
     pub(crate) fn profile(cases: &[Case]) -> Option<Self> {
-        let required = models(cases.iter().filter(|case| case.stake == crate::upshot::Stake::Required));
+        let required = models(cases.iter().filter(|case| case.stake == crate::case_status::Stake::Required));
         let command = ["profile", "--require", &required];
         Some(Self::of(cases.first()?, if required.is_empty() { &command[..1] } else { &command }))
     }

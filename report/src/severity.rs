@@ -1,6 +1,6 @@
 //! Whether the violations of a history fail its job.
 
-use crate::record::{Kind, Record};
+use crate::record::{Record, VerdictKind};
 use crate::relevance::Relevance;
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +16,7 @@ pub enum Severity {
 impl Severity {
     /// That of one history's results, if they have a violation that counts.
     pub fn of(records: &[Record]) -> Option<Self> {
-        let violated = records.iter().filter(|record| record.verdict == Kind::Violated);
+        let violated = records.iter().filter(|record| record.verdict == VerdictKind::Violated);
         violated.filter_map(Self::of_violation).min()
     }
 

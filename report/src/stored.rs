@@ -4,9 +4,9 @@
 //! become values here, so that no report has to know whether a result is fresh or stored. Text that is not
 //! understood stays text.
 
+use crate::case_status::{CaseFact, CaseNote, CaseStatus, Stake};
 use crate::look::plain_width;
 use crate::note::{GUESSED, Note, WARNING};
-use crate::upshot::{CaseFact, CaseNote, Stake, Upshot};
 use crate::warning::Warning;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tribunal_base::limits::Stop;
@@ -36,7 +36,7 @@ pub(crate) fn with_remedies(line: &str, advice: &[MessageParts]) -> Option<Messa
     advice.iter().find(is_of_line).map(|parts| Message::stored(line, parts))
 }
 
-impl From<String> for Upshot {
+impl From<String> for CaseStatus {
     fn from(word: String) -> Self {
         let known = [
             Self::Consistent,
@@ -53,7 +53,7 @@ impl From<String> for Upshot {
             Self::Failed,
             Self::Inconclusive,
         ];
-        known.into_iter().find(|upshot| upshot.word() == word).unwrap_or(Self::Other(word))
+        known.into_iter().find(|case_status| case_status.word() == word).unwrap_or(Self::Other(word))
     }
 }
 

@@ -2,10 +2,10 @@
 
 use super::ReportFormat;
 use super::case::{Case, Status};
+use super::case_status::CaseStatus;
 use super::html::Section;
 use super::look::{Look, Role};
 use super::piece::{Piece, Renderer};
-use super::upshot::Upshot;
 use crate::text::clean;
 use serde::Serialize;
 use tribunal_history::model::Model;
@@ -79,10 +79,10 @@ impl Verification {
     /// The case of a certificate.
     fn case(&self) -> Case {
         let (status, verdict) = match self.worth {
-            Worth::Verified => (Status::Passed, Upshot::Other("verified".into())),
-            Worth::Refuted => (Status::Failed, Upshot::Other("refuted".into())),
-            Worth::Unverified => (Status::Errored, Upshot::Other("unverified".into())),
-            Worth::Error => (Status::Errored, Upshot::Error),
+            Worth::Verified => (Status::Passed, CaseStatus::Other("verified".into())),
+            Worth::Refuted => (Status::Failed, CaseStatus::Other("refuted".into())),
+            Worth::Unverified => (Status::Errored, CaseStatus::Other("unverified".into())),
+            Worth::Error => (Status::Errored, CaseStatus::Error),
         };
         let model = self.model.map_or_else(String::new, |model| model.to_string());
         Case::new(&self.history, &model, status, verdict, self.reason.as_deref().unwrap_or_default())

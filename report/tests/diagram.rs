@@ -5,7 +5,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_corpus::{Generate, Violation, generate};
 use tribunal_explain::make::{explain, smallest};
 use tribunal_explain::notation::short;
@@ -26,7 +26,7 @@ fn explained(
     let history = generate(&plan).ok()?.history;
 
     let options = Options { spec: Some(spec), ..Options::default() };
-    let Verdict::Violated(refutation) = check(&history, model, &options).ok()?.verdict else { return None };
+    let Decision::Violated(refutation) = check(&history, model, &options).ok()?.verdict else { return None };
     let part = smallest(&history, model, spec, &refutation, 0, &Limits::default());
     let explanation = explain(&history, model, spec, &refutation, &part);
     Some((history, explanation))

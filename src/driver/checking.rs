@@ -15,7 +15,7 @@ use tribunal_checker::certificate::Witness;
 use tribunal_checker::engine::{Call, CallError};
 use tribunal_checker::engine::{CallFeatures, doubt_partition, with_recording};
 use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// The configurations for each step after which the plain search leaves a run to the engine.
 const CONFIGURATIONS_EACH: usize = 64;
@@ -169,7 +169,7 @@ impl<S: SequentialSpec> Checker<'_, S> {
         let calls = waiting::calls(scenario, run);
         let call =
             |&step: &usize| OpId::from_index(calls.partition_point(|call| call.start < run[step].start));
-        let pass = Verdict::Consistent(Witness::View(order.iter().map(call).collect()));
+        let pass = Decision::Consistent(Witness::View(order.iter().map(call).collect()));
 
         with_recording(self.spec, &calls, &CallFeatures::default(), |recording| {
             doubt_partition(&recording, self.model, &pass, &self.trial.limits)

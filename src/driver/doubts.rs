@@ -1,6 +1,6 @@
 //! The warnings of a whole test. One run is too short to prove much, so a lack counts only if all runs have it.
 
-use tribunal_report::Outcome;
+use tribunal_report::CheckResult;
 use tribunal_report::{Note, WarningKind};
 
 #[derive(Default)]
@@ -18,23 +18,23 @@ pub(super) struct Doubts {
 
 impl Doubts {
     /// Takes in the result of a run that has passed.
-    pub(super) fn add(&mut self, outcome: &Outcome) {
-        let find = |kind| outcome.notes.iter().find(|note| note.warning_kind() == Some(kind)).cloned();
+    pub(super) fn add(&mut self, result: &CheckResult) {
+        let find = |kind| result.notes.iter().find(|note| note.warning_kind() == Some(kind)).cloned();
         let vacuous = || Note::warn(WarningKind::Vacuous, "no result of any run could have been wrong");
 
         match find(WarningKind::Untested) {
             Some(untested) => self.untested = Some(untested),
-            None if outcome.vacuous => _ = self.untested.get_or_insert_with(vacuous),
+            None if result.vacuous => _ = self.untested.get_or_insert_with(vacuous),
             None => self.is_tested = true,
         }
-        self.has_results |= !outcome.vacuous;
+        self.has_results |= !result.vacuous;
         self.of_spec = self.of_spec.take().or_else(|| find(WarningKind::SpecDeclaration));
 
         let is_other = |kind: WarningKind| {
             kind.is_doubt() && !kind.is_lack_of_test() && kind != WarningKind::SpecDeclaration
         };
         if self.other.is_none() {
-            self.other = outcome.notes.iter().find(|note| note.warning_kind().is_some_and(is_other)).cloned();
+            self.other = result.notes.iter().find(|note| note.warning_kind().is_some_and(is_other)).cloned();
         }
     }
 

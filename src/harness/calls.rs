@@ -5,7 +5,7 @@ use crate::Outcome;
 use std::fmt;
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::{Call, CallCrash};
-use tribunal_checker::engine::{Recording, with_recording};
+use tribunal_checker::engine::{CallRecording, with_recording};
 use tribunal_checker::history::OperationLevel;
 use tribunal_checker::spec::SequentialSpec;
 
@@ -55,7 +55,7 @@ impl<S: SequentialSpec> Calls<S> {
     }
 
     /// Gives `work` the calls and their spec without their types.
-    pub(crate) fn erased<T>(&self, spec: &S, work: impl FnOnce(Recording<'_>) -> T) -> T {
+    pub(crate) fn erased<T>(&self, spec: &S, work: impl FnOnce(CallRecording<'_>) -> T) -> T {
         with_recording(spec, &self.calls, &self.context.features, work)
     }
 

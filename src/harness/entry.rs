@@ -4,7 +4,7 @@ use super::context::Context;
 use std::thread;
 use tribunal_base::limits::watched;
 use tribunal_base::threads::on_large_stack;
-use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::CallRecording;
 use tribunal_checker::limits::Limits;
 use tribunal_pipeline::{CallFacts, HistoryReport, INLINE, Pipeline};
 use tribunal_report::Note;
@@ -12,7 +12,7 @@ use tribunal_report::Note;
 /// Results that could have been wrong are counted at least up to `enough_telling`.
 pub(crate) fn report(
     pipeline: Pipeline,
-    recording: &mut Recording<'_>,
+    recording: &mut CallRecording<'_>,
     context: &Context,
     enough_telling: usize,
     limits: &Limits,

@@ -12,14 +12,14 @@ use crate::announce::warn;
 use crate::{Model, SpecKind};
 use tribunal_checker::advice::Audience;
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::CallRecording;
 use tribunal_checker::engine::{CallError, CheckError};
 use tribunal_checker::history::units::Length;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::verdict::{Unknown, Verdict};
+use tribunal_checker::verdict::{Decision, Unknown};
 use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
-use tribunal_report::{Answer, Outcome};
+use tribunal_report::{CheckResult, CheckStatus};
 use tribunal_report::{Note, ProblemKind, WarningKind};
 
 impl Trial {
@@ -52,49 +52,53 @@ impl Trial {
 
     fn examine_erased(
         &self,
-        mut recording: Recording<'_>,
+        mut recording: CallRecording<'_>,
         context: &Context,
         model: Model,
     ) -> Result<(Passed, Vec<Note>), Finding> {
         on_own_thread(recording.calls.len(), || {
-            let (verdict, outcome, telling) = self.verdict(&mut recording, context, model, usize::MAX)?;
+            let (verdict, result, telling) = self.verdict(&mut recording, context, model, usize::MAX)?;
             let census = Census { telling, ..Census::of_recording(&recording) };
 
             let mut lacking = self.require.for_model(model).lacking(&census);
             if self.require.telling > 0 && census.operations > 0 {
-                require_pair(&outcome)?;
-                if outcome.vacuous && (telling != Some(0) || !model.is_one_view()) {
-                    lacking.push(why_vacuous(&outcome));
+                require_pair(&result)?;
+                if result.vacuous && (telling != Some(0) || !model.is_one_view()) {
+                    lacking.push(why_vacuous(&result));
                 }
             }
             if !lacking.is_empty() {
                 return Err(Failure::Vacuous { message: message::vacuous(model, &census, &lacking) }.into());
             }
 
-            self.refuse_doubts(model, &outcome.notes)?;
+            self.refuse_doubts(model, &result.notes)?;
 
-            let notes = outcome.notes.iter().map(Note::labelled).collect();
-            Ok((Passed { verdict, census, notes }, outcome.notes))
+            let notes = result.notes.iter().map(Note::labelled).collect();
+            Ok((Passed { verdict, census, notes }, result.notes))
         })
     }
 
     /// Checks one run of a driver, which need not prove anything by itself.
-    pub(crate) fn examine_run(&self, mut recording: Recording<'_>, model: Model) -> Result<Outcome, Finding> {
-        let (_, outcome, _) = self.verdict(&mut recording, &Context::default(), model, 1)?;
-        match outcome.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
+    pub(crate) fn examine_run(
+        &self,
+        mut recording: CallRecording<'_>,
+        model: Model,
+    ) -> Result<CheckResult, Finding> {
+        let (_, result, _) = self.verdict(&mut recording, &Context::default(), model, 1)?;
+        match result.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
             Some(pair) => Err(Failure::Violated { message: pair.message.clone() }.into()),
-            None => Ok(outcome),
+            None => Ok(result),
         }
     }
 
     /// A verdict that may pass, with its result and the number of telling calls.
     fn verdict(
         &self,
-        recording: &mut Recording<'_>,
+        recording: &mut CallRecording<'_>,
         context: &Context,
         model: Model,
         enough_telling: usize,
-    ) -> Result<(Verdict, Outcome, Option<usize>), Finding> {
+    ) -> Result<(Decision, CheckResult, Option<usize>), Finding> {
         let mut pipeline = Pipeline::new(Question::Models(vec![model]));
         pipeline.witnesses_up_to = Some(usize::MAX);
         pipeline.settle = Length::Ticks(self.settle);
@@ -102,18 +106,20 @@ impl Trial {
         pipeline.warnings.allowed.clone_from(&self.allowed);
         recording.has_sparse_versions = self.sparse_versions;
 
-        let (HistoryReport { history, mut outcomes, .. }, CallFacts { error, stop, telling }) =
+        let (HistoryReport { history, mut results, .. }, CallFacts { error, stop, telling }) =
             report(pipeline, recording, context, enough_telling, &self.limits);
         if let Some(error) = error {
             return Err(Failure::Malformed(error).into());
         }
 
-        let mut outcome = outcomes.swap_remove(0);
-        let verdict = match &mut outcome.answer {
-            Answer::Consistent(witness) => Verdict::Consistent(std::mem::replace(witness, Witness::Omitted)),
+        let mut result = results.swap_remove(0);
+        let verdict = match &mut result.status {
+            CheckStatus::Consistent(witness) => {
+                Decision::Consistent(std::mem::replace(witness, Witness::Omitted))
+            }
             // Only an empty history is inapplicable.
-            Answer::Inapplicable { .. } => Verdict::Consistent(Witness::View(Vec::new())),
-            Answer::Unknown { progress, .. } => {
+            CheckStatus::Inapplicable { .. } => Decision::Consistent(Witness::View(Vec::new())),
+            CheckStatus::Unknown { progress, .. } => {
                 let unknown =
                     Unknown { reason: stop.unwrap_or(Stop::Interrupted), progress: progress.clone() };
                 if !self.allow_unknown {
@@ -122,25 +128,25 @@ impl Trial {
                     }
                     .into());
                 }
-                Verdict::Unknown(unknown)
+                Decision::Unknown(unknown)
             }
-            Answer::Violated(_) => {
-                let (model, explanation) = (outcome.model, outcome.explanation.unwrap_or_default());
+            CheckStatus::Violated(_) => {
+                let (model, explanation) = (result.model, result.explanation.unwrap_or_default());
                 let history = history.expect("only a history can be violated");
                 let mut message =
                     message::violation(recording, &context.annotations, model, &history, &explanation);
-                message += &message::warnings(&outcome.notes, &context.warnings);
+                message += &message::warnings(&result.notes, &context.warnings);
                 let violation = Some(Box::new(Violation { model, history, explanation }));
                 return Err(Finding { failure: Failure::Violated { message }, violation });
             }
-            Answer::Error { message, .. } => {
+            CheckStatus::Error { message, .. } => {
                 return Err(Failure::Malformed(CallError::Check(CheckError::Definition(
                     message.to_string(),
                 )))
                 .into());
             }
         };
-        Ok((verdict, outcome, telling))
+        Ok((verdict, result, telling))
     }
 
     /// Refuses a pass if one of its notes is a doubt that is not allowed.
@@ -165,6 +171,7 @@ impl Trial {
     ///
     /// # Panics
     /// If the history does not pass.
+    #[doc(hidden)]
     #[track_caller]
     pub fn hold<S: SavedSpec>(&self, calls: &Calls<S>, spec: &S, model: Model, place: &Place) -> Passed {
         match self.examine(calls, spec, model) {
@@ -185,27 +192,26 @@ impl Trial {
 }
 
 /// Refuses a pass of guarantees that show nothing without monotonic reads.
-fn require_pair(outcome: &Outcome) -> Result<(), Failure> {
-    let Some(unpaired) = Unpaired::of(outcome.model) else { return Ok(()) };
+fn require_pair(result: &CheckResult) -> Result<(), Failure> {
+    let Some(unpaired) = Unpaired::of(result.model) else { return Ok(()) };
     let mut message =
-        format!("the history is {}, but that proves too little\n\n  {}\n", outcome.model, unpaired.advice());
+        format!("the history is {}, but that proves too little\n\n  {}\n", result.model, unpaired.advice());
 
-    match outcome.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
+    match result.problems.iter().find(|problem| problem.kind == ProblemKind::ViolatedPair) {
         Some(pair) => message += &format!("\n  {}\n", pair.message.replace('\n', "\n  ")),
         // A set without reads is vacuous too, but there the test can do more.
-        None if outcome.vacuous && outcome.spec == Some(SpecKind::Register) => {}
+        None if result.vacuous && result.spec == Some(SpecKind::Register) => {}
         None => return Ok(()),
     }
     Err(Failure::Vacuous { message })
 }
 
-fn why_vacuous(outcome: &Outcome) -> String {
-    if let Some(Note::Unguarded(held)) = outcome.notes.iter().find(|note| matches!(note, Note::Unguarded(_)))
-    {
+fn why_vacuous(result: &CheckResult) -> String {
+    if let Some(Note::Unguarded(held)) = result.notes.iter().find(|note| matches!(note, Note::Unguarded(_))) {
         return format!("no lock guards a key; name the guards with `Trial::guards({held:?})`");
     }
 
-    match outcome.model {
+    match result.model {
         Model::Eventual => {
             "no read is final: none began after every write to its key had ended (let the system rest, and read again)".into()
         }

@@ -4,7 +4,7 @@ use super::context::Annotation;
 use super::statistics::Census;
 use crate::{History, Model, OpId, Outcome};
 use std::fmt::Write as _;
-use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::CallRecording;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::verdict::Unknown;
 use tribunal_explain::{Explanation, call_text};
@@ -18,7 +18,7 @@ const WIDTH: usize = 100;
 
 /// Draws an explanation. `history` has the processes and times of the calls.
 pub(super) fn violation(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     annotations: &[Annotation],
     model: Model,
     history: &History,
@@ -103,12 +103,15 @@ pub(super) fn vacuous(model: Model, census: &Census, lacking: &[String]) -> Stri
 }
 
 /// The shown operations without the ends of leases.
-fn calls_in<'a>(explanation: &'a Explanation, recording: &Recording<'_>) -> impl Iterator<Item = &'a OpId> {
+fn calls_in<'a>(
+    explanation: &'a Explanation,
+    recording: &CallRecording<'_>,
+) -> impl Iterator<Item = &'a OpId> {
     explanation.operations.iter().filter(|op| op.index() < recording.calls.len())
 }
 
 /// Lists the shown calls with their times, and what the wrong ones should have returned. Ends with an empty line.
-fn list(message: &mut String, recording: &Recording<'_>, history: &History, explanation: &Explanation) {
+fn list(message: &mut String, recording: &CallRecording<'_>, history: &History, explanation: &Explanation) {
     for op in calls_in(explanation, recording) {
         let call = &recording.calls[op.index()];
         let (who, start) = (who(history, *op), recording.time(call.start));
@@ -125,7 +128,7 @@ fn list(message: &mut String, recording: &Recording<'_>, history: &History, expl
 }
 
 /// Lists the events around the calls that are shown.
-fn around(message: &mut String, recording: &Recording<'_>, annotations: &[Annotation], shown: &[usize]) {
+fn around(message: &mut String, recording: &CallRecording<'_>, annotations: &[Annotation], shown: &[usize]) {
     let start = shown.iter().map(|&at| recording.time(recording.calls[at].start)).min().unwrap_or(0);
     let end = shown.iter().map(|&at| recording.time(recording.calls[at].end)).max().unwrap_or(i64::MAX);
     for remark in annotations {

@@ -365,7 +365,7 @@ impl<S: SequentialSpec> Pending<'_, S> {
     ///
     /// # Examples
     /// ```
-    /// use tribunal_checker::history::OperationLevel;
+    /// use tribunal::checker::history::OperationLevel;
     /// use tribunal::spec::{Registers, RegistersOp, RegistersRet};
     /// use tribunal::{Check, Model, Recorder};
     ///

@@ -3,7 +3,7 @@
 use super::calls::Calls;
 use crate::Outcome;
 use std::collections::HashSet;
-use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::CallRecording;
 use tribunal_checker::spec::SequentialSpec;
 use tribunal_pipeline::{Concurrency, TimedCall};
 
@@ -147,7 +147,7 @@ impl Census {
         calls.erased(spec, |recording| Self::of_recording(&recording))
     }
 
-    pub(super) fn of_recording(recording: &Recording<'_>) -> Self {
+    pub(super) fn of_recording(recording: &CallRecording<'_>) -> Self {
         let calls = &recording.calls;
         let [ok, failed, unknown] = [Outcome::Ok, Outcome::Fail, Outcome::Info]
             .map(|outcome| calls.iter().filter(|call| call.outcome == outcome).count());

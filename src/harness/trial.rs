@@ -7,7 +7,7 @@ use std::time::Duration;
 use thiserror::Error;
 use tribunal_checker::engine::CallError;
 use tribunal_checker::limits::Limits;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_report::{Note, WarningKind};
 
 /// The default limits. Without them a hard history would hang its test.
@@ -54,7 +54,7 @@ pub struct Trial {
 #[non_exhaustive]
 pub struct Passed {
     /// The verdict: consistent, or unknown where that is allowed.
-    pub verdict: Verdict,
+    pub verdict: Decision,
     /// The counts of the history.
     pub census: Census,
     /// The warnings and remarks of the report, such as that timeouts have split clients. A warning begins with

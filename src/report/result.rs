@@ -4,7 +4,7 @@ use super::{Problem, WarningKind};
 use crate::{History, Model, OpId, SpecKind};
 use std::fmt;
 use tribunal_checker::certificate::{Certificate, Witness};
-use tribunal_report::{Answer, NOTHING, Outcome};
+use tribunal_report::{CheckResult, CheckStatus, NOTHING};
 
 /// Whether a history satisfies a model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,7 +27,7 @@ pub enum Verdict {
 /// The result of one history and one model.
 #[derive(Clone, Copy)]
 pub struct ModelResult<'a> {
-    pub(super) outcome: &'a Outcome,
+    pub(super) result: &'a CheckResult,
     pub(super) history: Option<&'a History>,
 }
 
@@ -35,7 +35,7 @@ impl<'a> ModelResult<'a> {
     /// The name of the history: `PATH`, or `PATH#NAME` in a file of several.
     #[must_use]
     pub fn name(&self) -> &'a str {
-        &self.outcome.history
+        &self.result.history
     }
 
     /// The history, if it could be read. It has the line, the process and the values of each operation of an explanation.
@@ -47,41 +47,43 @@ impl<'a> ModelResult<'a> {
     /// The model.
     #[must_use]
     pub fn model(&self) -> Model {
-        self.outcome.model
+        self.result.model
     }
 
     /// The data type that the history was checked as.
     #[must_use]
     pub fn spec(&self) -> Option<SpecKind> {
-        self.outcome.spec
+        self.result.spec
     }
 
     /// The verdict. A consistent history may still have [`problems`](Self::problems).
     #[must_use]
     pub fn verdict(&self) -> Verdict {
-        match self.outcome.answer {
-            Answer::Consistent(_) if !self.outcome.vacuous => Verdict::Consistent,
-            Answer::Consistent(_) | Answer::Inapplicable { reason: NOTHING, .. } => Verdict::Vacuous,
-            Answer::Inapplicable { .. } => Verdict::Inapplicable,
-            Answer::Violated(_) => Verdict::Violated,
-            Answer::Unknown { .. } => Verdict::Unknown,
-            Answer::Error { .. } => Verdict::Error,
+        match self.result.status {
+            CheckStatus::Consistent(_) if !self.result.vacuous => Verdict::Consistent,
+            CheckStatus::Consistent(_) | CheckStatus::Inapplicable { reason: NOTHING, .. } => {
+                Verdict::Vacuous
+            }
+            CheckStatus::Inapplicable { .. } => Verdict::Inapplicable,
+            CheckStatus::Violated(_) => Verdict::Violated,
+            CheckStatus::Unknown { .. } => Verdict::Unknown,
+            CheckStatus::Error { .. } => Verdict::Error,
         }
     }
 
     /// In a profile: whether the model holds, and no other one that holds implies it.
     #[must_use]
     pub fn is_strongest(&self) -> bool {
-        self.outcome.standing.is_some_and(|standing| standing.strongest)
+        self.result.standing.is_some_and(|standing| standing.strongest)
     }
 
     /// The message of an error, why a model does not apply, or the limit of an unknown verdict, such as `timeout`, `memory` or `interrupted`.
     #[must_use]
     pub fn reason(&self) -> Option<&'a str> {
-        match &self.outcome.answer {
-            Answer::Error { message, .. } => Some(message),
-            Answer::Inapplicable { reason, message } if *reason != NOTHING => Some(message),
-            Answer::Unknown { reason, .. } => Some(reason),
+        match &self.result.status {
+            CheckStatus::Error { message, .. } => Some(message),
+            CheckStatus::Inapplicable { reason, message } if *reason != NOTHING => Some(message),
+            CheckStatus::Unknown { reason, .. } => Some(reason),
             _ => None,
         }
     }
@@ -89,8 +91,8 @@ impl<'a> ModelResult<'a> {
     /// The line of an error, from 1.
     #[must_use]
     pub fn error_line(&self) -> Option<u64> {
-        match self.outcome.answer {
-            Answer::Error { line, .. } if line > 0 => Some(line),
+        match self.result.status {
+            CheckStatus::Error { line, .. } if line > 0 => Some(line),
             _ => None,
         }
     }
@@ -98,34 +100,34 @@ impl<'a> ModelResult<'a> {
     /// Warnings and remarks. A warning that is a [doubt](WarningKind::is_doubt) makes a pass inconclusive.
     #[must_use]
     pub fn notes(&self) -> Vec<Note<'a>> {
-        self.outcome.notes.iter().map(Note).collect()
+        self.result.notes.iter().map(Note).collect()
     }
 
     /// Why this is no pass, whatever the verdict.
     #[must_use]
     pub fn problems(&self) -> &'a [Problem] {
-        &self.outcome.problems
+        &self.result.problems
     }
 
     /// How many reads and other results were checked, of how many. `None` without a verdict, and for the log of a protocol.
     #[must_use]
     pub fn reads(&self) -> Option<tribunal_report::Reads> {
-        self.outcome.checked_reads()
+        self.result.checked_reads()
     }
 
     /// What is wrong, for a violation.
     #[must_use]
     pub fn explanation(&self) -> Option<Explanation<'a>> {
-        self.outcome.explanation.as_ref().map(Explanation)
+        self.result.explanation.as_ref().map(Explanation)
     }
 
     /// The evidence for the verdict. A consistent history of more than 1,000 operations may have none.
     #[must_use]
     pub fn certificate(&self) -> Option<Certificate> {
-        match &self.outcome.answer {
-            Answer::Consistent(Witness::Omitted) => None,
-            Answer::Consistent(witness) => Some(Certificate::Witness(witness.clone())),
-            Answer::Violated(refutation) => Some(Certificate::Refutation(refutation.clone())),
+        match &self.result.status {
+            CheckStatus::Consistent(Witness::Omitted) => None,
+            CheckStatus::Consistent(witness) => Some(Certificate::Witness(witness.clone())),
+            CheckStatus::Violated(refutation) => Some(Certificate::Refutation(refutation.clone())),
             _ => None,
         }
     }

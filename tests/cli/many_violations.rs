@@ -141,7 +141,7 @@ fn what_is_only_named_is_not_explained() {
     for question in [Question::of_models(&[Model::Linearizable]), profile] {
         for only_names in [false, true] {
             let supervisor = &Counting { only_names, explanations: Cell::new(0) };
-            Pipeline::new(question.clone()).outcomes(Case { name: "h", history, notes: &[], supervisor });
+            Pipeline::new(question.clone()).results(Case { name: "h", history, notes: &[], supervisor });
             assert_eq!(supervisor.explanations.get() == 0, only_names, "{question:?}");
         }
     }

@@ -265,7 +265,7 @@ fn steps_that_only_a_result_has_are_checked() {
 
             let bare = tribunal::testing::check(&calls, &spec, model, &Limits::default()).unwrap();
             assert_eq!(
-                matches!(bare, tribunal_checker::verdict::Verdict::Violated(_)),
+                matches!(bare, tribunal_checker::verdict::Decision::Violated(_)),
                 expected == 1,
                 "{calls:?}"
             );

@@ -8,7 +8,7 @@ use tribunal::record::Calls;
 use tribunal::spec::SequentialSpec;
 use tribunal::testing::{Limits, Require, Trial, check};
 use tribunal::{Check, Model, Recorder, assert_consistent};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 const BUG: &str = "bug in tribunal";
 
@@ -85,5 +85,5 @@ fn a_false_violation_is_a_bug() {
 fn a_true_violation_stands() {
     let (calls, model) = (calls([0, 0]), Model::Linearizable);
     assert_eq!(Check::new(model).calls(&calls, &Tickets).exit_code(), 1);
-    assert!(matches!(check(&calls, &Tickets, model, &Limits::default()), Ok(Verdict::Violated(_))));
+    assert!(matches!(check(&calls, &Tickets, model, &Limits::default()), Ok(Decision::Violated(_))));
 }

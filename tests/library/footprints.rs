@@ -10,7 +10,7 @@ use tribunal::spec::{Cells, Footprint, View};
 use tribunal::testing::{Limits, check};
 use tribunal::{Model, Outcome, Recorder};
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::{by_tier, cases};
 
 /// A function, two names and a value.
@@ -126,7 +126,7 @@ fn oracle(spec: &Spec, calls: &[Call<Op, i64>]) -> bool {
 /// The engine's verdict. Its order is replayed.
 fn holds(spec: &Spec, calls: &[Call<Op, i64>]) -> bool {
     match check(calls, spec, Model::Linearizable, &Limits::default()).unwrap() {
-        Verdict::Consistent(Witness::View(order)) => {
+        Decision::Consistent(Witness::View(order)) => {
             let order: Vec<&Call<Op, i64>> = order.iter().map(|op| &calls[op.index()]).collect();
             let completed = |calls: &mut dyn Iterator<Item = &Call<Op, i64>>| {
                 calls.filter(|call| call.outcome == Outcome::Ok).count()
@@ -139,7 +139,7 @@ fn holds(spec: &Spec, calls: &[Call<Op, i64>]) -> bool {
             assert!(order.iter().try_fold(spec.initial(), |state, call| after(spec, &state, call)).is_some());
             true
         }
-        Verdict::Violated(_) => false,
+        Decision::Violated(_) => false,
         other => panic!("{other:?}"),
     }
 }
@@ -209,7 +209,7 @@ fn a_read_without_a_result_does_not_explain_a_missing_version() {
 
     let verdict =
         check(&recorder.finish(), &Spec::new([], footprint, apply), Model::Linearizable, &Limits::default());
-    assert!(matches!(verdict, Ok(Verdict::Violated(_))), "{verdict:?}");
+    assert!(matches!(verdict, Ok(Decision::Violated(_))), "{verdict:?}");
 }
 
 /// With a footprint that is wrong for one function, a check gives the verdict of the right spec, or an error that names the function.
@@ -238,7 +238,7 @@ fn a_wrong_footprint_never_changes_a_verdict() {
         match check(&calls[..], &spec, Model::Linearizable, &Limits::default()) {
             Ok(verdict) => {
                 assert_eq!(
-                    matches!(verdict, Verdict::Consistent(_)),
+                    matches!(verdict, Decision::Consistent(_)),
                     oracle(&right, &calls),
                     "{seed}: {calls:?}"
                 );
@@ -274,7 +274,7 @@ fn many_reads_that_timed_out_are_no_obstacle() {
     assert!(matches!(watch.stop(), Seen::Violated { .. }));
     for model in [Model::Linearizable, Model::Sequential] {
         let verdict = check(&calls[..], &spec(), model, &Limits::default());
-        assert!(matches!(verdict, Ok(Verdict::Violated(_))), "{verdict:?}");
+        assert!(matches!(verdict, Ok(Decision::Violated(_))), "{verdict:?}");
     }
 }
 

@@ -7,7 +7,7 @@ use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Map, MapOp, Queue, QueueOp, Registers, RegistersOp, RegistersRet, SpecValue};
 use tribunal::testing::{Limits, check};
 use tribunal::{Check, Datum, Model};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::cases;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -51,7 +51,7 @@ fn agrees<S: SequentialSpec>(started: &After<S>, initial: &Datum, ops: &[S::Op],
         if report.exit_code() == 2 {
             refused += u64::from(report.to_string().contains("`Check::initial` has"));
         } else if has_success {
-            let is_violated = matches!(expected, Ok(Verdict::Violated(_)));
+            let is_violated = matches!(expected, Ok(Decision::Violated(_)));
             assert_eq!(report.exit_code() == 1, is_violated, "{initial} with seed {seed}: {report}");
         }
     }

@@ -8,13 +8,13 @@ use tribunal_checker::model::Model;
 use tribunal_checker::naive::{NaiveOptions, NaiveVerdict, judge};
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, shrink};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_corpus::{Generate, Violation, generate};
 
 /// What the engine said, and the part.
 fn shrunk(history: &History, model: Model, spec: SpecKind) -> Option<(Refutation, Shrunk)> {
     let check_options = Options { spec: Some(spec), ..Options::default() };
-    let Verdict::Violated(refutation) = check(history, model, &check_options).ok()?.verdict else {
+    let Decision::Violated(refutation) = check(history, model, &check_options).ok()?.verdict else {
         return None;
     };
     let options = ShrinkOptions { check: check_options, ..ShrinkOptions::default() };

@@ -8,7 +8,7 @@ use tribunal::spec::SequentialSpec;
 use tribunal::spec::{Counter, Lock, Map, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, Set, Stack};
 use tribunal::testing::{Failure, Limits, Require, Trial, Workload, check};
 use tribunal::{Calls, Model};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::{by_tier, cases};
 
 /// Checks random histories with a spec, and with its steps alone.
@@ -25,7 +25,7 @@ where
         let calls = simulate(&spec, operations(seed, &[1, 2, 3].repeat(4)), results, shape, seed);
 
         for model in [Model::Linearizable, Model::Sequential] {
-            let holds = |verdict| matches!(verdict, Ok(Verdict::Consistent(_)));
+            let holds = |verdict| matches!(verdict, Ok(Decision::Consistent(_)));
             let expected = holds(check(&calls[..], &steps, model, &Limits::default()));
             let found =
                 Trial::new().require(Require::nothing()).check(&Calls::new(calls.clone()), &spec, model);

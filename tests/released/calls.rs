@@ -9,7 +9,7 @@ use tribunal::record::{Call, SavedSpec};
 use tribunal::spec::{Plain, Registers, RegistersOp, RegistersRet};
 use tribunal::testing::{Limits, check};
 use tribunal::{Calls, Model, Outcome, Recorder};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// What is done with the files in a folder.
 #[derive(Clone, Copy)]
@@ -51,7 +51,7 @@ impl Files<'_> {
             assert_eq!(opened.annotations(), calls.annotations(), "{}", file.display());
 
             let verdict = check(&opened, spec, Model::from_name(model).expect("a model"), &Limits::default());
-            assert!(matches!(verdict, Ok(Verdict::Violated(_))), "{}", file.display());
+            assert!(matches!(verdict, Ok(Decision::Violated(_))), "{}", file.display());
             read.push(opened);
         }
         read

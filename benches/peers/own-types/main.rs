@@ -6,7 +6,7 @@ use tribunal::record::Call;
 use tribunal::spec::{Cells, Footprint, Plain, View};
 use tribunal::testing::{Limits, check};
 use tribunal::{Model, Outcome};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -80,8 +80,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         _ => check(&calls[..], &Plain::new([[0; 2]; 4], cache), Model::Linearizable, &limits)?,
     };
     match verdict {
-        Verdict::Consistent(_) => println!("consistent"),
-        Verdict::Violated(_) => println!("violated"),
+        Decision::Consistent(_) => println!("consistent"),
+        Decision::Violated(_) => println!("violated"),
         _ => println!("unknown"),
     }
     Ok(())

@@ -18,7 +18,9 @@ use crate::text::{clean, width};
 use std::fmt::Debug;
 use tribunal_base::sort::Sort;
 use tribunal_checker::certificate::Refutation;
-use tribunal_checker::engine::{Attempts, ByParts, Call, RecordedCall, Recording, Searched, VersionClash};
+use tribunal_checker::engine::{
+    Attempts, ByParts, Call, CallRecording, RecordedCall, Searched, VersionClash,
+};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
@@ -39,12 +41,12 @@ struct Misfit<'a> {
 /// # Complexity
 /// Two steps of the spec for each call: one to find the states, and one to check them.
 pub fn explain_calls(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     history: &History,
     model: Model,
     refutation: &Refutation,
 ) -> Explanation {
-    let Recording { spec, calls, features, .. } = recording;
+    let CallRecording { spec, calls, features, .. } = recording;
     match recording.searched(model) {
         Searched::Plain(checked) => explain_search(spec, model, (calls, history), &checked, refutation),
         Searched::CutOff(checked) => {
@@ -170,12 +172,12 @@ fn recorded<'a, S: SequentialSpec>(
 
 /// Adds the text of each call to an explanation of the history that stands for them. If a call is more than the read that it stands
 /// for, that text replaces the words for registers.
-pub fn in_own_words(recording: &Recording<'_>, history: &History, mut told: Explanation) -> Explanation {
+pub fn in_own_words(recording: &CallRecording<'_>, history: &History, mut told: Explanation) -> Explanation {
     if encoded::is_encoded(recording, history, &told.operations) {
         return encoded::decode(recording, history, told);
     }
 
-    let Recording { spec, calls, .. } = recording;
+    let CallRecording { spec, calls, .. } = recording;
     let is_misnamed =
         |op: &OpId| history.function(*op) == Function::Read && !spec.observes(&calls[op.index()].op, None);
     let Some(&wrong) = told.guilty.first().filter(|_| told.operations.iter().any(is_misnamed)) else {

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{History, OpId};
 use tribunal_claims::{Access, Anomaly, At, Dependency, Edge, Evidence, Transactions, VersionOrder};
-use tribunal_transactions::history::Outcome;
+use tribunal_transactions::history::TransactionOutcome;
 
 /// The steps that may be to blame, the likeliest first.
 pub(crate) fn candidates(history: &History, numbered: &Transactions, anomaly: &Anomaly) -> Vec<At> {
@@ -86,7 +86,7 @@ fn is_ever_read(numbered: &Transactions, append: Access) -> Option<bool> {
     let others = numbered
         .touching(append.key)
         .iter()
-        .filter(|&&t| t != writer && history.outcome(t) == Outcome::Committed);
+        .filter(|&&t| t != writer && history.outcome(t) == TransactionOutcome::Committed);
     let mut steps = others.flat_map(|&t| history.ops(t));
     Some(steps.any(|&step| step.key == append.key && history.list(step).contains(&element)))
 }

@@ -11,7 +11,7 @@ use tribunal_checker::model::Model;
 use tribunal_checker::shrink::{ShrinkOptions, Shrunk, least_size, shrink, shrink_around};
 use tribunal_checker::spec::{SpecKind, replicated};
 use tribunal_checker::steps::{Steps, steps};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_versions::{self as store, log, stream};
 
 /// The total number of operations in the parts that are tried for a report, plus an allowance for each operation of the history.
@@ -53,7 +53,7 @@ pub struct Smallest {
 pub enum Numbered {
     Store(store::Violation),
     /// The most serious anomaly comes first.
-    Log(Vec<log::Finding>),
+    Log(Vec<log::FirstAnomaly>),
     Stream(stream::Violation),
 }
 
@@ -65,7 +65,8 @@ impl Numbered {
         if let Some(store::Verdict::Violated(found)) = history.store().map(|of| store::judge(of, &limits)) {
             return Some(Self::Store(found));
         }
-        if let Some(stream::Verdict::Violated(found)) = history.stream().map(|of| stream::judge(of, &limits))
+        if let Some(stream::StreamDecision::Violated(found)) =
+            history.stream().map(|of| stream::judge(of, &limits))
         {
             return Some(Self::Stream(found));
         }
@@ -186,7 +187,7 @@ pub(crate) fn part_of_steps(subject: Subject<'_>, steps: &Steps, limits: &Limits
     pending.retain(|&op| history.micros(op).any(|micro| micro.function != Function::Write));
 
     let (prefix, options) = (history.subset(&steps.operations, &pending), bounded(subject, limits));
-    let Verdict::Violated(refutation) =
+    let Decision::Violated(refutation) =
         check(&prefix, model, Request::new(&options.check, Purpose::FULL.briefly())).ok()?.verdict
     else {
         return None;

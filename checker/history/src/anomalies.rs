@@ -27,12 +27,14 @@ pub struct Anomalies {
     pub lower_bounds: bool,
     /// The reads that ended before their write began, beyond the clock error. Only in a result of this run.
     #[serde(skip)]
+    #[doc(hidden)]
     pub early_reads: usize,
     /// Why a kind could not be measured. The wording may change.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unmeasured: BTreeMap<AnomalyKind, String>,
     /// Those reasons that have remedies. Only in a result of this run.
     #[serde(skip)]
+    #[doc(hidden)]
     pub unmeasured_advice: BTreeMap<AnomalyKind, Message>,
     /// The first read of each kind that occurs, as its 0-based position among the operations.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -45,9 +47,25 @@ pub struct Anomalies {
     pub time_unit: Option<String>,
     /// Only in a profile of this run.
     #[serde(skip)]
+    #[doc(hidden)]
     pub breakdown: Breakdown,
 }
 
+impl Anomalies {
+    /// The number of anomalies of a kind, if it was measured.
+    #[must_use]
+    pub fn count(&self, kind: AnomalyKind) -> Option<usize> {
+        self.counts.get(&kind).copied()
+    }
+
+    /// The same as a fraction of the counted reads, from 0 to 1.
+    #[must_use]
+    pub fn rate(&self, kind: AnomalyKind) -> Option<f64> {
+        Some(self.count(kind)? as f64 / self.counted as f64)
+    }
+}
+
+#[doc(hidden)]
 impl Anomalies {
     /// Says why a kind could not be measured.
     pub fn leave_unmeasured(&mut self, kind: AnomalyKind, why: &Message) {
@@ -59,18 +77,6 @@ impl Anomalies {
     pub fn why_unmeasured(&self, kind: AnomalyKind) -> Option<Message> {
         let text = self.unmeasured.get(&kind)?;
         Some(self.unmeasured_advice.get(&kind).cloned().unwrap_or_else(|| Message::new(text)))
-    }
-
-    /// The number of anomalies of a kind, if it was measured.
-    #[must_use]
-    pub fn count(&self, kind: AnomalyKind) -> Option<usize> {
-        self.counts.get(&kind).copied()
-    }
-
-    /// The same as a fraction of the counted reads, from 0 to 1.
-    #[must_use]
-    pub fn rate(&self, kind: AnomalyKind) -> Option<f64> {
-        Some(self.count(kind)? as f64 / self.counted as f64)
     }
 }
 

@@ -198,6 +198,7 @@ pub enum Refutation {
     Cases(Vec<Branch>),
 }
 
+#[doc(hidden)]
 impl Refutation {
     /// Turns a refutation of the encoded history into a refutation of the history itself.
     #[must_use]

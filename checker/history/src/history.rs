@@ -88,6 +88,39 @@ impl History {
         &self.name
     }
 
+    /// A process's name.
+    #[must_use]
+    pub fn process_name(&self, process: ProcessId) -> Value {
+        self.processes.get(process.index())
+    }
+
+    /// A key's name; `null` for the anonymous key.
+    #[must_use]
+    pub fn key_name(&self, key: KeyId) -> Value {
+        self.keys.get(key.index())
+    }
+
+    /// The values that do not fit their handles.
+    #[must_use]
+    pub fn values(&self) -> &Values {
+        &self.values
+    }
+
+    /// Crashes and annotations, in the order of the input.
+    #[must_use]
+    pub fn events(&self) -> &[Event] {
+        &self.events
+    }
+
+    /// The 1-based input line of the operation (of its invocation), or 0 if it was not read from lines.
+    #[must_use]
+    pub fn line(&self, op: OpId) -> u64 {
+        self.lines.get(op)
+    }
+}
+
+#[doc(hidden)]
+impl History {
     /// The number of processes.
     #[must_use]
     pub fn process_count(&self) -> usize {
@@ -110,18 +143,6 @@ impl History {
     #[must_use]
     pub fn replica_count(&self) -> usize {
         self.replicas.len()
-    }
-
-    /// A process's name.
-    #[must_use]
-    pub fn process_name(&self, process: ProcessId) -> Value {
-        self.processes.get(process.index())
-    }
-
-    /// A key's name; `null` for the anonymous key.
-    #[must_use]
-    pub fn key_name(&self, key: KeyId) -> Value {
-        self.keys.get(key.index())
     }
 
     /// A lock's name.
@@ -339,28 +360,10 @@ impl History {
         self.spec.as_deref()
     }
 
-    /// The values that do not fit their handles.
-    #[must_use]
-    pub fn values(&self) -> &Values {
-        &self.values
-    }
-
-    /// Crashes and annotations, in the order of the input.
-    #[must_use]
-    pub fn events(&self) -> &[Event] {
-        &self.events
-    }
-
     /// The lines of the replicas' logs, in the order of the input.
     #[must_use]
     pub fn logs(&self) -> &[LogLine] {
         &self.logs
-    }
-
-    /// The 1-based input line of the operation (of its invocation), or 0 if it was not read from lines.
-    #[must_use]
-    pub fn line(&self, op: OpId) -> u64 {
-        self.lines.get(op)
     }
 }
 

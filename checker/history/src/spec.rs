@@ -169,11 +169,13 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// Whether its partition, reads and registers are known to mean what its step does. Those of a user are checked against it.
+    #[doc(hidden)]
     fn has_exact_declarations(&self) -> bool {
         false
     }
 
     /// What a result of `op` must look like, if `ret` is none in any state.
+    #[doc(hidden)]
     fn expected_instead(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
         let _ = (op, ret);
         None
@@ -181,6 +183,7 @@ pub trait SequentialSpec: Send + Sync {
 
     /// Why `ret` may be a mistake of the harness, although it can be checked. The text continues "the
     /// response".
+    #[doc(hidden)]
     fn doubt_about(&self, op: &Self::Op, ret: &Self::Ret) -> Option<&'static str> {
         let _ = (op, ret);
         None
@@ -194,11 +197,13 @@ pub trait SequentialSpec: Send + Sync {
 
     /// Whether a search may treat `op` as a read, and so drop it unseen if it has no result. A spec that checks its user's claims in
     /// [`step`](Self::step) needs to see it.
+    #[doc(hidden)]
     fn is_trusted_read(&self, op: &Self::Op, ret: Option<&Self::Ret>) -> bool {
         self.observes(op, ret)
     }
 
     /// The actions as operations on cells, if each has a footprint. The machine must mean the same as [`step`](Self::step).
+    #[doc(hidden)]
     fn cell_machine<'a>(
         &'a self,
         actions: &'a [(Self::Op, Option<Self::Ret>)],
@@ -208,6 +213,7 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// The calls as those of a built-in data type that means the same, one for one. A result is `None` if it is not known.
+    #[doc(hidden)]
     fn built_in(&self, calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Option<BuiltInCalls> {
         let _ = calls;
         None
@@ -215,6 +221,7 @@ pub trait SequentialSpec: Send + Sync {
 
     /// Which of the library's own specs this is. A recorder knows only the type of its spec.
     #[must_use]
+    #[doc(hidden)]
     fn built_in_type() -> Option<BuiltInType>
     where
         Self: Sized,
@@ -224,6 +231,7 @@ pub trait SequentialSpec: Send + Sync {
 
     /// For a [`BuiltInType::RankedQueue`]: the rank of each call's value among all values.
     #[must_use]
+    #[doc(hidden)]
     fn ranks(calls: &[(&Self::Op, Option<&Self::Ret>)]) -> Vec<Option<i64>>
     where
         Self: Sized,
@@ -233,12 +241,14 @@ pub trait SequentialSpec: Send + Sync {
     }
 
     /// The part of a state that is in the footprint of `op`, if it has one.
+    #[doc(hidden)]
     fn focus(&self, state: &Self::State, op: &Self::Op) -> Option<Self::State> {
         let _ = (state, op);
         None
     }
 
     /// The first error in the specification itself, if a step has met one. Then no verdict is valid.
+    #[doc(hidden)]
     fn fault(&self) -> Option<String> {
         None
     }

@@ -7,7 +7,7 @@ use std::fmt;
 /// The answer of a check: yes, no, or not known, each with its evidence.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[must_use = "the history may violate the model"]
-pub enum Verdict {
+pub enum Decision {
     /// The history satisfies the model.
     Consistent(Witness),
     /// It does not.

@@ -4,7 +4,7 @@ use crate::links::Links;
 use crate::log::{Action, Log, NONE};
 use crate::messages::{self, Messages};
 use crate::promise::{Promise, Promises, Topic};
-use crate::verdict::{Checked, Halt, Options, Report, Unfit, Verdict, Violation};
+use crate::verdict::{Checked, Halt, Options, ProtocolDecision, ProtocolJudgement, Unfit, Violation};
 use crate::{checkpoints, commit, election, exclusion, schedule, wal};
 use rustc_hash::FxHashSet;
 
@@ -82,7 +82,7 @@ pub fn usual(log: &Log) -> Promises {
 /// # Complexity
 /// O(n log n) for n events. Causal order, total order, vector clocks, snapshots and the votes in messages also grow with the number of processes. View
 /// serializability is NP-complete.
-pub fn check(log: &Log, promises: Promises, options: &Options<'_>) -> Result<Report, Unfit> {
+pub fn check(log: &Log, promises: Promises, options: &Options<'_>) -> Result<ProtocolJudgement, Unfit> {
     promises.iter().try_for_each(|promise| applies(log, promise))?;
     let mut run =
         Run { log, promises, options, messages: None, links: None, order: Vec::new(), notes: Vec::new() };
@@ -93,19 +93,19 @@ pub fn check(log: &Log, promises: Promises, options: &Options<'_>) -> Result<Rep
     });
     vacuous &= checked.is_ok();
     let (verdict, reason) = match checked {
-        Ok(()) => (Verdict::Consistent(run.order), None),
+        Ok(()) => (ProtocolDecision::Consistent(run.order), None),
         Err((promise, Halt::Broken(mut events, reason))) => {
             let mut seen = FxHashSet::from_iter([NONE]);
             events.retain(|&event| seen.insert(event));
             let text = reason.sentence(log, &events);
-            (Verdict::Violated(Violation { promise, events, text }), Some(reason))
+            (ProtocolDecision::Violated(Violation { promise, events, text }), Some(reason))
         }
-        Err((_, Halt::Stopped)) => (Verdict::Unknown, None),
+        Err((_, Halt::Stopped)) => (ProtocolDecision::Unknown, None),
         Err((_, Halt::Unfit(unfit))) => return Err(unfit),
     };
     let mut seen = FxHashSet::default();
     run.notes.retain(|note| seen.insert(note.clone()));
-    Ok(Report { verdict, reason, vacuous, notes: run.notes })
+    Ok(ProtocolJudgement { verdict, reason, vacuous, notes: run.notes })
 }
 
 /// State that the checks of several promises share.

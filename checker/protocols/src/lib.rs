@@ -16,7 +16,7 @@
 //!     log.push(event);
 //! }
 //! let report = check(&log, Promise::Fifo.into(), &Options::default())?;
-//! let Verdict::Violated(violation) = report.verdict else { panic!("b overtook a") };
+//! let ProtocolDecision::Violated(violation) = report.verdict else { panic!("b overtook a") };
 //! assert_eq!(violation.text, "q received b before a, but p sent a first");
 //! # Ok::<(), tribunal_protocols::Unfit>(())
 //! ```
@@ -52,4 +52,4 @@ pub use promise::{About, Topic};
 pub use promise::{Promise, Promises};
 pub use real_time::{Ranked, inversion};
 pub use roles::Roles;
-pub use verdict::{Options, Report, Unfit, Verdict, Violation};
+pub use verdict::{Options, ProtocolDecision, ProtocolJudgement, Unfit, Violation};

@@ -23,9 +23,9 @@ impl Default for Options<'_> {
 
 /// What a check found.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Report {
+pub struct ProtocolJudgement {
     /// The verdict.
-    pub verdict: Verdict,
+    pub verdict: ProtocolDecision,
     /// For a violation in a log: its reason, as data.
     pub reason: Option<Reason>,
     /// No event could have broken the promises.
@@ -36,7 +36,7 @@ pub struct Report {
 
 /// Whether the promises were kept.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum ProtocolDecision {
     /// All promises were kept. If a schedule was checked for serializability, these are its transactions in a serial order.
     Consistent(Vec<u32>),
     /// A promise was broken.

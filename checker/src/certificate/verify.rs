@@ -9,7 +9,7 @@ use crate::history::History;
 use crate::limits::Meter;
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use tribunal_verify::certificate::verify::{SWAPS_OWN_WRITES, Unchecked, verify_as_given};
 
 pub use tribunal_verify::certificate::verify::{Verification, VerifyError, VerifyOptions};
@@ -59,8 +59,8 @@ pub fn verify(
     let (settle, rest) = (options.settle, || meter.rest_of(&options.limits));
     let judgement = check(history, model, &Options { spec: Some(spec), settle, limits: rest() });
     let (proposed, conclusion) = match judgement.map(|judgement| judgement.verdict) {
-        Ok(Verdict::Consistent(witness)) => (Certificate::Witness(witness), Verification::Verified),
-        Ok(Verdict::Violated(refutation)) => {
+        Ok(Decision::Consistent(witness)) => (Certificate::Witness(witness), Verification::Verified),
+        Ok(Decision::Violated(refutation)) => {
             let why = format!("{SWAPS_OWN_WRITES}, and the history violates {model}");
             (Certificate::Refutation(refutation), Verification::Refuted(why))
         }

@@ -19,10 +19,11 @@ use crate::evidence::Witness;
 use crate::limits::{Limits, Meter};
 use crate::model::Model;
 use crate::problem::calls::{
-    Call, CallError, CallFeatures, CallPlan, Recording, Translation, require_synchronisation, with_recording,
+    Call, CallError, CallFeatures, CallPlan, CallRecording, Translation, require_synchronisation,
+    with_recording,
 };
 use crate::spec::SequentialSpec;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use steps::{Effort, by_steps};
 
 /// Checks calls against a specification and a model. Strict, linearizable and sequential accept any calls. The other models need
@@ -49,7 +50,7 @@ use steps::{Effort, by_steps};
 /// use tribunal_checker::limits::Limits;
 /// use tribunal_checker::model::Model;
 /// use tribunal_checker::spec::SequentialSpec;
-/// use tribunal_checker::verdict::Verdict;
+/// use tribunal_checker::verdict::Decision;
 ///
 /// /// Gives out tickets: 0, 1, 2, …
 /// struct Tickets;
@@ -80,11 +81,11 @@ use steps::{Effort, by_steps};
 /// };
 /// let overlapping = [call(1, 1, 0, 5), call(2, 0, 3, 8)];
 /// let verdict = check_calls(&Tickets, &overlapping, Model::Linearizable, &Limits::default())?;
-/// assert!(matches!(verdict, Verdict::Consistent(_)));
+/// assert!(matches!(verdict, Decision::Consistent(_)));
 ///
 /// let one_after_the_other = [call(1, 1, 0, 2), call(2, 0, 3, 8)];
 /// let verdict = check_calls(&Tickets, &one_after_the_other, Model::Linearizable, &Limits::default())?;
-/// assert!(matches!(verdict, Verdict::Violated(_)));
+/// assert!(matches!(verdict, Decision::Violated(_)));
 /// # Ok::<(), tribunal_checker::engine::CallError>(())
 /// ```
 pub fn check_calls<S: SequentialSpec>(
@@ -92,7 +93,7 @@ pub fn check_calls<S: SequentialSpec>(
     calls: &[Call<S::Op, S::Ret>],
     model: Model,
     limits: &Limits,
-) -> Result<Verdict, CallError> {
+) -> Result<Decision, CallError> {
     let features = CallFeatures::default();
     with_recording(
         spec,
@@ -107,7 +108,7 @@ pub fn check_calls<S: SequentialSpec>(
 /// # Errors
 /// As [`check_calls`].
 pub fn check_recording(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     model: Model,
     limits: &Limits,
 ) -> Result<Judgement, CallError> {
@@ -119,7 +120,7 @@ pub fn check_recording(
     // Callers rely on the refutations of the search, so registers get one wherever that is cheap.
     if recording.plan(model) != CallPlan::History && recording.spec.registers(&[]).is_some() {
         let brief = by_steps(&recording.spec, recording.searched(model), model, limits, Effort::Brief)?;
-        if !matches!(brief.verdict, Verdict::Unknown(_)) {
+        if !matches!(brief.verdict, Decision::Unknown(_)) {
             return confirmed(brief);
         }
     }
@@ -144,7 +145,7 @@ pub fn check_recording(
 /// # Errors
 /// If the model is not about the calls' data type, or the spec is wrong.
 pub fn judge_recording(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     translation: &Translation,
     model: Model,
     limits: &Limits,
@@ -168,15 +169,15 @@ pub fn judge_recording(
         (CallPlan::HistoryOrSteps, Ok(Some(_))) => on_history().or_else(|_| on_steps(Effort::Full(&[]))),
         (CallPlan::Both, Ok(Some(_))) => {
             let brief = on_steps(Effort::Brief)?;
-            if matches!(brief.verdict, Verdict::Consistent(_)) {
+            if matches!(brief.verdict, Decision::Consistent(_)) {
                 return Ok(brief);
             }
 
             // Registers have small counterexamples, and their order usually suits the steps too.
             match on_history() {
-                Ok(violated @ Judgement { verdict: Verdict::Violated(_), .. }) => Ok(violated),
-                _ if matches!(brief.verdict, Verdict::Violated(_)) => Ok(brief),
-                Ok(Judgement { verdict: Verdict::Consistent(Witness::View(view)), .. }) => {
+                Ok(violated @ Judgement { verdict: Decision::Violated(_), .. }) => Ok(violated),
+                _ if matches!(brief.verdict, Decision::Violated(_)) => Ok(brief),
+                Ok(Judgement { verdict: Decision::Consistent(Witness::View(view)), .. }) => {
                     on_steps(Effort::Full(&view))
                 }
                 _ => on_steps(Effort::Full(&[])),

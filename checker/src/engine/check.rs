@@ -10,7 +10,7 @@ use crate::model::Model;
 use crate::problem::plan::Plan;
 use crate::problem::{fit, ignored};
 use crate::spec::{SpecKind, infer};
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 
 /// Checks a history against a model. Bare [`Options`] ask for the verdict with all its evidence.
 ///
@@ -32,7 +32,7 @@ fn decide_without_witness(
 ) -> Result<Judgement, CheckError> {
     let options = request.options;
     if linearizable::holds_by_columns(history, model, options.spec, &Meter::start(&options.limits))? {
-        let verdict = Verdict::Consistent(Witness::Omitted);
+        let verdict = Decision::Consistent(Witness::Omitted);
         return Ok(Judgement::new(model, SpecKind::Register, verdict, total_order::DIRECT));
     }
     decide(history, model, request)
@@ -59,7 +59,7 @@ fn in_time(history: &History, model: Model, request: Request<'_>) -> Result<Judg
         Ok(Err(reason)) | Err(reason) => {
             let spec = options.spec.or_else(|| infer(history).ok()).unwrap_or(SpecKind::Register);
             let progress = format!("{} operations", history.len());
-            let verdict = Verdict::Unknown(Unknown { reason, progress });
+            let verdict = Decision::Unknown(Unknown { reason, progress });
             Judgement::new(model, spec, verdict, total_order::SEARCH)
         }
     };

@@ -16,7 +16,7 @@ use crate::model::{Guarantees, Model, clocks};
 use crate::problem::contains::Lattice;
 use crate::problem::plan::{Family, Plan, Task};
 use crate::spec::{self, SpecKind};
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use std::sync::Arc;
 use tribunal_base::threads::{in_pool, join_for};
 
@@ -108,7 +108,7 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
 
     match family {
         Family::Plain if is_implied_by_columns(subject) => {
-            let judgement = of_verdict((Verdict::Consistent(Witness::Omitted), COLUMNS));
+            let judgement = of_verdict((Decision::Consistent(Witness::Omitted), COLUMNS));
             Ok(Judgement { vacuous: reads_from::is_vacuous_without_cas(model), ..judgement })
         }
         Family::Plain => match route(model, spec) {
@@ -185,14 +185,14 @@ fn solve_registers(
 
     let mut judgement = match decided {
         Ok(finding) => {
-            let verdict = finding.evidence.map_or_else(Verdict::Violated, Verdict::Consistent);
+            let verdict = finding.evidence.map_or_else(Decision::Violated, Decision::Consistent);
             let judgement = Judgement::new(model, spec, verdict, finding.method);
             notes.extend(finding.notes);
             Judgement { vacuous: finding.vacuous, labelling: finding.labelling, ..judgement }
         }
         Err(reason) => {
             let progress = format!("{} operations, {} bytes of tables", history.len(), meter.spent());
-            let verdict = Verdict::Unknown(Unknown { reason, progress });
+            let verdict = Decision::Unknown(Unknown { reason, progress });
             Judgement::new(model, spec, verdict, "search")
         }
     };
@@ -203,7 +203,7 @@ fn solve_registers(
 /// Checks registers by an encoding of their vector clocks, or without them if they do not count.
 fn solve_with_clocks(plain: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError> {
     let model = plain.model;
-    let is_violated = |found: &Judgement| matches!(found.verdict, Verdict::Violated(_));
+    let is_violated = |found: &Judgement| matches!(found.verdict, Decision::Violated(_));
 
     // All four guarantees have a much smaller encoding than any single one.
     let first = if let Model::Session(_) = model { Model::Session(Guarantees::ALL) } else { model };
@@ -233,11 +233,11 @@ fn solve_encoded(history: &History, model: Model, request: Request<'_>) -> Optio
     let found = solve(&task, request).ok()?;
 
     let verdict = match found.verdict {
-        Verdict::Consistent(witness) => {
-            Verdict::Consistent(Witness::Clocked { model, encoded: Box::new(witness) })
+        Decision::Consistent(witness) => {
+            Decision::Consistent(Witness::Clocked { model, encoded: Box::new(witness) })
         }
-        Verdict::Violated(refutation) => Verdict::Violated(refutation.clocked(history, model)),
-        unknown @ Verdict::Unknown(_) => unknown,
+        Decision::Violated(refutation) => Decision::Violated(refutation.clocked(history, model)),
+        unknown @ Decision::Unknown(_) => unknown,
     };
     Some(Judgement { verdict, ..found })
 }
@@ -250,23 +250,23 @@ fn solve_by_supposing(task: &Task<'_>, request: Request<'_>) -> Result<Judgement
     // Give them unlimited time to take effect. If that is not consistent, no other choice is.
     let doubtful: Vec<OpId> = history.ops().filter(|&op| history.is_doubtful(op)).collect();
     let judgement = solve_supposed(&history.supposing(doubtful.iter().map(|&op| (op, None))))?;
-    if !matches!(judgement.verdict, Verdict::Consistent(_)) {
+    if !matches!(judgement.verdict, Decision::Consistent(_)) {
         return Ok(judgement);
     }
 
     let find_witness = |supposed: &History| match solve_supposed(supposed).ok()?.verdict {
-        Verdict::Consistent(witness) => Some(witness),
+        Decision::Consistent(witness) => Some(witness),
         _ => None,
     };
     if let Some(witness) = linearizable::in_doubt::guess(history, find_witness) {
-        return Ok(Judgement { verdict: Verdict::Consistent(witness), ..judgement });
+        return Ok(Judgement { verdict: Decision::Consistent(witness), ..judgement });
     }
 
     // The search for one order knows latest instants, but only transactions of registers.
     if has_lists(history) {
         let progress = format!("{} transactions that a crash ended are in doubt", doubtful.len());
         return Ok(Judgement {
-            verdict: Verdict::Unknown(Unknown { reason: Stop::Budget, progress }),
+            verdict: Decision::Unknown(Unknown { reason: Stop::Budget, progress }),
             ..judgement
         });
     }

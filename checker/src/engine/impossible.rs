@@ -6,7 +6,7 @@ use crate::history::History;
 use crate::model::Model;
 use crate::problem::fit;
 use crate::spec::{SpecKind, infer};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 
 /// The violation, if the history has such a response.
 pub(super) fn judge(history: &History, model: Model, options: &Options) -> Option<Judgement> {
@@ -16,5 +16,5 @@ pub(super) fn judge(history: &History, model: Model, options: &Options) -> Optio
     let model = model.on(history);
     let spec = fit::data_type(history, model, options.spec).ok().or(options.spec);
     let spec = spec.or_else(|| infer(history).ok()).unwrap_or(SpecKind::Register);
-    Some(Judgement::new(model, spec, Verdict::Violated(refutation), "scan"))
+    Some(Judgement::new(model, spec, Decision::Violated(refutation), "scan"))
 }

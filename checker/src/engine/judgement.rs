@@ -6,7 +6,7 @@ use crate::history::OpId;
 use crate::limits::Limits;
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::{LeastBound, Verdict};
+use crate::verdict::{Decision, LeastBound};
 use tribunal_history::advice::Notice;
 use tribunal_history::remark::Remark;
 
@@ -31,7 +31,7 @@ pub struct Judgement {
     /// The data type.
     pub spec: SpecKind,
     /// The answer.
-    pub verdict: Verdict,
+    pub verdict: Decision,
     /// The procedure that found it.
     pub method: &'static str,
     /// Holds because there is nothing to check.
@@ -68,7 +68,7 @@ impl Judgement {
     #[must_use]
     pub fn without_witness(&self) -> Self {
         let verdict = match &self.verdict {
-            Verdict::Consistent(_) => Verdict::Consistent(Witness::Omitted),
+            Decision::Consistent(_) => Decision::Consistent(Witness::Omitted),
             verdict => verdict.clone(),
         };
         Self { verdict, missing: self.missing.clone(), notes: self.notes.clone(), ..*self }
@@ -91,7 +91,7 @@ impl Judgement {
 
     /// A result with a verdict and no further details.
     #[must_use]
-    pub fn new(model: Model, spec: SpecKind, verdict: Verdict, method: &'static str) -> Self {
+    pub fn new(model: Model, spec: SpecKind, verdict: Decision, method: &'static str) -> Self {
         Self {
             model,
             spec,

@@ -27,7 +27,7 @@ mod tests {
     use crate::naive::properly_labelled;
     use crate::spec::SpecKind;
     use crate::testing::{Registers, history, registers};
-    use crate::verdict::Verdict;
+    use crate::verdict::Decision;
     use proptest::prelude::*;
 
     const MODELS: [Model; 3] = [Model::Weak, Model::Release, Model::Entry];
@@ -64,7 +64,7 @@ mod tests {
             for history in [&locks, &both, &syncs] {
                 for model in MODELS {
                     let Ok(judgement) = check(history, model, &options()) else { continue };
-                    let Verdict::Consistent(Witness::Synchronised { sync_order, arbitration, .. }) = &judgement.verdict
+                    let Decision::Consistent(Witness::Synchronised { sync_order, arbitration, .. }) = &judgement.verdict
                     else {
                         prop_assert_eq!(judgement.labelling, None);
                         continue;
@@ -77,7 +77,7 @@ mod tests {
                     let mismatched = history.ops().any(|op| history.answer(op) == Some(false));
                     if model == Model::Release && proper && !mismatched {
                         let sequential = check(history, Model::Sequential, &options()).unwrap().verdict;
-                        prop_assert!(matches!(sequential, Verdict::Consistent(_)), "{:?}", judgement);
+                        prop_assert!(matches!(sequential, Decision::Consistent(_)), "{:?}", judgement);
                     }
                 }
             }

@@ -40,7 +40,7 @@ use crate::history::{History, KeyId, MicroOp, OpId};
 use crate::limits::{Meter, ask_for_answer};
 use crate::model::Model;
 use crate::spec::{Decoder, Scope, SpecKind};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use crate::{problem, sync};
 use premises::{
     CERTAIN, COARSE, EVIDENCE, FITS_PLAIN_SEARCH, FIXED_ORDER, FOOTPRINTS, LONG, MANY, NO_TIES, ONE_OBJECT,
@@ -244,14 +244,17 @@ pub(crate) fn holds_by_columns(
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(crate) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict, &'static str), CheckError> {
+pub(crate) fn decide(
+    subject: Subject<'_>,
+    budgets: &Budgets,
+) -> Result<(Decision, &'static str), CheckError> {
     if problem::levels::count(subject.history, subject.model) {
         return levels::decide(subject, budgets);
     }
     if in_doubt::applies(subject)
         && let Some(witness) = find(subject, budgets)
     {
-        return Ok((Verdict::Consistent(witness), DIRECT));
+        return Ok((Decision::Consistent(witness), DIRECT));
     }
     decide_in_turns(subject, budgets)
 }
@@ -263,7 +266,7 @@ pub(crate) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict
 pub(crate) fn decide_in_turns(
     subject: Subject<'_>,
     budgets: &Budgets,
-) -> Result<(Verdict, &'static str), CheckError> {
+) -> Result<(Decision, &'static str), CheckError> {
     let (answer, method) = turns::run(subject, u64::MAX, budgets)?;
     Ok((answer.verdict(|views| witness(subject, views)), method))
 }

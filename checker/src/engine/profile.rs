@@ -21,12 +21,12 @@ use crate::problem::contains::Lattice;
 use crate::problem::crashes;
 use crate::sort;
 use crate::spec::replicated;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use std::time::{Duration, Instant};
 
 /// What a profile says of one model.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Answer {
+pub enum ProfileVerdict {
     /// The history satisfies it.
     Holds,
     /// It does not.
@@ -43,7 +43,7 @@ pub struct Entry {
     /// The model.
     pub model: Model,
     /// The answer.
-    pub answer: Answer,
+    pub answer: ProfileVerdict,
     /// The model from whose verdict this one follows, if this model was not checked itself.
     pub because: Option<Model>,
     /// The result with its evidence, if the model was checked.
@@ -143,14 +143,14 @@ pub fn profile(
     let all: Vec<Model> = named.chain(Model::levels()).collect();
     let place = |model: Model| all.iter().position(|&named| model == named).unwrap_or(usize::MAX);
     sort::by(&mut entries, |a, b| place(a.model).cmp(&place(b.model)));
-    let with = |answer: &Answer| -> Vec<Model> {
+    let with = |answer: &ProfileVerdict| -> Vec<Model> {
         let named = entries.iter().filter(|entry| entry.answer == *answer).map(|entry| entry.model);
         // For transactions the older model names add nothing.
         named
             .filter(|model| !transactions || matches!(model, Model::Isolation(_) | Model::Protocol(_)))
             .collect()
     };
-    let (holding, breaking) = (with(&Answer::Holds), with(&Answer::Breaks));
+    let (holding, breaking) = (with(&ProfileVerdict::Holds), with(&ProfileVerdict::Breaks));
     // Promises are cheap, so each was checked by itself, with evidence of its own.
     let implies = |stronger, weaker| match (stronger, weaker) {
         (Model::Protocol(stronger), Model::Protocol(weaker)) => stronger.imply(weaker),
@@ -169,8 +169,8 @@ pub fn profile(
 fn implied(model: Model, entries: &[Entry], lattice: &Lattice) -> Option<Entry> {
     let known =
         entries.iter().filter(|known| known.judgement.is_some()).find(|known| match known.answer {
-            Answer::Holds => lattice.implies(known.model, model),
-            Answer::Breaks => lattice.implies(model, known.model),
+            ProfileVerdict::Holds => lattice.implies(known.model, model),
+            ProfileVerdict::Breaks => lattice.implies(model, known.model),
             _ => false,
         })?;
     let (answer, because) = (known.answer.clone(), Some(known.model));
@@ -193,8 +193,10 @@ fn same(history: &History, model: Model, entries: &[Entry], lattice: &Lattice) -
     if !is_name_of(history, model, level, lattice) {
         return None;
     }
-    let because =
-        entry.because.or(Some(level)).filter(|_| matches!(entry.answer, Answer::Holds | Answer::Breaks));
+    let because = entry
+        .because
+        .or(Some(level))
+        .filter(|_| matches!(entry.answer, ProfileVerdict::Holds | ProfileVerdict::Breaks));
     Some(Entry { model, because, judgement: None, elapsed: Duration::ZERO, ..entry.clone() })
 }
 
@@ -214,20 +216,20 @@ impl Profile {
         let source = entry.because.map_or(Some(entry), |because| self.entry(because))?;
         let judgement = source.judgement.as_ref()?;
         match &judgement.verdict {
-            Verdict::Consistent(witness) if source.model == model => {
+            Decision::Consistent(witness) if source.model == model => {
                 Some(Certificate::Witness(witness.clone()))
             }
             // On sets, lists and counters, the verifier accepts the witness of a stronger model as it is.
-            Verdict::Consistent(witness) if replicated::applies(model, judgement.spec) => {
+            Decision::Consistent(witness) if replicated::applies(model, judgement.spec) => {
                 Some(Certificate::Witness(witness.clone()))
             }
-            Verdict::Consistent(witness) => {
+            Decision::Consistent(witness) => {
                 let operations = replicated::as_operations(history, model);
                 weaken(operations.as_ref().unwrap_or(history), witness, source.model, model)
                     .map(Certificate::Witness)
             }
-            Verdict::Violated(refutation) => Some(Certificate::Refutation(refutation.clone())),
-            Verdict::Unknown(_) => None,
+            Decision::Violated(refutation) => Some(Certificate::Refutation(refutation.clone())),
+            Decision::Unknown(_) => None,
         }
     }
 }
@@ -240,14 +242,14 @@ fn judge(
     let (answer, judgement) = match judge(model) {
         Ok(judgement) => {
             let answer = match &judgement.verdict {
-                Verdict::Consistent(_) => Answer::Holds,
-                Verdict::Violated(_) => Answer::Breaks,
-                Verdict::Unknown(unknown) => Answer::Unknown(unknown.clone()),
+                Decision::Consistent(_) => ProfileVerdict::Holds,
+                Decision::Violated(_) => ProfileVerdict::Breaks,
+                Decision::Unknown(unknown) => ProfileVerdict::Unknown(unknown.clone()),
             };
             (answer, Some(judgement))
         }
         Err(error @ CheckError::Spec(_)) => return Err(error),
-        Err(error) => (Answer::Inapplicable(error), None),
+        Err(error) => (ProfileVerdict::Inapplicable(error), None),
     };
     Ok(Entry { model, answer, because: None, judgement, elapsed: begin.elapsed() })
 }
@@ -275,7 +277,7 @@ mod tests {
         assert_eq!(found.entries.len(), Model::NAMED.len());
         assert!(found.strongest.contains(&Model::Causal), "{:?}", found.strongest);
         assert!(found.weakest.contains(&Model::Session(Guarantees::MONOTONIC_READS)), "{:?}", found.weakest);
-        assert!(matches!(found.entry(Model::Linearizable).unwrap().answer, Answer::Inapplicable(_)));
+        assert!(matches!(found.entry(Model::Linearizable).unwrap().answer, ProfileVerdict::Inapplicable(_)));
         let every_named_model_has_a_place = Model::NAMED.iter().all(|model| ORDER.contains(model));
         assert!(every_named_model_has_a_place);
     }
@@ -284,9 +286,12 @@ mod tests {
     fn models_of_registers_say_nothing_of_queues() {
         let found = full_profile(&history("A: enqueue(q)1 dequeue(q)1"), &[], &Options::default());
         let found = found.unwrap();
-        assert_eq!(found.entry(Model::Sequential).unwrap().answer, Answer::Holds);
+        assert_eq!(found.entry(Model::Sequential).unwrap().answer, ProfileVerdict::Holds);
         let causal = &found.entry(Model::Causal).unwrap().answer;
-        assert!(matches!(causal, Answer::Inapplicable(CheckError::NotRegisters { .. })), "{causal:?}");
+        assert!(
+            matches!(causal, ProfileVerdict::Inapplicable(CheckError::NotRegisters { .. })),
+            "{causal:?}"
+        );
     }
 
     #[test]
@@ -296,7 +301,7 @@ mod tests {
         let found = full_profile(&history(text), &[set, Model::Causal], &Options::default()).unwrap();
         assert_eq!(found.entries.len(), Model::NAMED.len() + 1);
         assert_eq!(found.entries.last().map(|entry| entry.model), Some(set));
-        assert_eq!(found.entry(set).unwrap().answer, Answer::Breaks);
+        assert_eq!(found.entry(set).unwrap().answer, ProfileVerdict::Breaks);
     }
 
     #[test]
@@ -310,13 +315,16 @@ mod tests {
             asked += 1;
             let meter = Meter::start(&options.limits);
             let reason = std::iter::repeat_with(|| meter.check()).find_map(Result::err).unwrap();
-            let verdict = Verdict::Unknown(Unknown { reason, progress: String::new() });
+            let verdict = Decision::Unknown(Unknown { reason, progress: String::new() });
             Ok(Judgement::new(model, SpecKind::Register, verdict, "endless"))
         };
 
         let found = profile(&history, &[], &options, None, &mut judge).unwrap();
         let cache = found.entry(Model::Cache).unwrap();
-        assert_eq!((&cache.answer, cache.because, asked), (&Answer::Holds, Some(Model::Sequential), 1));
+        assert_eq!(
+            (&cache.answer, cache.because, asked),
+            (&ProfileVerdict::Holds, Some(Model::Sequential), 1)
+        );
     }
 
     /// A profile in which these models never end. Also returns each question about them, with the other open
@@ -334,7 +342,7 @@ mod tests {
             let meter = Meter::start(&options.limits);
             // A search without a bound ends after far more looks than any budget has.
             let verdict = match (0..1 << 18).find_map(|_| meter.check().err()) {
-                Some(reason) => Verdict::Unknown(Unknown { reason, progress: String::new() }),
+                Some(reason) => Decision::Unknown(Unknown { reason, progress: String::new() }),
                 None => return check(&history, model, &options),
             };
             Ok(Judgement::new(model, SpecKind::Register, verdict, "endless"))
@@ -350,7 +358,10 @@ mod tests {
 
         for model in [Model::Cache, Model::Causal] {
             let answer = &found.entry(model).unwrap().answer;
-            assert!(matches!(answer, Answer::Unknown(Unknown { reason: Stop::Budget, .. })), "{answer:?}");
+            assert!(
+                matches!(answer, ProfileVerdict::Unknown(Unknown { reason: Stop::Budget, .. })),
+                "{answer:?}"
+            );
         }
         let first_round = [(Model::Cache, vec![]), (Model::Causal, vec![Model::Cache])];
         let second_round = [(Model::Causal, vec![Model::Cache]), (Model::Cache, vec![])];
@@ -362,7 +373,7 @@ mod tests {
         let budget = ProfileBudget { unbounded: &[Model::Sequential], preferred: &[] };
         let (found, _) = with_endless(&[Model::Cache, Model::Sequential], budget);
 
-        assert_eq!(found.entry(Model::Sequential).unwrap().answer, Answer::Holds);
+        assert_eq!(found.entry(Model::Sequential).unwrap().answer, ProfileVerdict::Holds);
         assert_eq!(found.entry(Model::Cache).unwrap().because, Some(Model::Sequential));
     }
 
@@ -380,7 +391,7 @@ mod tests {
                 for entry in found.entries.iter().filter(|entry| entry.because.is_some()) {
                     let judged = judge(entry.model, &mut |model| check(history, model, &options)).unwrap();
                     prop_assert_eq!(&judged.answer, &entry.answer, "{}", entry.model);
-                    if entry.answer != Answer::Holds {
+                    if entry.answer != ProfileVerdict::Holds {
                         continue;
                     }
                     let evidence = found.evidence(history, entry.model).expect("every witness can be made over");

@@ -24,7 +24,7 @@ use crate::model::Model;
 use crate::problem::replicated::ops;
 use crate::spec::SpecKind;
 use crate::spec::replicated::Events;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 
 /// The solver's work for a whole history unless there is a timeout, and for a check that is only one of many.
 const WORK: u64 = 1 << 28;
@@ -54,11 +54,11 @@ pub(super) fn judge(
 
     let (verdict, method) = match question.decide() {
         Ok(Finding { evidence, method, .. }) => {
-            (evidence.map_or_else(Verdict::Violated, Verdict::Consistent), method)
+            (evidence.map_or_else(Decision::Violated, Decision::Consistent), method)
         }
         Err(reason) => {
             let progress = format!("{} operations", history.len());
-            (Verdict::Unknown(Unknown { reason, progress }), "search")
+            (Decision::Unknown(Unknown { reason, progress }), "search")
         }
     };
 
@@ -143,7 +143,7 @@ impl Question<'_> {
         let allowance = Allowance::new((LOOKS + history.len() / OPERATIONS_PER_LOOK) as i64);
 
         ask_for_answer("stronger-model", || match allowance.during(|| limits::within(&limits, check)) {
-            Ok(Ok((Verdict::Consistent(witness), _))) => Some(witness),
+            Ok(Ok((Decision::Consistent(witness), _))) => Some(witness),
             _ => None,
         })
     }

@@ -32,7 +32,7 @@ use crate::minimise::total_order::{self, Oracle, Violation};
 use crate::model::Model;
 use crate::sort;
 use crate::spec::SpecKind::{AppendList, Bank, MultiRegister, PriorityQueue, Queue, Register, Set, Stack};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use premises::{
     ANY_CORE, CERTAIN, EVIDENCE, FEW_COUNTERS, FITS_PLAIN_SEARCH, FITS_SOLVER, LATER_TURN, LONG, PATIENT,
     THREADS, TIMES, VERSIONS, WORTH_A_PASS,
@@ -153,7 +153,7 @@ pub(crate) fn decide(
     subject: Subject<'_>,
     weaker: Option<Weaker>,
     budgets: &Budgets,
-) -> Result<(Verdict, &'static str), CheckError> {
+) -> Result<(Decision, &'static str), CheckError> {
     Ok((answer(subject, weaker, budgets)?.verdict(Witness::View), SEARCH))
 }
 

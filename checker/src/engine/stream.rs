@@ -41,7 +41,7 @@ mod written;
 
 pub use linearizable::Frontier;
 pub use status::Unexplained;
-pub use status::{OnlineError, Standing, Step, Token, Violation};
+pub use status::{OnlineError, Step, StreamStatus, Token, Violation};
 
 use super::Options;
 use crate::history::{HistoryBuilder, OpId};
@@ -69,14 +69,14 @@ enum Judge {
 /// # Examples
 /// ```
 /// use tribunal_checker::engine::Options;
-/// use tribunal_checker::engine::stream::{Online, Standing};
+/// use tribunal_checker::engine::stream::{Online, StreamStatus};
 /// use tribunal_checker::history::{Function, HistoryBuilder, Micro, Operation, Outcome, Response};
 /// use tribunal_checker::model::Model;
 ///
 /// let mut stream = HistoryBuilder::new();
 /// let mut online = Online::new(Model::Linearizable, &Options::default())?;
 /// let (x, one, two) = (stream.anonymous_key(), stream.int(1), stream.int(2));
-/// let mut standing = Standing::Fine;
+/// let mut status = StreamStatus::Fine;
 /// for (time, (function, value)) in (0..).zip([(Function::Write, one), (Function::Write, two), (Function::Read, one)]) {
 ///     let process = stream.process_int(time);
 ///     let micros = [Micro::new(function, x, value)];
@@ -87,9 +87,9 @@ enum Judge {
 ///     let (time, line) = (2 * time + 1, 0);
 ///     let response = Response { process, function: None, outcome, answer: None, values: &values, time, line };
 ///     let answer = stream.respond(&response)?;
-///     standing = online.answer(&mut stream, answer)?;
+///     status = online.answer(&mut stream, answer)?;
 /// }
-/// let Standing::Violated(violation) = standing else { panic!("the first value was overwritten") };
+/// let StreamStatus::Violated(violation) = status else { panic!("the first value was overwritten") };
 /// assert_eq!(violation.operation, 2);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
@@ -127,7 +127,7 @@ pub struct Online {
     doubt: Option<Violation>,
     /// The operation at which the checker gave up.
     unexplained: Option<Unexplained>,
-    standing: Standing,
+    status: StreamStatus,
 }
 
 impl Online {
@@ -162,7 +162,7 @@ impl Online {
             last: (0, 0),
             doubt: None,
             unexplained: None,
-            standing: Standing::Fine,
+            status: StreamStatus::Fine,
         })
     }
 
@@ -245,7 +245,7 @@ impl Online {
     ///
     /// # Errors
     /// If it does not fit the data type.
-    pub fn call(&mut self, stream: &mut HistoryBuilder, op: OpId) -> Result<Standing, OnlineError> {
+    pub fn call(&mut self, stream: &mut HistoryBuilder, op: OpId) -> Result<StreamStatus, OnlineError> {
         self.event(stream, op, false)
     }
 
@@ -253,36 +253,36 @@ impl Online {
     ///
     /// # Errors
     /// If it does not fit the data type.
-    pub fn answer(&mut self, stream: &mut HistoryBuilder, op: OpId) -> Result<Standing, OnlineError> {
+    pub fn answer(&mut self, stream: &mut HistoryBuilder, op: OpId) -> Result<StreamStatus, OnlineError> {
         self.event(stream, op, true)
     }
 
     /// The stream pauses.
-    pub fn idle(&mut self, stream: &mut HistoryBuilder) -> Standing {
-        if self.standing.is_fine() {
+    pub fn idle(&mut self, stream: &mut HistoryBuilder) -> StreamStatus {
+        if self.status.is_fine() {
             self.rest(stream);
         }
-        self.standing.clone()
+        self.status.clone()
     }
 
     /// Checks the events that wait for their batch to fill, because the caller is about to give up the stream or its text.
-    pub fn catch_up(&mut self, stream: &mut HistoryBuilder) -> Standing {
+    pub fn catch_up(&mut self, stream: &mut HistoryBuilder) -> StreamStatus {
         self.check_window(stream, Window::check);
-        if self.standing.is_fine() && self.is_certain() {
+        if self.status.is_fine() && self.is_certain() {
             self.check_batch(stream, Occasion::Demand);
         }
-        self.standing.clone()
+        self.status.clone()
     }
 
     /// The stream has ended.
     ///
     /// # Errors
     /// If the operations fit no data type.
-    pub fn finish(&mut self, stream: &mut HistoryBuilder) -> Result<Standing, OnlineError> {
-        if self.standing.is_fine() {
+    pub fn finish(&mut self, stream: &mut HistoryBuilder) -> Result<StreamStatus, OnlineError> {
+        if self.status.is_fine() {
             self.conclude(stream)?;
         }
-        Ok(self.standing.clone())
+        Ok(self.status.clone())
     }
 
     /// How many operations wait for the write of a value that they have read. Models that use program order alone allow that

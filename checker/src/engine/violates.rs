@@ -14,7 +14,7 @@ use crate::limits::{Meter, Purpose};
 use crate::model::Model;
 use crate::problem::plan::{Family, Task};
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use tribunal_base::threads::in_pool;
 
 /// Whether a history violates a model; `None` if it cannot be checked, or a limit was reached first.
@@ -96,8 +96,8 @@ pub(crate) fn violates_at_length(
     let options = Options { spec: Some(spec), limits: meter.rest_of(&options.limits), ..options.clone() };
     let purpose = Purpose { is_brief: meter.purpose().is_brief, ..Purpose::VERDICT };
     match check(history, model, Request::new(&options, purpose)).ok()?.verdict {
-        Verdict::Violated(_) => Some(true),
-        Verdict::Consistent(_) => Some(false),
-        Verdict::Unknown(_) => None,
+        Decision::Violated(_) => Some(true),
+        Decision::Consistent(_) => Some(false),
+        Decision::Unknown(_) => None,
     }
 }

@@ -11,7 +11,7 @@ use crate::naive::{NaiveOptions, judge};
 use crate::shrink::{ShrinkOptions, shrink};
 use crate::spec::SpecKind;
 use crate::testing::{Registers, of_kind, registers, replicas, strings};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use rustc_hash::FxHashSet;
 use std::num::NonZeroU32;
@@ -105,7 +105,7 @@ fn sound(history: &History, model: Model, spec: SpecKind) -> Result<(), TestCase
 fn minimal(history: &History, model: Model, spec: SpecKind) -> Result<(), TestCaseError> {
     let options = Options { spec: Some(spec), ..Options::default() };
     let Ok(judgement) = check(history, model, &options) else { return Ok(()) };
-    let Verdict::Violated(refutation) = &judgement.verdict else { return Ok(()) };
+    let Decision::Violated(refutation) = &judgement.verdict else { return Ok(()) };
     let options = ShrinkOptions { check: options, ..ShrinkOptions::default() };
     let shrunk = shrink(history, model, judgement.spec, refutation, &options);
     prop_assert!(shrunk.minimal, "there was no limit");
@@ -151,7 +151,7 @@ fn strings_or_lists() -> impl Strategy<Value = History> {
 fn verified(history: &History, model: Model, spec: SpecKind) -> Result<(), TestCaseError> {
     let options = Options { spec: Some(spec), ..Options::default() };
     let Ok(judgement) = check(history, model, &options) else { return Ok(()) };
-    let Verdict::Violated(refutation) = &judgement.verdict else { return Ok(()) };
+    let Decision::Violated(refutation) = &judgement.verdict else { return Ok(()) };
     let options = ShrinkOptions { check: options, ..ShrinkOptions::default() };
     let shrunk = shrink(history, model, judgement.spec, refutation, &options);
     let core = Refutation::Core {
@@ -270,7 +270,7 @@ fn operations_keep_their_ids() {
     );
     let options = Options::default();
     let judgement = check(&history, Model::Linearizable, &options).unwrap();
-    let Verdict::Violated(refutation) = &judgement.verdict else { panic!("violated") };
+    let Decision::Violated(refutation) = &judgement.verdict else { panic!("violated") };
     let shrunk = shrink(&history, Model::Linearizable, judgement.spec, refutation, &ShrinkOptions::default());
     assert_eq!(shrunk.operations, [OpId(1), OpId(2), OpId(4)]);
     assert_eq!(shrunk.history.len(), 3);
@@ -308,7 +308,7 @@ fn counters_lists_and_semaphores_leave_out_more_than_ends() {
         let history = crate::testing::history(text);
         let options = Options { spec: Some(spec), ..Options::default() };
         let judgement = check(&history, Model::Linearizable, &options).unwrap();
-        let Verdict::Violated(refutation) = &judgement.verdict else { panic!("{text} is violated") };
+        let Decision::Violated(refutation) = &judgement.verdict else { panic!("{text} is violated") };
         let options = ShrinkOptions { check: options, ..ShrinkOptions::default() };
         let shrunk = shrink(&history, Model::Linearizable, spec, refutation, &options);
         let found: Vec<u32> = shrunk.operations.iter().map(|op| op.0).collect();

@@ -17,7 +17,7 @@ pub use erased::{Adapter, Erased, Lens};
 pub(crate) use plan::{CallPlan, StepBounds};
 pub use plan::{Searched, Translation};
 pub(crate) use recording::Term;
-pub use recording::{CallFeatures, RecordedCall, Recording, with_recording};
+pub use recording::{CallFeatures, CallRecording, RecordedCall, with_recording};
 pub use registers::{register_kind, require_synchronisation};
 pub use versioned::VersionClash;
 

@@ -115,6 +115,7 @@ pub enum CheckError {
     NotDeclared(String),
 }
 
+#[doc(hidden)]
 impl CheckError {
     pub(crate) fn of_events(history: &History, model: Model, unfit: Unfit) -> Self {
         match unfit {

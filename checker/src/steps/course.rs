@@ -5,7 +5,7 @@ use crate::engine::{Options, check};
 use crate::history::{History, OpId};
 use crate::model::Model;
 use crate::spec::{Contents, Decoder, Snapshot, object_of};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 
 /// Bytes of states that may be copied.
 const WORK: usize = 1 << 30;
@@ -46,7 +46,7 @@ pub fn course(
         let open: Vec<OpId> = begun.iter().copied().filter(|&op| history.end(op) > until).collect();
         let part = history.subset(&begun, &open);
         match check(&part, model, &options()).ok()?.verdict {
-            Verdict::Consistent(witness) => Some((begun, part, order_of(witness)?, until)),
+            Decision::Consistent(witness) => Some((begun, part, order_of(witness)?, until)),
             _ => None,
         }
     };

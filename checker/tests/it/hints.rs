@@ -6,7 +6,7 @@ use tribunal_checker::history::Outcome;
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// A register whose answers carry the revision; counts its steps.
 #[derive(Default)]
@@ -48,7 +48,7 @@ fn call(process: u64, op: Op, ret: (u64, i64), start: i64, end: i64) -> Call<Op,
     Call { process, op, ret: Some(ret), outcome: Outcome::Ok, start, end }
 }
 
-fn judge(spec: &Revised, calls: &[Call<Op, (u64, i64)>], model: Model) -> Verdict {
+fn judge(spec: &Revised, calls: &[Call<Op, (u64, i64)>], model: Model) -> Decision {
     check_calls(spec, calls, model, &Limits::default()).unwrap()
 }
 
@@ -66,7 +66,7 @@ fn a_true_order_is_replayed_once() {
         })
         .collect();
     let spec = Revised::default();
-    assert!(matches!(judge(&spec, &calls, Model::Linearizable), Verdict::Consistent(_)));
+    assert!(matches!(judge(&spec, &calls, Model::Linearizable), Decision::Consistent(_)));
     assert_eq!(spec.0.load(Ordering::Relaxed), calls.len());
 }
 
@@ -74,20 +74,20 @@ fn a_true_order_is_replayed_once() {
 fn a_false_order_decides_nothing() {
     // The revisions are swapped, but the history is still consistent.
     let lying = [call(0, Op::Write(1), (0, 2), 0, 1), call(1, Op::Write(2), (0, 1), 2, 3)];
-    assert!(matches!(judge(&Revised::default(), &lying, Model::Linearizable), Verdict::Consistent(_)));
+    assert!(matches!(judge(&Revised::default(), &lying, Model::Linearizable), Decision::Consistent(_)));
     // In the order of the revisions it would be fine, but real time says no.
     let stale = [
         call(0, Op::Write(1), (0, 1), 0, 1),
         call(0, Op::Write(2), (0, 2), 2, 3),
         call(1, Op::Read, (1, 1), 4, 5),
     ];
-    assert!(matches!(judge(&Revised::default(), &stale, Model::Linearizable), Verdict::Violated(_)));
-    assert!(matches!(judge(&Revised::default(), &stale, Model::Sequential), Verdict::Consistent(_)));
+    assert!(matches!(judge(&Revised::default(), &stale, Model::Linearizable), Decision::Violated(_)));
+    assert!(matches!(judge(&Revised::default(), &stale, Model::Sequential), Decision::Consistent(_)));
     // Here the process's own order forbids it.
     let own = [
         call(0, Op::Write(1), (0, 1), 0, 1),
         call(0, Op::Write(2), (0, 2), 2, 3),
         call(0, Op::Read, (1, 1), 4, 5),
     ];
-    assert!(matches!(judge(&Revised::default(), &own, Model::Sequential), Verdict::Violated(_)));
+    assert!(matches!(judge(&Revised::default(), &own, Model::Sequential), Decision::Violated(_)));
 }

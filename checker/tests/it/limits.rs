@@ -9,7 +9,7 @@ use tribunal_checker::history::{
 };
 use tribunal_checker::limits::{Limits, Stop};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// A data type whose steps do not return until a flag is set.
 #[derive(Clone, Debug)]
@@ -77,9 +77,9 @@ fn a_check_returns_though_a_step_does_not() {
     ] {
         let options = Options { limits, ..Options::default() };
         let judgement = check(&history, Model::Linearizable, &options).unwrap();
-        assert!(matches!(judgement.verdict, Verdict::Unknown(unknown) if unknown.reason == reason));
+        assert!(matches!(judgement.verdict, Decision::Unknown(unknown) if unknown.reason == reason));
     }
     ends.store(true, Ordering::Relaxed);
     let judgement = check(&history, Model::Linearizable, &Options::default()).unwrap();
-    assert!(matches!(judgement.verdict, Verdict::Consistent(_)));
+    assert!(matches!(judgement.verdict, Decision::Consistent(_)));
 }

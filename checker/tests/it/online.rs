@@ -5,7 +5,7 @@ mod effort;
 
 use proptest::prelude::*;
 use std::num::NonZeroU32;
-use tribunal_checker::engine::stream::{Online, OnlineError, Standing};
+use tribunal_checker::engine::stream::{Online, OnlineError, StreamStatus};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{
     Function, History, HistoryBuilder, KeyId, LockId, Micro, OpId, Operation, Outcome, Response, Value,
@@ -14,7 +14,7 @@ use tribunal_checker::limits::{Allowance, Limits};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_checker::testing::{self, Registers};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::cases;
 
 /// The events of a timed history, in the order of time: (operation, whether it is its answer).
@@ -103,7 +103,7 @@ impl<'a> Stream<'a> {
         history.micros(op).map(copy).collect()
     }
 
-    fn event(&mut self, (op, is_answer): (OpId, bool)) -> Result<Standing, OnlineError> {
+    fn event(&mut self, (op, is_answer): (OpId, bool)) -> Result<StreamStatus, OnlineError> {
         let time = self.time;
         self.time += 1;
         let name = self.value(self.history.process_name(self.history.process(op)));
@@ -147,9 +147,9 @@ fn bounded<T>(work: impl FnOnce() -> T) -> T {
 fn is_violated(history: &History, model: Model, spec: Option<SpecKind>) -> Option<bool> {
     let judgement = bounded(|| check(history, model, &Options { spec, ..Options::default() })).ok()?;
     match judgement.verdict {
-        Verdict::Violated(_) => Some(true),
-        Verdict::Consistent(_) => Some(false),
-        Verdict::Unknown(unknown) => panic!("{unknown:?}"),
+        Decision::Violated(_) => Some(true),
+        Decision::Consistent(_) => Some(false),
+        Decision::Unknown(unknown) => panic!("{unknown:?}"),
     }
 }
 
@@ -192,9 +192,9 @@ impl Way {
             }
         }
         match stream.online.finish(&mut stream.builder).ok()? {
-            Standing::Violated(_) => Some(true),
-            Standing::Fine => Some(false),
-            Standing::Unknown(stop) => panic!("{stop}"),
+            StreamStatus::Violated(_) => Some(true),
+            StreamStatus::Fine => Some(false),
+            StreamStatus::Unknown(stop) => panic!("{stop}"),
         }
     }
 }
@@ -208,11 +208,11 @@ fn agrees(history: &History, way: Way) {
     let mut reported = false;
     assert_eq!(way.ends(history, &[]), is_violated(&stream.prefix(), model, spec), "{way:?}: nothing");
     for (at, &event) in list.iter().enumerate() {
-        let Ok(standing) = stream.event(event) else { return };
+        let Ok(status) = stream.event(event) else { return };
         let prefix = stream.prefix();
         let violated = is_violated(&prefix, model, spec);
-        match standing {
-            Standing::Violated(violation) => {
+        match status {
+            StreamStatus::Violated(violation) => {
                 let whole =
                     violation.prefix.is_none_or(|prefix| is_violated(&prefix, model, spec) == Some(true));
                 assert!(
@@ -221,8 +221,8 @@ fn agrees(history: &History, way: Way) {
                 );
                 reported = true;
             }
-            Standing::Fine => assert!(!reported),
-            Standing::Unknown(stop) => panic!("{stop}"),
+            StreamStatus::Fine => assert!(!reported),
+            StreamStatus::Unknown(stop) => panic!("{stop}"),
         }
         // The earlier events fitted a data type that has no function of this operation's name.
         if reported && spec.is_none() && infer(&prefix).ok() != stream.online.spec() {
@@ -352,7 +352,7 @@ fn a_limit_is_told() {
     let mut stream = Stream::new(&history, Model::Linearizable, None);
     stream.online = Online::new(Model::Linearizable, &Options { limits, ..Options::default() }).unwrap();
     let last = events(&history).into_iter().map(|event| stream.event(event)).last();
-    assert!(matches!(last, Some(Ok(Standing::Unknown(_)))), "{last:?}");
+    assert!(matches!(last, Some(Ok(StreamStatus::Unknown(_)))), "{last:?}");
 }
 
 #[test]

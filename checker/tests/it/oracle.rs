@@ -15,7 +15,7 @@ use tribunal_checker::spec::{
     Decoder, RecordedSpec, Register, RegisterOp, RegisterRet, SequentialSpec, SpecKind,
 };
 use tribunal_checker::testing::of_kind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// Raw material of one operation; what it becomes depends on the data type.
 #[derive(Clone, Debug)]
@@ -134,19 +134,19 @@ fn agree_on(kind: SpecKind, history: &History) -> Result<(), TestCaseError> {
             Err(error) => return Err(TestCaseError::fail(error.to_string())),
         };
         let found = check(history, model, &options(kind, 1)).expect("naive could judge it");
-        let consistent = matches!(found.verdict, Verdict::Consistent(_));
+        let consistent = matches!(found.verdict, Decision::Consistent(_));
         prop_assert_eq!(consistent, naive, "{} {}: {:?}", kind, model, found.verdict);
         prop_assert!(consistent || !stronger_holds, "{} is implied by a stronger model that holds", model);
         if kind == SpecKind::Register && history.default_initial() == Value::small_int(0).expect("small") {
             let typed = check_calls(&Registers, &calls(history), model, &Limits::default());
-            let typed = matches!(typed.expect("well formed"), Verdict::Consistent(_));
+            let typed = matches!(typed.expect("well formed"), Decision::Consistent(_));
             prop_assert_eq!(typed, naive, "typed {}", model);
         }
         stronger_holds = consistent;
         let certificate = match &found.verdict {
-            Verdict::Consistent(witness) => Certificate::Witness(witness.clone()),
-            Verdict::Violated(refutation) => Certificate::Refutation(refutation.clone()),
-            Verdict::Unknown(unknown) => return Err(TestCaseError::fail(format!("{unknown:?}"))),
+            Decision::Consistent(witness) => Certificate::Witness(witness.clone()),
+            Decision::Violated(refutation) => Certificate::Refutation(refutation.clone()),
+            Decision::Unknown(unknown) => return Err(TestCaseError::fail(format!("{unknown:?}"))),
         };
         let verified = verify(history, model, kind, &certificate, &VerifyOptions::default());
         prop_assert_eq!(verified, Ok(Verification::Verified), "{} {}: {:?}", kind, model, certificate);

@@ -8,8 +8,8 @@
 use std::io::Write as _;
 use std::time::Instant;
 use tribunal_tiers::Random;
-use tribunal_transactions::engine::{Limits, Trial, Verdict};
-use tribunal_transactions::history::{Builder, History, NIL, Outcome};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Trial};
+use tribunal_transactions::history::{Builder, History, NIL, TransactionOutcome};
 use tribunal_transactions::level::Level;
 
 const SESSIONS: usize = 100;
@@ -36,7 +36,7 @@ fn record(mut transactions: Vec<Transaction>, lists: &[Vec<u64>], timed: bool) -
     transactions.sort_by_key(|transaction| transaction.times.0);
     let mut builder = Builder::new();
     for Transaction { session, times, steps } in &transactions {
-        builder.begin(*session as u32, Outcome::Committed, timed.then_some(*times));
+        builder.begin(*session as u32, TransactionOutcome::Committed, timed.then_some(*times));
         for step in steps {
             match *step {
                 Step::Read(key, value) => builder.read(key as u32, value),
@@ -177,9 +177,9 @@ fn main() {
         for &level in &levels {
             let begin = Instant::now();
             let verdict = match trial.judge(level, Limits { work: Some(1 << 34), ..Limits::default() }) {
-                Verdict::Consistent(_) => "consistent".into(),
-                Verdict::Violated(violation) => format!("VIOLATED {}", violation.anomaly),
-                Verdict::Unknown(why) => format!("unknown: {why}"),
+                IsolationDecision::Consistent(_) => "consistent".into(),
+                IsolationDecision::Violated(violation) => format!("VIOLATED {}", violation.anomaly),
+                IsolationDecision::Unknown(why) => format!("unknown: {why}"),
             };
             println!("  {level:<45} {:.3} s  {verdict}", begin.elapsed().as_secs_f64());
         }

@@ -14,7 +14,7 @@
 //! excludes only choices that lead to a cycle, and each round excludes at least one of finitely many assignments.
 //!
 //! Complexity: O(n) per round, and O(n · sessions) for causality. If values repeat, or are overwritten unread, the levels from
-//! parallel snapshot isolation up are NP-complete. When the budget runs out, the result is [`Verdict::Unknown`].
+//! parallel snapshot isolation up are NP-complete. When the budget runs out, the result is [`IsolationDecision::Unknown`].
 
 mod accesses;
 mod attempt;
@@ -38,7 +38,7 @@ mod weak;
 mod weakest;
 mod witness;
 
-pub use verdict::{Limits, Memory, Stop, Verdict};
+pub use verdict::{IsolationDecision, Limits, Memory, Stop};
 
 use crate::anomaly::Anomaly;
 use crate::certificate::{Violation, Witness};
@@ -125,7 +125,7 @@ impl<'a> Trial<'a> {
     ///
     /// # Examples
     /// ```
-    /// use tribunal_transactions::engine::{Limits, Trial, Verdict};
+    /// use tribunal_transactions::engine::{Limits, Trial, IsolationDecision};
     /// use tribunal_transactions::history::{Builder, NIL, Outcome};
     /// use tribunal_transactions::level::Level;
     ///
@@ -139,18 +139,18 @@ impl<'a> Trial<'a> {
     /// let history = builder.finish().unwrap();
     /// let trial = Trial::new(&history).unwrap();
     /// let judge = |level| trial.judge(Level::from_name(level).unwrap(), Limits::default());
-    /// assert!(matches!(judge("snapshot-isolation"), Verdict::Consistent(_)));
-    /// let Verdict::Violated(violation) = judge("serializable") else { panic!() };
+    /// assert!(matches!(judge("snapshot-isolation"), IsolationDecision::Consistent(_)));
+    /// let IsolationDecision::Violated(violation) = judge("serializable") else { panic!() };
     /// assert_eq!(violation.anomaly.name(), "G2-item (write skew)");
     /// ```
     #[must_use]
-    pub fn judge(&self, level: Level, limits: Limits<'_>) -> Verdict {
+    pub fn judge(&self, level: Level, limits: Limits<'_>) -> IsolationDecision {
         self.explained(level, limits, |trial| trial.first(level, limits))
     }
 
     /// Like [`judge`](Self::judge), by the complete search for a serial order alone. It refutes only the levels that have one.
     #[must_use]
-    pub fn search(&self, level: Level, limits: Limits<'_>) -> Verdict {
+    pub fn search(&self, level: Level, limits: Limits<'_>) -> IsolationDecision {
         self.explained(level, limits, |trial| trial.searched(level, limits))
     }
 
@@ -163,8 +163,8 @@ impl<'a> Trial<'a> {
             return trial.is_violated(level, limits);
         }
         let (verdict, work) = self.first(level, limits);
-        let is_known = !matches!(verdict, Verdict::Unknown(_));
-        (is_known.then_some(matches!(verdict, Verdict::Violated(_))), work)
+        let is_known = !matches!(verdict, IsolationDecision::Unknown(_));
+        (is_known.then_some(matches!(verdict, IsolationDecision::Violated(_))), work)
     }
 
     /// The history that repeatable read is about, if it differs.
@@ -177,11 +177,11 @@ impl<'a> Trial<'a> {
         &self,
         level: Level,
         limits: Limits<'_>,
-        by: impl Fn(&Trial<'_>) -> (Verdict, u64),
-    ) -> Verdict {
+        by: impl Fn(&Trial<'_>) -> (IsolationDecision, u64),
+    ) -> IsolationDecision {
         let explain = |trial: &Trial<'_>| match by(trial) {
-            (Verdict::Violated(violation), work) if self.purpose.wants_small_evidence => {
-                Verdict::Violated(weakest::explained(trial, violation, work, limits))
+            (IsolationDecision::Violated(violation), work) if self.purpose.wants_small_evidence => {
+                IsolationDecision::Violated(weakest::explained(trial, violation, work, limits))
             }
             (other, _) => other,
         };
@@ -194,12 +194,12 @@ impl<'a> Trial<'a> {
     }
 
     /// The verdict with the first evidence that is found, and its work in steps of the complete search.
-    fn first(&self, level: Level, limits: Limits<'_>) -> (Verdict, u64) {
+    fn first(&self, level: Level, limits: Limits<'_>) -> (IsolationDecision, u64) {
         let rival = Rival::new(self, level, limits);
         let verdict = match self.decide(level, &Budget::new(limits, &rival)) {
-            Ok(Ok(witness)) => Verdict::Consistent(witness),
-            Ok(Err(violation)) => Verdict::Violated(violation),
-            Err(stop) => rival.verdict().unwrap_or(Verdict::Unknown(stop)),
+            Ok(Ok(witness)) => IsolationDecision::Consistent(witness),
+            Ok(Err(violation)) => IsolationDecision::Violated(violation),
+            Err(stop) => rival.verdict().unwrap_or(IsolationDecision::Unknown(stop)),
         };
         (verdict, rival.work())
     }

@@ -21,7 +21,7 @@ pub const NEVER: i64 = i64::MAX;
 
 /// The outcome of a transaction, as far as it is known.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Outcome {
+pub enum TransactionOutcome {
     /// It committed.
     Committed,
     /// It aborted, so no transaction may read from it. Its own reads are not checked.
@@ -105,7 +105,7 @@ const APART: u64 = 1 << 63;
 #[derive(Clone, Default, Debug)]
 pub struct History {
     session: Vec<u32>,
-    outcome: Vec<Outcome>,
+    outcome: Vec<TransactionOutcome>,
     /// Both empty in a history without times.
     start: Vec<i64>,
     end: Vec<i64>,
@@ -163,7 +163,7 @@ impl History {
     /// Its outcome, as far as it is known.
     #[inline]
     #[must_use]
-    pub fn outcome(&self, transaction: u32) -> Outcome {
+    pub fn outcome(&self, transaction: u32) -> TransactionOutcome {
         self.outcome[transaction as usize]
     }
 

@@ -5,7 +5,7 @@
 
 mod places;
 
-use crate::history::{Action, History, Op, Outcome};
+use crate::history::{Action, History, Op, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
@@ -43,12 +43,15 @@ pub fn satisfied(history: &History, levels: &[Level]) -> Vec<Level> {
     }
     let mut search = Search { history, levels, holds: vec![false; levels.len()] };
     let all = history.transactions().map(|t| t as usize);
-    let unknown: Vec<usize> = all.clone().filter(|&t| search.outcome(t) == Outcome::Unknown).collect();
+    let unknown: Vec<usize> =
+        all.clone().filter(|&t| search.outcome(t) == TransactionOutcome::Unknown).collect();
     for choice in 0_u32..1 << unknown.len() {
         let chosen = |t: &usize| match search.outcome(*t) {
-            Outcome::Committed => true,
-            Outcome::Aborted => false,
-            Outcome::Unknown => unknown.iter().position(|u| u == t).is_some_and(|at| has(choice, at)),
+            TransactionOutcome::Committed => true,
+            TransactionOutcome::Aborted => false,
+            TransactionOutcome::Unknown => {
+                unknown.iter().position(|u| u == t).is_some_and(|at| has(choice, at))
+            }
         };
         let committed: Vec<usize> = all.clone().filter(chosen).collect();
         search.permute(&mut Vec::new(), &committed);
@@ -58,7 +61,7 @@ pub fn satisfied(history: &History, levels: &[Level]) -> Vec<Level> {
 
 /// The possible initial values of a counter: the result of a read, minus the additions of some other transactions.
 fn beginnings(history: &History, key: u32) -> Vec<u64> {
-    let committed = history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed);
+    let committed = history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed);
     let read = |t: u32| {
         let ops = history.ops(t);
         let at = ops.iter().position(|op| op.key == key && !op.writes())?;
@@ -66,7 +69,8 @@ fn beginnings(history: &History, key: u32) -> Vec<u64> {
         Some((t, own.fold(ops[at].value()?, u64::wrapping_sub)))
     };
     let Some((reader, value)) = committed.clone().find_map(read) else { return vec![0] };
-    let added = history.transactions().filter(|&t| t != reader && history.outcome(t) != Outcome::Aborted);
+    let added =
+        history.transactions().filter(|&t| t != reader && history.outcome(t) != TransactionOutcome::Aborted);
     let added = added.map(|t| {
         let ops = history.ops(t).iter().filter(|op| op.key == key && op.writes());
         ops.filter_map(|op| op.value()).fold(0, u64::wrapping_add)
@@ -87,7 +91,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    fn outcome(&self, t: usize) -> Outcome {
+    fn outcome(&self, t: usize) -> TransactionOutcome {
         self.history.outcome(t as u32)
     }
 
@@ -98,7 +102,7 @@ impl Search<'_> {
     /// Whether one transaction comes before another in the order that a strength adds.
     fn before(&self, strength: Strength, a: usize, b: usize) -> bool {
         let (history, x, y) = (self.history, a as u32, b as u32);
-        if strength == Strength::Free || self.outcome(a) == Outcome::Unknown {
+        if strength == Strength::Free || self.outcome(a) == TransactionOutcome::Unknown {
             return false;
         }
         let session = history.session(x) == history.session(y) && a < b;
@@ -150,7 +154,7 @@ impl Search<'_> {
     /// follow the commit order.
     fn uncommitted(&self, order: &[usize], at: usize) -> bool {
         let reader = order[at];
-        if self.outcome(reader) != Outcome::Committed {
+        if self.outcome(reader) != TransactionOutcome::Committed {
             return true;
         }
         let ops = self.ops(reader);
@@ -203,7 +207,10 @@ impl Search<'_> {
     /// Also for read uncommitted: if all reads of a list are prefixes of the longest one, writers whose appends were not seen
     /// come after those whose appends were seen.
     fn unseen_last(&self, order: &[usize], key: u32) -> bool {
-        let ops = order.iter().filter(|&&t| self.outcome(t) == Outcome::Committed).flat_map(|&t| self.ops(t));
+        let ops = order
+            .iter()
+            .filter(|&&t| self.outcome(t) == TransactionOutcome::Committed)
+            .flat_map(|&t| self.ops(t));
         let reads = ops.filter(|op| op.key == key && op.action == Action::ReadList);
         let reads: Vec<&[u64]> = reads.map(|&op| self.history.list(op)).collect();
         let longest = reads.iter().copied().max_by_key(|list| list.len()).unwrap_or_default();
@@ -213,7 +220,7 @@ impl Search<'_> {
         let appends = |&t: &usize| {
             let appends = |op: &&Op| op.key == key && op.action == Action::Append;
             let all: Vec<Option<u64>> = self.ops(t).iter().filter(appends).map(|op| op.value()).collect();
-            (!all.is_empty() && self.outcome(t) == Outcome::Committed).then_some(all)
+            (!all.is_empty() && self.outcome(t) == TransactionOutcome::Committed).then_some(all)
         };
         let seen = order
             .iter()
@@ -239,7 +246,7 @@ impl Search<'_> {
     fn external(&self, order: &[usize]) -> Option<Vec<Read>> {
         let mut reads = Vec::new();
         for (place, &reader) in order.iter().enumerate() {
-            if self.outcome(reader) != Outcome::Committed {
+            if self.outcome(reader) != TransactionOutcome::Committed {
                 continue;
             }
             let ops = self.ops(reader);

@@ -12,7 +12,7 @@ mod table;
 
 pub(crate) use faults::Fault;
 
-use crate::history::{History, HistoryError, Outcome};
+use crate::history::{History, HistoryError, TransactionOutcome};
 use by_key::ByKey;
 use faults::Suspect;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -143,8 +143,8 @@ impl Sources {
         let parts =
             parts.into_iter().filter_map(|(_, resolved)| resolved).collect::<Result<Vec<Part>, _>>()?;
         let presence = history.transactions().map(|t| match history.outcome(t) {
-            Outcome::Committed => Presence::Yes,
-            Outcome::Aborted | Outcome::Unknown => Presence::No,
+            TransactionOutcome::Committed => Presence::Yes,
+            TransactionOutcome::Aborted | TransactionOutcome::Unknown => Presence::No,
         });
         let mut suspects = std::mem::take(&mut by_key.suspects);
         let mut sources = Self {

@@ -12,7 +12,7 @@ mod search;
 mod visible;
 
 use crate::certificate::{Names, Proof, Violation, Witness};
-use crate::history::{Count, History, Outcome};
+use crate::history::{Count, History, TransactionOutcome};
 use crate::level::{Isolation, Level};
 use crate::naive;
 use rustc_hash::FxHashSet;
@@ -106,7 +106,7 @@ pub fn polled(
     if !level.implies(violation.level) {
         return refuted(format!("it refutes {}, which {level} does not imply", violation.level));
     }
-    let known = |t: &u32| (*t as usize) < history.len() && history.outcome(*t) != Outcome::Aborted;
+    let known = |t: &u32| (*t as usize) < history.len() && history.outcome(*t) != TransactionOutcome::Aborted;
     match &violation.proof {
         Proof::Read { reader, position, with } => {
             if !known(reader) || with.iter().any(|&t| t as usize >= history.len()) {
@@ -169,7 +169,7 @@ pub fn no_order(
     allowance: Allowance<'_>,
 ) -> Result<(), Fault> {
     let named: FxHashSet<u32> = named.iter().copied().collect();
-    let is_left_out = |t: u32| history.outcome(t) != Outcome::Aborted && !named.contains(&t);
+    let is_left_out = |t: u32| history.outcome(t) != TransactionOutcome::Aborted && !named.contains(&t);
     let mut is_part_open = history.transactions().any(is_left_out);
 
     // Either search may be far longer than the other, so they take turns.

@@ -36,7 +36,7 @@ mod records;
 mod refute;
 mod senders;
 
-pub use anomaly::{Anomaly, Finding};
+pub use anomaly::{Anomaly, FirstAnomaly};
 pub use judge::{Survey, decide, judge, survey};
 pub use refute::{Rejection, confirm, refute, verify};
 
@@ -75,7 +75,7 @@ pub struct Record {
 
 /// Whether an operation took effect, as far as that is known.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub enum Outcome {
+pub enum LogOutcome {
     /// It did.
     #[default]
     Ok,
@@ -109,7 +109,7 @@ pub struct Operation<'a> {
     /// The client.
     pub process: i64,
     /// The outcome.
-    pub outcome: Outcome,
+    pub outcome: LogOutcome,
     /// The times of the request and of the answer. They are equal if no times were recorded.
     pub start: i64,
     /// See `start`.
@@ -136,8 +136,8 @@ enum Told {
 struct Row {
     process: i64,
     /// The outcome as it was recorded, and as far as it is known from other operations.
-    reported: Outcome,
-    outcome: Outcome,
+    reported: LogOutcome,
+    outcome: LogOutcome,
     span: (i64, i64),
     told: Told,
     /// The ends of its sent records, its polled records and its partitions.
@@ -147,8 +147,8 @@ struct Row {
 impl Row {
     /// Records that somebody saw an effect of the operation. Its end time is still unknown.
     fn mark_committed(&mut self) {
-        if self.outcome == Outcome::Info {
-            (self.outcome, self.span.1) = (Outcome::Ok, self.span.0);
+        if self.outcome == LogOutcome::Info {
+            (self.outcome, self.span.1) = (LogOutcome::Ok, self.span.0);
         }
     }
 }
@@ -182,7 +182,7 @@ impl Log {
     pub fn with_failed(&self, numbers: impl Iterator<Item = usize>) -> Self {
         let mut log = self.clone();
         for number in numbers {
-            (log.rows[number].reported, log.rows[number].outcome) = (Outcome::Fail, Outcome::Fail);
+            (log.rows[number].reported, log.rows[number].outcome) = (LogOutcome::Fail, LogOutcome::Fail);
         }
         log
     }
@@ -355,7 +355,7 @@ impl Builder {
     pub fn finish(self) -> Log {
         let mut log = self.log;
         log.offsets.retain(|one| one.operation < log.rows.len());
-        if log.rows.iter().any(|row| row.outcome == Outcome::Info) {
+        if log.rows.iter().any(|row| row.outcome == LogOutcome::Info) {
             let records = records::Records::of(&log);
             for number in commits::seen(&log).into_iter().chain(records.seen()) {
                 log.rows[number].mark_committed();

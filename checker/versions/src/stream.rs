@@ -17,10 +17,10 @@
 //!
 //! let mut builder = Builder::new();
 //! let append = Action::Append(Append { records: &[7], ..Append::default() });
-//! builder.push(&Operation { client: 1, call: 0, end: 2, action: append, outcome: Outcome::Done(1) });
-//! builder.push(&Operation { client: 2, call: 5, end: 6, action: Action::Tail, outcome: Outcome::Done(0) });
+//! builder.push(&Operation { client: 1, call: 0, end: 2, action: append, outcome: StreamOutcome::Done(1) });
+//! builder.push(&Operation { client: 2, call: 5, end: 6, action: Action::Tail, outcome: StreamOutcome::Done(0) });
 //! let stream = builder.finish();
-//! let Verdict::Violated(violation) = judge(&stream, &Default::default()) else { panic!("the tail went back") };
+//! let StreamDecision::Violated(violation) = judge(&stream, &Default::default()) else { panic!("the tail went back") };
 //! assert_eq!(
 //!     violation.sentence(&stream),
 //!     "P2's check of the tail answered tail 0, but P1's append of 1 record answered tail 1 before that began"
@@ -33,7 +33,7 @@ mod plain;
 mod replay;
 
 pub use fault::{Fault, Violation};
-pub use judge::{Verdict, judge};
+pub use judge::{StreamDecision, judge};
 pub use plain::{consistent, refute, verify};
 pub use replay::has_no_order;
 
@@ -77,7 +77,7 @@ pub enum Action<'a> {
 
 /// The outcome of an operation, as far as it is known.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub enum StreamOutcome {
     /// It was answered with the tail after it.
     Done(Place),
     /// It was answered, but without the tail.
@@ -100,7 +100,7 @@ pub struct Operation<'a> {
     /// The request.
     pub action: Action<'a>,
     /// The outcome.
-    pub outcome: Outcome,
+    pub outcome: StreamOutcome,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -117,7 +117,7 @@ struct Row {
     call: i64,
     end: i64,
     kind: Kind,
-    outcome: Outcome,
+    outcome: StreamOutcome,
     /// Where its records end.
     records: usize,
 }
@@ -135,7 +135,7 @@ impl Stream {
     #[must_use]
     pub fn with_failed(&self, numbers: impl Iterator<Item = usize>) -> Self {
         let mut stream = self.clone();
-        numbers.for_each(|number| stream.rows[number].outcome = Outcome::Failed);
+        numbers.for_each(|number| stream.rows[number].outcome = StreamOutcome::Failed);
         stream
     }
 
@@ -204,9 +204,11 @@ impl Builder {
     pub fn push(&mut self, operation: &Operation<'_>) -> usize {
         let Operation { client, call, end, action, outcome } = *operation;
         let (action, outcome) = match (action, outcome) {
-            (Action::Append(Append { records: [], .. }), Outcome::Unknown) => (Action::Tail, Outcome::Failed),
+            (Action::Append(Append { records: [], .. }), StreamOutcome::Unknown) => {
+                (Action::Tail, StreamOutcome::Failed)
+            }
             (Action::Append(Append { records: [], .. }), _) => (Action::Tail, outcome),
-            (Action::Append(_), Outcome::Answered) => (action, Outcome::Unknown),
+            (Action::Append(_), StreamOutcome::Answered) => (action, StreamOutcome::Unknown),
             _ => (action, outcome),
         };
         let (kind, records): (_, &[u64]) = match action {

@@ -11,7 +11,7 @@ use std::fmt::Write as _;
 use std::io::Write as _;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_corpus::litmus::{Litmus, families, litmus};
 
 // The arguments of `corpus`.
@@ -118,9 +118,9 @@ impl CorpusArgs {
 fn row(litmus: &Litmus, model: Model, holds: bool) -> Row<'_> {
     let (verdict, error) = match check(&litmus.history, model, &Options::default()) {
         Ok(judgement) => match judgement.verdict {
-            Verdict::Consistent(_) => ("consistent", None),
-            Verdict::Violated(_) => ("violated", None),
-            Verdict::Unknown(unknown) => ("unknown", Some(unknown.progress)),
+            Decision::Consistent(_) => ("consistent", None),
+            Decision::Violated(_) => ("violated", None),
+            Decision::Unknown(unknown) => ("unknown", Some(unknown.progress)),
         },
         Err(error) => ("error", Some(error.to_string())),
     };

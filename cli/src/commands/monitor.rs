@@ -20,7 +20,8 @@ use crate::console::{Console, Log, Output};
 use crate::inputs;
 use crate::progress::Progress;
 use crate::report::{
-    Answer, Exit, Joiner, Kind, Look, Note, Outcome, ProfileView, Renderer, ReportFormat, Tally,
+    CheckResult, CheckStatus, Exit, Joiner, Look, Note, ProfileView, Renderer, ReportFormat, Tally,
+    VerdictKind,
 };
 use crate::units;
 use crate::watchdog::{self, Watchdog};
@@ -242,7 +243,7 @@ impl<'a> Monitor<'a, '_> {
                     if !self.catch_up()? || !self.check_kept()? {
                         return Ok(());
                     }
-                    self.tell_error(&Answer::Error {
+                    self.tell_error(&CheckStatus::Error {
                         message: why.into(),
                         line: self.follower.line_number(),
                         column: 0,
@@ -456,8 +457,8 @@ impl<'a> Monitor<'a, '_> {
             Some(trial) => trial,
             None => Trial::begin(judge, self.args, self.follower.name())?,
         };
-        let outcome = trial.interrupted(self.follower.stream());
-        self.tell(vec![judge.pipeline.conclude(vec![outcome], None)]).map(drop)
+        let result = trial.interrupted(self.follower.stream());
+        self.tell(vec![judge.pipeline.conclude(vec![result], None)]).map(drop)
     }
 
     /// Acts on a rotation or a truncation of the file. Returns false to stop.
@@ -508,49 +509,50 @@ impl<'a> Monitor<'a, '_> {
     /// Acts on the result of the online check, if it has one. Returns false to stop.
     fn tell_if_decided(&mut self) -> Result<bool, Failure> {
         let Some(trial) = self.trial.as_ref().filter(|trial| trial.is_decided()) else { return Ok(true) };
-        let outcome = trial.result(self.follower.stream());
+        let result = trial.result(self.follower.stream());
 
-        match (self.follower.transcript().map(Transcript::count), outcome.answer.kind()) {
-            (None, _) => return self.tell_online(outcome),
-            (_, Kind::Unknown) if trial.is_stopped() => return self.tell_online(outcome),
-            (_, Kind::Unknown | Kind::Error) => _ = self.go_by_lines(),
+        match (self.follower.transcript().map(Transcript::count), result.status.kind()) {
+            (None, _) => return self.tell_online(result),
+            (_, VerdictKind::Unknown) if trial.is_stopped() => return self.tell_online(result),
+            (_, VerdictKind::Unknown | VerdictKind::Error) => _ = self.go_by_lines(),
             (Some(lines), _) => {
                 let stream = self.follower.stream().clone();
-                self.go_by_lines().claim = Some(Claim { outcome, lines, stream });
+                self.go_by_lines().claim = Some(Claim { result, lines, stream });
             }
         }
         Ok(true)
     }
 
     /// Reports a result that the pipeline cannot find again. Returns false to stop.
-    fn tell_online(&mut self, mut outcome: Outcome) -> Result<bool, Failure> {
+    fn tell_online(&mut self, mut result: CheckResult) -> Result<bool, Failure> {
         let judge = self.setting.judge;
-        let disorder = self.follower.disorder().filter(|_| outcome.is_telling());
+        let disorder = self.follower.disorder().filter(|_| result.is_telling());
         let mut objection = disorder
             .map(|error| unreadable(&error.into()))
-            .or_else(|| self.bound.objection(&mut self.follower, &outcome));
+            .or_else(|| self.bound.objection(&mut self.follower, &result));
 
-        match bound::absent_results(&self.follower, &outcome, &judge.pipeline.reader) {
-            Ok(warning) => outcome.notes.extend(warning),
-            Err(answer) => objection = objection.or(Some(answer)),
+        match bound::absent_results(&self.follower, &result, &judge.pipeline.reader) {
+            Ok(warning) => result.notes.extend(warning),
+            Err(status) => objection = objection.or(Some(status)),
         }
 
         let mut history = None;
-        if let Some(answer) = objection {
-            outcome = Outcome { answer, vacuous: false, hardly_tested: false, notes: Vec::new(), ..outcome };
-        } else if outcome.answer.kind() == Kind::Violated {
-            history = self.trial.as_ref().and_then(|trial| trial.add_evidence(judge, &mut outcome));
-            outcome.notes.extend(self.follower.is_timed().then(|| Note::info(kept::AS_THEY_CAME)));
-        } else if outcome.answer.kind() == Kind::Error {
+        if let Some(status) = objection {
+            result =
+                CheckResult { status, vacuous: false, hardly_tested: false, notes: Vec::new(), ..result };
+        } else if result.status.kind() == VerdictKind::Violated {
+            history = self.trial.as_ref().and_then(|trial| trial.add_evidence(judge, &mut result));
+            result.notes.extend(self.follower.is_timed().then(|| Note::info(kept::AS_THEY_CAME)));
+        } else if result.status.kind() == VerdictKind::Error {
             self.tell_doubt();
         }
         if let Some(trial) = &self.trial {
-            trial.add_notes(self.follower.stream(), &mut outcome);
+            trial.add_notes(self.follower.stream(), &mut result);
         }
-        outcome.notes.extend(self.follower.notes().iter().map(Note::from));
+        result.notes.extend(self.follower.notes().iter().map(Note::from));
 
         let recorded = self.follower.stream().lend(conclusion::read);
-        self.tell(vec![judge.pipeline.conclude_with(vec![outcome], history, recorded)])
+        self.tell(vec![judge.pipeline.conclude_with(vec![result], history, recorded)])
     }
 
     /// Ends a complete history. Returns false to stop.
@@ -599,11 +601,11 @@ impl<'a> Monitor<'a, '_> {
         self.tell_error(&unreadable(error))
     }
 
-    fn tell_error(&mut self, answer: &Answer) -> Result<(), Failure> {
+    fn tell_error(&mut self, status: &CheckStatus) -> Result<(), Failure> {
         // The lines that could not be read may explain a violation, but it must not go unmentioned.
         self.tell_doubt();
 
-        let report = self.setting.judge.pipeline.without_history(&self.follower.name(), answer);
+        let report = self.setting.judge.pipeline.without_history(&self.follower.name(), status);
         self.tell(vec![report]).map(drop)
     }
 
@@ -616,7 +618,8 @@ impl<'a> Monitor<'a, '_> {
         reports.iter().try_for_each(|report| self.print(report))?;
 
         // A known violation does not fail the job, so to stop there would pass the histories behind it unchecked.
-        let fails = kept::find(&mut reports, Kind::Violated).is_some_and(|outcome| outcome.known.is_none());
+        let fails =
+            kept::find(&mut reports, VerdictKind::Violated).is_some_and(|result| result.known.is_none());
         Ok(!fails || self.args.keep_going)
     }
 

@@ -173,23 +173,23 @@ pub(super) fn run(args: &QuorumArgs, console: &mut Console<'_>) -> Result<Exit, 
     }
 
     let progress = console.progress_of_steps(&args.output);
-    let outcome = evaluate(&config, request, &|text, left| {
+    let result = evaluate(&config, request, &|text, left| {
         let step = progress.step(format_args!("{text}"), None, left)?;
         Some(step)
     });
     drop(progress);
 
-    let outcome = outcome.map_err(usage)?;
-    zones::compare_spellings(&config, &outcome, request, console)?;
+    let result = result.map_err(usage)?;
+    zones::compare_spellings(&config, &result, request, console)?;
 
     let mut output = Output::open(&args.output, console)?;
     output.print(&match format {
-        QuorumFormat::Human => report::human::render(&outcome, args.all, &Look::detect(output.terminal)),
-        QuorumFormat::Json | QuorumFormat::Jsonl => format!("{}\n", report::json::object(&outcome)),
-        QuorumFormat::Html => quorum_page(&outcome),
+        QuorumFormat::Human => report::human::render(&result, args.all, &Look::detect(output.terminal)),
+        QuorumFormat::Json | QuorumFormat::Jsonl => format!("{}\n", report::json::object(&result)),
+        QuorumFormat::Html => quorum_page(&result),
     })?;
     output.finish()?;
-    Ok(outcome.exit())
+    Ok(result.exit())
 }
 
 fn print_sizes(

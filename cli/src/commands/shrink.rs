@@ -8,7 +8,7 @@ use crate::args::{LimitArgs, OutputArgs, ReadArgs, format_parser, model_parser};
 use crate::console::ownership::Purpose;
 use crate::console::{Console, Output, file};
 use crate::inputs::{self, Input};
-use crate::report::{Answer, Exit, Explanation, Look, Outcome, Tally, count, overruled, picture};
+use crate::report::{CheckResult, CheckStatus, Exit, Explanation, Look, Tally, count, overruled, picture};
 use crate::text::{clean, clean_lines};
 use crate::watchdog::{self, Watchdog};
 use clap::Args;
@@ -192,61 +192,61 @@ impl Session<'_> {
         };
 
         let supervisor = &self.judge.supervisor(&name, Some(self.args.limits.threads()));
-        let outcomes = pipeline.outcomes(Case { name: &name, history: &history, notes: &notes, supervisor });
-        let report = pipeline.conclude(outcomes, Some(history.clone()));
-        let outcome = &report.outcomes[0];
-        if let Answer::Violated(Refutation::Promise { .. }) = outcome.answer {
+        let results = pipeline.results(Case { name: &name, history: &history, notes: &notes, supervisor });
+        let report = pipeline.conclude(results, Some(history.clone()));
+        let result = &report.results[0];
+        if let CheckStatus::Violated(Refutation::Promise { .. }) = result.status {
             self.error(format!(
                 "{name}: a violated invariant is not shrunk; `tribunal check` shows the few events that break it"
             ));
             return Ok(());
         }
         self.tally.add(&report.tally);
-        self.describe(outcome);
+        self.describe(result);
 
-        let history = tribunal_pipeline::as_checked(&history, outcome.spec);
-        let history = clocked(&history, outcome.checked_model(), outcome.settle);
-        match outcome.answer {
-            Answer::Violated(_) => self.shrink(&history, outcome, supervisor, output),
-            Answer::Consistent(_) | Answer::Inapplicable { .. } => {
+        let history = tribunal_pipeline::as_checked(&history, result.spec);
+        let history = clocked(&history, result.checked_model(), result.settle);
+        match result.status {
+            CheckStatus::Violated(_) => self.shrink(&history, result, supervisor, output),
+            CheckStatus::Consistent(_) | CheckStatus::Inapplicable { .. } => {
                 Ok(self.exports.write(&history, None, &name)?)
             }
-            Answer::Unknown { .. } | Answer::Error { .. } => Ok(()),
+            CheckStatus::Unknown { .. } | CheckStatus::Error { .. } => Ok(()),
         }
     }
 
     /// Says all about a result but its violation.
-    fn describe(&mut self, outcome: &Outcome) {
-        let Outcome { history: name, model, .. } = outcome;
-        let overruled = overruled(outcome);
-        if let Some(answer) = &overruled {
-            self.say(name, &format!("{model}: {answer}"));
+    fn describe(&mut self, result: &CheckResult) {
+        let CheckResult { history: name, model, .. } = result;
+        let overruled = overruled(result);
+        if let Some(status) = &overruled {
+            self.say(name, &format!("{model}: {status}"));
         }
 
-        match &outcome.answer {
-            Answer::Violated(_) => {}
-            Answer::Consistent(_) | Answer::Inapplicable { .. } if overruled.is_some() => {}
-            Answer::Consistent(_) => {
+        match &result.status {
+            CheckStatus::Violated(_) => {}
+            CheckStatus::Consistent(_) | CheckStatus::Inapplicable { .. } if overruled.is_some() => {}
+            CheckStatus::Consistent(_) => {
                 self.say(name, &format!("{model}: consistent: there is nothing to shrink"));
             }
-            Answer::Inapplicable { message, .. } => {
+            CheckStatus::Inapplicable { message, .. } => {
                 self.say(name, &format!("{model}: {message}: there is nothing to shrink"));
             }
-            Answer::Unknown { reason, progress } => {
+            CheckStatus::Unknown { reason, progress } => {
                 self.say(name, &format!("{model}: UNKNOWN: {reason}; {progress}"));
             }
-            Answer::Error { message, line: 0, .. } => {
+            CheckStatus::Error { message, line: 0, .. } => {
                 self.say("error", &format!("{name}: {}", error_lines(message)));
             }
-            Answer::Error { message, line, .. } => {
+            CheckStatus::Error { message, line, .. } => {
                 self.say("error", &format!("{name}:{line}: {}", error_lines(message)));
             }
         }
 
-        for problem in outcome.problems.iter().filter(|_| overruled.is_none()) {
+        for problem in result.problems.iter().filter(|_| overruled.is_none()) {
             self.say(name, &format!("also: {}", problem.message));
         }
-        for warning in outcome.notes.iter().filter(|note| note.is_warning()) {
+        for warning in result.notes.iter().filter(|note| note.is_warning()) {
             self.say(name, &warning.labelled());
         }
     }
@@ -255,17 +255,17 @@ impl Session<'_> {
     fn shrink(
         &mut self,
         history: &History,
-        outcome: &Outcome,
+        result: &CheckResult,
         supervisor: &dyn Supervisor,
         output: &mut Output<'_>,
     ) -> Result<(), Failure> {
-        let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else {
+        let (CheckStatus::Violated(refutation), Some(spec)) = (&result.status, result.spec) else {
             return Ok(());
         };
-        let (name, model, settle) = (&outcome.history, outcome.checked_model(), outcome.settle);
+        let (name, model, settle) = (&result.history, result.checked_model(), result.settle);
 
         let (mut limits, _guard) = supervisor.begin();
-        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(outcome.elapsed));
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(result.elapsed));
         let watchdog = Arc::clone(&self.watchdog);
         let _step = watchdog.meter().step(format_args!("shrinking {name}"), None, limits.timeout);
 

@@ -9,7 +9,7 @@ use tribunal_checker::history::{CustomType, Datum};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::{Definition, Simulated};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// Like [`generate`](super::generate), for a user's type whose calls are `declared`. `options.spec` is ignored.
 ///
@@ -54,7 +54,7 @@ pub fn generate_own(
     // The definition may accept the planted answer.
     if let Some(violation) = options.violation
         && !check(&history, options.model, &Options::default())
-            .is_ok_and(|found| matches!(found.verdict, Verdict::Violated(_)))
+            .is_ok_and(|found| matches!(found.verdict, Decision::Violated(_)))
     {
         return Err(GenerateError::NoPlace { violation });
     }

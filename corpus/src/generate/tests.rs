@@ -10,7 +10,7 @@ use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::naive::{NaiveOptions, judge};
 use tribunal_checker::spec::{Scope, SpecKind};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// A few operations of a data type, with everything that the options offer.
 fn small(spec: SpecKind, seed: u64) -> Generate {
@@ -43,7 +43,7 @@ fn is_consistent(history: &History, model: Model, spec: SpecKind) -> bool {
 
 fn is_consistent_by_engine(history: &History, model: Model, spec: SpecKind) -> bool {
     let judged = check(history, model, &Options { spec: Some(spec), ..Options::default() });
-    matches!(judged.expect("a verdict").verdict, Verdict::Consistent(_))
+    matches!(judged.expect("a verdict").verdict, Decision::Consistent(_))
 }
 
 /// A crash does not undo a planted violation.
@@ -276,7 +276,7 @@ fn small_histories_take_little() {
                     // A model rejects histories that it does not apply to.
                     let Ok(judgement) = check(&generated.history, model, &options) else { continue };
                     assert!(
-                        !matches!(judgement.verdict, Verdict::Unknown(_)),
+                        !matches!(judgement.verdict, Decision::Unknown(_)),
                         "{model}, {spec}, {violation:?}, seed {seed}: {:?}",
                         judgement.verdict
                     );

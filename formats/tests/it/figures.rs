@@ -6,7 +6,7 @@ use std::fmt::Write;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Datum, History, OpId};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{Format, FormatError, ReadOptions, read_bytes, write};
 
 /// `N` stands for the name, `K` for the key and `V` for the value.
@@ -42,8 +42,8 @@ fn converted(text: &str, format: Format) -> String {
 fn holds(model: &str, text: &str) -> bool {
     let history = read(text).unwrap_or_else(|error| panic!("{text}\n{error}"));
     match check(&history, model.parse::<Model>().unwrap(), &Options::default()).unwrap().verdict {
-        Verdict::Consistent(_) => true,
-        Verdict::Violated(_) => false,
+        Decision::Consistent(_) => true,
+        Decision::Violated(_) => false,
         other => panic!("{text}\n{other:?}"),
     }
 }

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{Mapping, ReadOptions, Recording, read_bytes};
 
 const HEADER: &str = "{\"tribunal\":1,\"spec\":\"log\"}\n";
@@ -91,7 +91,7 @@ fn is_consistent(text: &str, mapping: &str) -> bool {
     assert!(history.log().is_some() || history.stream().is_some(), "{text}");
     matches!(
         check(&history, Model::Linearizable, &Options::default()).unwrap().verdict,
-        Verdict::Consistent(_)
+        Decision::Consistent(_)
     )
 }
 

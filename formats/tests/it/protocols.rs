@@ -14,7 +14,7 @@ use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify}
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{ReadOptions, certificate, read_bytes};
 
 fn config() -> ProptestConfig {
@@ -34,7 +34,7 @@ fn is_consistent(bytes: &[u8]) -> Result<bool, String> {
     let history = read_bytes(bytes, "test", &ReadOptions::new()).and_then(|mut all| all.remove(0).history);
     let judgement =
         check(&history.map_err(|error| error.to_string())?, Model::Linearizable, &Options::default());
-    Ok(matches!(judgement.map_err(|error| error.to_string())?.verdict, Verdict::Consistent(_)))
+    Ok(matches!(judgement.map_err(|error| error.to_string())?.verdict, Decision::Consistent(_)))
 }
 
 /// Whether a text satisfies a model. The evidence goes through JSON and must not be refuted. The evidence for a promise must be
@@ -43,9 +43,9 @@ fn verdict(text: &str, model: &str) -> Result<bool, String> {
     let (history, model) = (read(text)?, Model::from_name(model).expect("a model"));
     let judgement = check(&history, model, &Options::default()).map_err(|error| error.to_string())?;
     let (holds, json) = match &judgement.verdict {
-        Verdict::Consistent(witness) => (true, certificate::write_witness(&history, witness)),
-        Verdict::Violated(refutation) => (false, certificate::write_refutation(refutation)),
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}\n{text}"),
+        Decision::Consistent(witness) => (true, certificate::write_witness(&history, witness)),
+        Decision::Violated(refutation) => (false, certificate::write_refutation(refutation)),
+        Decision::Unknown(unknown) => panic!("{model}: {unknown:?}\n{text}"),
     };
     let evidence = certificate::read(&history, &json).expect("it was just written");
     match verify(&history, model, judgement.spec, &evidence, &VerifyOptions::default()) {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{Format, ReadOptions, Recording, read_bytes};
 
 fn config() -> ProptestConfig {
@@ -27,8 +27,8 @@ fn read(text: &str, format: Format) -> History {
 
 fn holds(history: &History, model: &str) -> bool {
     let verdict = check(history, Model::from_name(model).unwrap(), &Options::default()).unwrap().verdict;
-    assert!(!matches!(verdict, Verdict::Unknown(_)));
-    matches!(verdict, Verdict::Consistent(_))
+    assert!(!matches!(verdict, Decision::Unknown(_)));
+    matches!(verdict, Decision::Consistent(_))
 }
 
 /// An operation on a queue or a stack. All times differ.

@@ -9,7 +9,7 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use tribunal_checker::engine::{Call, Judgement, RecordedCall, Recording};
+use tribunal_checker::engine::{Call, CallRecording, Judgement, RecordedCall};
 use tribunal_checker::history::{Function, History, MicroOp, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::replicated::as_operations;
@@ -19,7 +19,7 @@ use tribunal_checker::spec::{SequentialSpec, SpecKind};
 const STATES: usize = 64;
 
 /// Counts along an order that explains the calls, until there are `enough`.
-pub(super) fn by_steps(recording: &Recording<'_>, view: &[OpId], enough: usize) -> usize {
+pub(super) fn by_steps(recording: &CallRecording<'_>, view: &[OpId], enough: usize) -> usize {
     let parts = recording.parts();
     let mut by_part: FxHashMap<u64, Vec<_>> = FxHashMap::default();
     for op in view {
@@ -32,7 +32,7 @@ pub(super) fn by_steps(recording: &Recording<'_>, view: &[OpId], enough: usize) 
 
 /// The telling calls on one part. Each panic prints a message, so after the first one all calls count without being tried.
 fn in_part<'a>(
-    Recording { spec, .. }: &Recording<'a>,
+    CallRecording { spec, .. }: &CallRecording<'a>,
     view: &[&RecordedCall<'a>],
     has_panicked: &Cell<bool>,
 ) -> impl Iterator {

@@ -18,11 +18,11 @@ use tribunal_checker::isolation::has_looks;
 use tribunal_checker::limits::{Allowance, Limits, Meter, Purpose, within};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Object, SpecKind, object_of};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_explain::Explanation;
 use tribunal_explain::make::Census;
 use tribunal_explain::notation::value;
-use tribunal_report::{Answer, Look, Note, Outcome, count, picture};
+use tribunal_report::{CheckResult, CheckStatus, Look, Note, count, picture};
 
 /// The operations that all further checks may have together, and with `--all`.
 const BUDGET: usize = 200_000;
@@ -68,17 +68,17 @@ struct Survey {
 
 impl Pipeline {
     /// Adds a note about the extent of a violation, and with `--all` further examples.
-    pub(crate) fn survey(&self, outcome: &mut Outcome, case: Case<'_>) {
-        let (Answer::Violated(refutation), Some(spec)) = (&outcome.answer, outcome.spec) else { return };
+    pub(crate) fn survey(&self, result: &mut CheckResult, case: Case<'_>) {
+        let (CheckStatus::Violated(refutation), Some(spec)) = (&result.status, result.spec) else { return };
         let (limits, _guard) = case.supervisor.begin();
         let look = if let Detail::AllViolations(look) = self.detail { Some(look) } else { None };
         let memory = Some(limits.memory.map_or(TABLES, |most| most.min(TABLES)));
         // A check that outlasts the timeout is left behind with its report. So there must be time to end the last one.
-        let timeout = limits.timeout.map(|timeout| timeout.saturating_sub(3 * outcome.elapsed) / 2);
+        let timeout = limits.timeout.map(|timeout| timeout.saturating_sub(3 * result.elapsed) / 2);
 
         let mut survey = Survey {
             look,
-            model: outcome.model,
+            model: result.model,
             spec,
             options: Options {
                 spec: Some(spec),
@@ -90,19 +90,19 @@ impl Pipeline {
             examples: Vec::new(),
         };
         let limits = survey.options.limits.clone();
-        let history = || clocked(case.history, outcome.model, self.settle(case.history));
+        let history = || clocked(case.history, result.model, self.settle(case.history));
         let count = || match refutation {
             Refutation::Transactions(_) => {
-                outcome.explanation.as_mut().and_then(|first| survey.anomalies(&history(), first))
+                result.explanation.as_mut().and_then(|first| survey.anomalies(&history(), first))
             }
-            _ if outcome.model == Model::Linearizable && !case.history.has_versions() => {
+            _ if result.model == Model::Linearizable && !case.history.has_versions() => {
                 survey.keys(&history(), refutation)
             }
             _ => None,
         };
         // Without a count, the report claims nothing about further violations.
-        outcome.notes.extend(within(&limits, count).ok().flatten());
-        outcome.examples = survey.examples;
+        result.notes.extend(within(&limits, count).ok().flatten());
+        result.examples = survey.examples;
     }
 }
 
@@ -123,8 +123,8 @@ impl Survey {
                 .map(|judgement| judgement.verdict);
         self.options.limits.timeout = meter.left();
         match verdict {
-            Ok(Verdict::Violated(refutation)) => return Some((part, refutation)),
-            Ok(Verdict::Consistent(_)) => {}
+            Ok(Decision::Violated(refutation)) => return Some((part, refutation)),
+            Ok(Decision::Consistent(_)) => {}
             // One hard part is enough for a note.
             _ => (self.is_partial, self.budget) = (true, self.budget.saturating_sub(BUDGET)),
         }

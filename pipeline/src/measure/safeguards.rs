@@ -9,15 +9,15 @@ use crate::supervisor::allowance_for;
 use tribunal_checker::advice::Message;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::SpecKind;
-use tribunal_report::{Anomalies, AnomalyKind, Kind, Note, Outcome, WarningKind, count};
+use tribunal_report::{Anomalies, AnomalyKind, CheckResult, Note, VerdictKind, WarningKind, count};
 
 impl Pipeline {
-    /// The warnings about the bounds on one kind. `outcomes` are the verdicts that are known already.
+    /// The warnings about the bounds on one kind. `results` are the verdicts that are known already.
     pub(super) fn safeguards(
         &self,
         bounds: &[&Bound],
         anomalies: &Anomalies,
-        outcomes: &[Outcome],
+        results: &[CheckResult],
         case: Case<'_>,
     ) -> Vec<Note> {
         let (history, kind) = (case.history, bounds[0].kind());
@@ -60,29 +60,29 @@ impl Pipeline {
         }
 
         if let Some(bound) = kept.find(|bound| bound.is_zero(history) || anomalies.lower_bounds) {
-            warnings.extend(self.undercount(bound, outcomes, case));
+            warnings.extend(self.undercount(bound, results, case));
         }
         warnings
     }
 
     /// The warning about a bound that is kept, although the model of its kind is not known to hold.
-    fn undercount(&self, bound: &Bound, outcomes: &[Outcome], case: Case<'_>) -> Option<Note> {
-        let verdict = |model: Model| match outcomes.iter().find(|outcome| outcome.model == model) {
-            Some(known) => known.answer.kind(),
-            None => allowance_for(case.history.len()).during(|| self.decide(case, model)).answer.kind(),
+    fn undercount(&self, bound: &Bound, results: &[CheckResult], case: Case<'_>) -> Option<Note> {
+        let verdict = |model: Model| match results.iter().find(|result| result.model == model) {
+            Some(known) => known.status.kind(),
+            None => allowance_for(case.history.len()).during(|| self.decide(case, model)).status.kind(),
         };
 
         let mut model = model_of(bound.kind());
         if let Some(unpaired) = Unpaired::of(model)
-            && verdict(Model::Session(Guarantees::MONOTONIC_READS)) == Kind::Consistent
+            && verdict(Model::Session(Guarantees::MONOTONIC_READS)) == VerdictKind::Consistent
         {
             model = unpaired.pair();
         }
 
         let is = match verdict(model) {
-            Kind::Violated => "is",
-            Kind::Unknown => "may be",
-            Kind::Consistent | Kind::Inapplicable | Kind::Error => return None,
+            VerdictKind::Violated => "is",
+            VerdictKind::Unknown => "may be",
+            VerdictKind::Consistent | VerdictKind::Inapplicable | VerdictKind::Error => return None,
         };
         let rest = format!(
             " is kept, but {model} {is} violated; the count has only the reads that missed a write known to \

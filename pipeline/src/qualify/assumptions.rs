@@ -28,9 +28,9 @@ use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{Alternative, Assumption, AssumptionKind};
-use tribunal_report::{Anomalies, Answer, Note, Outcome, ProblemKind};
+use tribunal_report::{Anomalies, CheckResult, CheckStatus, Note, ProblemKind};
 
 /// The tables of such a check may take this many bytes, and this many more for each operation. That bounds its steps.
 const TABLES: u64 = 16 << 20;
@@ -41,13 +41,13 @@ impl Pipeline {
     ///
     /// # Errors
     /// If the verdict rests on an assumption.
-    pub(super) fn question_verdict(&self, outcome: &mut Outcome, case: Case<'_>) -> Result<(), Question> {
+    pub(super) fn question_verdict(&self, result: &mut CheckResult, case: Case<'_>) -> Result<(), Question> {
         let history = case.history;
-        let finding = match &mut outcome.answer {
-            Answer::Consistent(_) if outcome.vacuous => Finding::Vacuous,
-            Answer::Consistent(_) => Finding::Holds,
-            Answer::Violated(_) => Finding::Violated,
-            Answer::Error { message, .. } if outcome.model.needs_times() => {
+        let finding = match &mut result.status {
+            CheckStatus::Consistent(_) if result.vacuous => Finding::Vacuous,
+            CheckStatus::Consistent(_) => Finding::Holds,
+            CheckStatus::Violated(_) => Finding::Violated,
+            CheckStatus::Error { message, .. } if result.model.needs_times() => {
                 *message = message.clone().with(Alternative::entries_for_times(history));
                 return Ok(());
             }
@@ -55,8 +55,8 @@ impl Pipeline {
         };
 
         // Another reading may have another clock, so lengths of time count as they were given.
-        let given = self.models(case.name).into_iter().find(|model| model.in_ticks(history) == outcome.model);
-        let model = given.unwrap_or(outcome.model);
+        let given = self.models(case.name).into_iter().find(|model| model.in_ticks(history) == result.model);
+        let model = given.unwrap_or(result.model);
 
         let mut lengths = [model.delta(), Some(self.settle)].into_iter().flatten();
         let mut more = self.assumptions_of_unit(history, lengths.any(|length| length.assumes_unit(history)));
@@ -67,7 +67,7 @@ impl Pipeline {
             more.extend(Assumption::of_violation(history));
         }
         if finding == Finding::Violated && self.reader.infers_type(history) {
-            more.extend(outcome.spec.map(|spec| Assumption::of_type(history, spec)));
+            more.extend(result.spec.map(|spec| Assumption::of_type(history, spec)));
         }
 
         let (limits, _guard) = case.supervisor.begin();
@@ -78,7 +78,7 @@ impl Pipeline {
             if verifies { verified_verdict(other, model, &options) } else { verdict(other, model, &options) }
         };
         let inquiry = Inquiry { reader: &self.reader, finding, model: Some(model), judge };
-        let tried = inquiry.run(Checked { history, spec: outcome.spec }, &more);
+        let tried = inquiry.run(Checked { history, spec: result.spec }, &more);
 
         let claim = Claim {
             history,
@@ -88,8 +88,8 @@ impl Pipeline {
             is_strict: self.reader.is_strict,
         };
         let notes = consequences(&claim, &tried);
-        withdraw_remarks(outcome, &claim, &tried);
-        outcome.notes.extend(notes?);
+        withdraw_remarks(result, &claim, &tried);
+        result.notes.extend(notes?);
         Ok(())
     }
 
@@ -158,7 +158,7 @@ fn consequences(claim: &Claim<'_>, tried: &[Tried<'_>]) -> Result<Vec<Note>, Que
 }
 
 /// Removes the reader's notes about unused fields, where no role changes the verdict or an error says more.
-fn withdraw_remarks(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_>]) {
+fn withdraw_remarks(result: &mut CheckResult, claim: &Claim<'_>, tried: &[Tried<'_>]) {
     let is_violated = claim.finding == Finding::Violated;
     // A field that may hold the missing results matters again once the violation is mended.
     let may_matter =
@@ -177,7 +177,7 @@ fn withdraw_remarks(outcome: &mut Outcome, claim: &Claim<'_>, tried: &[Tried<'_>
         };
         if is_settled && let Some(remark) = tried.assumption.warning(claim.history) {
             let withdrawn = Note::info(remark.clone());
-            outcome.notes.retain(|note| *note != withdrawn);
+            result.notes.retain(|note| *note != withdrawn);
         }
     }
 }
@@ -195,7 +195,7 @@ fn verified_verdict(history: &History, model: Model, options: &Options) -> Optio
     let checked = &*clocked(history, model, settle);
     let judgement = check(Purpose::ANSWER, checked, model, options)?;
 
-    if let Verdict::Violated(refutation) = &judgement.verdict {
+    if let Decision::Violated(refutation) = &judgement.verdict {
         let violation = Violation { history: checked, model, spec: judgement.spec, settle, refutation };
         if objection(&violation, &options.limits).is_some() {
             return None;
@@ -213,14 +213,14 @@ fn check(purpose: Purpose, history: &History, model: Model, options: &Options) -
 
 fn finding(judgement: &Judgement, history: &History, model: Model) -> Option<Finding> {
     match judgement.verdict {
-        Verdict::Consistent(_)
+        Decision::Consistent(_)
             if judgement.vacuous || proves_nothing(history, Some(judgement.spec), model) =>
         {
             Some(Finding::Vacuous)
         }
-        Verdict::Consistent(_) => Some(Finding::Holds),
-        Verdict::Violated(_) => Some(Finding::Violated),
-        Verdict::Unknown(_) => None,
+        Decision::Consistent(_) => Some(Finding::Holds),
+        Decision::Violated(_) => Some(Finding::Violated),
+        Decision::Unknown(_) => None,
     }
 }
 

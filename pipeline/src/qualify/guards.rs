@@ -11,8 +11,8 @@ use tribunal_checker::engine::HeldLocks;
 use tribunal_checker::history::{Function, History, KeyId, LockId, OpId, Outcome};
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
-use tribunal_report::{Kind, Note, WarningKind, count};
+use tribunal_checker::verdict::Decision;
+use tribunal_report::{Note, VerdictKind, WarningKind, count};
 
 /// A suggestion names at most this many keys.
 const MOST: usize = 32;
@@ -26,12 +26,12 @@ pub(super) fn are_missing(history: &History) -> bool {
 
 /// Warns of a guard whose key or lock is not in the history, if that may be why some key was not checked.
 pub(crate) fn warn_of_unmatched(
-    outcomes: &mut [tribunal_report::Outcome],
+    results: &mut [tribunal_report::CheckResult],
     history: &History,
     guards: &Guards,
 ) {
-    let Some(outcome) = outcomes.iter_mut().find(|outcome| outcome.model == Model::Entry) else { return };
-    if guards.is_empty() || outcome.verdict() != (Kind::Consistent, false) {
+    let Some(result) = results.iter_mut().find(|result| result.model == Model::Entry) else { return };
+    if guards.is_empty() || result.verdict() != (VerdictKind::Consistent, false) {
         return;
     }
 
@@ -47,8 +47,8 @@ pub(crate) fn warn_of_unmatched(
         None => Some(format!("the guard {key}={lock} matches no key, and the key {unguarded} has no guard")),
     });
     let warning =
-        warning.map(|text| Note::Unused(text.into())).filter(|warning| !outcome.notes.contains(warning));
-    outcome.notes.extend(warning);
+        warning.map(|text| Note::Unused(text.into())).filter(|warning| !result.notes.contains(warning));
+    result.notes.extend(warning);
 }
 
 /// Guards are named by `Display`, but the keys and locks of typed calls by `Debug`, which quotes characters and some strings.
@@ -141,7 +141,7 @@ fn holds_with_guards(history: &History, guards: &[(String, String)]) -> bool {
     let task = Task { history, model: Model::Entry, spec: None, settle: 0, purpose: Purpose::VERDICT };
 
     let judgement = allowance_for(history.len()).during(|| task.run(Limits::default()));
-    judgement.is_ok_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_)))
+    judgement.is_ok_and(|judgement| matches!(judgement.verdict, Decision::Consistent(_)))
 }
 
 /// The names of the keys without a guard that are used only while one lock is held, each with that lock.

@@ -10,7 +10,7 @@ use crate::pairing::Unpaired;
 use tribunal_checker::history::{HistoryBuilder, OpId, Outcome as Effect};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_report::{Note, Outcome, Reads, WarningKind};
+use tribunal_report::{CheckResult, Note, Reads, WarningKind};
 
 /// What the events so far have tested. Times are positions in the stream, from 1.
 #[derive(Default)]
@@ -94,7 +94,7 @@ impl StreamCoverage {
     }
 
     /// Adds to the pass of the whole stream what it did not test.
-    pub fn qualify(&self, pass: &mut Outcome, stream: &mut HistoryBuilder) {
+    pub fn qualify(&self, pass: &mut CheckResult, stream: &mut HistoryBuilder) {
         pass.succeeded = Some(self.succeeded);
         pass.vacuous = self.substance.is_lacking(pass.spec, pass.model);
         if pass.vacuous {

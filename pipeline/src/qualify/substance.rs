@@ -8,7 +8,7 @@ use tribunal_checker::history::{Function, History, Outcome as Effect, Value};
 use tribunal_checker::history::{HistoryBuilder, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_report::{Answer, NOTHING, Note, Outcome};
+use tribunal_report::{CheckResult, CheckStatus, NOTHING, Note};
 
 /// The kinds of recorded results that an order could contradict.
 #[derive(Clone, Copy, Default, Debug)]
@@ -47,10 +47,10 @@ impl Substance {
     fn add(
         &mut self,
         function: Function,
-        (outcome, answer): (Effect, Option<bool>),
+        (result, status): (Effect, Option<bool>),
         mut micros: impl Iterator<Item = (Function, Value)>,
     ) {
-        if outcome != Effect::Ok {
+        if result != Effect::Ok {
             return;
         }
         match function {
@@ -58,7 +58,7 @@ impl Substance {
             Function::Sync | Function::Ack | Function::Transfer | Function::Echo => {}
             // A cas compared a value, whatever it found.
             Function::Cas => self.values = true,
-            Function::Add | Function::Remove | Function::Contains => self.values |= answer.is_some(),
+            Function::Add | Function::Remove | Function::Contains => self.values |= status.is_some(),
             Function::Read
             | Function::Dequeue
             | Function::Pop
@@ -92,27 +92,27 @@ impl Substance {
 }
 
 /// Marks a result that is consistent only because there was nothing to check.
-pub(crate) fn without_pretence(outcome: &mut Outcome, history: &History) {
-    let Answer::Consistent(_) = &outcome.answer else { return };
+pub(crate) fn without_pretence(result: &mut CheckResult, history: &History) {
+    let CheckStatus::Consistent(_) = &result.status else { return };
     if history.is_empty() {
         let message = "the history has no operations".to_owned();
-        outcome.answer = Answer::Inapplicable { reason: NOTHING, message: message.into() };
-        outcome.vacuous = false;
-    } else if !is_by_steps(outcome, history) && proves_nothing(history, outcome.spec, outcome.model) {
-        outcome.vacuous = true;
-        outcome.notes.extend(match has_only_its_balances(history) {
+        result.status = CheckStatus::Inapplicable { reason: NOTHING, message: message.into() };
+        result.vacuous = false;
+    } else if !is_by_steps(result, history) && proves_nothing(history, result.spec, result.model) {
+        result.vacuous = true;
+        result.notes.extend(match has_only_its_balances(history) {
             true => Some(Note::OnlyInitialBalances),
             false => without_results(history),
         });
-    } else if let Some(reason) = could_not_fail(history, outcome.model) {
-        outcome.vacuous = true;
-        outcome.notes.push(reason);
-    } else if outcome.model == Model::Entry && guards::are_missing(history) {
-        outcome.vacuous = true;
-        outcome.notes.insert(0, Note::Unguarded(guards::suggest(history)));
+    } else if let Some(reason) = could_not_fail(history, result.model) {
+        result.vacuous = true;
+        result.notes.push(reason);
+    } else if result.model == Model::Entry && guards::are_missing(history) {
+        result.vacuous = true;
+        result.notes.insert(0, Note::Unguarded(guards::suggest(history)));
     }
-    if let Some(standing) = &mut outcome.standing {
-        standing.strongest &= !outcome.vacuous && !history.is_empty();
+    if let Some(standing) = &mut result.standing {
+        standing.strongest &= !result.vacuous && !history.is_empty();
     }
 }
 

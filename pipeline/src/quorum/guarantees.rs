@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_quorum::{Check, QuorumSystem, ReplicaSet, StaleRead, stale_reads};
-use tribunal_report::Kind;
+use tribunal_report::VerdictKind;
 use tribunal_report::quorum::clients::{Clients, Counterexample, Guarantee, GuaranteeStatus};
 
 const GUARANTEES: [Guarantee; 4] = [
@@ -105,12 +105,12 @@ fn confirmed(system: &QuorumSystem, example: &StaleRead) -> Option<Counterexampl
 
     let pipeline = Pipeline::new(Question::of_models(&models));
     let report = pipeline.bytes(lines.join("\n").as_bytes(), "quorum.jsonl", &Limits::default()).pop()?;
-    if report.outcomes.iter().any(|outcome| outcome.answer.kind() != Kind::Violated) {
+    if report.results.iter().any(|result| result.status.kind() != VerdictKind::Violated) {
         return None;
     }
 
     // Some models are violated by a part of the history, and the picture must show all of it.
-    let explanations = report.outcomes.into_iter().filter_map(|outcome| outcome.explanation);
+    let explanations = report.results.into_iter().filter_map(|result| result.explanation);
     let explanation = explanations.max_by_key(|explanation| explanation.operations.len())?;
     Some(Counterexample::new(system, example, violated, report.history?, explanation))
 }

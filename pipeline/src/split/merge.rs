@@ -10,7 +10,7 @@ use crate::qualify::written_values::WrittenValues;
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use tribunal_checker::model::Model;
-use tribunal_report::{Kind, Note, Reads, Record, WarningKind, add_answers};
+use tribunal_report::{Note, Reads, Record, VerdictKind, WarningKind, add_answers};
 
 /// The verdict of the whole history.
 #[derive(Debug)]
@@ -41,7 +41,8 @@ pub fn merge(
     let of_parts = parts.iter().filter_map(|part| part.obstacle.as_ref());
     let of_slices = slices.iter().flat_map(|slice| &slice.obstacles);
     let mut obstacles = of_parts.chain(&disagreement).chain(known).chain(of_slices);
-    if let Some(obstacle) = obstacles.find(|one| !one.keeps_violations || record.verdict == Kind::Consistent)
+    if let Some(obstacle) =
+        obstacles.find(|one| !one.keeps_violations || record.verdict == VerdictKind::Consistent)
     {
         return Err(obstacle.reason.clone());
     }
@@ -51,7 +52,7 @@ pub fn merge(
     record.notes = warnings_of_parts(&record, &parts);
     let mut has_exact_warnings = record.notes.is_empty() && !parts.iter().any(|part| part.has_doubts);
 
-    if record.verdict == Kind::Consistent && !record.vacuous {
+    if record.verdict == VerdictKind::Consistent && !record.vacuous {
         let mut lost_order = LostOrder::default();
         let mut values = WrittenValues::default();
         let mut ambiguous_reads = AmbiguousReads::default();
@@ -79,7 +80,7 @@ pub fn merge(
 /// tested it.
 fn rank(record: &Record) -> impl Ord + use<> {
     let is_untested = record.warnings.iter().any(|warning| warning.name == WarningKind::Untested);
-    (record.verdict != Kind::Error, Reverse(record.verdict.gravity()), record.vacuous, is_untested)
+    (record.verdict != VerdictKind::Error, Reverse(record.verdict.gravity()), record.vacuous, is_untested)
 }
 
 /// Inference looks at all rows. Only if it has found the same in each part is that what it finds in the
@@ -111,7 +112,7 @@ fn add_up(whole: &mut Record, parts: &[PartFacts]) {
     }
     whole.reads = whole.reads.and(Some(reads));
     whole.succeeded =
-        (whole.verdict == Kind::Consistent && succeeded < whole.operations).then_some(succeeded);
+        (whole.verdict == VerdictKind::Consistent && succeeded < whole.operations).then_some(succeeded);
 }
 
 /// The warnings that cannot be computed for the whole history: for each kind, those of the first part that

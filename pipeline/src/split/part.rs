@@ -12,7 +12,7 @@ use tribunal_checker::history::{Datum, History, KeyId, LockId, Outcome, ProcessI
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_formats::columns::outline::{Inferences, digest};
-use tribunal_report::{Kind, Record, is_warning_of};
+use tribunal_report::{Record, VerdictKind, is_warning_of};
 
 /// The result of a part, and what it rests on.
 #[derive(Serialize, Deserialize, Debug)]
@@ -48,7 +48,7 @@ impl PartFacts {
         };
         let clock = history.map(|history| clock(history, model)).unwrap_or_default();
 
-        let passed = history.filter(|_| record.verdict == Kind::Consistent);
+        let passed = history.filter(|_| record.verdict == VerdictKind::Consistent);
         let lost_order = passed.filter(|_| model.needs_times()).map(LostOrder::of).unwrap_or_default();
         let values = passed.map(WrittenValues::of).unwrap_or_default();
         let by_values = passed.filter(|history| AmbiguousReads::matter(history, model));

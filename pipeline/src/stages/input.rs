@@ -81,13 +81,13 @@ impl Pipeline {
             })
         });
 
-        let answer = match (parsed, timer.stopped.get()) {
+        let status = match (parsed, timer.stopped.get()) {
             (Ok(Ok(())), _) => return reports,
             (Ok(Err(_)), Some(&stop)) => unfinished(stop),
             (Ok(Err(error)), None) => unreadable(&error),
             (Err(fault), _) => error(fault),
         };
-        reports.push(self.without_history(name, &answer));
+        reports.push(self.without_history(name, &status));
         reports
     }
 
@@ -106,10 +106,10 @@ impl Pipeline {
 
         let report = caught(|| {
             let history = self.reader.adapt(history);
-            let mut outcomes =
-                self.outcomes(Case { name: &name, history: &history, notes: &notes, supervisor });
-            attach_lines(&mut outcomes, &history, lines);
-            self.conclude(outcomes, Some(history))
+            let mut results =
+                self.results(Case { name: &name, history: &history, notes: &notes, supervisor });
+            attach_lines(&mut results, &history, lines);
+            self.conclude(results, Some(history))
         });
         report.unwrap_or_else(|fault| self.without_history(&name, &error(fault)))
     }

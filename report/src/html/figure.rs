@@ -1,7 +1,7 @@
 //! The log of a protocol on the page: a space-time diagram in which time runs down, and the precedence graph of a schedule.
 
 use super::palette::{BAD, FAINT, INK, LETTERS, OP, OP_LINE, PANEL};
-use crate::Outcome;
+use crate::CheckResult;
 use crate::notation::{clip, count};
 use crate::text::{clean, width};
 use crate::timeline::figure::diagram;
@@ -20,14 +20,14 @@ const NODE: f64 = 20.0;
 type Point = (f64, f64);
 
 /// Each violation of a log, then the beginning of the log.
-pub(super) fn details(outcomes: &[Outcome], log: &Log) -> Html {
-    let told = outcomes.iter().filter_map(|outcome| Some((outcome.model, outcome.explanation.as_ref()?)));
+pub(super) fn details(results: &[CheckResult], log: &Log) -> Html {
+    let told = results.iter().filter_map(|result| Some((result.model, result.explanation.as_ref()?)));
     let violations: Vec<_> =
         told.filter_map(|(model, told)| Some((model, told.text(), diagram(Some(log), told)?))).collect();
     html! {
         @for (model, text, figure) in &violations {
             section .violation aria-label={ "Why it is not " (model) } {
-                @if outcomes.len() > 1 { h3 { "Why it is not " (model) } }
+                @if results.len() > 1 { h3 { "Why it is not " (model) } }
                 p .sentence { (clip(&clean(text), 1_000)) }
                 (draw(figure))
             }

@@ -3,9 +3,9 @@
 use super::{Section, class, place, shortened};
 use crate::Exit;
 use crate::case::{Case, Lead, Status};
+use crate::case_status::{CaseStatus, Stake};
 use crate::headline::Headline;
 use crate::repeat::RepeatCommand;
-use crate::upshot::{Stake, Upshot};
 use maud::{Html, html};
 
 impl Section {
@@ -17,7 +17,7 @@ impl Section {
     /// Whether the article opens with the message of its failure. A diagram has the sentence of a violation.
     pub(super) fn is_reason_shown(&self) -> bool {
         let is_drawn = self.profile.is_none() && !self.details.is_empty();
-        self.failure().is_some_and(|(case, _)| case.verdict != Upshot::Violated || !is_drawn)
+        self.failure().is_some_and(|(case, _)| case.verdict != CaseStatus::Violated || !is_drawn)
     }
 
     /// The command that gives this section again.
@@ -75,7 +75,7 @@ pub(super) fn gist(section: &Section) -> String {
 
     let is_of_profile = Lead::among(&section.cases).is_some()
         && first.stake != Stake::Required
-        && first.verdict != Upshot::Unknown;
+        && first.verdict != CaseStatus::Unknown;
     if is_of_profile || first.model.is_empty() {
         return first.verdict.to_string();
     }

@@ -7,8 +7,8 @@ use super::arrows::number;
 use super::palette::{BAD, BAD_SOFT, DOUBT, DOUBT_SOFT, FAINT, GOOD, GOOD_SOFT, LETTERS, PANEL, PAPER};
 use crate::case::LOOK;
 use crate::mark::Mark;
-use crate::record::Kind;
-use crate::{Outcome, VACUOUS};
+use crate::record::VerdictKind;
+use crate::{CheckResult, VACUOUS};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
 use maud::{Html, html};
@@ -84,11 +84,11 @@ impl Order {
 }
 
 /// Draws the lattice, with the implications that hold for this history.
-pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Model]) -> Html {
+pub(super) fn draw(results: &[CheckResult], history: &History, inapplicable: &[Model]) -> Html {
     let holds = |&(_, condition): &(usize, Condition)| condition.holds(history);
     let kind = (0..).zip(CONDITIONS).filter(holds).map(|(at, _)| 1 << at).sum();
     let order = Order::of(kind);
-    let state = |model: Model| match state(model, outcomes, order) {
+    let state = |model: Model| match state(model, results, order) {
         // An implied verdict holds only if the model applies to the history.
         State::Follows(_) if inapplicable.contains(&model) => State::Judged(Mark::Inapplicable),
         state => state,
@@ -96,13 +96,13 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Mode
     html! {
         details .models open {
             summary { h3 { "Models, stronger above weaker" } }
-            (picture(outcomes, order, &state, WIDE))
-            (picture(outcomes, order, &state, NARROW))
+            (picture(results, order, &state, WIDE))
+            (picture(results, order, &state, NARROW))
             p .legend {
                 " " span .key.good { "✓ holds" } " " span .key.bad { "✗ violated" } " " span .key.doubt { "? no verdict" }
-                @if outcomes.iter().any(|outcome| outcome.vacuous) { " " span .key.open { "○ no result could have been wrong" } }
+                @if results.iter().any(|result| result.vacuous) { " " span .key.open { "○ no result could have been wrong" } }
                 @for mark in [Mark::HardlyTested, Mark::Measured, Mark::Incidental] {
-                    @if outcomes.iter().any(|outcome| outcome.mark() == mark) { " " span .key.open { (mark.key(&LOOK)) } }
+                    @if results.iter().any(|result| result.mark() == mark) { " " span .key.open { (mark.key(&LOOK)) } }
                 }
                 " " span .key.follows { "pale: follows from another verdict" } " " span .key.open { "– does not apply; grey: not checked" }
             }
@@ -110,9 +110,9 @@ pub(super) fn draw(outcomes: &[Outcome], history: &History, inapplicable: &[Mode
     }
 }
 
-fn picture(outcomes: &[Outcome], order: &Order, state: &impl Fn(Model) -> State, width: f64) -> Html {
+fn picture(results: &[CheckResult], order: &Order, state: &impl Fn(Model) -> State, width: f64) -> Html {
     // Positions are the same for all histories. An implication that does not hold for this one is not drawn.
-    let nodes = nodes(outcomes, &Order::of(KINDS - 1).edges, state, width);
+    let nodes = nodes(results, &Order::of(KINDS - 1).edges, state, width);
     let height = nodes.iter().map(|node| node.y).fold(0.0, f64::max) + BOX + 8.0;
     let find = |model: Model| nodes.iter().find(|node| node.model == model);
     let narrow = width < WIDE;
@@ -165,14 +165,14 @@ fn edges(given: &impl Fn(Condition) -> bool, below: &[(Model, Vec<Model>)]) -> V
 }
 
 fn nodes(
-    outcomes: &[Outcome],
+    results: &[CheckResult],
     edges: &[(Model, Model)],
     state: &impl Fn(Model) -> State,
     width: f64,
 ) -> Vec<Node> {
     let mut models: Vec<Model> = Model::NAMED.to_vec();
     // A model that is checked and has no place of its own, such as a set of two guarantees.
-    models.extend(outcomes.iter().map(|outcome| outcome.model).filter(|model| !Model::NAMED.contains(model)));
+    models.extend(results.iter().map(|result| result.model).filter(|model| !Model::NAMED.contains(model)));
     models.dedup();
     let mut rows: Vec<usize> = vec![0; models.len()];
     let place = |model: Model| models.iter().position(|&other| other == model);
@@ -261,15 +261,15 @@ fn spread(
     top + ROW - LINE_HEIGHT
 }
 
-fn state(model: Model, outcomes: &[Outcome], order: &Order) -> State {
-    if let Some(outcome) = outcomes.iter().find(|outcome| outcome.model == model) {
-        return State::Judged(outcome.mark());
+fn state(model: Model, results: &[CheckResult], order: &Order) -> State {
+    if let Some(result) = results.iter().find(|result| result.model == model) {
+        return State::Judged(result.mark());
     }
-    let of = |kind: Kind| outcomes.iter().filter(move |outcome| outcome.verdict() == (kind, false));
-    if of(Kind::Consistent).any(|outcome| order.implies(outcome.model, model)) {
+    let of = |kind: VerdictKind| results.iter().filter(move |result| result.verdict() == (kind, false));
+    if of(VerdictKind::Consistent).any(|result| order.implies(result.model, model)) {
         return State::Follows(true);
     }
-    if of(Kind::Violated).any(|outcome| order.implies(model, outcome.model)) {
+    if of(VerdictKind::Violated).any(|result| order.implies(model, result.model)) {
         return State::Follows(false);
     }
     State::Open

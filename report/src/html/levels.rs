@@ -1,14 +1,14 @@
 //! The profile of transactions as a table: a row for each isolation level, and a column for each extra order that it respects.
 
 use crate::levels::{COLUMNS, ROWS};
-use crate::{Answer, Outcome};
+use crate::{CheckResult, CheckStatus};
 use maud::{Html, html};
 use tribunal_history::isolation::Level;
 use tribunal_history::model::Model;
 
 /// The table, if the profile is one of isolation levels.
-pub(super) fn table(outcomes: &[Outcome]) -> Option<Html> {
-    let of_level = |level: Level| outcomes.iter().find(|outcome| outcome.model == Model::Isolation(level));
+pub(super) fn table(results: &[CheckResult]) -> Option<Html> {
+    let of_level = |level: Level| results.iter().find(|result| result.model == Model::Isolation(level));
     let has_levels =
         ROWS.iter().all(|&(isolation, _)| of_level(Level::new(isolation, COLUMNS[0].0)).is_some());
 
@@ -23,7 +23,7 @@ pub(super) fn table(outcomes: &[Outcome]) -> Option<Html> {
                         @for (strength, _) in COLUMNS {
                             // Two levels do not have all strengths.
                             @let level = Some(Level::new(isolation, strength)).filter(|level| level.strength() == strength);
-                            td { @if let Some(outcome) = level.and_then(of_level) { (mark(outcome)) } }
+                            td { @if let Some(result) = level.and_then(of_level) { (mark(result)) } }
                         }
                     }
                 }
@@ -33,13 +33,13 @@ pub(super) fn table(outcomes: &[Outcome]) -> Option<Html> {
     })
 }
 
-fn mark(outcome: &Outcome) -> Html {
-    let (class, sign) = match outcome.answer {
-        Answer::Consistent(_) if outcome.vacuous => ("open", "○"),
-        Answer::Consistent(_) => ("good", "✓"),
-        Answer::Violated(_) => ("bad", "✗"),
-        Answer::Unknown { .. } | Answer::Error { .. } => ("doubt", "?"),
-        Answer::Inapplicable { .. } => ("open", "–"),
+fn mark(result: &CheckResult) -> Html {
+    let (class, sign) = match result.status {
+        CheckStatus::Consistent(_) if result.vacuous => ("open", "○"),
+        CheckStatus::Consistent(_) => ("good", "✓"),
+        CheckStatus::Violated(_) => ("bad", "✗"),
+        CheckStatus::Unknown { .. } | CheckStatus::Error { .. } => ("doubt", "?"),
+        CheckStatus::Inapplicable { .. } => ("open", "–"),
     };
-    html! { span class={ "key " (class) } title=(outcome.model) { (sign) } }
+    html! { span class={ "key " (class) } title=(result.model) { (sign) } }
 }

@@ -4,7 +4,7 @@ use super::{Page, Section, figure, section};
 use crate::case::{Case, Status};
 use crate::matrix::Matrix;
 use crate::notation::{clip, count};
-use crate::{Totals, Upshot};
+use crate::{CaseStatus, Totals};
 use maud::{Html, html};
 use std::collections::BTreeSet;
 use tribunal_protocols::figure::{Figure, Mark};
@@ -30,7 +30,7 @@ pub struct Test {
     pub name: String,
     /// Each figure's name and value.
     pub figures: Vec<(&'static str, String)>,
-    pub findings: Vec<Finding>,
+    pub findings: Vec<RequirementRow>,
     /// What the messages were chosen by.
     pub caption: String,
     pub messages: Vec<Message>,
@@ -43,9 +43,9 @@ pub struct Test {
 
 /// A verdict that is not about a model.
 #[derive(Debug)]
-pub struct Finding {
+pub struct RequirementRow {
     pub name: &'static str,
-    pub verdict: Upshot,
+    pub verdict: CaseStatus,
     /// `None` if it is neither a pass nor a failure.
     pub passes: Option<bool>,
     /// One sentence; further lines are shown as they stand.
@@ -85,7 +85,7 @@ pub fn page(checked: Option<Section>, test: &Test) -> String {
     page.finish(&Totals::default(), &Matrix::default(), None)
 }
 
-fn case(finding: &Finding, history: &str) -> Case {
+fn case(finding: &RequirementRow, history: &str) -> Case {
     let status = match finding.passes {
         Some(true) => Status::Passed,
         Some(false) => Status::Failed,
@@ -178,13 +178,13 @@ fn latencies(test: &Test) -> Html {
     let top = (DECADES.len() - 1) as f64;
     let y = |decade: f64| 10.0 + HEIGHT * (1.0 - decade.clamp(0.0, top) / top);
 
-    let dots = |outcome: &str| -> String {
+    let dots = |result: &str| -> String {
         let snap = |at: f64| ((at / DOT).round() * DOT) as i64;
         let spot = |&(start, end, _): &(i64, i64, &str)| {
             (snap(x(start)), snap(y(((end - start).max(1) as f64 / 1e4).log10())))
         };
         let spots: BTreeSet<(i64, i64)> =
-            test.operations.iter().filter(|operation| operation.2 == outcome).map(spot).collect();
+            test.operations.iter().filter(|operation| operation.2 == result).map(spot).collect();
         spots.iter().map(|(x, y)| format!("M{x} {y}h0")).collect()
     };
 
@@ -204,8 +204,8 @@ fn latencies(test: &Test) -> Html {
             @for time in (0..=5).map(|part| test.end / 5 * part) {
                 text x=(x(time).round()) y=(HEIGHT + 28.0) text-anchor="middle" { (format!("{:.1} s", time as f64 / 1e9)) }
             }
-            @for outcome in ["ok", "fail", "info"] {
-                path data-outcome=(outcome) d=(dots(outcome)) stroke={ "var(--" (outcome) ")" } stroke-width=(DOT) stroke-linecap="round" {}
+            @for result in ["ok", "fail", "info"] {
+                path data-result=(result) d=(dots(result)) stroke={ "var(--" (result) ")" } stroke-width=(DOT) stroke-linecap="round" {}
             }
         }
     }

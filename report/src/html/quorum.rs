@@ -6,44 +6,44 @@ use crate::Exit;
 use crate::case::LOOK;
 use crate::quorum::clients::Counterexample;
 use crate::quorum::sizes::{CAPTION, COLUMNS, SafeSizes};
-use crate::quorum::{Outcome, drawing, human, words};
+use crate::quorum::{QuorumResult, drawing, human, words};
 use maud::{Html, html};
 use tribunal_quorum::{Check, QuorumSystem, ReplicaSet, Witness, WitnessQuorum};
 
 /// The whole page.
-pub fn quorum_page(outcome: &Outcome) -> String {
-    let Outcome { system, judgement, clients, caveats, .. } = outcome;
-    let subject = words::subject(outcome);
-    let answer = words::answer(outcome);
+pub fn quorum_page(result: &QuorumResult) -> String {
+    let QuorumResult { system, judgement, clients, caveats, .. } = result;
+    let subject = words::subject(result);
+    let answer = words::answer(result);
 
     let mut measures = String::new();
-    human::measures(&mut measures, outcome, true, &LOOK);
+    human::measures(&mut measures, result, true, &LOOK);
 
     let article = html! {
         article .quorum aria-label=(subject) {
-            h1 { (subject) " " span class={ "word " (colour(outcome.exit())) } { (answer) } }
-            @for line in words::advice(outcome) { p .lead { (line) } }
+            h1 { (subject) " " span class={ "word " (colour(result.exit())) } { (answer) } }
+            @for line in words::advice(result) { p .lead { (line) } }
             @for warning in &caveats.warnings { p { span .chip .doubt { "warning" } " " (warning) } }
-            @for requirement in &outcome.requirements {
+            @for requirement in &result.requirements {
                 p { (chip(requirement.met, "required")) " " (words::requirement(requirement)) }
             }
 
-            @for check in &judgement.checks { (condition(outcome, check)) }
+            @for check in &judgement.checks { (condition(result, check)) }
             @if !caveats.assumptions.is_empty() {
                 section {
                     h3 { "This report assumes that" }
                     ul .remarks { @for assumption in &caveats.assumptions { li { (assumption) } } }
                 }
             }
-            @if outcome.is_register() { (guarantees(outcome)) }
-            (survival(outcome))
-            @if let Some(product) = &outcome.product {
+            @if result.is_register() { (guarantees(result)) }
+            (survival(result))
+            @if let Some(product) = &result.product {
                 ul .remarks { @for statement in &product.statements { li { (statement) } } }
             }
 
             @for counterexample in &clients.counterexamples { (history(system, counterexample)) }
             @if !measures.is_empty() {
-                details open[outcome.asks_for_load || outcome.asks_for_staleness] {
+                details open[result.asks_for_load || result.asks_for_staleness] {
                     summary { h3 { "Further measures" } }
                     pre .scroll .mono tabindex="0" { (measures.trim_matches('\n')) }
                 }
@@ -96,12 +96,12 @@ fn chip(holds: Option<bool>, text: &str) -> Html {
     html! { span class={ "chip " (class) } { span role="img" aria-label=(word) { (sign) } " " (text) } }
 }
 
-fn condition(outcome: &Outcome, check: &Check) -> Html {
+fn condition(result: &QuorumResult, check: &Check) -> Html {
     html! {
         section aria-label=(check.id) {
             (chip(check.exact.ok(), &check.id)) " " (words::rule(check, "—"))
-            @for remark in words::remarks(outcome, check) { p .faint { (remark) } }
-            @if let Some(witness) = &check.witness { (disjoint(&outcome.system, witness)) }
+            @for remark in words::remarks(result, check) { p .faint { (remark) } }
+            @if let Some(witness) = &check.witness { (disjoint(&result.system, witness)) }
         }
     }
 }
@@ -135,11 +135,11 @@ fn members(system: &QuorumSystem, quorums: &[WitnessQuorum]) -> Html {
     }
 }
 
-fn guarantees(outcome: &Outcome) -> Html {
-    let clients = &outcome.clients;
+fn guarantees(result: &QuorumResult) -> Html {
+    let clients = &result.clients;
     html! {
         section {
-            h3 { "What clients get" } ", " (words::assumption(outcome))
+            h3 { "What clients get" } ", " (words::assumption(result))
             table aria-label="Guarantees" {
                 @for (reads, write_back) in [("with plain reads", false), ("with write-back", true)] {
                     tr {
@@ -154,13 +154,13 @@ fn guarantees(outcome: &Outcome) -> Html {
     }
 }
 
-fn survival(outcome: &Outcome) -> Html {
+fn survival(result: &QuorumResult) -> Html {
     html! {
         section {
             h3 { "What it survives" }
-            @if let Some(down) = words::down(outcome) { ", " (down) }
+            @if let Some(down) = words::down(result) { ", " (down) }
             table aria-label="Failures that it survives" {
-                @for (side, lines) in words::survival(outcome) {
+                @for (side, lines) in words::survival(result) {
                     tr { th scope="row" { (side) } td { @for line in lines { div { (line) } } } }
                 }
             }

@@ -8,7 +8,7 @@ use crate::mark::Mark;
 use crate::matrix::{Matrix, Row};
 use crate::notation::count;
 use crate::notation::{clip, who};
-use crate::{CORE, Outcome, profile};
+use crate::{CORE, CheckResult, profile};
 use maud::{Html, html};
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
@@ -22,19 +22,24 @@ const DRAWN: usize = 6;
 pub(super) const CLIENTS: &str = "<!--clients-->";
 
 /// The details of a history. They say which models it satisfies, and why, only if its verdicts `stand`.
-pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[Model], stand: bool) -> Html {
-    let events = history.protocol().map(|log| figure::details(outcomes, log)).unwrap_or_default();
+pub(super) fn details(
+    results: &[CheckResult],
+    history: &History,
+    inapplicable: &[Model],
+    stand: bool,
+) -> Html {
+    let events = history.protocol().map(|log| figure::details(results, log)).unwrap_or_default();
     if history.is_protocol() {
         return events;
     }
-    let violated = violations(outcomes).into_iter().filter(|(_, explanation)| explanation.figure.is_none());
+    let violated = violations(results).into_iter().filter(|(_, explanation)| explanation.figure.is_none());
     let violated =
         Vec::from_iter(violated.map(|(models, explanation)| (models, cause(explanation, history))));
 
-    let is_profile = outcomes.iter().any(|outcome| outcome.standing.is_some());
+    let is_profile = results.iter().any(|result| result.standing.is_some());
     html! {
-        @if is_profile { (summary(outcomes, history)) }
-        @if is_profile { (levels::table(outcomes).unwrap_or_else(|| lattice::draw(outcomes, history, inapplicable))) }
+        @if is_profile { (summary(results, history)) }
+        @if is_profile { (levels::table(results).unwrap_or_else(|| lattice::draw(results, history, inapplicable))) }
         @for (i, (models, cause)) in violated.iter().take(DRAWN).enumerate() {
             @if i == 0 && !is_profile { section .violation aria-label="The violation" { (violation(cause, history)) } }
             @else {
@@ -47,33 +52,33 @@ pub(super) fn details(outcomes: &[Outcome], history: &History, inapplicable: &[M
         @if violated.len() > DRAWN {
             p .faint { (count(violated.len() - DRAWN, "further violation")) " without a picture here." }
         }
-        @for outcome in outcomes.iter().filter(|outcome| stand && outcome.problems.is_empty()) {
-            @if let Some(why) = &outcome.justification { (justification(outcome.model, why)) }
+        @for result in results.iter().filter(|result| stand && result.problems.is_empty()) {
+            @if let Some(why) = &result.justification { (justification(result.model, why)) }
         }
         @if let Some(script) = crate::script::of(history) { h3 { "Script" } pre .scroll .mono tabindex="0" { (script) } }
         (events)
         (Html::from_already_escaped_const(CLIENTS))
         (overview::draw(history, violated.first().map(|violation| &violation.1)))
         @if !is_profile && stand {
-            details { summary { h3 { "Other models" } } (lattice::draw(outcomes, history, inapplicable)) }
+            details { summary { h3 { "Other models" } } (lattice::draw(results, history, inapplicable)) }
         }
     }
 }
 
 /// What opens a profile: the core models, the anomalies, and the findings in words.
-fn summary(outcomes: &[Outcome], history: &History) -> Html {
-    let records = Vec::from_iter(outcomes.iter().map(crate::Record::of));
+fn summary(results: &[CheckResult], history: &History) -> Html {
+    let records = Vec::from_iter(results.iter().map(crate::Record::of));
     let own = Matrix { rows: vec![Row::of(&records, false)] };
-    let counts = outcomes.iter().find_map(|outcome| outcome.anomalies.as_deref());
+    let counts = results.iter().find_map(|result| result.anomalies.as_deref());
     // The warnings stand below the headline.
-    let notes = outcomes.iter().flat_map(|outcome| &outcome.notes).filter(|note| !note.is_warning());
+    let notes = results.iter().flat_map(|result| &result.notes).filter(|note| !note.is_warning());
     let notes = BTreeSet::from_iter(notes.map(crate::Note::labelled));
 
     html! {
         (matrix::summary(&own, &LeadingModels::of(&records)))
         @if let Some(counts) = counts { (anomalies::of_history(counts, &own, history)) }
         ul .remarks {
-            @for (depth, _, remark) in profile::remarks(outcomes) { li .inner[depth > 0] { (clip(&remark, 600)) } }
+            @for (depth, _, remark) in profile::remarks(results) { li .inner[depth > 0] { (clip(&remark, 600)) } }
         }
         @for note in notes.iter().take(20) { p .note { "Note: " (clip(note, 600)) } }
     }
@@ -102,27 +107,27 @@ fn justification(model: Model, why: &Justification) -> Html {
 }
 
 /// The explanations in the order of the page, each with the names of its models.
-pub(super) fn violations(outcomes: &[Outcome]) -> Vec<(String, &Explanation)> {
-    let is_profile = outcomes.iter().any(|outcome| outcome.standing.is_some());
-    let sorted = if is_profile { profile::marked(outcomes, Mark::Violated) } else { weakest_first(outcomes) };
+pub(super) fn violations(results: &[CheckResult]) -> Vec<(String, &Explanation)> {
+    let is_profile = results.iter().any(|result| result.standing.is_some());
+    let sorted = if is_profile { profile::marked(results, Mark::Violated) } else { weakest_first(results) };
 
     let mut violations: Vec<(String, &Explanation)> = Vec::new();
-    for outcome in sorted {
-        let Some(explanation) = &outcome.explanation else { continue };
+    for result in sorted {
+        let Some(explanation) = &result.explanation else { continue };
         match violations.iter_mut().find(|(_, earlier)| is_profile && earlier.summary == explanation.summary)
         {
-            Some((models, _)) if CORE.contains(&outcome.model) => *models += &format!(", {}", outcome.model),
+            Some((models, _)) if CORE.contains(&result.model) => *models += &format!(", {}", result.model),
             Some(_) => {}
-            None => violations.push((outcome.model.to_string(), explanation)),
+            None => violations.push((result.model.to_string(), explanation)),
         }
     }
     violations
 }
 
 /// The weakest model says most, because a history that violates it also violates the stronger ones.
-fn weakest_first(outcomes: &[Outcome]) -> Vec<&Outcome> {
-    let mut sorted: Vec<&Outcome> = outcomes.iter().collect();
-    sorted.sort_by_rank_of(|outcome| Model::NAMED.iter().position(|&model| model == outcome.model));
+fn weakest_first(results: &[CheckResult]) -> Vec<&CheckResult> {
+    let mut sorted: Vec<&CheckResult> = results.iter().collect();
+    sorted.sort_by_rank_of(|result| Model::NAMED.iter().position(|&model| model == result.model));
     sorted.reverse();
     sorted
 }

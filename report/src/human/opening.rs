@@ -4,9 +4,9 @@ use super::help::error_lines;
 use super::{effort, paragraph, size, time, told};
 use crate::headline::Headline;
 use crate::look::{Look, Role, plain_width};
-use crate::record::{Kind, Record};
+use crate::record::{Record, VerdictKind};
 use crate::text::clean;
-use crate::{Exit, Note, Upshot, VACUOUS};
+use crate::{CaseStatus, Exit, Note, VACUOUS};
 use std::collections::BTreeSet;
 
 /// The openings of one history's results. It remembers what they have said, so that none says it again.
@@ -85,13 +85,13 @@ fn overruled(record: &Record, headline: &Headline) -> Option<String> {
     let model = &record.model;
     match record.verdict {
         _ if !headline.overrules || record.is_optional => None,
-        Kind::Consistent if headline.exit != Exit::Empty && !record.vacuous => {
+        VerdictKind::Consistent if headline.exit != Exit::Empty && !record.vacuous => {
             let bound = record.bound().map(|bound| format!(" ({bound})")).unwrap_or_default();
             Some(format!("{model} itself is not violated{bound}"))
         }
-        Kind::Unknown => Some(format!("{model} itself is UNKNOWN: {}", why(record))),
-        Kind::Error => Some(format!("error: {}", record.error_with_line()?)),
-        Kind::Consistent | Kind::Violated | Kind::Inapplicable => None,
+        VerdictKind::Unknown => Some(format!("{model} itself is UNKNOWN: {}", why(record))),
+        VerdictKind::Error => Some(format!("error: {}", record.error_with_line()?)),
+        VerdictKind::Consistent | VerdictKind::Violated | VerdictKind::Inapplicable => None,
     }
 }
 
@@ -101,25 +101,27 @@ fn verdict(record: &Record, headline: &Headline, look: &Look) -> String {
     let name = || look.paint(Role::Name, &clean(&record.history));
 
     match record.verdict {
-        Kind::Consistent if record.vacuous => opening(VACUOUS, Role::Doubt, ""),
-        Kind::Consistent => {
+        VerdictKind::Consistent if record.vacuous => opening(VACUOUS, Role::Doubt, ""),
+        VerdictKind::Consistent => {
             let bound = record.bound().map(|bound| format!(", {bound}")).unwrap_or_default();
             opening(&format!("consistent{bound}"), Role::Good, "")
         }
-        Kind::Violated => {
+        VerdictKind::Violated => {
             let expected = if record.known.is_some() { " as expected" } else { "" };
             opening("VIOLATED", Role::Bad, expected) + &about_violation(record, look)
         }
-        Kind::Unknown => {
+        VerdictKind::Unknown => {
             let tolerated = if headline.exit == Exit::Good { " (tolerated)" } else { "" };
             opening("UNKNOWN", Role::Doubt, &format!(": {}{tolerated}", why(record)))
         }
-        Kind::Inapplicable if record.has_nothing_to_check() => {
+        VerdictKind::Inapplicable if record.has_nothing_to_check() => {
             let why = record.summary.as_deref().unwrap_or("no result was recorded");
-            opening(Upshot::Empty.word(), Role::Doubt, &format!(": {why}"))
+            opening(CaseStatus::Empty.word(), Role::Doubt, &format!(": {why}"))
         }
-        Kind::Inapplicable => format!("{}: {}: does not apply: {}\n", name(), record.model, why(record)),
-        Kind::Error => {
+        VerdictKind::Inapplicable => {
+            format!("{}: {}: does not apply: {}\n", name(), record.model, why(record))
+        }
+        VerdictKind::Error => {
             let fault = record.error.as_ref();
             let place = match fault.map_or((None, None), |fault| (fault.line, fault.column)) {
                 (None, _) => String::new(),
@@ -193,7 +195,7 @@ pub(crate) fn why(record: &Record) -> String {
 
 /// That a violation is known, or rests on a guess.
 fn about_violation(record: &Record, look: &Look) -> String {
-    if record.verdict != Kind::Violated {
+    if record.verdict != VerdictKind::Violated {
         return String::new();
     }
     let guesses = record.notes.iter().filter(|note| matches!(note, Note::GuessedType(_)));

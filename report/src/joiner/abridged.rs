@@ -9,7 +9,7 @@ use crate::look::{Look, Role};
 use crate::matrix::Row;
 use crate::notation::count;
 use crate::piece::{Abridgeable, Piece, Renderer};
-use crate::record::{Kind, Record};
+use crate::record::{Record, VerdictKind};
 use crate::severity::Severity;
 use crate::{Tally, profile};
 
@@ -26,7 +26,7 @@ impl Renderer {
         explained: Option<Vec<Piece>>,
     ) -> Piece {
         // Threads decide whether a late violation was explained, so its text must not show that.
-        for record in records.iter_mut().filter(|record| record.verdict == Kind::Violated) {
+        for record in records.iter_mut().filter(|record| record.verdict == VerdictKind::Violated) {
             record.summary = None;
         }
 
@@ -55,7 +55,7 @@ impl Renderer {
 
         for at in self.shown(records, headlines) {
             let (record, headline) = (&records[at], &headlines[at]);
-            if record.verdict != Kind::Violated {
+            if record.verdict != VerdictKind::Violated {
                 others.push((record, headline));
             } else if headline.overrules {
                 text += &openings.of_result(record, headline);

@@ -2,7 +2,7 @@
 
 use super::SMALL;
 use crate::record::Carried;
-use crate::{Explanation, Outcome};
+use crate::{CheckResult, Explanation};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use tribunal_explain::Claim;
@@ -33,7 +33,7 @@ fn is_zero(number: &usize) -> bool {
 }
 
 impl Claims {
-    pub(super) fn of(outcome: &Outcome, explanation: &Explanation, carried: Carried) -> Self {
+    pub(super) fn of(result: &CheckResult, explanation: &Explanation, carried: Carried) -> Self {
         let mut claims = Vec::new();
         let mut has_anomaly = false;
 
@@ -50,7 +50,7 @@ impl Claims {
 
         let about = explanation
             .about
-            .filter(|&(model, spec)| (model, Some(spec)) != (outcome.checked_model(), outcome.spec));
+            .filter(|&(model, spec)| (model, Some(spec)) != (result.checked_model(), result.spec));
         Self {
             claims_about: about.map(|(model, spec)| About { model: model.to_string(), spec: spec.name() }),
             claims_dropped: explanation.dropped,

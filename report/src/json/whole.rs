@@ -10,7 +10,7 @@
 
 use super::object;
 use crate::record::{Carried, Record};
-use crate::{Answer, Outcome};
+use crate::{CheckResult, CheckStatus};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use tribunal_formats::{Format, write};
@@ -38,36 +38,37 @@ struct Member {
 pub(crate) fn line(
     text: String,
     records: Vec<Record>,
-    outcomes: &[Outcome],
+    results: &[CheckResult],
     history: Option<&History>,
     certificates: Carried,
 ) -> String {
-    let results = records.into_iter().zip(outcomes);
-    let results = results.map(|(record, outcome)| member(record, outcome, history, certificates)).collect();
+    let members = records.into_iter().zip(results);
+    let results = members.map(|(record, result)| member(record, result, history, certificates)).collect();
     let line = Line { text, results };
     serde_json::to_string(&line).expect("strings and results are JSON")
 }
 
-fn member(record: Record, outcome: &Outcome, history: Option<&History>, certificates: Carried) -> Member {
-    let result = RawValue::from_string(object(record, outcome, history, certificates));
-    let explanation = outcome.explanation.as_ref().filter(|_| matches!(outcome.answer, Answer::Violated(_)));
+fn member(record: Record, result: &CheckResult, history: Option<&History>, certificates: Carried) -> Member {
+    let json = RawValue::from_string(object(record, result, history, certificates));
+    let explanation =
+        result.explanation.as_ref().filter(|_| matches!(result.status, CheckStatus::Violated(_)));
     let shown = history.zip(explanation);
     let part = shown.filter(|(_, explanation)| explanation.complete).and_then(|(history, explanation)| {
         let mut lines = Vec::new();
         let part = history.subset(&explanation.operations, &[]);
         // The whole history may show the data type while the part does not.
-        let spec = outcome.spec.filter(|&spec| infer(&part) != Ok(spec));
+        let spec = result.spec.filter(|&spec| infer(&part) != Ok(spec));
         let part = spec.map_or(part.clone(), |spec| part.with_spec(spec.name()));
         write(&part, Format::Native, &mut lines).ok()?;
         String::from_utf8(lines).ok()
     });
-    let error = match &outcome.answer {
-        Answer::Error { message, .. } => Some(message.addressed_to(Audience::Python).to_string()),
+    let error = match &result.status {
+        CheckStatus::Error { message, .. } => Some(message.addressed_to(Audience::Python).to_string()),
         _ => None,
     };
     Member {
         error,
-        result: result.expect("a result is JSON"),
+        result: json.expect("a result is JSON"),
         #[cfg(feature = "check")]
         picture: shown.map(|(history, explanation)| crate::svg(history, explanation)),
         part,

@@ -3,13 +3,13 @@
 
 use super::code::{block, folded, span, spans};
 use crate::case::{Case, Lead, Status};
-use crate::finding::Finding;
+use crate::case_status::{CaseNote, CaseStatus, Stake};
+use crate::finding::BugReport;
 use crate::headline::JobFailure;
 use crate::mark::{left_open, precedence};
 use crate::notation::count;
 use crate::repeat::RepeatCommand;
 use crate::stored::below_headline;
-use crate::upshot::{CaseNote, Stake, Upshot};
 use crate::warning::Warning;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -24,8 +24,8 @@ pub(super) fn urgency(case: &Case) -> u8 {
     match case.status {
         Status::Failed => 0,
         Status::Errored => 1,
-        Status::Skipped if case.verdict == Upshot::Unknown => 2,
-        Status::Skipped if case.verdict == Upshot::Known => 3,
+        Status::Skipped if case.verdict == CaseStatus::Unknown => 2,
+        Status::Skipped if case.verdict == CaseStatus::Known => 3,
         Status::Passed => PASS,
         Status::Skipped => 5,
         Status::Aside => 6,
@@ -66,7 +66,7 @@ impl Results<'_> {
 
     /// Whether the title is the sentence of the first violation, which the report then need not repeat.
     fn opens_with_violation(&self) -> bool {
-        self.gist().is_none() && self.worst().verdict == Upshot::Violated
+        self.gist().is_none() && self.worst().verdict == CaseStatus::Violated
     }
 
     /// The title, and below it the reason and the remedy.
@@ -91,7 +91,7 @@ impl Results<'_> {
         parts
     }
 
-    fn with_verdict(&self, verdict: &Upshot) -> Vec<&Case> {
+    fn with_verdict(&self, verdict: &CaseStatus) -> Vec<&Case> {
         let mut cases: Vec<&Case> = self.0.iter().filter(|case| case.verdict == *verdict).collect();
         // In a profile the other verdicts follow from these.
         if cases.iter().any(|case| case.is_frontier) {
@@ -101,7 +101,7 @@ impl Results<'_> {
     }
 
     /// The models with a verdict. Of a profile, only the weakest that are violated or the strongest that hold.
-    pub(super) fn models(&self, verdict: &Upshot) -> String {
+    pub(super) fn models(&self, verdict: &CaseStatus) -> String {
         let cases = self.with_verdict(verdict);
         if cases.len() == self.0.len() && cases.len() >= Model::NAMED.len() {
             return "all".into();
@@ -141,7 +141,7 @@ impl Results<'_> {
             model.map_or_else(Vec::new, |model| implied(model, |condition| condition == Condition::Always))
         };
         let mut violated: Vec<&Case> =
-            self.0.iter().filter(|case| case.verdict == Upshot::Violated).collect();
+            self.0.iter().filter(|case| case.verdict == CaseStatus::Violated).collect();
         violated.sort_by_cached_key(|case| {
             let unasked = Model::from_name(&case.model).filter(|_| case.stake == Stake::Optional);
             (unasked.map(|model| precedence(model, case.is_frontier)), !case.is_frontier, below(case).len())
@@ -185,12 +185,12 @@ impl Results<'_> {
         text
     }
 
-    fn label(&self, verdict: &Upshot) -> String {
+    fn label(&self, verdict: &CaseStatus) -> String {
         let is_profile = self.0.iter().any(|case| case.is_frontier && case.verdict == *verdict);
         match verdict {
-            Upshot::Violated if is_profile => "Weakest models that are violated".into(),
-            Upshot::Consistent if is_profile => "Strongest models that hold".into(),
-            Upshot::Consistent => "Holds".into(),
+            CaseStatus::Violated if is_profile => "Weakest models that are violated".into(),
+            CaseStatus::Consistent if is_profile => "Strongest models that hold".into(),
+            CaseStatus::Consistent => "Holds".into(),
             _ => {
                 let letters = verdict.word().chars();
                 letters.clone().take(1).flat_map(char::to_uppercase).chain(letters.skip(1)).collect()
@@ -209,11 +209,11 @@ impl Results<'_> {
 
         // The notes of a violation count its anomalies, so those of a stronger model would contradict them.
         let is_shown = |case: &Case| {
-            case.verdict != Upshot::Violated || anomalies.iter().any(|one| one.model == case.model)
+            case.verdict != CaseStatus::Violated || anomalies.iter().any(|one| one.model == case.model)
         };
         for case in self.0.iter().filter(|case| urgency(case) <= least && is_shown(case)) {
             let reason = reason(case).filter(|reason| Some(reason) != said.as_ref());
-            let has_bound = case.verdict == Upshot::Measured || case.is_frontier == is_profile;
+            let has_bound = case.verdict == CaseStatus::Measured || case.is_frontier == is_profile;
             let bound = case.bound.as_ref().filter(|_| case.status == Status::Passed && has_bound);
             let bound = bound.map(|bound| format!("{}: {bound}", case.model));
 
@@ -235,7 +235,7 @@ impl Results<'_> {
 /// Why a result has no verdict, or why its verdict is no pass.
 fn reason(case: &Case) -> Option<String> {
     let place = case.line.map_or_else(String::new, |line| format!("line {line}: "));
-    let has_reason = case.verdict != Upshot::Violated && case.open.is_none() && !case.message.is_empty();
+    let has_reason = case.verdict != CaseStatus::Violated && case.open.is_none() && !case.message.is_empty();
     has_reason.then(|| format!("{place}{}", case.message))
 }
 
@@ -277,7 +277,7 @@ fn origin(provenance: &BTreeMap<String, String>) -> String {
 
 /// The cycle or the diagram with the operations, and further examples.
 fn evidence(case: &Case) -> impl Iterator<Item = String> {
-    let Finding { evidence, examples, .. } = &case.finding;
+    let BugReport { evidence, examples, .. } = &case.finding;
     // Unless they have a cycle, the results of another run have only the text for terminals.
     let evidence = if evidence.is_empty() { below_headline(&case.details) } else { evidence };
 

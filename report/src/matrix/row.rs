@@ -1,14 +1,14 @@
 //! What the matrix keeps of one history.
 
 use crate::case::{Case, Status};
+use crate::case_status::CaseStatus;
 use crate::human::told;
 use crate::leading::is_leading;
 use crate::look::Role;
 use crate::mark::{Mark, left_open};
 use crate::note::Note;
 use crate::rates::{lower_bounds, uncounted};
-use crate::record::{Kind, Record};
-use crate::upshot::Upshot;
+use crate::record::{Record, VerdictKind};
 use serde::{Deserialize, Serialize};
 use tribunal_history::anomalies::{Anomalies, Breakdown};
 
@@ -18,7 +18,7 @@ pub struct Row {
     pub(crate) history: String,
     /// `None` if it was not read.
     pub(super) operations: Option<usize>,
-    pub(super) verdicts: Vec<Verdict>,
+    pub(super) verdicts: Vec<ModelCell>,
     pub(crate) anomalies: Option<Anomalies>,
     /// Why it is no pass.
     pub(crate) problems: Vec<String>,
@@ -27,7 +27,7 @@ pub struct Row {
 }
 
 #[derive(Clone, Serialize, Deserialize, Debug)]
-pub(super) struct Verdict {
+pub(super) struct ModelCell {
     pub(super) model: String,
     pub(super) mark: Mark,
     /// Its model gets a column in the tables for people.
@@ -38,21 +38,21 @@ impl Row {
     /// The row for the results of one history. There is at least one.
     pub(crate) fn of(records: &[Record], unknown_passes: bool) -> Self {
         let is_read = |record: &&Record| {
-            record.operations > 0 || !matches!(record.verdict, Kind::Error | Kind::Unknown)
+            record.operations > 0 || !matches!(record.verdict, VerdictKind::Error | VerdictKind::Unknown)
         };
         let anomalies = anomalies(records);
         let cases = Vec::from_iter(records.iter().map(|record| Case::of(record, unknown_passes)));
 
         // Each problem gets a line of its own, so a case that fails only by problems needs none.
         let failing = cases.iter().zip(records).filter(|(case, _)| case.fails_run());
-        let failures = failing.filter(|(case, _)| case.verdict != Upshot::NoPass).map(failure);
+        let failures = failing.filter(|(case, _)| case.verdict != CaseStatus::NoPass).map(failure);
         let problems = records.iter().flat_map(|record| &record.problems).map(|one| one.message.clone());
 
         // Nearly every profile has some vacuous verdict.
         let is_telling = records.iter().any(Record::is_telling);
         let skipped = cases.iter().zip(records).filter(|(case, _)| case.status == Status::Skipped);
         let excused = skipped.filter(|(case, _)| case.open.is_none());
-        let excused = excused.filter(|(case, _)| case.verdict != Upshot::Vacuous || !is_telling);
+        let excused = excused.filter(|(case, _)| case.verdict != CaseStatus::Vacuous || !is_telling);
         let open = left_open(cases.iter().filter_map(|case| case.open));
         let notes = records.iter().flat_map(|record| &record.notes).filter(|note| note.is_warning());
         let warnings = excused.map(failure).chain(open).chain(notes.map(Note::labelled));
@@ -60,7 +60,7 @@ impl Row {
         Self {
             history: records[0].history.clone(),
             operations: records.iter().find(is_read).map(|record| record.operations),
-            verdicts: records.iter().map(Verdict::of).collect(),
+            verdicts: records.iter().map(ModelCell::of).collect(),
             problems: distinct(failures.chain(problems)),
             warnings: distinct(anomalies.iter().flat_map(gaps).chain(warnings)),
             anomalies,
@@ -89,7 +89,7 @@ impl Row {
     }
 }
 
-impl Verdict {
+impl ModelCell {
     fn of(record: &Record) -> Self {
         Self { model: record.model.clone(), mark: Mark::of(record), leads: is_leading(record) }
     }
@@ -126,9 +126,9 @@ fn gaps(anomalies: &Anomalies) -> Vec<String> {
 /// One line for a case. Models that lack a verdict for the same reason get the same line.
 fn failure((case, record): (&Case, &Record)) -> String {
     match (&case.verdict, &record.reason, case.line) {
-        (Upshot::Violated, ..) => format!("{} is violated: {}", case.model, case.message),
-        (Upshot::Unknown, Some(reason), _) => format!("unknown: {}", told(reason)),
-        (Upshot::Error, _, Some(line)) => format!("line {line}: {}", case.message),
+        (CaseStatus::Violated, ..) => format!("{} is violated: {}", case.model, case.message),
+        (CaseStatus::Unknown, Some(reason), _) => format!("unknown: {}", told(reason)),
+        (CaseStatus::Error, _, Some(line)) => format!("line {line}: {}", case.message),
         _ => case.message.clone(),
     }
 }

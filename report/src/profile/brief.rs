@@ -8,7 +8,7 @@ use crate::leading::{LeadingModels, is_counted};
 use crate::look::{Look, Role};
 use crate::mark::{Mark, OpenModel, left_open};
 use crate::matrix::terminal::{flow, legend};
-use crate::record::{Kind, Record};
+use crate::record::{Record, VerdictKind};
 use std::collections::BTreeSet;
 use tribunal_history::model::Model;
 
@@ -53,7 +53,7 @@ pub(super) fn remarks(records: &[Record], leading: &LeadingModels, look: &Look) 
         records.iter().filter(|record| record.model.parse().is_ok_and(|model| leading.contains(model)));
     remarks.extend(left_open(shown.clone().filter_map(OpenModel::of)).map(|open| (open, Role::Doubt)));
 
-    let stopped = shown.filter(|record| record.verdict == Kind::Unknown && !record.is_left_open);
+    let stopped = shown.filter(|record| record.verdict == VerdictKind::Unknown && !record.is_left_open);
     for limit in BTreeSet::from_iter(stopped.filter_map(|record| record.reason.as_deref())) {
         remarks.push((format!("?: {}", told(limit)), Role::Doubt));
     }

@@ -6,7 +6,7 @@ use tribunal_quorum::Check;
 use tribunal_quorum::caveats::{Caveats, Figure};
 
 use super::clients::Clients;
-use super::{Outcome, drawing, words};
+use super::{QuorumResult, drawing, words};
 use crate::look::{Look, Role, plain_width, wrap};
 use crate::text::clean;
 
@@ -14,64 +14,64 @@ mod extra;
 mod tuning;
 
 /// The whole text. Without `all`, it has one history, and only the measures that were asked for or that warn of something.
-pub fn render(outcome: &Outcome, all: bool, look: &Look) -> String {
-    let verdict = look.paint(crate::human::opening::role(outcome.exit()), &words::answer(outcome));
-    let mut text = format!("{verdict}: {}\n", words::subject(outcome));
-    for line in words::advice(outcome) {
+pub fn render(result: &QuorumResult, all: bool, look: &Look) -> String {
+    let verdict = look.paint(crate::human::opening::role(result.exit()), &words::answer(result));
+    let mut text = format!("{verdict}: {}\n", words::subject(result));
+    for line in words::advice(result) {
         paragraph(&mut text, &line, 2, look);
     }
 
     text.push('\n');
-    for check in &outcome.judgement.checks {
-        check_lines(&mut text, outcome, check, look);
+    for check in &result.judgement.checks {
+        check_lines(&mut text, result, check, look);
     }
     if !all {
-        tuning::unsafe_neighbours(&mut text, outcome, look);
+        tuning::unsafe_neighbours(&mut text, result, look);
     }
-    caveats(&mut text, &outcome.caveats, look);
+    caveats(&mut text, &result.caveats, look);
 
     text.push('\n');
-    if outcome.is_register() {
-        guarantees(&mut text, outcome, look);
+    if result.is_register() {
+        guarantees(&mut text, result, look);
     }
-    survival(&mut text, outcome, look);
-    requirements(&mut text, outcome, look);
-    if let Some(product) = &outcome.product {
+    survival(&mut text, result, look);
+    requirements(&mut text, result, look);
+    if let Some(product) = &result.product {
         extra::statements(&mut text, product, look);
     }
 
-    histories(&mut text, &outcome.clients, all, look);
-    measures(&mut text, outcome, all, look);
+    histories(&mut text, &result.clients, all, look);
+    measures(&mut text, result, all, look);
     crate::plain(&text)
 }
 
 /// What follows the answer and its histories.
-pub(crate) fn measures(text: &mut String, outcome: &Outcome, all: bool, look: &Look) {
+pub(crate) fn measures(text: &mut String, result: &QuorumResult, all: bool, look: &Look) {
     let mut costs = String::new();
     if all {
-        tuning::domination(&mut costs, outcome);
+        tuning::domination(&mut costs, result);
     }
-    extra::influence(&mut costs, outcome, look);
-    if all || outcome.asks_for_load {
-        tuning::load(&mut costs, outcome, look);
+    extra::influence(&mut costs, result, look);
+    if all || result.asks_for_load {
+        tuning::load(&mut costs, result, look);
     }
     if !costs.is_empty() {
         let _ = write!(text, "\n{costs}");
     }
 
-    if let Some(stale) = outcome.staleness.as_ref().filter(|_| all || outcome.asks_for_staleness) {
-        match outcome.caveats.why_unknown(Figure::Staleness) {
+    if let Some(stale) = result.staleness.as_ref().filter(|_| all || result.asks_for_staleness) {
+        match result.caveats.why_unknown(Figure::Staleness) {
             Some(reason) => paragraph(text, &format!("  staleness not known: {reason}"), 4, look),
             None => extra::staleness(text, stale),
         }
     }
-    tuning::listings(text, outcome, look);
+    tuning::listings(text, result, look);
 
     if all {
-        if let Some(product) = outcome.product.as_ref().filter(|product| !product.pairs.is_empty()) {
+        if let Some(product) = result.product.as_ref().filter(|product| !product.pairs.is_empty()) {
             extra::pairs(text, &product.pairs, look);
         }
-        tuning::what_ifs(text, outcome, look);
+        tuning::what_ifs(text, result, look);
     }
 }
 
@@ -100,18 +100,18 @@ fn paragraph(text: &mut String, line: &str, hang: usize, look: &Look) {
     }
 }
 
-fn check_lines(text: &mut String, outcome: &Outcome, check: &Check, look: &Look) {
+fn check_lines(text: &mut String, result: &QuorumResult, check: &Check, look: &Look) {
     // The mark may have colour codes, which must not count in the width of a line.
     let mut head = String::new();
     paragraph(&mut head, &format!("  {}: {}", check.id, words::rule(check, look.pick("—", "--"))), 4, look);
     let _ = write!(text, "{} {}", mark(check.exact.ok(), look), &head[2..]);
 
-    for remark in words::remarks(outcome, check) {
+    for remark in words::remarks(result, check) {
         paragraph(text, &format!("    {remark}"), 4, look);
     }
 
     if let Some(witness) = &check.witness {
-        let system = outcome.system.renamed(|name| clean(name).into_owned());
+        let system = result.system.renamed(|name| clean(name).into_owned());
         for line in drawing::witness(&system, witness, look.width.saturating_sub(4), look) {
             let _ = writeln!(text, "{}", format!("    {line}").trim_end());
         }
@@ -133,9 +133,9 @@ fn caveats(text: &mut String, caveats: &Caveats, look: &Look) {
 
 const WRITE_BACK: &str = "  (reads store what they return)";
 
-fn guarantees(text: &mut String, outcome: &Outcome, look: &Look) {
-    let clients = &outcome.clients;
-    paragraph(text, &format!("what clients get, {}:", words::assumption(outcome)), 2, look);
+fn guarantees(text: &mut String, result: &QuorumResult, look: &Look) {
+    let clients = &result.clients;
+    paragraph(text, &format!("what clients get, {}:", words::assumption(result)), 2, look);
 
     for (label, write_back) in [("  with plain reads", false), ("  with write-back ", true)] {
         text.push_str(label);
@@ -162,24 +162,24 @@ fn guarantees(text: &mut String, outcome: &Outcome, look: &Look) {
     }
 }
 
-fn survival(text: &mut String, outcome: &Outcome, look: &Look) {
-    let down = words::down(outcome).map(|down| format!(", {down}")).unwrap_or_default();
+fn survival(text: &mut String, result: &QuorumResult, look: &Look) {
+    let down = words::down(result).map(|down| format!(", {down}")).unwrap_or_default();
     paragraph(text, &format!("what it survives{down}:"), 2, look);
 
-    for (mut side, lines) in words::survival(outcome) {
+    for (mut side, lines) in words::survival(result) {
         for line in lines {
             paragraph(text, &format!("  {:7} {line}", std::mem::take(&mut side)), 10, look);
         }
     }
 }
 
-fn requirements(text: &mut String, outcome: &Outcome, look: &Look) {
-    if outcome.requirements.is_empty() {
+fn requirements(text: &mut String, result: &QuorumResult, look: &Look) {
+    if result.requirements.is_empty() {
         return;
     }
 
     text.push_str("\nrequired:\n");
-    for requirement in &outcome.requirements {
+    for requirement in &result.requirements {
         let _ =
             writeln!(text, "  {} {}", mark(requirement.met, look), clean(&words::requirement(requirement)));
     }

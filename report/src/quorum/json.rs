@@ -9,36 +9,36 @@ use tribunal_quorum::{
 
 use super::clients::{Guarantee, GuaranteeStatus};
 use super::durability::Copies;
-use super::{Listing, Outcome, Stale};
+use super::{Listing, QuorumResult, Stale};
 
 /// The whole result.
-pub fn object(outcome: &Outcome) -> Value {
-    let Outcome { system, caveats, .. } = outcome;
+pub fn object(result: &QuorumResult) -> Value {
+    let QuorumResult { system, caveats, .. } = result;
     let mut object = json!({
         "tribunal": 1,
-        "verdict": outcome.judgement.verdict.to_string(),
+        "verdict": result.judgement.verdict.to_string(),
         "replicas": system.replicas().iter().map(|replica| replica.name.as_str()).collect::<Vec<_>>(),
-        "checks": outcome.judgement.checks.iter().map(|check| one_check(system, check)).collect::<Vec<_>>(),
-        "guarantees": outcome.clients.guarantees.iter().map(guarantee).collect::<Vec<_>>(),
-        "metrics": metrics(outcome),
-        "requirements": outcome.requirements.iter().map(|requirement| json!({
+        "checks": result.judgement.checks.iter().map(|check| one_check(system, check)).collect::<Vec<_>>(),
+        "guarantees": result.clients.guarantees.iter().map(guarantee).collect::<Vec<_>>(),
+        "metrics": metrics(result),
+        "requirements": result.requirements.iter().map(|requirement| json!({
             "name": requirement.name,
             "wanted": requirement.wanted,
             "found": requirement.found,
             "met": requirement.met,
             "reason": requirement.reason,
         })).collect::<Vec<_>>(),
-        "what_if": outcome.what_ifs.iter().map(|row| json!({
+        "what_if": result.what_ifs.iter().map(|row| json!({
             "change": row.change,
             "verdict": row.verdict.to_string(),
             "read_resilience": row.read_resilience,
             "write_resilience": row.write_resilience,
         })).collect::<Vec<_>>(),
     });
-    if !outcome.down.is_empty() {
-        object["down"] = json!(system.names(&outcome.down));
+    if !result.down.is_empty() {
+        object["down"] = json!(system.names(&result.down));
     }
-    for (side, listing) in Side::BOTH.into_iter().zip(&outcome.listings) {
+    for (side, listing) in Side::BOTH.into_iter().zip(&result.listings) {
         if let Some(listing) = listing {
             object[format!("{}_quorums", side.name())] = match caveats.why_unknown(Figure::Quorums(side)) {
                 Some(reason) => json!({"minimal": null, "all": false, "reason": reason}),
@@ -46,7 +46,7 @@ pub fn object(outcome: &Outcome) -> Value {
             };
         }
     }
-    if let Some(product) = &outcome.product {
+    if let Some(product) = &result.product {
         object["product"] = json!(product.name);
         object["statements"] = json!(product.statements);
         object["assumptions"] = json!(caveats.assumptions);
@@ -63,7 +63,7 @@ pub fn object(outcome: &Outcome) -> Value {
             })
             .collect();
     }
-    if let Some(stale) = &outcome.staleness {
+    if let Some(stale) = &result.staleness {
         object["staleness"] = staleness(stale);
         if let Some(reason) = caveats.why_unknown(Figure::Staleness) {
             blank(&mut object["staleness"]);
@@ -146,22 +146,22 @@ fn reason(stopped: Stopped) -> Value {
     })
 }
 
-fn metrics(outcome: &Outcome) -> Value {
+fn metrics(result: &QuorumResult) -> Value {
     let mut object = Map::new();
-    let measures = &outcome.measures;
+    let measures = &result.measures;
     for (side, tolerance) in [("read", &measures.reads), ("write", &measures.writes)] {
-        one_tolerance(&mut object, outcome, side, tolerance);
+        one_tolerance(&mut object, result, side, tolerance);
     }
-    if let Some(durability) = &outcome.durability {
+    if let Some(durability) = &result.durability {
         let durability = durability.as_ref().ok();
         copies(&mut object, "write", durability.and_then(|all| all.new.as_ref()));
-        if !outcome.down.is_empty() {
+        if !result.down.is_empty() {
             copies(&mut object, "earlier_write", durability.and_then(|all| all.earlier.as_ref()));
         }
     }
     object.insert("nondominated".to_owned(), json!(measures.nondominated.ok()));
     for (side, own) in ["read", "write"].into_iter().zip(&measures.influence) {
-        let names = |set: &ReplicaSet| outcome.system.names(set);
+        let names = |set: &ReplicaSet| result.system.names(set);
         object.insert(format!("{side}_dictators"), json!(names(&own.dictators)));
         object.insert(format!("{side}_dummies"), json!(own.dummies.as_ref().ok().map(names)));
     }
@@ -174,7 +174,7 @@ fn metrics(outcome: &Outcome) -> Value {
         None => {}
         Some(Ok(strategy)) => {
             object.insert("load".to_owned(), load(strategy));
-            object.insert("strategy".to_owned(), one_strategy(&outcome.system, strategy));
+            object.insert("strategy".to_owned(), one_strategy(&result.system, strategy));
         }
         Some(Err(why)) => {
             let reason = match why {
@@ -186,11 +186,11 @@ fn metrics(outcome: &Outcome) -> Value {
     }
 
     for (field, value) in &mut object {
-        if Figure::of_field(field).is_some_and(|figure| !outcome.caveats.knows(figure)) {
+        if Figure::of_field(field).is_some_and(|figure| !result.caveats.knows(figure)) {
             blank(value);
         }
     }
-    if let Some(reason) = outcome.unknown_load {
+    if let Some(reason) = result.unknown_load {
         unknown_load(&mut object, reason);
     }
     Value::Object(object)
@@ -220,8 +220,8 @@ fn unknown_load(metrics: &mut Map<String, Value>, reason: &str) {
     metrics.extend([("load".to_owned(), load), ("strategy".to_owned(), strategy)]);
 }
 
-fn one_tolerance(object: &mut Map<String, Value>, outcome: &Outcome, side: &str, tolerance: &Tolerance) {
-    let system = &outcome.system;
+fn one_tolerance(object: &mut Map<String, Value>, result: &QuorumResult, side: &str, tolerance: &Tolerance) {
+    let system = &result.system;
     let survives = |found: &Result<Resilience, Stopped>| found.as_ref().ok().and_then(Resilience::losses);
     object.insert(format!("{side}_resilience"), json!(survives(&tolerance.resilience)));
     let blocking = tolerance.resilience.as_ref().ok().map(|found| found.blocking.clone().unwrap_or_default());

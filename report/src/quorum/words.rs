@@ -3,7 +3,7 @@
 use tribunal_quorum::caveats::{Figure, Side};
 use tribunal_quorum::{Check, Inequality, Requirement, Resilience, Stopped, Tolerance, Verdict, zones};
 
-use super::Outcome;
+use super::QuorumResult;
 use super::clients::ASSUMPTION;
 use crate::Exit;
 use crate::notation::count;
@@ -11,8 +11,8 @@ use crate::notation::count;
 const WRITE_WRITE: &str = "write-write";
 
 /// The first word of a report, which agrees with the exit code.
-pub(crate) fn answer(outcome: &Outcome) -> String {
-    match (outcome.exit(), outcome.judgement.verdict) {
+pub(crate) fn answer(result: &QuorumResult) -> String {
+    match (result.exit(), result.judgement.verdict) {
         (Exit::Violated, Verdict::Safe | Verdict::Undecided) => "requirement missed".into(),
         (Exit::Unknown, _) => Verdict::Undecided.to_string(),
         (_, verdict) => verdict.to_string(),
@@ -20,23 +20,23 @@ pub(crate) fn answer(outcome: &Outcome) -> String {
 }
 
 /// The lines below it: the requirement that overrules the verdict, or what would make the quorums safe.
-pub(crate) fn advice(outcome: &Outcome) -> Vec<String> {
-    let verdict = outcome.judgement.verdict;
-    if answer(outcome) == verdict.to_string() {
-        return proposal(outcome).into_iter().chain(outcome.safe_protocol.map(str::to_owned)).collect();
+pub(crate) fn advice(result: &QuorumResult) -> Vec<String> {
+    let verdict = result.judgement.verdict;
+    if answer(result) == verdict.to_string() {
+        return proposal(result).into_iter().chain(result.safe_protocol.map(str::to_owned)).collect();
     }
 
-    let standing = if outcome.exit() == Exit::Violated { Some(false) } else { None };
-    let deciding = outcome.requirements.iter().filter(|requirement| requirement.met == standing);
+    let standing = if result.exit() == Exit::Violated { Some(false) } else { None };
+    let deciding = result.requirements.iter().filter(|requirement| requirement.met == standing);
     let names = Vec::from_iter(deciding.map(|requirement| &*requirement.name)).join(", ");
     let is = if standing.is_some() { "not met" } else { "not known" };
     vec![format!("the quorums are {verdict}, but what is required is {is}: {names}")]
 }
 
 /// What the guarantees of clients rest on.
-pub(crate) fn assumption(outcome: &Outcome) -> String {
+pub(crate) fn assumption(result: &QuorumResult) -> String {
     let has_disjoint_writes =
-        outcome.judgement.checks.iter().any(|check| check.id == WRITE_WRITE && check.exact == Ok(false));
+        result.judgement.checks.iter().any(|check| check.id == WRITE_WRITE && check.exact == Ok(false));
     if has_disjoint_writes {
         format!("only {ASSUMPTION}, never from a write quorum")
     } else {
@@ -45,12 +45,12 @@ pub(crate) fn assumption(outcome: &Outcome) -> String {
 }
 
 /// The product, or the replicas and the sizes of their quorums.
-pub(crate) fn subject(outcome: &Outcome) -> String {
-    if let Some(product) = &outcome.product {
+pub(crate) fn subject(result: &QuorumResult) -> String {
+    if let Some(product) = &result.product {
         return product.name.to_owned();
     }
 
-    let system = &outcome.system;
+    let system = &result.system;
     let replicas = count(system.replicas().len(), "replica");
     match system.voting() {
         Some(voting) if voting.votes().iter().all(|&vote| vote == 1) => {
@@ -65,14 +65,14 @@ pub(crate) fn subject(outcome: &Outcome) -> String {
 
 /// The smallest read and write quorums, at least the current sizes, with which reads intersect writes and writes intersect each
 /// other. Only a register is made safe by that.
-fn proposal(outcome: &Outcome) -> Option<String> {
-    let mut failed = outcome.judgement.checks.iter().filter(|check| check.exact == Ok(false));
+fn proposal(result: &QuorumResult) -> Option<String> {
+    let mut failed = result.judgement.checks.iter().filter(|check| check.exact == Ok(false));
     let is_about_sizes = failed.all(|check| ["read-write", WRITE_WRITE].contains(&&*check.id));
-    if outcome.judgement.verdict != Verdict::Unsafe || !outcome.is_register() || !is_about_sizes {
+    if result.judgement.verdict != Verdict::Unsafe || !result.is_register() || !is_about_sizes {
         return None;
     }
 
-    let voting = outcome.system.voting()?;
+    let voting = result.system.voting()?;
     let w = voting.w().max(voting.total() / 2 + 1);
     let r = voting.r().max(voting.total() - w + 1);
     Some(format!("to make it safe: r={r}, w={w}"))
@@ -90,7 +90,7 @@ pub(crate) fn rule(check: &Check, dash: &str) -> String {
 }
 
 /// The lines below the [`rule`].
-pub(crate) fn remarks(outcome: &Outcome, check: &Check) -> Vec<String> {
+pub(crate) fn remarks(result: &QuorumResult, check: &Check) -> Vec<String> {
     let inequality = check.inequality.as_ref().filter(|_| proof(check).is_none()).map(|inequality| {
         format!("{} {}", numbers(inequality), if inequality.holds { "holds" } else { "does not hold" })
     });
@@ -100,7 +100,7 @@ pub(crate) fn remarks(outcome: &Outcome, check: &Check) -> Vec<String> {
 
     let parts = trouble.into_iter().chain(inequality).chain(fix);
     let mut remarks = Vec::from_iter(parts.reduce(|a, b| format!("{a}; {b}")));
-    if check.id == WRITE_WRITE && check.exact != Ok(true) && outcome.is_register() {
+    if check.id == WRITE_WRITE && check.exact != Ok(true) && result.is_register() {
         remarks.push("needed where a write takes its lock or its version from its write quorum".to_owned());
     }
     remarks.extend(check.note.iter().map(|note| format!("note: {note}")));
@@ -127,26 +127,29 @@ pub(crate) fn requirement(requirement: &Requirement) -> String {
 }
 
 /// The replicas that the measures leave out.
-pub(crate) fn down(outcome: &Outcome) -> Option<String> {
-    (!outcome.down.is_empty())
-        .then(|| format!("with {} down", outcome.system.names(&outcome.down).join(", ")))
+pub(crate) fn down(result: &QuorumResult) -> Option<String> {
+    (!result.down.is_empty()).then(|| format!("with {} down", result.system.names(&result.down).join(", ")))
 }
 
 /// The failures with which reads and writes stay available, and those that the data survives.
-pub(crate) fn survival(outcome: &Outcome) -> Vec<(&'static str, Vec<String>)> {
+pub(crate) fn survival(result: &QuorumResult) -> Vec<(&'static str, Vec<String>)> {
     let mut rows = vec![
-        ("reads", tolerated(outcome, Side::Read, &outcome.measures.reads)),
-        ("writes", tolerated(outcome, Side::Write, &outcome.measures.writes)),
+        ("reads", tolerated(result, Side::Read, &result.measures.reads)),
+        ("writes", tolerated(result, Side::Write, &result.measures.writes)),
     ];
-    match &outcome.durability {
-        Some(Ok(durability)) => rows.push(("data", durability.lines(&outcome.system))),
+    match &result.durability {
+        Some(Ok(durability)) => rows.push(("data", durability.lines(&result.system))),
         Some(Err(stopped)) => rows.push(("data", vec![format!("durability not known: {stopped}")])),
         None => {}
     }
     rows
 }
 
-fn tolerated(Outcome { system, caveats, .. }: &Outcome, side: Side, tolerance: &Tolerance) -> Vec<String> {
+fn tolerated(
+    QuorumResult { system, caveats, .. }: &QuorumResult,
+    side: Side,
+    tolerance: &Tolerance,
+) -> Vec<String> {
     if let Some(reason) = caveats.why_unknown(Figure::Quorums(side)) {
         return vec![format!("not known: {reason}")];
     }

@@ -23,7 +23,7 @@ mod topology;
 pub use network::journal::{Entry, Focus, around};
 pub use network::message::check_names;
 pub use phases::{Event, run};
-pub use requirements::{Gates, Requirement, Standing};
+pub use requirements::{Gates, Requirement, RequirementStatus};
 pub use settings::{Distribution, Logging, Settings, Workload};
 pub use store::Store;
 pub use summary::{Call, Ending, Mistake, Partition, QUANTILES, Summary, Traffic};

@@ -17,7 +17,7 @@ pub struct Gates {
 
 /// Whether a requirement holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum RequirementStatus {
     /// It does.
     Met,
     /// It does not, so the test is invalid.
@@ -32,7 +32,7 @@ pub struct Requirement {
     /// Its name in results.
     pub name: &'static str,
     /// Whether it holds.
-    pub standing: Standing,
+    pub status: RequirementStatus,
     /// Why, in one sentence without its full stop.
     pub text: String,
     /// The operations that show a miss, the wrong one last.
@@ -40,12 +40,12 @@ pub struct Requirement {
 }
 
 impl Requirement {
-    fn new(name: &'static str, standing: Standing, text: String) -> Self {
-        Self { name, standing, text, calls: Vec::new() }
+    fn new(name: &'static str, status: RequirementStatus, text: String) -> Self {
+        Self { name, status, text, calls: Vec::new() }
     }
 
     fn missed(name: &'static str, text: String, calls: &[usize]) -> Self {
-        Self { calls: calls.to_vec(), ..Self::new(name, Standing::Missed, text) }
+        Self { calls: calls.to_vec(), ..Self::new(name, RequirementStatus::Missed, text) }
     }
 }
 
@@ -117,7 +117,7 @@ impl Summary {
         } else if workload.is_set() && self.stable_latencies.is_empty() {
             unmet.push(Requirement::new(
                 "no-element-lost",
-                Standing::Unknown,
+                RequirementStatus::Unknown,
                 "no element was added and then read".into(),
             ));
         }
@@ -139,7 +139,7 @@ impl Summary {
             );
             unmet.push(Requirement {
                 calls: vec![read],
-                ..Requirement::new("final-reads", Standing::Unknown, text)
+                ..Requirement::new("final-reads", RequirementStatus::Unknown, text)
             });
         }
         unmet
@@ -151,7 +151,7 @@ impl Summary {
             let asked = if least == 1.0 { "all".into() } else { format!("a fraction of {least}") };
             let text = format!("{ok} of {invoked} operations succeeded, and {asked} must");
             if self.availability() >= least {
-                Requirement::new("availability", Standing::Met, text)
+                Requirement::new("availability", RequirementStatus::Met, text)
             } else {
                 Requirement::missed("availability", text, self.first_unsuccessful(None).as_slice())
             }
@@ -168,13 +168,13 @@ impl Summary {
             let Some(found) = found else {
                 return Some(Requirement::new(
                     name,
-                    Standing::Unknown,
+                    RequirementStatus::Unknown,
                     "there was nothing to measure".into(),
                 ));
             };
-            let standing = if found <= most { Standing::Met } else { Standing::Missed };
+            let status = if found <= most { RequirementStatus::Met } else { RequirementStatus::Missed };
             let found = (found * 100.0).ceil() / 100.0;
-            Some(Requirement::new(name, standing, format!("{found}{unit}, and the limit is {most}{unit}")))
+            Some(Requirement::new(name, status, format!("{found}{unit}, and the limit is {most}{unit}")))
         });
         availability.into_iter().chain(limits)
     }

@@ -9,7 +9,7 @@ use crate::form::Repertoire;
 use crate::investigate::{Failure, Investigation};
 use crate::lane::{Attempt, Ground, Lane};
 use crate::probe::probe;
-use crate::report::{Finding, Report};
+use crate::report::{Finding, ScenarioReport};
 use crate::scenario::Scenario;
 use crate::serial::SerialRuns;
 use crate::{Checker, REPLAYS, Settings, Violation, Watch, known};
@@ -40,7 +40,7 @@ pub fn hunt(
     settings: &Settings,
     checker: &dyn Checker,
     watch: Watch<'_>,
-) -> Report {
+) -> ScenarioReport {
     let turn = Arc::default();
     let mut first = Lane::new(database, settings, 0, &turn);
     first.runs_alone = true;
@@ -53,10 +53,10 @@ pub fn hunt(
     let (known, abilities) = match prepared {
         Ok(prepared) => prepared,
         Err(error) => {
-            return Report {
+            return ScenarioReport {
                 error: Some(error),
                 warnings: first.finish().into_iter().collect(),
-                ..Report::default()
+                ..ScenarioReport::default()
             };
         }
     };
@@ -76,13 +76,13 @@ pub fn hunt(
         numbers: AtomicU64::new(0),
         shrinking_runs: AtomicU64::new(0),
         is_stopped: AtomicBool::new(false),
-        report: Mutex::new(Report {
+        report: Mutex::new(ScenarioReport {
             lanes,
             skipped: abilities.skipped,
             failing: abilities.failing,
             has_known_crash,
             warnings,
-            ..Report::default()
+            ..ScenarioReport::default()
         }),
     };
 
@@ -126,7 +126,7 @@ struct Hunt<'a> {
     numbers: AtomicU64,
     shrinking_runs: AtomicU64,
     is_stopped: AtomicBool,
-    report: Mutex<Report>,
+    report: Mutex<ScenarioReport>,
 }
 
 impl Hunt<'_> {
@@ -312,7 +312,7 @@ impl Hunt<'_> {
         self.is_stopped.store(true, Relaxed);
     }
 
-    fn report(&self) -> MutexGuard<'_, Report> {
+    fn report(&self) -> MutexGuard<'_, ScenarioReport> {
         self.report.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

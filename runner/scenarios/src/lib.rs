@@ -37,7 +37,7 @@ pub use form::form_names;
 pub use history::History;
 pub use hunt::hunt;
 pub use replay::replay;
-pub use report::{Finding, Report, Tally};
+pub use report::{Finding, ScenarioReport, Tally};
 pub use script::{MAIN as MAIN_SESSION, Script, ScriptError};
 pub use serial::Precedence;
 pub use serial_check::SerialCheck;

@@ -8,7 +8,7 @@ use crate::cause::Cause;
 use crate::event::{Breakdown, one_line};
 use crate::lane::Attempt;
 use crate::player::{Pace, Player};
-use crate::report::{Finding, Report};
+use crate::report::{Finding, ScenarioReport};
 use crate::script::Script;
 use crate::serial::{Rerun, SerialRuns};
 use crate::{Checker, REPLAYS, Settings, Watch};
@@ -26,7 +26,7 @@ pub fn replay(
     settings: &Settings,
     checker: &dyn Checker,
     watch: Watch<'_>,
-) -> Report {
+) -> ScenarioReport {
     let mut player = Player::new(database, settings.timeout);
     (player.may_wait, player.stops_at_mistake) = (true, true);
     let catalog = Catalog::probe(&mut player, database);
@@ -36,12 +36,12 @@ pub fn replay(
         database,
         checker,
         serial: SerialRuns::new(database, checker),
-        report: Report { lanes: 1, ..Report::default() },
+        report: ScenarioReport { lanes: 1, ..ScenarioReport::default() },
     };
     let count = settings.count.unwrap_or(REPLAYS);
     let error = stage.admit(script).and_then(|()| replays.run(&mut stage, script, count, watch)).err();
 
-    let mut report = Report { error, ..replays.report };
+    let mut report = ScenarioReport { error, ..replays.report };
     report.findings.iter_mut().for_each(|finding| finding.replays = report.tally.scenarios);
     if !settings.keeps_data {
         report.warnings.extend(stage.clear().err());
@@ -54,7 +54,7 @@ struct Replays<'a> {
     database: &'a Database,
     checker: &'a dyn Checker,
     serial: SerialRuns<'a>,
-    report: Report,
+    report: ScenarioReport,
 }
 
 impl Replays<'_> {

@@ -55,7 +55,7 @@ pub struct Finding {
 
 /// How a run ended.
 #[derive(Default, Debug)]
-pub struct Report {
+pub struct ScenarioReport {
     /// Its counts.
     pub tally: Tally,
     /// How many scenarios ran at a time.
@@ -78,7 +78,7 @@ pub struct Report {
     pub warnings: Vec<String>,
 }
 
-impl Report {
+impl ScenarioReport {
     pub(crate) fn count(&mut self, attempt: &Attempt, history: Option<&History>) {
         let tally = &mut self.tally;
         tally.scenarios += 1;

@@ -4,7 +4,7 @@ use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
 use crate::{Calls, Model};
 use tribunal_checker::engine::{Call, check_calls};
 use tribunal_checker::limits::Limits;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 type Store = Registers<u8, u8>;
 
@@ -135,7 +135,7 @@ fn the_monitor_agrees_with_the_engine() {
             }
         }
         assert_ne!(step, Step::TooMany);
-        assert_eq!(step == Step::Violated, matches!(verdict, Verdict::Violated(_)), "{calls:?}");
+        assert_eq!(step == Step::Violated, matches!(verdict, Decision::Violated(_)), "{calls:?}");
         violated += usize::from(step == Step::Violated);
     }
     assert!((50..350).contains(&violated), "{violated} of 400 are violated");
@@ -156,5 +156,5 @@ fn it_stops_a_test_that_runs() {
     assert!(matches!(watch.stop(), Seen::Violated { .. }));
     let calls = recorder.finish();
     let verdict = check_calls(&Store::new(), &calls, Model::Linearizable, &Limits::default()).unwrap();
-    assert!(matches!(verdict, Verdict::Violated(_)));
+    assert!(matches!(verdict, Decision::Violated(_)));
 }

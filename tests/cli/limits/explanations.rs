@@ -112,9 +112,9 @@ fn a_limit_on_the_explanation_is_named_and_the_verdict_stands() {
         let history = &recording.history.unwrap();
         let pipeline = Pipeline::new(Question::of_models(&[model]));
         let is_cut_short = |supervisor| {
-            let outcome = pipeline.check(Case { name: "h", history, notes: &[], supervisor }, model);
-            assert_eq!(outcome.answer.kind().word(), "violated");
-            outcome.notes.iter().any(|note| note.to_string().contains("cut short (the time was up)"))
+            let result = pipeline.check(Case { name: "h", history, notes: &[], supervisor }, model);
+            assert_eq!(result.status.kind().word(), "violated");
+            result.notes.iter().any(|note| note.to_string().contains("cut short (the time was up)"))
         };
 
         let unlimited = Limits::default();

@@ -8,7 +8,7 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_claims::{Claim, Counterexample};
 use tribunal_formats::{ReadOptions, read_bytes};
 
@@ -50,7 +50,7 @@ impl Violation {
     pub(super) fn holds(&self, variant: &History) -> bool {
         let options = Options { spec: Some(self.spec), ..Options::default() };
         check(variant, self.model, &options)
-            .is_ok_and(|found| matches!(found.verdict, Verdict::Consistent(_)))
+            .is_ok_and(|found| matches!(found.verdict, Decision::Consistent(_)))
     }
 
     pub(super) fn counterexample(&self) -> Option<&Counterexample> {

@@ -11,7 +11,7 @@ use tribunal::report::WarningKind;
 use tribunal::spec::{Plain, RegisterCall};
 use tribunal::testing::{Limits, Scenario, Trial, check};
 use tribunal::{Calls, Check, Driver, Model, Outcome};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::cases;
 
 type OneSlot = Plain<u8, Op, u8>;
@@ -79,7 +79,7 @@ fn a_state_of_one_part_gets_the_verdict_of_its_parts() {
         assert!(codes.contains(&report.exit_code()), "{seed}: {report}{expected}");
 
         let verdict = check(&calls, &spec, model, &Limits::default()).unwrap();
-        assert_eq!(matches!(verdict, Verdict::Violated(_)), is_violated, "{seed}: {expected}");
+        assert_eq!(matches!(verdict, Decision::Violated(_)), is_violated, "{seed}: {expected}");
         seen.insert((model.name(), is_violated));
     }
     assert_eq!(seen.len(), 2 * models.len(), "{seen:?}");

@@ -7,7 +7,7 @@ use tribunal::spec::{Plain, RegisterCall, Registers, RegistersOp, RegistersRet};
 use tribunal::testing::{Failure, Limits, Require, Trial, check};
 use tribunal::{Calls, Model, Outcome, Recorder, assert_consistent};
 use tribunal_checker::model::Guarantees;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 type Store = Registers<String, u32>;
 
@@ -190,11 +190,11 @@ fn locks_of_ones_own_synchronise() {
     };
     for model in [Model::Weak, Model::Release, Model::Entry] {
         let verdict = |seen| check(&recorder(seen), &cell(), model, &Limits::default()).unwrap();
-        assert!(matches!(verdict(5), Verdict::Consistent(_)), "{model}");
-        assert!(matches!(verdict(0), Verdict::Violated(_)), "{model}");
+        assert!(matches!(verdict(5), Decision::Consistent(_)), "{model}");
+        assert!(matches!(verdict(0), Decision::Violated(_)), "{model}");
     }
     let unlocked = |seen| check(&recorder(seen), &cell(), Model::Sequential, &Limits::default()).unwrap();
-    assert!(matches!(unlocked(0), Verdict::Consistent(_)), "sequential passes over locks");
+    assert!(matches!(unlocked(0), Decision::Consistent(_)), "sequential passes over locks");
 }
 
 /// A random history of a few calls, most of them right.
@@ -252,7 +252,7 @@ fn calls_are_judged_as_their_file_is() {
         for &model in Model::NAMED.iter().filter(|model| !model.is_synchronised() && !several(model)) {
             let typed = check(&calls, &Store::new(), model, &Limits::default()).unwrap();
             let recorded = check(&history, &SpecKind::Register, model, &Limits::default()).unwrap();
-            let violated = |verdict: &Verdict| matches!(verdict, Verdict::Violated(_));
+            let violated = |verdict: &Decision| matches!(verdict, Decision::Violated(_));
             assert_eq!(violated(&typed), violated(&recorded), "{model}, seed {seed}: {calls:#?}");
             seen[usize::from(violated(&typed))] += 1;
             if violated(&typed) && !model.is_one_view() {

@@ -88,7 +88,7 @@ fn passes_without_a_report() {
         Model::Linearizable,
         &tribunal::testing::Limits::default(),
     );
-    assert!(matches!(verdict, Ok(tribunal_checker::verdict::Verdict::Consistent(_))));
+    assert!(matches!(verdict, Ok(tribunal_checker::verdict::Decision::Consistent(_))));
 
     let driver = Driver::with_operations(flags(), operations.clone())
         .scenario(Scenario::new().parallel(1, operations));

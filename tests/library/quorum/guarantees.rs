@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use tribunal::testing::Limits;
 use tribunal::{Model, SpecKind};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::cases;
 
 /// A configuration as the program gets it, and as the simulation does.
@@ -88,8 +88,8 @@ fn violates(register: &Register<'_>, calls: &Calls, model: Model) -> bool {
     match tribunal::testing::check(&register.history(calls), &SpecKind::Register, model, &Limits::default())
         .unwrap()
     {
-        Verdict::Consistent(_) => false,
-        Verdict::Violated(_) => true,
+        Decision::Consistent(_) => false,
+        Decision::Violated(_) => true,
         other => panic!("{other:?}"),
     }
 }

@@ -2,13 +2,13 @@
 //! its reason.
 
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal_checker::engine::{Options, ProfileAnswer, check};
+use tribunal_checker::engine::profile;
+use tribunal_checker::engine::{Options, ProfileVerdict, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::naive::{NaiveError, NaiveOptions, judge};
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_checker::testing::full_profile;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_corpus::{Litmus, litmus};
 use tribunal_formats::certificate;
 use tribunal_tiers::by_tier;
@@ -32,11 +32,11 @@ fn report(wrong: &[String]) {
 }
 
 /// What the verifier says of a verdict whose certificate went through its JSON form.
-fn certified(history: &History, model: Model, spec: SpecKind, verdict: &Verdict) -> Result<(), String> {
+fn certified(history: &History, model: Model, spec: SpecKind, verdict: &Decision) -> Result<(), String> {
     let json = match verdict {
-        Verdict::Consistent(witness) => certificate::write_witness(history, witness),
-        Verdict::Violated(refutation) => certificate::write_refutation(refutation),
-        Verdict::Unknown(unknown) => return Err(format!("unknown: {}", unknown.progress)),
+        Decision::Consistent(witness) => certificate::write_witness(history, witness),
+        Decision::Violated(refutation) => certificate::write_refutation(refutation),
+        Decision::Unknown(unknown) => return Err(format!("unknown: {}", unknown.progress)),
     };
     let read = certificate::read(history, &json).map_err(|error| format!("{json}: {error}"))?;
     match verify(history, model, spec, &read, &VerifyOptions::default()) {
@@ -57,7 +57,7 @@ fn the_engine_agrees_and_proves_it() {
                 continue;
             }
         };
-        let found = matches!(judgement.verdict, Verdict::Consistent(_));
+        let found = matches!(judgement.verdict, Decision::Consistent(_));
         if found != holds {
             wrong.push(format!("{path}: {model}: expected {holds}, found {found}"));
         }
@@ -90,11 +90,13 @@ fn every_verdict_on_every_history_is_certified() {
 fn profiles_agree_and_prove_it() {
     let (mut followed, mut unproved, mut wrong) = (0, 0, Vec::new());
     for Litmus { path, history, expectations, .. } in histories().step_by(by_tier(5, 1)) {
-        let found = full_profile(&history, &[], &Options::default())
-            .unwrap_or_else(|error| panic!("{path}: {error}"));
+        let found = profile(&history, &[], &Options::default(), None, &mut |model, _| {
+            check(&history, model, &Options::default())
+        })
+        .unwrap_or_else(|error| panic!("{path}: {error}"));
         for (model, holds) in expectations {
             let Some(entry) = found.entry(model) else { continue };
-            let expected = if holds { ProfileAnswer::Holds } else { ProfileAnswer::Breaks };
+            let expected = if holds { ProfileVerdict::Holds } else { ProfileVerdict::Breaks };
             if entry.answer != expected {
                 wrong.push(format!("{path}: {model}: expected {holds}, found {:?}", entry.answer));
             }
@@ -111,7 +113,7 @@ fn profiles_agree_and_prove_it() {
             let verified = verify(&history, entry.model, spec, &evidence, &VerifyOptions::default());
             if verified != Ok(Verification::Verified) {
                 unproved += 1;
-                if entry.answer == ProfileAnswer::Holds {
+                if entry.answer == ProfileVerdict::Holds {
                     wrong.push(format!("{path}: {} by {:?}: {verified:?}", entry.model, entry.because));
                 }
             }

@@ -9,14 +9,14 @@ use crate::explanation::Explanation;
 use crate::justification::Justification;
 use crate::notation::who;
 use crate::text::clean;
-use tribunal_checker::engine::Recording;
+use tribunal_checker::engine::CallRecording;
 use tribunal_checker::history::{Datum, Function, History, OpId};
 
 /// The summary lists at most this many calls beside the wrong one.
 const LISTED: usize = 2;
 
 /// Whether the shown operations mean nothing to the caller.
-pub(super) fn is_encoded(recording: &Recording<'_>, history: &History, shown: &[OpId]) -> bool {
+pub(super) fn is_encoded(recording: &CallRecording<'_>, history: &History, shown: &[OpId]) -> bool {
     recording.is_encoded_as_registers() || shown.iter().any(|&op| unranked(history, op).is_some())
 }
 
@@ -44,7 +44,7 @@ pub fn without_ranks(history: &History, shown: &[OpId], note: &str) -> String {
 }
 
 /// Keeps the counterexample, and replaces its words.
-pub(super) fn decode(recording: &Recording<'_>, history: &History, encoded: Explanation) -> Explanation {
+pub(super) fn decode(recording: &CallRecording<'_>, history: &History, encoded: Explanation) -> Explanation {
     let name = |&op: &OpId| call_name(&recording.calls, op, sentence(recording, history, op));
 
     // Registers hold the caller's values, but only a read has one as its result.
@@ -65,7 +65,11 @@ pub(super) fn decode(recording: &Recording<'_>, history: &History, encoded: Expl
 }
 
 /// Gives the order that explains a pass the same words.
-pub fn justify_in_own_words(recording: &Recording<'_>, history: &History, justification: &mut Justification) {
+pub fn justify_in_own_words(
+    recording: &CallRecording<'_>,
+    history: &History,
+    justification: &mut Justification,
+) {
     for list in &mut justification.lists {
         if is_encoded(recording, history, &Vec::from_iter(list.items.iter().map(|item| item.operation))) {
             list.items.iter_mut().for_each(|item| item.text = sentence(recording, history, item.operation));
@@ -73,11 +77,11 @@ pub fn justify_in_own_words(recording: &Recording<'_>, history: &History, justif
     }
 }
 
-fn sentence(recording: &Recording<'_>, history: &History, op: OpId) -> String {
+fn sentence(recording: &CallRecording<'_>, history: &History, op: OpId) -> String {
     format!("{} called {}", who(history, op), call_text(&recording.calls[op.index()], LONG))
 }
 
-fn summary(recording: &Recording<'_>, history: &History, encoded: &Explanation) -> String {
+fn summary(recording: &CallRecording<'_>, history: &History, encoded: &Explanation) -> String {
     let Some(wrong) = encoded.guilty.first() else { return "no order explains all results".into() };
     let call =
         |op: &OpId| format!("{}'s {}", who(history, *op), call_text(&recording.calls[op.index()], LONG));

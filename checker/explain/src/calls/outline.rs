@@ -4,7 +4,7 @@ use super::{LONG, text};
 use crate::explanation::{Explanation, Name};
 use crate::notation::{label, predicate, who};
 use std::fmt::{Debug, Write as _};
-use tribunal_checker::engine::{CallError, Recording};
+use tribunal_checker::engine::{CallError, CallRecording};
 use tribunal_checker::history::{
     Datum, Function, History, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
     custom_call,
@@ -63,7 +63,7 @@ impl Outline {
 ///
 /// # Errors
 /// If they are not valid.
-pub fn outline(recording: &Recording<'_>) -> Result<History, CallError> {
+pub fn outline(recording: &CallRecording<'_>) -> Result<History, CallError> {
     let mut builder = HistoryBuilder::new();
     let (mut operation, mut result) = (String::new(), String::new());
 

@@ -2,7 +2,7 @@
 
 use super::recorded;
 use tribunal_checker::certificate::Refutation;
-use tribunal_checker::engine::{Attempts, ByParts, Call, Recording, Searched};
+use tribunal_checker::engine::{Attempts, ByParts, Call, CallRecording, Searched};
 use tribunal_checker::history::{OpId, Outcome};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SequentialSpec;
@@ -13,7 +13,7 @@ const STEPS: usize = 1 << 14;
 const STEPS_EACH: usize = 16;
 
 /// Whether the verifier finds a legal order of calls that the engine has found violated, within a budget of steps.
-pub fn has_legal_order(recording: &Recording<'_>, model: Model, refutation: &Refutation) -> bool {
+pub fn has_legal_order(recording: &CallRecording<'_>, model: Model, refutation: &Refutation) -> bool {
     let Refutation::Core { stuck, .. } = refutation else { return false };
     let stuck = stuck.map(OpId::index);
 

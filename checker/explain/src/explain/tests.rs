@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::history::{Datum, Function, OpId};
 use tribunal_checker::limits::{Limits, Meter, Purpose};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_claims::{Because, Claim, Reason, Stay, Verifier};
 use tribunal_corpus::{Generate, Values, Violation, generate};
 
@@ -48,7 +48,7 @@ static EXPLAINED: LazyLock<Vec<(History, Explanation)>> = LazyLock::new(|| {
 
 fn explained(history: &History, model: Model, spec: SpecKind) -> Option<Explanation> {
     let options = Options { spec: Some(spec), ..Options::default() };
-    let Verdict::Violated(refutation) = check(history, model, &options).ok()?.verdict else { return None };
+    let Decision::Violated(refutation) = check(history, model, &options).ok()?.verdict else { return None };
     let smallest = smallest(history, model, spec, &refutation, 0, &Limits::default());
     Some(explain(history, model, spec, &refutation, &smallest))
 }
@@ -225,7 +225,7 @@ fn a_value_that_was_overwritten_again_and_again_was_written() {
         tribunal_formats::read_bytes(text.as_bytes(), "a.hist", &options).expect("it is well formed");
     let (history, model) = (read.remove(0).history.expect("it is well formed"), Model::Linearizable);
     let spec = SpecKind::Register;
-    let Verdict::Violated(refutation) = check(&history, model, &Options::default()).unwrap().verdict else {
+    let Decision::Violated(refutation) = check(&history, model, &Options::default()).unwrap().verdict else {
         panic!("4 was overwritten")
     };
     let part = smallest(&history, model, spec, &refutation, 0, &Limits::default());
@@ -241,7 +241,7 @@ fn a_verdict_alone_is_not_minimised() {
     let history = generate(&plan).unwrap().history;
     let size =
         |purpose| match check(&history, model, Request::new(&Options::default(), purpose)).unwrap().verdict {
-            Verdict::Violated(Refutation::Core { operations, .. }) => operations.len(),
+            Decision::Violated(Refutation::Core { operations, .. }) => operations.len(),
             other => panic!("{other:?}"),
         };
 

@@ -8,7 +8,7 @@ use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, 
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::spec::{Snapshot, SpecKind};
 use tribunal_checker::steps::Steps;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_claims::{Alteration, At, Claim, Counterexample, Legal, Scope, afresh, altered, prefix};
 
 /// The bytes for the tables of one search. They bound its steps.
@@ -113,7 +113,7 @@ pub(super) fn witness(subject: Subject<'_>, part: &History, claims: &Claims<'_>)
 
     let purpose = Purpose { wants_witness: true, ..Purpose::VERDICT.briefly() };
     match check(&afresh(part), subject.model, Request::new(&options, purpose)).ok()?.verdict {
-        Verdict::Consistent(witness) => Some(witness),
+        Decision::Consistent(witness) => Some(witness),
         _ => None,
     }
 }

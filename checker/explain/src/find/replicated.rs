@@ -13,7 +13,7 @@ use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::replicated::Events;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_claims::{At, Claim, Counterexample, Rule};
 
 /// The rule of a derived edge.
@@ -125,7 +125,7 @@ pub(crate) fn neighbours(
     let options = Options { spec: Some(spec), limits: smallest.limits.clone(), ..Options::default() };
     let holds = |&other: &Model| {
         let judged = || check(history, other, Request::new(&options, Purpose::VERDICT.briefly()));
-        other != model && judged().is_ok_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_)))
+        other != model && judged().is_ok_and(|judgement| matches!(judgement.verdict, Decision::Consistent(_)))
     };
     if !is_about_order || !holds(&Model::CausalWeak) {
         return Vec::new();

@@ -13,7 +13,7 @@ use tribunal_checker::engine::{TimestampFault as Kind, timestamp_fault};
 use tribunal_checker::history::{Clash, History, OpId};
 use tribunal_checker::isolation::Stamped;
 use tribunal_checker::model::Model;
-use tribunal_checker::protocols::{Log, Options, Promise, Verdict, check};
+use tribunal_checker::protocols::{Log, Options, Promise, ProtocolDecision, check};
 use tribunal_claims::{
     At, Claim, Reported, Series, Timeline, TimestampBreach, TimestampFault, VersionClash, VersionFault,
     misread,
@@ -71,7 +71,7 @@ fn protocol(subject: Subject<'_>, log: &Log, smallest: &Smallest, claims: &mut C
     let options = Options { settle: smallest.settle, stop: &|| meter.check().is_err() };
 
     match check(log, promises, &options).map(|report| (report.verdict, report.reason)) {
-        Ok((Verdict::Violated(found), Some(why))) => {
+        Ok((ProtocolDecision::Violated(found), Some(why))) => {
             let promise = found.promise.name().to_owned();
             claims.assert(Claim::Reported(Reported::Protocol { promise, events: found.events, why }));
         }

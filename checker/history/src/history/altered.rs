@@ -2,6 +2,7 @@
 
 use super::{Datum, Function, History, OpId, Outcome, Value};
 
+#[doc(hidden)]
 impl History {
     /// The same history, in which each transaction is the operation of its first step, and the header names this data type.
     pub(crate) fn without_transactions(&self, spec: Option<&str>) -> Self {

@@ -26,6 +26,7 @@ impl Drain {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// The result of an operation, apart from its argument: the sum after an increment, or the fence of an acquire.
     /// [`Value::ABSENT`] if it was not recorded, or the outcome is unknown.

@@ -122,24 +122,6 @@ impl HistoryBuilder {
         self.values.datum(datum)
     }
 
-    /// The handle of a list of integers. Linear in its length; lists that begin alike share their memory.
-    pub fn ints(&mut self, ints: impl ExactSizeIterator<Item = i64>) -> Value {
-        self.values.ints(ints)
-    }
-
-    /// The handle of a list of integers that was read from a key. The text has decimal numbers separated by one space. Returns
-    /// `None` for any other text. If the list extends the previous read of the key, as with appends, the cost is that of the new
-    /// part plus a comparison of bytes.
-    pub fn ints_of(&mut self, key: KeyId, text: &[u8]) -> Option<Value> {
-        self.values.ints_of(key, text)
-    }
-
-    /// The values interned so far.
-    #[must_use]
-    pub fn values(&self) -> &Values {
-        &self.values
-    }
-
     /// The process of that name.
     #[inline]
     pub fn process(&mut self, name: Value) -> ProcessId {
@@ -170,20 +152,6 @@ impl HistoryBuilder {
         self.key(name)
     }
 
-    /// The key of that name, if there is one yet.
-    #[must_use]
-    #[inline]
-    pub fn find_key(&self, name: Value) -> Option<KeyId> {
-        self.keys.find(name).map(KeyId)
-    }
-
-    /// The name of a key.
-    #[must_use]
-    #[inline]
-    pub fn key_name(&self, key: KeyId) -> Value {
-        self.keys.get(key.index())
-    }
-
     /// The one key of histories that name none.
     pub fn anonymous_key(&mut self) -> KeyId {
         self.key(Value::NULL)
@@ -192,11 +160,6 @@ impl HistoryBuilder {
     /// The lock of that name.
     pub fn lock(&mut self, name: Value) -> LockId {
         LockId(self.locks.intern(name))
-    }
-
-    /// The replica of that name.
-    pub fn replica(&mut self, name: Value) -> ReplicaId {
-        ReplicaId(self.replicas.intern(name))
     }
 
     /// Sets the initial value of every key that has none of its own.
@@ -217,23 +180,6 @@ impl HistoryBuilder {
     /// Names the specification that the history's header asks for.
     pub fn set_spec(&mut self, spec: &str) {
         self.spec = Some(spec.into());
-    }
-
-    /// The specification that the header asked for, so far.
-    #[must_use]
-    pub fn spec(&self) -> Option<&str> {
-        self.spec.as_deref()
-    }
-
-    /// Records in which order the store installed the versions of a key: by the operations that made them.
-    pub fn set_version_order(&mut self, key: KeyId, order: Vec<OpId>) {
-        self.orders.insert(key, order);
-    }
-
-    /// Whether some operation so far has this function.
-    #[must_use]
-    pub fn has(&self, function: super::Function) -> bool {
-        function.is_in(&self.columns.function)
     }
 
     /// The number of operations so far.
@@ -271,6 +217,72 @@ impl HistoryBuilder {
         self.set_times(op, line, times)?;
         self.append(op, operation);
         Ok(op)
+    }
+
+    /// Records an event; its position is where it is pushed. A crash ends the calls in flight: their processes may call
+    /// again.
+    pub fn push_event(&mut self, kind: super::EventKind, time: Option<i64>) {
+        if let Some(crash) = kind.crash() {
+            self.crash(crash);
+        }
+        self.events.push(Event { kind, position: self.position(), time });
+    }
+}
+
+#[doc(hidden)]
+impl HistoryBuilder {
+    /// The handle of a list of integers. Linear in its length; lists that begin alike share their memory.
+    pub fn ints(&mut self, ints: impl ExactSizeIterator<Item = i64>) -> Value {
+        self.values.ints(ints)
+    }
+
+    /// The handle of a list of integers that was read from a key. The text has decimal numbers separated by one space. Returns
+    /// `None` for any other text. If the list extends the previous read of the key, as with appends, the cost is that of the new
+    /// part plus a comparison of bytes.
+    pub fn ints_of(&mut self, key: KeyId, text: &[u8]) -> Option<Value> {
+        self.values.ints_of(key, text)
+    }
+
+    /// The values interned so far.
+    #[must_use]
+    pub fn values(&self) -> &Values {
+        &self.values
+    }
+
+    /// The key of that name, if there is one yet.
+    #[must_use]
+    #[inline]
+    pub fn find_key(&self, name: Value) -> Option<KeyId> {
+        self.keys.find(name).map(KeyId)
+    }
+
+    /// The name of a key.
+    #[must_use]
+    #[inline]
+    pub fn key_name(&self, key: KeyId) -> Value {
+        self.keys.get(key.index())
+    }
+
+    /// The replica of that name.
+    pub fn replica(&mut self, name: Value) -> ReplicaId {
+        ReplicaId(self.replicas.intern(name))
+    }
+
+    /// The specification that the header asked for, so far.
+    #[must_use]
+    pub fn spec(&self) -> Option<&str> {
+        self.spec.as_deref()
+    }
+
+    /// Records in which order the store installed the versions of a key: by the operations that made them.
+    pub fn set_version_order(&mut self, key: KeyId, order: Vec<OpId>) {
+        self.orders.insert(key, order);
+    }
+
+    /// Whether some operation so far has this function.
+    #[must_use]
+    pub fn has(&self, function: super::Function) -> bool {
+        function.is_in(&self.columns.function)
     }
 
     /// Appends a read that shows what the update `op` left in its key. It has the same interval, and so a process of its own.
@@ -324,15 +336,6 @@ impl HistoryBuilder {
     /// Forgets all versions and returns how many there were. For inputs in which the field of that name meant something else.
     pub fn forget_versions(&mut self) -> usize {
         std::mem::take(&mut self.version_of).len()
-    }
-
-    /// Records an event; its position is where it is pushed. A crash ends the calls in flight: their processes may call
-    /// again.
-    pub fn push_event(&mut self, kind: super::EventKind, time: Option<i64>) {
-        if let Some(crash) = kind.crash() {
-            self.crash(crash);
-        }
-        self.events.push(Event { kind, position: self.position(), time });
     }
 
     /// Moves all events so far to instant 0, because a list follows whose positions are its times.

@@ -223,34 +223,11 @@ impl History {
         self.columns.function[op.index()]
     }
 
-    /// Whether some operation has this function.
-    pub fn has(&self, function: Function) -> bool {
-        function.is_in(&self.columns.function)
-    }
-
-    /// Whether the value of some step was not recorded.
-    pub fn has_absent_values(&self) -> bool {
-        self.columns.micro_value.contains(&Value::ABSENT)
-    }
-
     /// What is known about an operation's effect.
     #[inline]
     #[must_use]
     pub fn outcome(&self, op: OpId) -> Outcome {
         outcome(self.columns.flags[op.index()])
-    }
-
-    /// The recorded yes or no of an operation: of a `cas` (false = mismatch), `add`, `remove`, `contains`.
-    #[inline]
-    #[must_use]
-    pub fn answer(&self, op: OpId) -> Option<bool> {
-        self.columns.answer(op)
-    }
-
-    /// True for an `acquire` (and its `release`) in shared mode.
-    #[must_use]
-    pub fn shared(&self, op: OpId) -> bool {
-        is_shared(self.columns.flags[op.index()])
     }
 
     /// The micro-operations of an operation.
@@ -269,6 +246,52 @@ impl History {
             object: columns.micro_object[i],
             value: columns.micro_value[i],
         })
+    }
+
+    /// Whether the operations have intervals.
+    #[must_use]
+    pub fn is_timed(&self) -> bool {
+        !self.columns.start.is_empty()
+    }
+
+    /// When an operation started; 0 in a history without times.
+    #[inline]
+    #[must_use]
+    pub fn start(&self, op: OpId) -> i64 {
+        self.columns.start.get(op.index()).copied().unwrap_or(0)
+    }
+
+    /// When an operation ended: [`NEVER`] for `info` operations and in a history without times.
+    #[inline]
+    #[must_use]
+    pub fn end(&self, op: OpId) -> i64 {
+        self.columns.end.get(op.index()).copied().unwrap_or(NEVER)
+    }
+}
+
+#[doc(hidden)]
+impl History {
+    /// Whether some operation has this function.
+    pub fn has(&self, function: Function) -> bool {
+        function.is_in(&self.columns.function)
+    }
+
+    /// Whether the value of some step was not recorded.
+    pub fn has_absent_values(&self) -> bool {
+        self.columns.micro_value.contains(&Value::ABSENT)
+    }
+
+    /// The recorded yes or no of an operation: of a `cas` (false = mismatch), `add`, `remove`, `contains`.
+    #[inline]
+    #[must_use]
+    pub fn answer(&self, op: OpId) -> Option<bool> {
+        self.columns.answer(op)
+    }
+
+    /// True for an `acquire` (and its `release`) in shared mode.
+    #[must_use]
+    pub fn shared(&self, op: OpId) -> bool {
+        is_shared(self.columns.flags[op.index()])
     }
 
     /// The operations that have one of these values in some micro-operation.
@@ -311,25 +334,5 @@ impl History {
             start: &columns.start,
             end: &columns.end,
         })
-    }
-
-    /// Whether the operations have intervals.
-    #[must_use]
-    pub fn is_timed(&self) -> bool {
-        !self.columns.start.is_empty()
-    }
-
-    /// When an operation started; 0 in a history without times.
-    #[inline]
-    #[must_use]
-    pub fn start(&self, op: OpId) -> i64 {
-        self.columns.start.get(op.index()).copied().unwrap_or(0)
-    }
-
-    /// When an operation ended: [`NEVER`] for `info` operations and in a history without times.
-    #[inline]
-    #[must_use]
-    pub fn end(&self, op: OpId) -> i64 {
-        self.columns.end.get(op.index()).copied().unwrap_or(NEVER)
     }
 }

@@ -36,6 +36,7 @@ impl EventKind {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// The crashes in input order, each with its target and time.
     pub fn crashes(&self) -> impl Iterator<Item = (Crash, Option<i64>)> + Clone + '_ {

@@ -168,6 +168,7 @@ pub fn custom_call(whole: KeyId, [name, key, argument, result]: [Value; PARTS]) 
     [micro(name), micro(key), micro(argument), micro(result)]
 }
 
+#[doc(hidden)]
 impl History {
     /// This history, with its calls to be checked by this data type.
     ///

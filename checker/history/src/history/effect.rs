@@ -29,6 +29,7 @@ pub struct Effect {
     pub certain: bool,
 }
 
+#[doc(hidden)]
 impl History {
     /// Whether an operation is known to have changed nothing: it only reads, or it answered that there was nothing to do.
     pub fn changed_nothing(&self, op: OpId) -> bool {

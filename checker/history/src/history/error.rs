@@ -149,7 +149,10 @@ impl HistoryError {
             Self::BadVersions { .. } => 1,
         }
     }
+}
 
+#[doc(hidden)]
+impl HistoryError {
     /// What is wrong, without its line and its remedy.
     pub fn problem(&self) -> Phrase {
         match self {

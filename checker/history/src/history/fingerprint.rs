@@ -58,6 +58,7 @@ impl std::hash::Hasher for Mixer {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// A number that is the same for equal histories, however and wherever they were read, and almost never the same for
     /// different ones. It changes between versions of this crate.

@@ -3,6 +3,7 @@
 use super::{Datum, History, KeyId, LockId};
 use std::collections::BTreeMap;
 
+#[doc(hidden)]
 impl History {
     /// The same history with these guards, by the plain names of keys and locks. Keys that no operation names are left out.
     #[must_use]

@@ -8,6 +8,7 @@ use super::{History, OpId};
 /// The operations with their reasons, ascending.
 pub(super) type Impossible = Vec<(OpId, Box<str>)>;
 
+#[doc(hidden)]
 impl History {
     /// Why the response to an operation was impossible, if it was.
     pub fn impossible(&self, op: OpId) -> Option<&str> {

@@ -58,6 +58,7 @@ fn holds(calls: impl Iterator<Item = (OpId, Function, i64, i64)>) -> Option<Vec<
     releases.iter().enumerate().map(hold).collect()
 }
 
+#[doc(hidden)]
 impl History {
     /// Whether a client may have several calls in flight.
     pub fn allows_overlap(&self) -> bool {

@@ -42,6 +42,7 @@ pub enum MadeUpTimes {
     Doubled,
 }
 
+#[doc(hidden)]
 impl History {
     /// Says which files its lines are in.
     #[must_use]

@@ -47,6 +47,7 @@ impl Provenance {
 /// The names and values of placeholders.
 type Arguments = Vec<(Box<str>, String)>;
 
+#[doc(hidden)]
 impl History {
     /// The field `run` of the header, as it was written.
     pub fn run_header(&self) -> Option<&Datum> {

@@ -89,6 +89,7 @@ impl From<Recorded> for History {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// Attaches what a reader could not decide, for a caller that checks the other readings too.
     #[must_use]

@@ -7,6 +7,7 @@ use super::{
 use crate::sort;
 use tribunal_base::sort::Sort;
 
+#[doc(hidden)]
 impl History {
     /// The same history, in which an operation found another value.
     pub fn with_found(&self, op: OpId, value: Value) -> Self {

@@ -15,6 +15,7 @@ const BITS_PER_OPERATION: usize = 8;
 /// The number of values that the flags of an operation can have.
 const FLAGS: usize = 32;
 
+#[doc(hidden)]
 impl History {
     /// At most how many reads have such a tie, and how many begin no earlier than the first end of an update
     /// of their key. `None` for transactions, whose steps are on several keys.

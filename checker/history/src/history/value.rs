@@ -37,13 +37,26 @@ const TEXT_LENGTH_SHIFT: u32 = 56;
 impl Value {
     /// JSON `null`.
     pub const NULL: Self = Self(TAG_SPECIAL);
+
     /// JSON `false`.
     pub const FALSE: Self = Self(TAG_SPECIAL | 1);
+
     /// JSON `true`.
     pub const TRUE: Self = Self(TAG_SPECIAL | 2);
+
     /// No value was recorded: an unknown result. Not a JSON value.
     pub const ABSENT: Self = Self(TAG_SPECIAL | 3);
 
+    /// False only for [`Value::ABSENT`].
+    #[inline]
+    #[must_use]
+    pub fn is_known(self) -> bool {
+        self != Self::ABSENT
+    }
+}
+
+#[doc(hidden)]
+impl Value {
     /// The empty text.
     pub(crate) const BLANK: Self = Self(TAG_TEXT);
 
@@ -77,13 +90,6 @@ impl Value {
     #[must_use]
     pub fn as_small_int(self) -> Option<i64> {
         (self.0 >> TAG_SHIFT == 0).then_some(self.0.cast_signed() << 2 >> 2)
-    }
-
-    /// False only for [`Value::ABSENT`].
-    #[inline]
-    #[must_use]
-    pub fn is_known(self) -> bool {
-        self != Self::ABSENT
     }
 
     /// The handle as a number: consecutive integers have consecutive ones.

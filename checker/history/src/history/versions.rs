@@ -179,6 +179,7 @@ fn intervals(points: &[(i64, Claim)], unplaced: &[Unplaced]) -> Vec<Interval> {
     intervals
 }
 
+#[doc(hidden)]
 impl History {
     /// The recorded version of an operation: the system's position for it among the operations on its object.
     #[must_use]

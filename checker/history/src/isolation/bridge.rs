@@ -26,7 +26,9 @@ use kinds::Kind;
 use lists::Lists;
 use rustc_hash::FxHashSet;
 use thiserror::Error;
-use tribunal_transactions::history::{Builder, History as Transactions, HistoryError, Outcome as Fate};
+use tribunal_transactions::history::{
+    Builder, History as Transactions, HistoryError, TransactionOutcome as Fate,
+};
 use tribunal_transactions::level::{Isolation, Level, Strength};
 
 /// The functions that have a meaning here. Any other would be taken for a read.

@@ -7,7 +7,7 @@ use super::{Anomaly, Bridge, Proof, ReadFrom, Refuted, Witness, Witnessed};
 use crate::history::History;
 use rustc_hash::FxHashMap;
 use tribunal_transactions::certificate::Names;
-use tribunal_transactions::history::{Op, Outcome};
+use tribunal_transactions::history::{Op, TransactionOutcome};
 
 /// The transactions of a history, and where their steps are today.
 pub struct Positions {
@@ -61,7 +61,7 @@ impl Positions {
 
         let is_audit = |&other: &u32| {
             let steps = transactions.ops(other);
-            transactions.outcome(other) == Outcome::Committed
+            transactions.outcome(other) == TransactionOutcome::Committed
                 && steps.len() == transactions.ops(own).len()
                 && !steps.iter().any(|step| step.writes())
         };
@@ -102,7 +102,7 @@ impl Positions {
         for (place, &reader) in commit_order.iter().enumerate() {
             let Some(&number) = self.numbers.get(&reader) else { continue };
             let steps = transactions.ops(number);
-            let mut is_new = vec![transactions.outcome(number) == Outcome::Committed; steps.len()];
+            let mut is_new = vec![transactions.outcome(number) == TransactionOutcome::Committed; steps.len()];
             self.today[number as usize].iter().for_each(|&position| is_new[position as usize] = false);
 
             for (position, step) in (0..).zip(steps) {

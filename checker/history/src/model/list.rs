@@ -84,6 +84,7 @@ pub enum Model {
     Protocol(Promises),
     /// `delta-atomic=5ms` or `delta-atomic=1.5`, which becomes [`DeltaAtomic`](Self::DeltaAtomic) [`on`](Self::on) a history. The bound is in
     /// billionths of a second, or else of the recorded unit.
+    #[doc(hidden)]
     DeltaAtomicAsWritten { billionths: i64, has_unit: bool },
 }
 

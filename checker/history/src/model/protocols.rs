@@ -5,6 +5,7 @@ use crate::history::History;
 use tribunal_protocols::{Promise, Promises, Topic, applies, usual};
 use tribunal_transactions::level::{Isolation, Level, Strength};
 
+#[doc(hidden)]
 impl Model {
     /// What this model means on a history. On messages `fifo` and `causal` are orders of delivery, and on a schedule `strict` is a
     /// strict schedule. The default model, linearizable, stands for what the log of a protocol [usually](usual) promises.

@@ -21,6 +21,7 @@ pub use contents::{Contents, Snapshot};
 
 macro_rules! dispatch {
     ($($kind:ident = $name:literal: $description:literal, $file:ident, $type:ident, $scope:ident;)+ @by_name $($named:ident = $word:literal, $module:ident;)+) => {
+        #[doc(hidden)]
         impl SpecKind {
             /// Its definition, if its calls go by name.
             #[must_use]

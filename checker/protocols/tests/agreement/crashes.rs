@@ -3,7 +3,7 @@
 use crate::random::{self, Dice, Row};
 use tribunal_protocols::Action::{self, *};
 use tribunal_protocols::{
-    Event, Log, NONE, Options, Promise, Topic, Verdict, check, definition, recovery_line,
+    Event, Log, NONE, Options, Promise, ProtocolDecision, Topic, check, definition, recovery_line,
 };
 
 /// An event with its time. Its `line` identifies it in any order.
@@ -34,7 +34,7 @@ fn holds(log: &Log, promise: Promise) -> Option<bool> {
     let report = check(log, promise.into(), &options).ok()?;
 
     let confirmed = match (&report.verdict, &report.reason) {
-        (Verdict::Violated(found), Some(reason)) => {
+        (ProtocolDecision::Violated(found), Some(reason)) => {
             definition::explains(log, (promise, promise.into()), &found.events, reason, &options)
         }
         _ => definition::keeps(log, promise.into(), &[], &options),

@@ -1,7 +1,9 @@
 //! Useful checkpoints and recovery lines agree with the enumeration of all cuts.
 
 use crate::random::Dice;
-use tribunal_protocols::{Action, Event, Log, NONE, Options, Promise, Verdict, check, recovery_line};
+use tribunal_protocols::{
+    Action, Event, Log, NONE, Options, Promise, ProtocolDecision, check, recovery_line,
+};
 
 const PROCESSES: usize = 3;
 
@@ -55,7 +57,11 @@ fn all_cuts() {
         let with = |action: Action| log.ids().filter(|&at| log[at].action == action).collect::<Vec<_>>();
 
         let report = check(&log, Promise::UsefulCheckpoints.into(), &Options::default()).unwrap();
-        let found = if let Verdict::Violated(found) = &report.verdict { Some(found.events[0]) } else { None };
+        let found = if let ProtocolDecision::Violated(found) = &report.verdict {
+            Some(found.events[0])
+        } else {
+            None
+        };
         let first = with(Action::Checkpoint).into_iter().find(|at| !cuts.iter().any(|cut| cut.contains(at)));
         assert_eq!(found, first, "{log:?}");
 

@@ -10,7 +10,7 @@ mod reasons;
 use random::{Dice, Row};
 use std::collections::BTreeMap;
 use tribunal_protocols::diagram::Diagram;
-use tribunal_protocols::{Options, Promise, Promises, Topic, Verdict, check, definition};
+use tribunal_protocols::{Options, Promise, Promises, ProtocolDecision, Topic, check, definition};
 
 fn cases() -> usize {
     tribunal_tiers::cases(300, 3_000)
@@ -33,10 +33,13 @@ fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {
         for asked in promises.iter().map(|&promise| promise.into()).chain([pair]) {
             let Ok(report) = check(&log, asked, &options) else { continue };
             let (agrees, events) = match &report.verdict {
-                Verdict::Consistent(order) => {
+                ProtocolDecision::Consistent(order) => {
                     for weaker in promises.iter().map(|&one| one.into()).filter(|&one| asked.imply(one)) {
                         assert!(
-                            matches!(check(&log, weaker, &options).unwrap().verdict, Verdict::Consistent(_)),
+                            matches!(
+                                check(&log, weaker, &options).unwrap().verdict,
+                                ProtocolDecision::Consistent(_)
+                            ),
                             "{asked}, {weaker}: {rows:?}"
                         );
                     }
@@ -47,7 +50,7 @@ fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {
                     assert!(!asked.iter().any(passes), "{asked}: {forged:?} in {rows:#?}");
                     (definition::keeps(&log, asked, order, &options), &[][..])
                 }
-                Verdict::Violated(found) => {
+                ProtocolDecision::Violated(found) => {
                     let explains = |reason: &_| {
                         definition::explains(&log, (found.promise, asked), &found.events, reason, &options)
                     };
@@ -66,7 +69,7 @@ fn agree(topics: &[Topic], make: fn(&mut Dice) -> Vec<Row>) {
                         &found.events[..],
                     )
                 }
-                Verdict::Unknown => panic!("nothing stops it"),
+                ProtocolDecision::Unknown => panic!("nothing stops it"),
             };
             assert_eq!(agrees, Some(true), "{asked}: {report:?}: {rows:?}");
             if asked == pair {

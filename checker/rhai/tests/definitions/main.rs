@@ -6,7 +6,7 @@ use tribunal_checker::engine::{CheckError, Judgement, Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_corpus::{Generate, Values, Violation, generate};
 use tribunal_formats::{Format, ReadOptions, read_bytes, write};
 use tribunal_scripts::{Script, source};
@@ -26,9 +26,9 @@ fn judge(lines: &str, definition: &str, model: Model) -> Result<Judgement, Check
 
 fn is_consistent(lines: &str, definition: &str) -> bool {
     match judge(lines, definition, Model::Linearizable).expect("it applies").verdict {
-        Verdict::Consistent(_) => true,
-        Verdict::Violated(_) => false,
-        Verdict::Unknown(why) => panic!("{why:?}"),
+        Decision::Consistent(_) => true,
+        Decision::Violated(_) => false,
+        Decision::Unknown(why) => panic!("{why:?}"),
     }
 }
 
@@ -62,10 +62,10 @@ fn definitions_of_built_in_types_judge_as_these_do() {
                 let expected = check(&generated.history, model, &options).expect("it applies").verdict;
                 let history = defined(&lines, &script);
                 let found = check(&history, model, &Options::default()).expect("it applies").verdict;
-                let is = |verdict: &Verdict| std::mem::discriminant(verdict);
+                let is = |verdict: &Decision| std::mem::discriminant(verdict);
                 assert_eq!(is(&found), is(&expected), "{kind}, {model}:\n{lines}");
                 judged += 1;
-                violated += usize::from(matches!(expected, Verdict::Violated(_)));
+                violated += usize::from(matches!(expected, Decision::Violated(_)));
             }
         }
     }

@@ -23,10 +23,10 @@ use crate::engine::total_order::SEARCH;
 use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter};
-use crate::problem::calls::{CallError, Recording, Searched, StepBounds};
+use crate::problem::calls::{CallError, CallRecording, Searched, StepBounds};
 use crate::problem::parts::merge;
 use crate::spec::{SequentialSpec, SpecKind};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use rustc_hash::FxHashSet;
 
 /// A step copies the states of all parts in its search. A search may make this many such copies for each of
@@ -43,7 +43,7 @@ const REGISTERS: &str = "`registers`";
 /// # Errors
 /// If the verdict rests on a declaration that contradicts the step.
 pub fn confirm_by_step(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     judgement: &mut Judgement,
     limits: &Limits,
 ) -> Result<Option<String>, CallError> {
@@ -54,22 +54,22 @@ pub fn confirm_by_step(
     let audit = Audit { recording, bounds, limits, meter: Meter::start(limits), parts: recording.parts() };
 
     let warning = match &judgement.verdict {
-        Verdict::Consistent(Witness::View(order)) if judgement.spec == SpecKind::Custom => {
+        Decision::Consistent(Witness::View(order)) if judgement.spec == SpecKind::Custom => {
             audit.pass_of_steps(order)?
         }
-        Verdict::Consistent(witness) => {
+        Decision::Consistent(witness) => {
             audit.pass_of_registers(order_of(witness, recording).as_deref(), judgement)?
         }
         _ => None,
     };
     match &judgement.verdict {
-        Verdict::Violated(refutation) => audit.violation(refutation, judgement.spec, &mut judgement.notes),
+        Decision::Violated(refutation) => audit.violation(refutation, judgement.spec, &mut judgement.notes),
         _ => Ok(warning),
     }
 }
 
 struct Audit<'r, 'a> {
-    recording: &'r Recording<'a>,
+    recording: &'r CallRecording<'a>,
     bounds: StepBounds,
     limits: &'r Limits,
     meter: Meter,
@@ -98,7 +98,7 @@ impl<'a> Audit<'_, 'a> {
         };
 
         match self.search_without_reads(calls, &self.all_parts())? {
-            Verdict::Violated(_) => Err(contradiction(wrong_read, READS)),
+            Decision::Violated(_) => Err(contradiction(wrong_read, READS)),
             _ => Ok(wrong_read),
         }
     }
@@ -121,13 +121,13 @@ impl<'a> Audit<'_, 'a> {
             let verdict = self.search(recording.searched(model), Effort::Brief)?;
 
             // The registers have accepted the versions, and know better which calls create one.
-            if matches!(verdict, Verdict::Violated(Refutation::Core { .. })) {
+            if matches!(verdict, Decision::Violated(Refutation::Core { .. })) {
                 *judgement = Judgement::new(judgement.model, SpecKind::Custom, verdict, SEARCH);
                 return Ok(None);
             }
         }
 
-        if let Verdict::Consistent(Witness::View(order)) =
+        if let Decision::Consistent(Witness::View(order)) =
             self.search(recording.searched_by_time(model), Effort::Brief)?
             && let (Replayed::Legal, wrong_read) = self.replay(&order)
         {
@@ -158,8 +158,8 @@ impl<'a> Audit<'_, 'a> {
 
         let (verdict, wrong_read) = self.search_again(refutation)?;
         match (verdict, refutation) {
-            (Verdict::Violated(_), _) => return Ok(wrong_read),
-            (Verdict::Consistent(Witness::View(order)), _) => {
+            (Decision::Violated(_), _) => return Ok(wrong_read),
+            (Decision::Consistent(Witness::View(order)), _) => {
                 let cause = self.replay(&order).1;
                 if !is_versioned {
                     return Err(contradiction(cause, declared));
@@ -182,7 +182,7 @@ impl<'a> Audit<'_, 'a> {
 
     /// Searches the parts of a counterexample. If those have an order, it searches all parts, and also
     /// describes a wrong read in that order.
-    fn search_again(&self, refutation: &Refutation) -> Result<(Verdict, Option<String>), CallError> {
+    fn search_again(&self, refutation: &Refutation) -> Result<(Decision, Option<String>), CallError> {
         let named = refutation.named().into_iter().filter_map(|op| self.parts.get(op.index()).copied());
         let named = FxHashSet::from_iter(named);
         let all = self.all_parts();
@@ -191,7 +191,7 @@ impl<'a> Audit<'_, 'a> {
         let search =
             |parts| self.search_without_reads(self.recording.searched_by_time(self.bounds.model), parts);
         Ok(match search(&named)? {
-            Verdict::Consistent(Witness::View(order)) if named != all => {
+            Decision::Consistent(Witness::View(order)) if named != all => {
                 (search(&all)?, self.replay(&order).1)
             }
             verdict => (verdict, None),
@@ -200,7 +200,7 @@ impl<'a> Audit<'_, 'a> {
 
     /// Also describes the first declared read that changes the state.
     fn replay(&self, order: &[OpId]) -> (Replayed, Option<String>) {
-        let Recording { spec, calls, .. } = self.recording;
+        let CallRecording { spec, calls, .. } = self.recording;
         let mut wrong_read = None;
 
         let replayed = replay(spec, calls, order, &self.parts, &self.meter, &mut |call, has_changed| {
@@ -219,7 +219,7 @@ impl<'a> Audit<'_, 'a> {
 
     /// Describes a call that never changes the state, if the versions clash only because such calls count as updates.
     fn undeclared_read(&self, order: &[OpId]) -> Option<String> {
-        let Recording { spec, calls, .. } = self.recording;
+        let CallRecording { spec, calls, .. } = self.recording;
         let mut updates = FxHashSet::default();
         let replayed = replay(spec, calls, order, &self.parts, &self.meter, &mut |call, has_changed| {
             updates.extend(has_changed().then_some((calls[call].op, calls[call].ret)));
@@ -242,7 +242,7 @@ impl<'a> Audit<'_, 'a> {
         &self,
         searched: Searched<'_, 'a>,
         parts: &FxHashSet<u64>,
-    ) -> Result<Verdict, CallError> {
+    ) -> Result<Decision, CallError> {
         let is_kept = Vec::from_iter(self.parts.iter().map(|part| parts.contains(part)));
         let calls = is_kept.iter().filter(|&&is_kept| is_kept).count();
 
@@ -251,7 +251,7 @@ impl<'a> Audit<'_, 'a> {
         self.search(searched.only(&is_kept), Effort::WithoutReads(budget))
     }
 
-    fn search(&self, searched: Searched<'_, 'a>, effort: Effort<'_>) -> Result<Verdict, CallError> {
+    fn search(&self, searched: Searched<'_, 'a>, effort: Effort<'_>) -> Result<Decision, CallError> {
         by_steps(&self.recording.spec, searched, self.bounds.model, &self.meter.rest_of(self.limits), effort)
             .map(|judgement| judgement.verdict)
     }
@@ -281,7 +281,7 @@ fn contradiction(cause: Option<String>, declared: &str) -> CallError {
 }
 
 /// The total order of a witness, if it has every call that returned.
-fn order_of(witness: &Witness, Recording { calls, .. }: &Recording<'_>) -> Option<Vec<OpId>> {
+fn order_of(witness: &Witness, CallRecording { calls, .. }: &CallRecording<'_>) -> Option<Vec<OpId>> {
     // The ends of leases are no calls.
     let calls_of =
         |order: &[OpId]| Vec::from_iter(order.iter().copied().filter(|op| op.index() < calls.len()));

@@ -20,10 +20,10 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::{OpId, Outcome};
 use crate::limits::{Limits, Meter};
 use crate::model::Model;
-use crate::problem::calls::{Call, Recording};
+use crate::problem::calls::{Call, CallRecording};
 use crate::sort::sorted;
 use crate::spec::SequentialSpec;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,9 +40,9 @@ const TINY_BUDGET: u64 = 1_024;
 
 /// The warning about a partition that the step contradicts, if the verdict may rest on it.
 pub fn doubt_partition(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     model: Model,
-    verdict: &Verdict,
+    verdict: &Decision,
     limits: &Limits,
 ) -> Option<String> {
     let model = recording.step_bounds(model)?.model;
@@ -53,8 +53,8 @@ pub fn doubt_partition(
 
     let probe = Probe { recording, parts, meter: Meter::start(limits) };
     let call = match verdict {
-        Verdict::Consistent(Witness::View(order)) => probe.in_pass(order),
-        Verdict::Violated(refutation) => probe.in_violation(refutation, model, limits),
+        Decision::Consistent(Witness::View(order)) => probe.in_pass(order),
+        Decision::Violated(refutation) => probe.in_violation(refutation, model, limits),
         _ => None,
     }?;
     Some(format!(
@@ -67,7 +67,7 @@ pub fn doubt_partition(
 
 /// Each method returns a call whose result depends on another part.
 struct Probe<'r, 'a> {
-    recording: &'r Recording<'a>,
+    recording: &'r CallRecording<'a>,
     parts: Vec<u64>,
     meter: Meter,
 }
@@ -83,8 +83,8 @@ impl Probe<'_, '_> {
 
     fn in_violation(&self, refutation: &Refutation, model: Model, limits: &Limits) -> Option<usize> {
         match self.search_tiny(model, limits) {
-            Some(Verdict::Violated(_)) => None,
-            Some(Verdict::Consistent(Witness::View(order))) => match self.replay(&order, &self.parts) {
+            Some(Decision::Violated(_)) => None,
+            Some(Decision::Consistent(Witness::View(order))) => match self.replay(&order, &self.parts) {
                 Replayed::Refused(call) => Some(call),
                 _ => None,
             },
@@ -92,7 +92,7 @@ impl Probe<'_, '_> {
         }
     }
 
-    fn search_tiny(&self, model: Model, limits: &Limits) -> Option<Verdict> {
+    fn search_tiny(&self, model: Model, limits: &Limits) -> Option<Decision> {
         if self.parts.len() > TINY {
             return None;
         }
@@ -104,7 +104,7 @@ impl Probe<'_, '_> {
     /// Compares only the parts of the counterexample. Its wrong call is tried at each response that it
     /// overlaps.
     fn in_order_of_responses(&self, refutation: &Refutation) -> Option<usize> {
-        let Self { recording: Recording { spec, calls, .. }, parts, meter } = self;
+        let Self { recording: CallRecording { spec, calls, .. }, parts, meter } = self;
         let spec = Undeclared::new(spec);
         let stuck = match refutation {
             Refutation::Core { stuck, .. } => stuck.map(OpId::index),
@@ -162,7 +162,7 @@ impl Probe<'_, '_> {
     }
 
     fn replay(&self, order: &[OpId], parts: &[u64]) -> Replayed {
-        let Recording { spec, calls, .. } = self.recording;
+        let CallRecording { spec, calls, .. } = self.recording;
         replay(&Undeclared::new(spec), calls, order, parts, &self.meter, &mut |_, _| {})
     }
 }

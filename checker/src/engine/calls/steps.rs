@@ -10,7 +10,7 @@ use crate::limits::Limits;
 use crate::model::Model;
 use crate::problem::calls::{Attempts, Call, CallError, Searched, Term, program_order, timings};
 use crate::spec::{SequentialSpec, SpecKind};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use tribunal_base::threads::in_pool;
 
 /// How far a search goes.
@@ -34,12 +34,12 @@ pub(super) fn by_steps<'a, S: SequentialSpec<Op = Term<'a>, Ret = Term<'a>>>(
     let verdict = match searched {
         Searched::Plain(calls) => return search(spec, &calls, model, limits, effort),
         Searched::CutOff(calls) => match search(&Attempts(spec), &calls, model, limits, effort)?.verdict {
-            Verdict::Consistent(Witness::View(view)) => {
-                Verdict::Consistent(Witness::View(Attempts(spec).happened_by_parts(&calls, &view)))
+            Decision::Consistent(Witness::View(view)) => {
+                Decision::Consistent(Witness::View(Attempts(spec).happened_by_parts(&calls, &view)))
             }
             verdict => verdict,
         },
-        Searched::Clash(clash) => Verdict::Violated(Refutation::Versions {
+        Searched::Clash(clash) => Decision::Violated(Refutation::Versions {
             operations: clash.calls.into_iter().map(OpId::from_index).collect(),
             revision: -1,
             text: clash.text.into(),
@@ -77,7 +77,7 @@ fn search<S: SequentialSpec>(
     let hinted = if trusts_reads { hinted::view(spec, calls, &problem, guess) } else { None };
     let is_replayed = hinted.is_some();
     let verdict = match hinted {
-        Some(view) => Verdict::Consistent(Witness::View(view)),
+        Some(view) => Decision::Consistent(Witness::View(view)),
         None => in_pool(limits.threads, || typed::decide(spec, calls, &problem)),
     };
 

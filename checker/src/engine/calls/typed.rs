@@ -25,7 +25,7 @@ use crate::problem::{Item, Problem, number};
 use crate::sort;
 use crate::spec::{CellMachine, Interned, Machine, SequentialSpec, SpecKind};
 use crate::sync;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use hashbrown::HashMap;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeMap;
@@ -70,7 +70,7 @@ pub(crate) fn decide<S: SequentialSpec>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     typed: &TypedProblem<'_>,
-) -> Verdict {
+) -> Decision {
     let meter = Meter::start(typed.limits);
     let (actions, action) = actions::<S>(calls);
     let partition = |call: u32| spec.partition(&calls[call as usize].op);
@@ -98,7 +98,7 @@ pub(crate) fn decide<S: SequentialSpec>(
     if typed.model == Model::Sequential {
         let budget = typed.budget.min(LINEARIZATION * brief_budget(calls.len()));
         let in_time = TypedProblem { model: Model::Linearizable, budget, ..*typed };
-        if let verdict @ Verdict::Consistent(_) = in_time.decide(&meaning, &meter) {
+        if let verdict @ Decision::Consistent(_) = in_time.decide(&meaning, &meter) {
             return verdict;
         }
     }
@@ -126,7 +126,7 @@ fn actions<S: SequentialSpec>(calls: &[Call<S::Op, S::Ret>]) -> (Actions<S>, Vec
 }
 
 impl TypedProblem<'_> {
-    fn decide(&self, meaning: &Meaning<'_>, meter: &Meter) -> Verdict {
+    fn decide(&self, meaning: &Meaning<'_>, meter: &Meter) -> Decision {
         let Meaning { action, observer, .. } = meaning;
         let parts = if self.model == Model::Sequential {
             vec![self.order.to_vec()]
@@ -255,7 +255,7 @@ impl TypedProblem<'_> {
         frontier::search(&component, &numbers, observer, &machines, &order, meter, (budget, None))
     }
 
-    fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Answer<DeadEnd>>) -> Verdict {
+    fn assemble(&self, parts: &[Vec<u32>], answers: Vec<Answer<DeadEnd>>) -> Decision {
         let answers =
             parts.iter().zip(answers).map(|(part, answer)| answer.map_conflict(|end| self.core(part, end)));
 

@@ -14,11 +14,11 @@ use crate::isolation::{
 use crate::limits::{Meter, Running, SavedSearches, Stop, search_by};
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use strategy::{BUDGETS, Budgets, Question};
-use tribunal_transactions::engine::{Memory, Stop as Ended, Verdict as Found};
+use tribunal_transactions::engine::{IsolationDecision as Found, Memory, Stop as Ended};
 
 /// Checks a history against a level.
 pub(crate) fn judge(
@@ -80,10 +80,10 @@ fn judgement(
 ) -> Judgement {
     let verdict = match found {
         Found::Consistent(witness) => {
-            Verdict::Consistent(Witness::Transactions(Witnessed::new(&bridge.ops, witness)))
+            Decision::Consistent(Witness::Transactions(Witnessed::new(&bridge.ops, witness)))
         }
         Found::Violated(violation) => {
-            Verdict::Violated(Refutation::Transactions(Refuted::new(&bridge.ops, &violation)))
+            Decision::Violated(Refutation::Transactions(Refuted::new(&bridge.ops, &violation)))
         }
         Found::Unknown(ended) => {
             let reason = match ended {
@@ -103,7 +103,7 @@ fn judgement(
                 Ended::Sums | Ended::Beginning => ended.to_string(),
                 _ => format!("{} transactions", bridge.ops.len()),
             };
-            Verdict::Unknown(Unknown { reason, progress })
+            Decision::Unknown(Unknown { reason, progress })
         }
     };
     let method = if bridge.transactions.is_empty() { "nothing to judge" } else { "order of transactions" };

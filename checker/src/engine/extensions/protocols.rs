@@ -13,8 +13,8 @@ use crate::isolation::Stamped;
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
-use tribunal_protocols::{Log, Promises, Verdict as Found};
+use crate::verdict::{Decision, Unknown};
+use tribunal_protocols::{Log, Promises, ProtocolDecision as Found};
 
 /// Checks promises that apply.
 pub(crate) fn judge(
@@ -32,15 +32,17 @@ pub(crate) fn judge(
     };
     let report = report.map_err(CheckError::Protocol)?;
     let verdict = match report.verdict {
-        Found::Consistent(order) if order.is_empty() => Verdict::Consistent(Witness::Logs),
-        Found::Consistent(order) => Verdict::Consistent(Witness::View(order.into_iter().map(OpId).collect())),
-        Found::Violated(violation) => Verdict::Violated(Refutation::Promise {
+        Found::Consistent(order) if order.is_empty() => Decision::Consistent(Witness::Logs),
+        Found::Consistent(order) => {
+            Decision::Consistent(Witness::View(order.into_iter().map(OpId).collect()))
+        }
+        Found::Violated(violation) => Decision::Violated(Refutation::Promise {
             operations: history.ops_of_events(&violation.events),
             violation,
         }),
         Found::Unknown => {
             let reason = meter.check().err().unwrap_or(Stop::Interrupted);
-            Verdict::Unknown(Unknown { reason, progress: "not all promises were checked".into() })
+            Decision::Unknown(Unknown { reason, progress: "not all promises were checked".into() })
         }
     };
     let judgement = Judgement::new(Model::Protocol(promises), spec, verdict, method);

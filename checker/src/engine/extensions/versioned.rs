@@ -11,7 +11,7 @@ use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::problem::versions;
 use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use search::Versioned;
 use tribunal_history::remark::Remark;
 use tribunal_versions::log::{Log, Survey, decide};
@@ -23,14 +23,14 @@ pub(crate) fn judge_log(log: &Log, model: Model, meter: &Meter) -> Judgement {
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
     let Survey { findings, unseen, unplaced, is_complete, .. } = decide(log, &limits);
     let verdict = match findings.first() {
-        None if is_complete => Verdict::Consistent(Witness::Logs),
-        None => Verdict::Unknown(Unknown {
+        None if is_complete => Decision::Consistent(Witness::Logs),
+        None => Decision::Unknown(Unknown {
             reason: meter.check().err().unwrap_or(Stop::Budget),
             progress:
                 "sends without an offset can be matched with polled records in more ways than were tried"
                     .into(),
         }),
-        Some(worst) => Verdict::Violated(Refutation::Versions {
+        Some(worst) => Decision::Violated(Refutation::Versions {
             operations: worst.operations.iter().map(|&op| OpId::from_index(op)).collect(),
             revision: worst.offset.unwrap_or(-1),
             text: findings.iter().map(|finding| finding.sentence(log)).collect::<Vec<_>>().join("; ").into(),
@@ -52,19 +52,23 @@ pub(crate) fn judge_stream(stream: &Stream, history: &History, model: Model, met
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
     let ids = |operations: Vec<usize>| operations.into_iter().map(OpId::from_index).collect();
     let verdict = match stream::judge(stream, &limits) {
-        stream::Verdict::Consistent(order) => Verdict::Consistent(Witness::View(ids(order))),
-        stream::Verdict::Violated(violation) => Verdict::Violated(Refutation::Versions {
+        stream::StreamDecision::Consistent(order) => Decision::Consistent(Witness::View(ids(order))),
+        stream::StreamDecision::Violated(violation) => Decision::Violated(Refutation::Versions {
             text: format!("{}{}", stream_name(history), violation.sentence(stream)).into(),
             revision: violation.place,
             operations: ids(violation.operations),
         }),
-        stream::Verdict::Unknown => Verdict::Unknown(Unknown {
+        stream::StreamDecision::Unknown => Decision::Unknown(Unknown {
             reason: meter.check().err().unwrap_or(Stop::Budget),
             progress: "appends of unknown outcome can be placed in more ways than were tried".into(),
         }),
     };
-    let answered =
-        |op| !matches!(stream.operation(op).outcome, stream::Outcome::Failed | stream::Outcome::Unknown);
+    let answered = |op| {
+        !matches!(
+            stream.operation(op).outcome,
+            stream::StreamOutcome::Failed | stream::StreamOutcome::Unknown
+        )
+    };
     let vacuous = !(0..stream.len()).any(answered);
     Judgement { vacuous, ..Judgement::new(model, SpecKind::Log, verdict, "versions") }
 }
@@ -86,13 +90,13 @@ pub(crate) fn judge(
     let limits = Limits { stop: &|| meter.check().is_err(), ..Limits::default() };
     let ids = |operations: Vec<usize>| operations.into_iter().map(OpId::from_index).collect();
     let verdict = match judge_store(store, &limits) {
-        Found::Consistent(order) => Verdict::Consistent(Witness::View(ids(order))),
-        Found::Violated(violation) => Verdict::Violated(Refutation::Versions {
+        Found::Consistent(order) => Decision::Consistent(Witness::View(ids(order))),
+        Found::Violated(violation) => Decision::Violated(Refutation::Versions {
             text: violation.sentence(store).into(),
             revision: violation.revision,
             operations: ids(violation.operations),
         }),
-        Found::Unknown(doubt @ (Doubt::Stopped | Doubt::Suppositions)) => Verdict::Unknown(Unknown {
+        Found::Unknown(doubt @ (Doubt::Stopped | Doubt::Suppositions)) => Decision::Unknown(Unknown {
             reason: meter.check().err().unwrap_or(Stop::Budget),
             progress: doubt.to_string(),
         }),
@@ -112,21 +116,21 @@ pub(crate) fn judge_counted(
     model: Model,
     spec: SpecKind,
     meter: &Meter,
-) -> Result<(Verdict, &'static str), CheckError> {
+) -> Result<(Decision, &'static str), CheckError> {
     let is_counted = versions::count(history, model);
     let settled = match versions::settled(history).filter(|_| is_counted) {
-        Some(Err(refutation)) => return Ok((Verdict::Violated(refutation), search::METHOD)),
+        Some(Err(refutation)) => return Ok((Decision::Violated(refutation), search::METHOD)),
         Some(Ok(settled)) => Some(settled),
         None => None,
     };
     Ok(match search::decide(history, settled.as_ref(), (model, spec), meter)? {
         Versioned::Told(verdict, method) => (verdict, method),
         Versioned::Unfit { stuck: Some(op), .. } if is_counted => {
-            (Verdict::Violated(versions::unfit(history, op)), search::METHOD)
+            (Decision::Violated(versions::unfit(history, op)), search::METHOD)
         }
         Versioned::Unfit { operations, stuck, longest } => {
             let core = Refutation::Core { operations, pending: Vec::new(), stuck, longest, exhausted: true };
-            (Verdict::Violated(core), total_order::SEARCH)
+            (Decision::Violated(core), total_order::SEARCH)
         }
     })
 }

@@ -4,7 +4,7 @@ use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::Stop;
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use rustc_hash::FxHashSet;
 
 /// Only this many operations are examined, because a limit has been reached already.
@@ -13,9 +13,9 @@ const SAMPLE: usize = 1 << 12;
 const CROWD: usize = 16;
 
 /// Notes for a verdict that is unknown because the search was too long. Each names a cause that the history has, and its remedy.
-pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &Verdict) -> Vec<String> {
+pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &Decision) -> Vec<String> {
     if history.is_picture()
-        || !matches!(verdict, Verdict::Unknown(unknown) if unknown.reason != Stop::Interrupted)
+        || !matches!(verdict, Decision::Unknown(unknown) if unknown.reason != Stop::Interrupted)
     {
         return Vec::new();
     }

@@ -19,7 +19,7 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use tribunal_tiers::cases;
 use tribunal_transactions::engine::Trial;
-use tribunal_transactions::history::{Builder, History as Transactions, NIL, Outcome};
+use tribunal_transactions::history::{Builder, History as Transactions, NIL, TransactionOutcome};
 use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::naive::satisfied;
 use tribunal_transactions::verify::witness as verified;
@@ -177,7 +177,7 @@ fn with_snapshots(runner: &mut TestRunner) -> Transactions {
     {
         let start = ends[session as usize] + 1;
         ends[session as usize] = start + length;
-        let outcome = if outcome == 0 { Outcome::Unknown } else { Outcome::Committed };
+        let outcome = if outcome == 0 { TransactionOutcome::Unknown } else { TransactionOutcome::Committed };
         builder.begin(session, outcome, Some((start, start + length)));
         let (mut seen, mut state) = (states[states.len().saturating_sub(1 + age)], states[states.len() - 1]);
         for (key, value) in ops {

@@ -16,7 +16,7 @@ use super::subsets::{self, Found};
 use crate::limits::Meter;
 use crate::problem::number;
 use rustc_hash::FxHashSet;
-use tribunal_transactions::history::{Action, History, Outcome};
+use tribunal_transactions::history::{Action, History, TransactionOutcome};
 use tribunal_transactions::level::{Isolation, Level};
 
 /// An order of the transactions that explains all reads and satisfies the level. A transaction that is in it twice takes its snapshot at the first
@@ -68,9 +68,9 @@ fn task(history: &History, isolation: Isolation) -> Option<Task> {
     for transaction in history.transactions() {
         let ops = history.ops(transaction);
         let role = match (history.outcome(transaction), ops.iter().any(|op| op.writes())) {
-            (Outcome::Committed, true) => Role::Changes,
-            (Outcome::Committed, false) => Role::Observes,
-            (Outcome::Unknown, true) => Role::Optional,
+            (TransactionOutcome::Committed, true) => Role::Changes,
+            (TransactionOutcome::Committed, false) => Role::Observes,
+            (TransactionOutcome::Unknown, true) => Role::Optional,
             _ => continue,
         };
         let last = &mut last[history.session(transaction) as usize];

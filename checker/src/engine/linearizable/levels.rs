@@ -35,7 +35,7 @@ use crate::problem::levels::earliest;
 use crate::problem::parts::merge;
 use crate::spec::Decoder;
 use crate::sync;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 
 /// The name of the procedure in reports.
 const METHOD: &str = "levels";
@@ -44,7 +44,10 @@ const METHOD: &str = "levels";
 ///
 /// # Errors
 /// If it does not fit the data type.
-pub(super) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict, &'static str), CheckError> {
+pub(super) fn decide(
+    subject: Subject<'_>,
+    budgets: &Budgets,
+) -> Result<(Decision, &'static str), CheckError> {
     debug_assert_eq!(subject.model, Model::Linearizable, "no other model has levels");
     let history = subject.history;
     let groups = Groups::new(history, subject.split());

@@ -16,7 +16,7 @@ use crate::limits::{Limits, Stop};
 use crate::model::Model;
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use random::{Random, history};
 use rayon::prelude::*;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -59,13 +59,13 @@ fn one(kind: SpecKind, seed: u64, history: &History, model: Model) -> Option<(bo
     let found = check(history, model, &options).expect("naive could judge it");
     let mut exhausted = false;
     let (consistent, certificate) = match &found.verdict {
-        Verdict::Consistent(witness) => (true, Certificate::Witness(witness.clone())),
-        Verdict::Violated(refutation) => {
+        Decision::Consistent(witness) => (true, Certificate::Witness(witness.clone())),
+        Decision::Violated(refutation) => {
             exhausted = naive.is_none() && matches!(refutation, Refutation::Core { exhausted: true, .. });
             (false, Certificate::Refutation(refutation.clone()))
         }
-        Verdict::Unknown(Unknown { reason: Stop::Memory, .. }) if naive.is_none() => return None,
-        Verdict::Unknown(unknown) => panic!("{unknown:?}: {}", said()),
+        Decision::Unknown(Unknown { reason: Stop::Memory, .. }) if naive.is_none() => return None,
+        Decision::Unknown(unknown) => panic!("{unknown:?}: {}", said()),
     };
     if let Some(naive) = naive {
         assert_eq!(consistent, naive.is_consistent(), "{certificate:?}: {}", said());

@@ -4,7 +4,7 @@
 //! verdict often follows from another one. The last round has no bound. A model that has a budget stays open
 //! instead.
 
-use super::{Answer, Entry, JudgeBeside, LONG, implied, is_name_of, judge, same};
+use super::{Entry, JudgeBeside, LONG, ProfileVerdict, implied, is_name_of, judge, same};
 use crate::engine::check::applies;
 use crate::engine::judgement::{CheckError, Judgement, Options};
 use crate::history::History;
@@ -12,7 +12,7 @@ use crate::limits::{Allowance, Stop};
 use crate::model::Model;
 use crate::problem::contains::Lattice;
 use crate::sort;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 
 /// Without a budget: the looks of a model in the first round, beside one for every few operations. The second
 /// round has a multiple.
@@ -124,7 +124,7 @@ pub(super) fn entries(
 
             // A violation that was found at the end of an allowance may have a larger counterexample than
             // usual.
-            if !allowance.is_exceeded() || entry.answer == Answer::Holds {
+            if !allowance.is_exceeded() || entry.answer == ProfileVerdict::Holds {
                 entries.push(entry);
             } else if may_stay_open && round != Round::First {
                 left_open += 1;
@@ -137,7 +137,7 @@ pub(super) fn entries(
 
     // A model may have reached a limit before another one settled it.
     for place in 0..entries.len() {
-        if matches!(entries[place].answer, Answer::Unknown(_))
+        if matches!(entries[place].answer, ProfileVerdict::Unknown(_))
             && let Some(entry) = implied(entries[place].model, &entries, lattice)
         {
             entries[place] = entry;
@@ -176,11 +176,11 @@ fn allowance_of_budget(round: Round, operations: usize, left_open: usize, is_pre
 
 /// A meter reports the end of an allowance as an interruption. This corrects the reason.
 fn blame_the_budget(mut entry: Entry) -> Entry {
-    if let Some(Judgement { verdict: Verdict::Unknown(unknown), .. }) = &mut entry.judgement
+    if let Some(Judgement { verdict: Decision::Unknown(unknown), .. }) = &mut entry.judgement
         && unknown.reason == Stop::Interrupted
     {
         unknown.reason = Stop::Budget;
-        entry.answer = Answer::Unknown(unknown.clone());
+        entry.answer = ProfileVerdict::Unknown(unknown.clone());
     }
     entry
 }

@@ -41,7 +41,7 @@ use crate::model::Model;
 use crate::problem::eras::{Era, eras, just_flushed};
 use crate::problem::leases::end_by_themselves;
 use crate::spec::{Decoder, kept};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use object::{Object, Sequence, Window};
 use std::rc::Rc;
 use tribunal_base::sort::Sort;
@@ -51,14 +51,17 @@ use tribunal_base::sort::Sort;
 ///
 /// # Errors
 /// If the history does not fit the data type.
-pub(crate) fn decide(subject: Subject<'_>, budgets: &Budgets) -> Result<(Verdict, &'static str), CheckError> {
+pub(crate) fn decide(
+    subject: Subject<'_>,
+    budgets: &Budgets,
+) -> Result<(Decision, &'static str), CheckError> {
     let subject = Subject { model: Model::Linearizable, ..subject };
 
     // Only a search can find out which write a lease ends.
     if !end_by_themselves(subject.history)
         && let Some(witness) = linearizable::find(subject, budgets)
     {
-        return Ok((Verdict::Consistent(witness), DIRECT));
+        return Ok((Decision::Consistent(witness), DIRECT));
     }
 
     let eras = eras(subject.history);

@@ -24,7 +24,7 @@ use crate::model::Model;
 use crate::sort;
 use crate::spec::replicated::Events;
 use crate::spec::{SpecError, SpecKind, kept};
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use tribunal_base::sort::Sort;
 use tribunal_history::remark::Remark;
 
@@ -88,11 +88,11 @@ pub(crate) fn judge(
     found.finals.dedup();
     let vacuous = judged.is_ok() && found.finals.is_empty();
     let verdict = match judged {
-        Ok(()) => Verdict::Consistent(Witness::FinalReads(found.finals)),
+        Ok(()) => Decision::Consistent(Witness::FinalReads(found.finals)),
         Err(Halt::Broken(Broken(kind, read, with))) => {
-            Verdict::Violated(Refutation::OneStep { kind, read, with })
+            Decision::Violated(Refutation::OneStep { kind, read, with })
         }
-        Err(Halt::Stopped(reason)) => Verdict::Unknown(Unknown { reason, progress: String::new() }),
+        Err(Halt::Stopped(reason)) => Decision::Unknown(Unknown { reason, progress: String::new() }),
         Err(Halt::Spec(error)) => return Err(error.into()),
     };
     let place = |missing: &Missing| (!missing.lost, std::cmp::Reverse(missing.time), missing.change);

@@ -22,7 +22,7 @@ use crate::history::{History, OpId};
 use crate::limits::{Limits, Meter, Stop};
 use crate::model::Model;
 use crate::spec::SpecKind;
-use crate::verdict::{LeastBound, Unknown, Verdict};
+use crate::verdict::{Decision, LeastBound, Unknown};
 
 pub(crate) use one_writer::decide as decide_one_writer;
 
@@ -75,9 +75,9 @@ pub(crate) fn judge(
     let question = Question { history, meter, limits: &options.limits, evidence: true };
     let (found, method) = answer(question, model);
     let (verdict, staleness, least_bound) = match found {
-        Ok(Ok((witness, least))) => (Verdict::Consistent(witness), Some(least), None),
-        Ok(Err(refutation)) => (Verdict::Violated(refutation), None, None),
-        Err(Stopped { unknown, least_bound }) => (Verdict::Unknown(unknown), None, least_bound),
+        Ok(Ok((witness, least))) => (Decision::Consistent(witness), Some(least), None),
+        Ok(Err(refutation)) => (Decision::Violated(refutation), None, None),
+        Err(Stopped { unknown, least_bound }) => (Decision::Unknown(unknown), None, least_bound),
     };
     Ok(Judgement { staleness, least_bound, ..Judgement::new(model, spec, verdict, method) })
 }

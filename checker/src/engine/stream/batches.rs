@@ -17,7 +17,7 @@ use crate::history::{History, NEVER};
 use crate::limits::{Allowance, Meter, Purpose, Stop};
 use crate::model::Model;
 use crate::spec::{SpecKind, one_writer};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use std::time::Instant;
 
 /// A history is checked after each event, up to this size.
@@ -234,12 +234,12 @@ impl Batches {
         }
 
         Ok(match check(history, self.model, Request::new(&options, Purpose::VERDICT))?.verdict {
-            Verdict::Consistent(_) => Probe::Holds,
-            Verdict::Violated(refutation) => {
+            Decision::Consistent(_) => Probe::Holds,
+            Decision::Violated(refutation) => {
                 let ends = refutation.named().into_iter().map(|op| history.end(op));
                 Probe::Fails(ends.filter(|&end| end != NEVER).max())
             }
-            Verdict::Unknown(unknown) => Probe::Stop(unknown.reason),
+            Decision::Unknown(unknown) => Probe::Stop(unknown.reason),
         })
     }
 }

@@ -7,7 +7,7 @@ use super::recheck::Recheck;
 use super::status::{Found, Moment, Unexplained};
 use super::window::{Checked, Window};
 use super::written::Written;
-use super::{Judge, Online, OnlineError, Standing, Violation};
+use super::{Judge, Online, OnlineError, StreamStatus, Violation};
 use crate::engine::CheckError;
 use crate::history::{Function, HistoryBuilder, OpId};
 use crate::isolation::level_of;
@@ -32,15 +32,15 @@ impl Online {
         stream: &mut HistoryBuilder,
         op: OpId,
         is_answer: bool,
-    ) -> Result<Standing, OnlineError> {
-        if !self.standing.is_fine() {
-            return Ok(self.standing.clone());
+    ) -> Result<StreamStatus, OnlineError> {
+        if !self.status.is_fine() {
+            return Ok(self.status.clone());
         }
         let event = Moment { op, id: self.id(op), now: self.now.cast_signed(), is_answer };
         self.now += 1;
         if let Err(stop) = self.meter.check() {
-            self.standing = Standing::Unknown(stop);
-            return Ok(self.standing.clone());
+            self.status = StreamStatus::Unknown(stop);
+            return Ok(self.status.clone());
         }
         if let Some(held) = &mut self.held {
             held.push(event);
@@ -56,10 +56,10 @@ impl Online {
             self.decide_again(stream, error)?;
         }
         let whole = matches!(self.judge, Judge::None | Judge::Recheck(_));
-        if stream.len() >= self.capacity() && !whole && self.standing.is_fine() {
+        if stream.len() >= self.capacity() && !whole && self.status.is_fine() {
             self.let_go(stream);
         }
-        Ok(self.standing.clone())
+        Ok(self.status.clone())
     }
 
     /// Uses a pause in the stream.
@@ -102,12 +102,12 @@ impl Online {
         if self.written.repeats() && matches!(&self.judge, Judge::Window(window, _) if window.waiting() > 0) {
             self.take_over(stream);
         }
-        if !self.standing.is_fine() {
+        if !self.status.is_fine() {
             return Ok(());
         }
         let are_telling = self.are_prefixes_telling();
         if let Some(violation) = self.doubt.take_if(|_| are_telling) {
-            self.standing = Standing::Violated(violation);
+            self.status = StreamStatus::Violated(violation);
             return Ok(());
         }
         match &mut self.judge {
@@ -117,14 +117,14 @@ impl Online {
                 self.found(stream, found);
             }
             Judge::Recheck(recheck) => {
-                self.standing =
+                self.status =
                     stream.lend(|history| recheck.finish(history, are_telling, &self.meter))?.at_the_end();
             }
             // No operation has written the awaited value.
             Judge::Window(window, _) if window.waiting() > 0 => {
                 let (operation, event) = self.last;
                 let prefix = stream.clone().finish().ok().map(Arc::new);
-                self.standing = Standing::Violated(Violation { operation, event, prefix });
+                self.status = StreamStatus::Violated(Violation { operation, event, prefix });
             }
             _ => {}
         }
@@ -133,16 +133,16 @@ impl Online {
 
     /// Handles the end of a stream of which only the window is left.
     fn conclude_by_window(&mut self, stream: &mut HistoryBuilder) -> Result<(), OnlineError> {
-        let (Judge::Window(window, _), Standing::Fine) = (&mut self.judge, &self.standing) else {
+        let (Judge::Window(window, _), StreamStatus::Fine) = (&mut self.judge, &self.status) else {
             return Ok(());
         };
 
-        self.standing = match window.finish(&self.written, &self.meter) {
-            Ok(Checked::Fine) => Standing::Fine,
+        self.status = match window.finish(&self.written, &self.meter) {
+            Ok(Checked::Fine) => StreamStatus::Fine,
             Ok(Checked::Violated { operation, event }) => {
                 let prefix =
                     self.doubt.take().filter(|doubt| doubt.event == event).and_then(|doubt| doubt.prefix);
-                Standing::Violated(Violation { operation, event, prefix })
+                StreamStatus::Violated(Violation { operation, event, prefix })
             }
             Ok(Checked::Forgotten) => {
                 let mut recheck = Recheck::new(self.model, SpecKind::Register, self.options.clone());
@@ -151,10 +151,10 @@ impl Online {
                         .finish(&whole, !self.written.repeats(), &self.meter)?
                         .without_prefix()
                         .at_the_end(),
-                    None => Standing::Unknown(Stop::Forgotten),
+                    None => StreamStatus::Unknown(Stop::Forgotten),
                 }
             }
-            Err(stop) => Standing::Unknown(stop),
+            Err(stop) => StreamStatus::Unknown(stop),
         };
         Ok(())
     }
@@ -240,7 +240,7 @@ impl Online {
 
         let events = self.held.take().unwrap_or_default();
         for &event in &events {
-            if self.standing.is_fine() {
+            if self.status.is_fine() {
                 self.tell(stream, event)?;
             }
         }
@@ -293,7 +293,7 @@ impl Online {
     fn give_up(&mut self, stop: Stop, stream: &HistoryBuilder, at: Moment) {
         self.unexplained =
             Some(Unexplained { function: stream.function(at.op), event: at.now.cast_unsigned() });
-        self.standing = Standing::Unknown(stop);
+        self.status = StreamStatus::Unknown(stop);
     }
 
     /// Passes an event to the shortcut, and ends that if it fails. Returns false if the window must get the
@@ -318,9 +318,9 @@ impl Online {
         self.shortcut = None;
         let caught_up = stream.lend(|names| window.catch_up(names, &mut self.written, all.is_some(), meter));
         if let Err(stop) = caught_up {
-            self.standing = Standing::Unknown(stop);
+            self.status = StreamStatus::Unknown(stop);
         }
-        !self.standing.is_fine()
+        !self.status.is_fine()
     }
 
     /// Passes the last event to the window.
@@ -355,7 +355,7 @@ impl Online {
             && let Some(violation) = self.violation_in_window(stream, Window::check)
         {
             if was_certain && violation.event < place || self.is_certain() {
-                self.standing = Standing::Violated(violation);
+                self.status = StreamStatus::Violated(violation);
                 return Ok(());
             }
             self.doubt = Some(violation);
@@ -380,7 +380,7 @@ impl Online {
             Judge::Window(window, None) => match window.failure_stands(&self.written, &self.meter) {
                 Ok(true) => self.take(violation),
                 Ok(false) => {}
-                Err(stop) => self.standing = Standing::Unknown(stop),
+                Err(stop) => self.status = StreamStatus::Unknown(stop),
             },
             _ if self.written.repeats() => self.take_over(stream),
             _ => self.take(violation),
@@ -389,7 +389,7 @@ impl Online {
 
     fn violation_in_window(&mut self, stream: &mut HistoryBuilder, check: WindowCheck) -> Option<Violation> {
         let Judge::Window(window, all) = &mut self.judge else { return None };
-        if self.doubt.is_some() || !self.standing.is_fine() {
+        if self.doubt.is_some() || !self.status.is_fine() {
             return None;
         }
 
@@ -401,8 +401,8 @@ impl Online {
                 let prefix = all.map(|all| Arc::new(stream.lend(|history| all.up_to(history, event))));
                 return Some(Violation { operation, event, prefix });
             }
-            Ok(Checked::Forgotten) => self.standing = Standing::Unknown(Stop::Forgotten),
-            Err(stop) => self.standing = Standing::Unknown(stop),
+            Ok(Checked::Forgotten) => self.status = StreamStatus::Unknown(Stop::Forgotten),
+            Err(stop) => self.status = StreamStatus::Unknown(stop),
         }
         None
     }
@@ -446,7 +446,7 @@ impl Online {
 
     fn take(&mut self, violation: Violation) {
         if self.is_certain() {
-            self.standing = Standing::Violated(violation);
+            self.status = StreamStatus::Violated(violation);
         } else {
             self.doubt = Some(violation);
         }
@@ -455,7 +455,7 @@ impl Online {
     fn found(&mut self, stream: &HistoryBuilder, found: Found) {
         match found {
             Found::Nothing => {}
-            Found::Stop(stop) => self.standing = Standing::Unknown(stop),
+            Found::Stop(stop) => self.status = StreamStatus::Unknown(stop),
             Found::Violated(mut violation) => {
                 if matches!(self.judge, Judge::Stream(_)) && self.gone == 0 {
                     violation.prefix = stream.clone().finish().ok().map(Arc::new);
@@ -467,11 +467,11 @@ impl Online {
 
     /// Switches to checking the whole history, because values repeat or there is a cas.
     fn take_over(&mut self, stream: &mut HistoryBuilder) {
-        let (Judge::Window(_, all), Standing::Fine) = (&mut self.judge, &self.standing) else { return };
+        let (Judge::Window(_, all), StreamStatus::Fine) = (&mut self.judge, &self.status) else { return };
         let Some(recheck) = all.take() else {
             self.unexplained =
                 self.unexplained().or(Some(Unexplained { function: Function::Write, event: self.last.1 }));
-            self.standing = Standing::Unknown(Stop::Forgotten);
+            self.status = StreamStatus::Unknown(Stop::Forgotten);
             return;
         };
 

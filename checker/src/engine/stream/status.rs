@@ -54,18 +54,18 @@ impl Found {
     }
 
     /// What it means at the end of a stream.
-    pub(super) fn at_the_end(self) -> Standing {
+    pub(super) fn at_the_end(self) -> StreamStatus {
         match self {
-            Self::Nothing => Standing::Fine,
-            Self::Violated(violation) => Standing::Violated(violation),
-            Self::Stop(stop) => Standing::Unknown(stop),
+            Self::Nothing => StreamStatus::Fine,
+            Self::Violated(violation) => StreamStatus::Violated(violation),
+            Self::Stop(stop) => StreamStatus::Unknown(stop),
         }
     }
 }
 
 /// What is known of a stream so far.
 #[derive(Clone, Debug)]
-pub enum Standing {
+pub enum StreamStatus {
     /// No violation so far. At the end of the stream this means that there is none.
     Fine,
     /// The model is violated, whatever may follow.
@@ -74,7 +74,7 @@ pub enum Standing {
     Unknown(Stop),
 }
 
-impl Standing {
+impl StreamStatus {
     /// Whether there was neither a violation nor a limit.
     #[must_use]
     pub fn is_fine(&self) -> bool {

@@ -12,7 +12,7 @@ use crate::model::{Guarantees, Model};
 use crate::naive::{NaiveError, NaiveOptions, judge, properly_labelled};
 use crate::spec::SpecKind;
 use crate::testing::{Registers, registers, replicas};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
@@ -319,16 +319,16 @@ fn agrees(history: &History, model: Model) -> Option<bool> {
         | (Err(NaiveError::Spec(_)), Err(CheckError::Spec(_))) => return None,
         (naive, found) => (naive.expect("a verdict"), found.expect("a verdict")),
     };
-    if let (Verdict::Consistent(Witness::Synchronised { sync_order, arbitration, .. }), Some(labelling)) =
+    if let (Decision::Consistent(Witness::Synchronised { sync_order, arbitration, .. }), Some(labelling)) =
         (&found.verdict, found.labelling)
     {
         let proper = properly_labelled(history, model, sync_order, arbitration).expect("registers");
         assert_eq!(proper, labelling == Labelling::Proper, "{model}: {labelling:?}\n{}", show(history));
     }
     let certificate = match found.verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}\n{}", show(history)),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => panic!("{model}: {unknown:?}\n{}", show(history)),
     };
     let consistent = matches!(certificate, Certificate::Witness(_));
     assert_eq!(naive.is_consistent(), consistent, "{model}: {certificate:?}\n{}", show(history));

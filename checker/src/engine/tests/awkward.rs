@@ -16,7 +16,7 @@ use crate::model::{Guarantees, Model};
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
 use crate::problem::reads_from::Registers;
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use std::sync::Arc;
 use tribunal_base::threads::in_pool;
 use tribunal_tiers::cases;
@@ -155,11 +155,11 @@ impl Memory {
 }
 
 /// Whether the model holds, by a verdict whose evidence the verifier must accept.
-fn verified(history: &History, model: Model, verdict: Verdict) -> bool {
+fn verified(history: &History, model: Model, verdict: Decision) -> bool {
     let certificate = match verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}"),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => panic!("{model}: {unknown:?}"),
     };
     let verification = verify(history, model, SpecKind::Register, &certificate, &VerifyOptions::default());
     assert_eq!(verification, Ok(Verification::Verified), "{model}: {certificate:?}\n{}", show(history));
@@ -180,7 +180,7 @@ fn has_answered(procedures: &Procedures, name: &str) -> bool {
 }
 
 /// Checks on one thread, with few steps and little memory.
-fn check_cheaply(history: &History, model: Model, procedures: &Arc<Procedures>) -> Verdict {
+fn check_cheaply(history: &History, model: Model, procedures: &Arc<Procedures>) -> Decision {
     let limits = Limits { threads: Some(1), memory: Some(16 << 20), ..Limits::default() };
     let options = Options { limits, ..Options::default() };
     procedures.during(|| Allowance::new(50_000).during(|| check(history, model, &options))).unwrap().verdict
@@ -259,7 +259,7 @@ fn a_step_of_the_schedule_can_wait_for_a_value() {
         let registers = Registers::with_loose_mismatches(history, meter).unwrap();
         let holds = matches!(
             check_cheaply(history, Model::Sequential, &without(&["schedule"])),
-            Verdict::Consistent(_)
+            Decision::Consistent(_)
         );
         consistent += usize::from(holds);
 
@@ -268,7 +268,7 @@ fn a_step_of_the_schedule_can_wait_for_a_value() {
                 found += usize::from(verified(
                     history,
                     Model::Sequential,
-                    Verdict::Consistent(Witness::View(order)),
+                    Decision::Consistent(Witness::View(order)),
                 ));
             }
             Ok(_) => assert!(!holds, "{}", show(history)),
@@ -299,7 +299,7 @@ fn an_order_of_runs_is_a_witness_of_the_weaker_models() {
                 && let Some(found) =
                     rows::by_runs(Question { table: &table(model), scope, registers, meter }).unwrap()
             {
-                assert!(verified(history, model, Verdict::Consistent(found.evidence.unwrap())));
+                assert!(verified(history, model, Decision::Consistent(found.evidence.unwrap())));
                 assert!(holds_by_definition(history, model), "{model}\n{}", show(history));
                 witnesses += 1;
             }

@@ -9,7 +9,7 @@ use crate::model::{Guarantees, Model};
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::SpecKind;
 use crate::testing::{Registers, registers};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -36,7 +36,7 @@ fn holds(history: &History, model: Model) -> bool {
 fn refutes(history: &History, part: &[OpId], model: Model) -> bool {
     let options = Options { spec: Some(SpecKind::Register), ..Options::default() };
     let judgement = check(&history.subset(part, &[]), model, &options).expect("a verdict");
-    let Verdict::Violated(refutation) = judgement.verdict else { return false };
+    let Decision::Violated(refutation) = judgement.verdict else { return false };
 
     let message = format!("{model}, {part:?}: {refutation:?}\n{}", show(history));
     assert!(!holds(history, model), "{message}");

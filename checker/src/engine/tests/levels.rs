@@ -9,7 +9,7 @@ use crate::naive::{NaiveOptions, judge};
 use crate::shrink::{ShrinkOptions, shrink};
 use crate::spec::SpecKind;
 use crate::testing::{Registers, history, of_kind, registers};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -37,9 +37,9 @@ fn agree(history: &History, kind: SpecKind) -> Result<(), TestCaseError> {
     let expected = judge(history, model, &options).expect("it fits").is_consistent();
     let options = Options { spec: Some(kind), ..Options::default() };
     let certificate = match check(history, model, &options).expect("it fits").verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => return Err(TestCaseError::fail(format!("{unknown:?}"))),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => return Err(TestCaseError::fail(format!("{unknown:?}"))),
     };
     let found = matches!(certificate, Certificate::Witness(_));
     prop_assert_eq!(found, expected, "{}: {:?}", kind, certificate);
@@ -87,7 +87,7 @@ fn each_level_by_itself() {
         let history = history(text);
         let reads: Vec<_> = history.ops().filter(|&op| history.finds_out(op)).map(|op| (op, level)).collect();
         let judged = check(&history.with_levels(reads), Model::Linearizable, &Options::default());
-        matches!(judged.expect("it fits").verdict, Verdict::Consistent(_))
+        matches!(judged.expect("it fits").verdict, Decision::Consistent(_))
     };
     for (text, weakest) in [
         // Up to date.

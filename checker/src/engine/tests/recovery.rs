@@ -10,7 +10,7 @@ use crate::model::{Model, implied};
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::SpecKind;
 use crate::testing::crashing;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use rayon::prelude::*;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -35,9 +35,9 @@ fn holds(history: &History, kind: SpecKind, model: Model, seed: u64) -> bool {
     let options = Options { spec: Some(kind), ..Options::default() };
     let found = check(history, model, &options).unwrap_or_else(|error| panic!("{error}: {}", said()));
     let certificate = match found.verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => panic!("{unknown:?}: {}", said()),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => panic!("{unknown:?}: {}", said()),
     };
     let consistent = matches!(certificate, Certificate::Witness(_));
     assert_eq!(consistent, naive.is_consistent(), "{} {certificate:?}: {}", found.method, said());

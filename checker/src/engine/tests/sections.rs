@@ -9,7 +9,7 @@ use crate::limits::{Allowance, Meter};
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::testing::Draft;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
@@ -55,15 +55,15 @@ fn concatenated(logs: &[Vec<String>]) -> History {
 fn holds(history: &History, model: Model) -> bool {
     let allowance = Allowance::new(20_000 + history.len() as i64);
     match allowance.during(|| check(history, model, &Options::default())).unwrap().verdict {
-        Verdict::Consistent(witness) => {
+        Decision::Consistent(witness) => {
             let certificate = Certificate::Witness(witness);
             let verified =
                 verify(history, model, SpecKind::Register, &certificate, &VerifyOptions::default());
             assert_eq!(verified.unwrap(), Verification::Verified, "{model}");
             true
         }
-        Verdict::Violated(_) => false,
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}"),
+        Decision::Violated(_) => false,
+        Decision::Unknown(unknown) => panic!("{model}: {unknown:?}"),
     }
 }
 

@@ -12,7 +12,7 @@ use crate::limits::Purpose;
 use crate::limits::{Allowance, Meter, Procedures};
 use crate::model::{Guarantees, Model};
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
@@ -148,8 +148,8 @@ fn run(history: &History, model: Model, without: &[&str], most_looks: i64) -> Ru
 
 fn assert_verified(service: Service, history: &History, Judgement { model, verdict, .. }: Judgement) {
     let certificate = match (verdict, service.violation) {
-        (Verdict::Consistent(witness), []) => Certificate::Witness(witness),
-        (Verdict::Violated(refutation), [_, ..]) => Certificate::Refutation(refutation),
+        (Decision::Consistent(witness), []) => Certificate::Witness(witness),
+        (Decision::Violated(refutation), [_, ..]) => Certificate::Refutation(refutation),
         (verdict, _) => panic!("{model} of {service:?}: {verdict:?}"),
     };
     let verified = verify(history, model, SpecKind::Register, &certificate, &VerifyOptions::default());
@@ -208,7 +208,7 @@ fn no_procedure_starves_a_cheaper_one() {
         let most = whole.looks / MULTIPLE - FEW_LOOKS;
         for name in whole.asked.into_iter().filter(|_| most > 0) {
             let Run { judgement, looks, .. } = run(&history, model, &[name], most);
-            let is_cheaper = looks < most && !matches!(judgement.verdict, Verdict::Unknown(_));
+            let is_cheaper = looks < most && !matches!(judgement.verdict, Decision::Unknown(_));
             assert!(!is_cheaper, "{model} of {service:?}: {} looks, but {looks} without {name}", whole.looks);
         }
     }
@@ -259,7 +259,7 @@ fn a_pass_by_the_columns_says_what_the_models_own_procedure_says() {
             assert_eq!(quick.method == "columns", violation.is_empty(), "{model}");
 
             let said = |found: Judgement| {
-                (matches!(found.verdict, Verdict::Consistent(_)), found.vacuous, found.notes)
+                (matches!(found.verdict, Decision::Consistent(_)), found.vacuous, found.notes)
             };
             assert_eq!(said(quick), said(own), "{model}");
         }

@@ -13,7 +13,7 @@ use crate::limits::{self, Meter, SavedSearches};
 use crate::model::Model;
 use crate::problem::plan::{Family, Plan};
 use crate::spec::SpecKind;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use std::sync::Arc;
 
 pub(crate) const PACE: Pace = Pace {
@@ -56,10 +56,12 @@ pub(super) fn scope(history: &History, model: Model) -> Scope<'_> {
     Scope { first_epoch: 1 << 11, ..Scope::new(history, model) }
 }
 
-fn of_registers(Subject { history, model, meter, .. }: Subject<'_>) -> (Verdict, &'static str) {
+fn of_registers(Subject { history, model, meter, .. }: Subject<'_>) -> (Decision, &'static str) {
     match reads_from::decide(&table(model), scope(history, model), meter) {
-        Ok(finding) => (finding.evidence.map_or_else(Verdict::Violated, Verdict::Consistent), finding.method),
-        Err(reason) => (Verdict::Unknown(Unknown { reason, progress: String::new() }), ""),
+        Ok(finding) => {
+            (finding.evidence.map_or_else(Decision::Violated, Decision::Consistent), finding.method)
+        }
+        Err(reason) => (Decision::Unknown(Unknown { reason, progress: String::new() }), ""),
     }
 }
 
@@ -103,6 +105,6 @@ fn decide(
     let meter = &Meter::start(&options.limits).saving(saved);
     let subject = Subject { history: &task.history, kind: task.spec, model: task.model, meter };
     let decided = limits::within(&options.limits, || decide(subject))
-        .unwrap_or_else(|reason| Ok((Verdict::Unknown(Unknown { reason, progress: String::new() }), "")));
+        .unwrap_or_else(|reason| Ok((Decision::Unknown(Unknown { reason, progress: String::new() }), "")));
     Some(decided.map(|(verdict, method)| Judgement::new(model, spec, verdict, method)))
 }

@@ -16,7 +16,7 @@ use crate::naive::{NaiveOptions, judge};
 use crate::problem::reads_from::{Parts, Registers};
 use crate::spec::SpecKind;
 use crate::testing;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -236,7 +236,7 @@ fn the_first_wrong_read_of_a_process_is_blamed() {
 
     for model in [Model::Causal, Model::Fifo] {
         let verdict = check(&history, model, &Options::default()).unwrap().verdict;
-        let Verdict::Violated(refutation) = verdict else { panic!("{verdict:?}") };
+        let Decision::Violated(refutation) = verdict else { panic!("{verdict:?}") };
         assert!(
             refutation.named().iter().all(|&op| history.micro(op).key() == history.micro(OpId(0)).key()),
             "{refutation:?}"
@@ -257,7 +257,7 @@ fn the_culprits_of_the_schedule_are_a_violated_history() {
 
         let part = history.subset(&crate::sort::sorted(culprits, |op| op), &[]);
         let verdict = check(&part, Model::Sequential, &Options::default()).unwrap().verdict;
-        assert!(matches!(verdict, Verdict::Violated(_)), "{}", show(&history));
+        assert!(matches!(verdict, Decision::Violated(_)), "{}", show(&history));
         with_unanswered += usize::from(part.ops().any(|op| part.outcome(op) == Outcome::Info));
     }
     assert!(with_unanswered >= 5, "{with_unanswered}");
@@ -273,7 +273,7 @@ fn memory_does_not_grow_with_the_names_of_clients() {
         assert!(history.process_count() > 50);
 
         match check(&history, model, &Options { limits, ..Options::default() }).unwrap().verdict {
-            Verdict::Consistent(witness) => assert!(is_verified(&history, model, witness), "{model}"),
+            Decision::Consistent(witness) => assert!(is_verified(&history, model, witness), "{model}"),
             verdict => panic!("{model}: {verdict:?}"),
         }
     }
@@ -285,7 +285,7 @@ fn a_history_of_several_blocks_gets_its_witness() {
     let history = simulate(Store { operations: 20_000, ..CORRECT }, &mut Random(0x8EBC_6AF0_9C88_C6E3));
     let judgement = check(&history, Model::CausalConvergent, &Options::default()).unwrap();
 
-    let Verdict::Consistent(witness) = judgement.verdict else { panic!("{judgement:?}") };
+    let Decision::Consistent(witness) = judgement.verdict else { panic!("{judgement:?}") };
     assert!(judgement.method == "arbitration" && is_verified(&history, judgement.model, witness));
 }
 

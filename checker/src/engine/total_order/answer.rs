@@ -4,7 +4,7 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::OpId;
 use crate::limits::Stop;
 use crate::problem::prefixes::Prefix;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 
 /// An order exists, none exists, or the question is open. Each procedure describes a conflict with its own type `C`.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -65,11 +65,11 @@ impl<C, O> Answer<C, O> {
 }
 
 impl<O> Answer<Refutation, O> {
-    pub(crate) fn verdict(self, witness: impl FnOnce(O) -> Witness) -> Verdict {
+    pub(crate) fn verdict(self, witness: impl FnOnce(O) -> Witness) -> Decision {
         match self {
-            Self::Order(order) => Verdict::Consistent(witness(order)),
-            Self::Conflict(refutation) => Verdict::Violated(refutation),
-            Self::Open(reason, progress) => Verdict::Unknown(Unknown { reason, progress }),
+            Self::Order(order) => Decision::Consistent(witness(order)),
+            Self::Conflict(refutation) => Decision::Violated(refutation),
+            Self::Open(reason, progress) => Decision::Unknown(Unknown { reason, progress }),
         }
     }
 }

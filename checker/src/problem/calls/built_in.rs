@@ -1,12 +1,12 @@
 //! Typed calls as a history of a built-in data type. An operation's id is its call's index.
 
 use super::CallError;
-use super::recording::Recording;
+use super::recording::CallRecording;
 use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Value};
 use crate::spec::BuiltInCall;
 
 pub(super) fn history_of(
-    recording: &Recording<'_>,
+    recording: &CallRecording<'_>,
     built_in: Vec<BuiltInCall>,
 ) -> Result<History, CallError> {
     let mut builder = HistoryBuilder::new();

@@ -4,13 +4,13 @@
 //! does. If no call has such a value, the datum may be one that was never used, or a misspelling of one that
 //! was, and then a refused cas would pass. So it is accepted only if all values are literals of its own kind.
 
-use super::recording::Recording;
+use super::recording::CallRecording;
 use crate::history::Datum;
 use crate::spec::{
     BuiltInCall, Literal, RegisterCalls, RegisterName, SequentialSpec, SpecKind, TransactionStep,
 };
 
-impl Recording<'_> {
+impl CallRecording<'_> {
     /// The initial value for the history of these calls. It is unchanged if they have no translation.
     ///
     /// # Errors

@@ -1,7 +1,7 @@
 //! Whether calls are checked as the history of a built-in type or by the steps of their spec, and in which form.
 
 use super::crashes::{Attempt, attempts};
-use super::recording::{CallFeatures, RecordedCall, Recording, Term};
+use super::recording::{CallFeatures, CallRecording, RecordedCall, Term};
 use super::registers::register_kind;
 use super::versioned::{VersionClash, settle_calls};
 use super::{Call, CallError, built_in, registers};
@@ -32,7 +32,7 @@ pub(crate) enum CallPlan {
 pub(crate) struct StepBounds {
     /// An order of the calls by this model satisfies it, versions aside.
     pub(crate) model: Model,
-    /// It is violated if the [searched](Recording::searched) calls have no such order.
+    /// It is violated if the [searched](CallRecording::searched) calls have no such order.
     pub(crate) is_necessary: bool,
 }
 
@@ -61,7 +61,7 @@ impl Searched<'_, '_> {
     }
 }
 
-impl<'a> Recording<'a> {
+impl<'a> CallRecording<'a> {
     /// Translates valid calls.
     ///
     /// # Errors

@@ -91,11 +91,11 @@ impl Debug for Term<'_> {
     }
 }
 
-/// A call of a [`Recording`].
+/// A call of a [`CallRecording`].
 pub type RecordedCall<'a> = Call<Term<'a>, Term<'a>>;
 
 /// Calls and their spec. The id of an operation is always the index of its call.
-pub struct Recording<'a> {
+pub struct CallRecording<'a> {
     /// What the calls mean.
     pub spec: Erased<'a, Term<'a>>,
     /// Only `ok` calls have results. If the events have places, those stand in for their times.
@@ -117,7 +117,7 @@ pub fn with_recording<S: SequentialSpec, T>(
     spec: &S,
     calls: &[Call<S::Op, S::Ret>],
     features: &CallFeatures,
-    work: impl FnOnce(Recording<'_>) -> T,
+    work: impl FnOnce(CallRecording<'_>) -> T,
 ) -> T {
     let mut erased = Vec::with_capacity(calls.len());
     for &Call { process, ref ret, outcome, start, end, .. } in calls {
@@ -127,13 +127,13 @@ pub fn with_recording<S: SequentialSpec, T>(
     }
 
     let adapter = Adapter::new(spec, &calls);
-    work(Recording {
+    work(CallRecording {
         built_in_type: S::built_in_type(),
-        ..Recording::new(adapter.erased(), erased, features)
+        ..CallRecording::new(adapter.erased(), erased, features)
     })
 }
 
-impl<'a> Recording<'a> {
+impl<'a> CallRecording<'a> {
     fn new(spec: Erased<'a, Term<'a>>, mut calls: Vec<RecordedCall<'a>>, features: &'a CallFeatures) -> Self {
         for (call, &[start, end]) in calls.iter_mut().zip(&features.places) {
             (call.start, call.end) = (start as i64, end as i64);

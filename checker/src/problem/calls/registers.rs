@@ -5,7 +5,7 @@
 //! history.
 
 use super::CallError;
-use super::recording::Recording;
+use super::recording::CallRecording;
 use crate::history::{Datum, Function, History, HistoryBuilder, Micro, Operation, Outcome, Value};
 use crate::model::Model;
 use crate::spec::{LockDetails, RegisterCall, RegisterCalls, RegisterName, SpecKind, TransactionStep};
@@ -21,7 +21,10 @@ pub fn require_synchronisation(history: &History, model: Model) -> Result<(), Ca
     if is_lacking { Err(CallError::NotSynchronised { model }) } else { Ok(()) }
 }
 
-pub(super) fn history_of(recording: &Recording<'_>, registers: &RegisterCalls) -> Result<History, CallError> {
+pub(super) fn history_of(
+    recording: &CallRecording<'_>,
+    registers: &RegisterCalls,
+) -> Result<History, CallError> {
     if registers.len() != recording.calls.len() {
         return Err(CallError::Miscounted { calls: recording.calls.len(), found: registers.len() });
     }

@@ -3,7 +3,7 @@
 use super::choices::Choice;
 use super::scene::Scene;
 use crate::graph::{Edge, Why};
-use crate::history::Outcome as Fate;
+use crate::history::TransactionOutcome as Fate;
 use crate::level::Isolation;
 use crate::sources::{NONE, OPEN, Presence, Read};
 use rustc_hash::FxHashMap;
@@ -109,7 +109,7 @@ impl<'a> Attempt<'a> {
 }
 
 /// The result of one assignment.
-pub(super) enum Outcome {
+pub(super) enum AttemptResult {
     /// The transactions in an order that explains everything.
     Holds(Vec<u32>),
     /// The cycles that were found.

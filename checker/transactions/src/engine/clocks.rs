@@ -2,7 +2,7 @@
 
 use super::scene::Scene;
 use crate::graph::Graph;
-use crate::history::Outcome;
+use crate::history::TransactionOutcome;
 use crate::sources::{Deed, NONE, Presence};
 
 #[derive(Debug)]
@@ -27,7 +27,7 @@ fn chains(scene: Scene<'_>) -> (Vec<Vec<u32>>, Vec<(u32, u32)>) {
             continue;
         }
         let mut chain = history.session(transaction) as usize;
-        if history.outcome(transaction) == Outcome::Unknown {
+        if history.outcome(transaction) == TransactionOutcome::Unknown {
             // Nothing comes after it.
             chain = chains.len();
             chains.push(Vec::new());

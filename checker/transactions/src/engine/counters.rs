@@ -15,7 +15,7 @@ use super::witness::keeps_recorded;
 use super::{Budget, Limits, Stop, Trial};
 use crate::anomaly::Anomaly;
 use crate::certificate::{Proof, ReadFrom, Violation, Witness};
-use crate::history::{Action, History, Outcome};
+use crate::history::{Action, History, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use crate::naive;
 use rustc_hash::FxHashMap;
@@ -59,7 +59,8 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
         return Err(Stop::Beginning);
     }
     if never {
-        let all = history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).collect();
+        let all =
+            history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted).collect();
         return Ok(Err(Box::new(core(level, all))));
     }
     // If there are few guesses, all are tried. If there are many, a total order is found faster.
@@ -77,8 +78,10 @@ pub(super) fn judge(trial: &Trial<'_>, level: Level, budget: &Budget<'_>) -> Dec
                 return Ok(Ok(witness(history, order)));
             }
             Simulated::Never if is_asked => {
-                let all =
-                    history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).collect();
+                let all = history
+                    .transactions()
+                    .filter(|&t| history.outcome(t) != TransactionOutcome::Aborted)
+                    .collect();
                 return Ok(Err(Box::new(core(level, all))));
             }
             _ => {}
@@ -126,7 +129,7 @@ fn witness(history: &History, mut order: Vec<u32>) -> Witness {
         for (position, op) in (0..).zip(ops).filter(|_| !*has_read) {
             let external =
                 !ops[..position as usize].iter().any(|other| other.key == op.key && other.writes());
-            if !op.writes() && external && history.outcome(reader) == Outcome::Committed {
+            if !op.writes() && external && history.outcome(reader) == TransactionOutcome::Committed {
                 reads_from.push(ReadFrom { reader, position, source: last.get(&op.key).copied() });
             }
         }
@@ -147,7 +150,7 @@ fn wrong_total(history: &History, level: Level) -> Option<Violation> {
         .find(|&weaker| level.implies(weaker))?;
     // Readers of the same counters share an entry: whether the total is constant, and what the first reader found.
     let mut known: FxHashMap<Vec<u32>, (bool, u32, u64)> = FxHashMap::default();
-    for reader in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
+    for reader in history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed) {
         let ops = history.ops(reader);
         let mut read: Vec<(u32, u64)> = Vec::new();
         for op in ops.iter().filter(|op| history.is_counter(op.key)) {
@@ -186,5 +189,5 @@ fn closed(history: &History, keys: &[u32]) -> bool {
         let here = added.filter(|op| keys.binary_search(&op.key).is_ok());
         here.fold(0_u64, |sum, op| sum.wrapping_add(op.value)) == 0
     };
-    history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).all(keeps)
+    history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted).all(keeps)
 }

@@ -8,7 +8,7 @@
 //! Complexity: O(n), because the work on a window is bounded.
 
 use super::weakest::{self, Part};
-use super::{Limits, Trial, Verdict, evidence};
+use super::{IsolationDecision, Limits, Trial, evidence};
 use crate::certificate::{Proof, Violation};
 use crate::level::Level;
 use crate::sources::{NONE, OPEN};
@@ -55,7 +55,8 @@ impl Trial<'_> {
 
     fn cycle_among(&self, transactions: &[u32], level: Level, limits: Limits<'_>) -> Option<Violation> {
         let part = Part::new(self, transactions, true)?;
-        let (Verdict::Violated(found), work) = Trial::new(&part.history).ok()?.first(level, limits) else {
+        let (IsolationDecision::Violated(found), work) = Trial::new(&part.history).ok()?.first(level, limits)
+        else {
             return None;
         };
 

@@ -14,7 +14,7 @@ use super::accesses::Accesses;
 use super::attempt::Attempt;
 use super::clocks::Clocks;
 use crate::graph::Edge;
-use crate::history::Outcome;
+use crate::history::TransactionOutcome;
 use crate::sources::NONE;
 use tribunal_base::threads;
 
@@ -84,7 +84,7 @@ fn of_session(
     let mut edges = Vec::new();
     let mut seen = vec![0; clocks.width()];
     for &transaction in clocks.of(session) {
-        if history.outcome(transaction) != Outcome::Committed {
+        if history.outcome(transaction) != TransactionOutcome::Committed {
             continue;
         }
         for (chain, (&now, seen)) in (0..).zip(clocks.before(transaction).iter().zip(&mut seen)) {

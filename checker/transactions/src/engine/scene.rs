@@ -14,7 +14,7 @@
 //! O(n) edges.
 
 use crate::graph::{Edge, Why};
-use crate::history::{Action, History, NEVER, Outcome};
+use crate::history::{Action, History, NEVER, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use crate::sources::{NONE, Presence, Read, Sources};
 use tribunal_base::sort::Sort;
@@ -117,7 +117,7 @@ impl<'a> Scene<'a> {
             if *last != NONE {
                 edges.push(Edge::new(self.commit(*last), into(transaction), Why::Session));
             }
-            if history.outcome(transaction) == Outcome::Committed {
+            if history.outcome(transaction) == TransactionOutcome::Committed {
                 *last = transaction;
             }
         }
@@ -144,7 +144,7 @@ pub(super) fn by_end(history: &History) -> Vec<u32> {
     if !history.is_timed() {
         return Vec::new();
     }
-    let known = |&t: &u32| history.outcome(t) == Outcome::Committed && history.end(t) != NEVER;
+    let known = |&t: &u32| history.outcome(t) == TransactionOutcome::Committed && history.end(t) != NEVER;
     let mut ended: Vec<(i64, u32)> =
         history.transactions().filter(known).map(|t| (history.end(t), t)).collect();
     ended.sort_by_rank();

@@ -254,7 +254,7 @@ mod tests {
     use super::*;
     use crate::engine::Trial;
     use crate::engine::strong::Strong;
-    use crate::history::{Builder, NIL, Outcome};
+    use crate::history::{Builder, NIL, TransactionOutcome};
     use crate::level::Level;
 
     #[test]
@@ -264,7 +264,7 @@ mod tests {
         for value in 0..100 {
             let is_apart = value % 10 == 5;
             for (session, known) in (0..).zip(last) {
-                builder.begin(session, Outcome::Committed, None);
+                builder.begin(session, TransactionOutcome::Committed, None);
                 if is_apart && session == 0 {
                     builder.write(2 + value as u32, value);
                     continue;

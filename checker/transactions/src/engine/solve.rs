@@ -2,7 +2,7 @@
 
 pub(super) mod rival;
 
-use super::attempt::{Attempt, Outcome};
+use super::attempt::{Attempt, AttemptResult};
 use super::choices::{Choice, Choices};
 use super::lessons::Lessons;
 use super::mend::Mended;
@@ -168,8 +168,8 @@ impl Trial<'_> {
                     let decided = choices.as_ref().map_or_else(Vec::new, Choices::orders);
                     let strong = Strong { attempt, accesses: self.accesses(), runs, rank: &rank, decided };
                     match strong.judge(&base, &mut marks) {
-                        Outcome::Holds(order) => return Ok(Ok(self.witness(&strong.attempt, order))),
-                        Outcome::Cycles(cycles) => {
+                        AttemptResult::Holds(order) => return Ok(Ok(self.witness(&strong.attempt, order))),
+                        AttemptResult::Cycles(cycles) => {
                             let rests = |edge: Edge, on: &mut Vec<_>, _: &mut Marks| strong.choices(edge, on);
                             let found = self.rests(&cycles, &mut marks, rests);
                             if let Some(at) = found.iter().position(Vec::is_empty) {
@@ -202,11 +202,11 @@ impl Trial<'_> {
                         weak.judge(&base, &mut marks)
                     };
                     match outcome {
-                        Outcome::Holds(order) if uncommitted => {
+                        AttemptResult::Holds(order) if uncommitted => {
                             return Ok(Ok(Witness { commit_order: order, reads_from: Vec::new() }));
                         }
-                        Outcome::Holds(order) => return Ok(Ok(self.witness(&weak.attempt, order))),
-                        Outcome::Cycles(cycles) => {
+                        AttemptResult::Holds(order) => return Ok(Ok(self.witness(&weak.attempt, order))),
+                        AttemptResult::Cycles(cycles) => {
                             let rests = |edge: Edge, on: &mut Vec<_>, marks: &mut Marks| {
                                 weak.choices(edge, marks, on);
                             };

@@ -8,7 +8,7 @@
 //! Parallel snapshot isolation allows cycles with two replacements, so it looks for those with one.
 
 use super::accesses::Accesses;
-use super::attempt::{Attempt, Outcome};
+use super::attempt::{Attempt, AttemptResult};
 use super::choices::Choice;
 use super::cycles;
 use super::mend::{Mended, mend};
@@ -32,7 +32,7 @@ pub(super) struct Strong<'a> {
 }
 
 impl Strong<'_> {
-    pub(super) fn judge(&self, base: &[Edge], marks: &mut Marks) -> Outcome {
+    pub(super) fn judge(&self, base: &[Edge], marks: &mut Marks) -> AttemptResult {
         let scene = self.attempt.scene;
         let mut place = Vec::new();
         let after = if self.runs.heads.is_empty() {
@@ -41,7 +41,7 @@ impl Strong<'_> {
             let graph = Graph::new(scene.nodes(), &self.known(base, &self.decided));
             let order = schedule(&self.attempt, self.accesses, self.runs, &graph, self.rank);
             if order.len() < graph.len() {
-                return Outcome::Cycles(cycles::short(&graph, marks, class));
+                return AttemptResult::Cycles(cycles::short(&graph, marks, class));
             }
             place = places(&order);
             let writer = |version: u32| scene.sources.writer(version);
@@ -55,15 +55,19 @@ impl Strong<'_> {
         let order = graph.order();
         if order.len() < graph.len() {
             let near = if place.is_empty() { Vec::new() } else { cycles::near(&graph, &place, marks) };
-            return Outcome::Cycles(if near.is_empty() { cycles::short(&graph, marks, class) } else { near });
+            return AttemptResult::Cycles(if near.is_empty() {
+                cycles::short(&graph, marks, class)
+            } else {
+                near
+            });
         }
         if scene.level.isolation() == Isolation::ParallelSnapshot {
             let cycles = self.single((&graph, &order), &after, marks);
             if !cycles.is_empty() {
-                return Outcome::Cycles(cycles);
+                return AttemptResult::Cycles(cycles);
             }
         }
-        Outcome::Holds(self.attempt.commits_of(&order))
+        AttemptResult::Holds(self.attempt.commits_of(&order))
     }
 
     /// Looks for one order that explains everything. Returns `None` if the level asks for several orders, or the known edges have

@@ -7,7 +7,7 @@ use std::fmt;
 
 /// The result of a check.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum IsolationDecision {
     /// The history satisfies the level.
     Consistent(Witness),
     /// The history violates the level.
@@ -16,7 +16,7 @@ pub enum Verdict {
     Unknown(Stop),
 }
 
-impl Verdict {
+impl IsolationDecision {
     /// Translates the verdict on a history without misses to the positions of operations in the whole history.
     pub(super) fn of_whole(self, whole: &History, found: &Found) -> Self {
         let before = |t, position| found.before(whole, t, position);

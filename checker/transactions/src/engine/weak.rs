@@ -15,14 +15,14 @@
 pub(super) mod uncommitted;
 
 use super::accesses::Accesses;
-use super::attempt::{Attempt, Outcome};
+use super::attempt::{Attempt, AttemptResult};
 use super::choices::Choice;
 use super::clocks::Clocks;
 use super::cycles;
 use super::pasts::latest::latest;
 use super::versions::Runs;
 use crate::graph::{Edge, Graph, Marks, Why};
-use crate::history::Outcome as Fate;
+use crate::history::TransactionOutcome as Fate;
 use crate::level::{Isolation, Strength};
 use crate::sources::{NONE, Read};
 use std::cell::OnceCell;
@@ -40,7 +40,7 @@ impl<'a> Weak<'a> {
         Self { attempt, accesses, visibility: OnceCell::new() }
     }
 
-    pub(super) fn judge(&self, base: &[Edge], marks: &mut Marks) -> Outcome {
+    pub(super) fn judge(&self, base: &[Edge], marks: &mut Marks) -> AttemptResult {
         let scene = self.attempt.scene;
         let nodes = scene.nodes();
         let mut edges = base.to_vec();
@@ -56,17 +56,17 @@ impl<'a> Weak<'a> {
             _ => self.causal(causal.as_ref(), &mut edges, marks),
         };
         if let Err(cycles) = found {
-            return Outcome::Cycles(cycles);
+            return AttemptResult::Cycles(cycles);
         }
         let graph = Graph::new(nodes, &edges);
         let order = graph.order();
         if order.len() < graph.len() {
-            return Outcome::Cycles(cycles::short(&graph, marks, |edge| {
+            return AttemptResult::Cycles(cycles::short(&graph, marks, |edge| {
                 u8::from(!matches!(edge.why(), Why::Saw(_)))
             }));
         }
         let here = |&node: &u32| scene.transaction(node).is_some_and(|t| self.attempt.present(t));
-        Outcome::Holds(order.into_iter().filter(here).collect())
+        AttemptResult::Holds(order.into_iter().filter(here).collect())
     }
 
     /// Orders the elements of lists as they were read, and puts unread appends after them.

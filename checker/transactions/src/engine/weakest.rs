@@ -7,9 +7,9 @@
 mod core;
 mod effort;
 
-use super::{Limits, Trial, Verdict};
+use super::{IsolationDecision, Limits, Trial};
 use crate::certificate::{Because, Names, Proof, Step, Violation};
-use crate::history::{Action, Builder, History, Outcome};
+use crate::history::{Action, Builder, History, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use crate::naive;
 use crate::search::is_serial;
@@ -60,7 +60,8 @@ fn weakest(trial: &Trial<'_>, violation: Box<Violation>, effort: &Effort<'_>) ->
     let judge = |set: &[u32], level: Level| -> Option<Box<Violation>> {
         let of = |shown| {
             let part = (!effort.is_over()).then(|| Part::new(trial, set, shown))??;
-            let Verdict::Violated(found) = effort.judge(&Trial::new(&part.history).ok()?, level) else {
+            let IsolationDecision::Violated(found) = effort.judge(&Trial::new(&part.history).ok()?, level)
+            else {
                 return None;
             };
             part.back(&found).map(Box::new)
@@ -70,7 +71,7 @@ fn weakest(trial: &Trial<'_>, violation: Box<Violation>, effort: &Effort<'_>) ->
     };
     // Sums have no sources, so every transaction that adds to a counter must stay with its readers.
     if let (Proof::Core { transactions, .. }, true) = (&violation.proof, trial.history.has_counters()) {
-        let here = |&t: &u32| trial.history.outcome(t) != Outcome::Aborted;
+        let here = |&t: &u32| trial.history.outcome(t) != TransactionOutcome::Aborted;
         let all: Vec<u32> = trial.history.transactions().filter(here).collect();
         let exhausted = all.len() > naive::MOST;
         let transactions = if exhausted { transactions.clone() } else { all };
@@ -78,7 +79,8 @@ fn weakest(trial: &Trial<'_>, violation: Box<Violation>, effort: &Effort<'_>) ->
     }
     let few = |set: &Vec<u32>| set.len() <= MOST;
     // A core may depend on transactions that it does not name. In a small history, all of them are tried.
-    let all = trial.history.transactions().filter(|&t| trial.history.outcome(t) != Outcome::Aborted);
+    let all =
+        trial.history.transactions().filter(|&t| trial.history.outcome(t) != TransactionOutcome::Aborted);
     let all: Vec<u32> = all.take(MOST + 1).collect();
     let named = violation.witnesses();
     let level = violation.level;
@@ -162,7 +164,7 @@ fn closed(trial: &Trial<'_>, transactions: &[u32]) -> Option<Vec<u32>> {
         }
         // For a list, add the writers of all its elements.
         let lists = history.ops(transaction).iter().filter(|op| op.action == Action::ReadList);
-        for op in lists.filter(|_| history.outcome(transaction) == Outcome::Committed) {
+        for op in lists.filter(|_| history.outcome(transaction) == TransactionOutcome::Committed) {
             let length = history.list(*op).len();
             let mut version = sources.versions_of(op.key).start;
             let mut covered = 0;

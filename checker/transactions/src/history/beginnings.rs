@@ -3,7 +3,7 @@
 //! If a transaction added to a counter before its first read ended, the value stays open. The counter is then *free*, and may
 //! have any initial value that explains all reads.
 
-use super::{History, Outcome};
+use super::{History, TransactionOutcome};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The first read of a key.
@@ -21,7 +21,7 @@ pub(super) fn infer(history: &mut History, keys: &[u32]) {
     }
     let mut first: FxHashMap<u32, Option<First>> = keys.iter().map(|&key| (key, None)).collect();
     let earlier = |a: u32, b: u32| (history.start(a), a) < (history.start(b), b);
-    for reader in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
+    for reader in history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed) {
         let ops = history.ops(reader);
         for (at, op) in ops.iter().enumerate().filter(|(_, op)| !op.writes()) {
             let Some(known) = first.get_mut(&op.key) else { continue };
@@ -35,7 +35,7 @@ pub(super) fn infer(history: &mut History, keys: &[u32]) {
         }
     }
     let (mut guessed, mut free) = (false, FxHashSet::default());
-    for writer in history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted) {
+    for writer in history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted) {
         for op in history.ops(writer).iter().filter(|op| op.writes()) {
             let Some(Some(known)) = first.get_mut(&op.key) else { continue };
             let before = history.is_timed() && history.end(writer) < history.start(known.reader);

@@ -1,6 +1,6 @@
 //! Builds histories, and rejects malformed input.
 
-use super::{APART, Action, History, NEVER, NIL, Op, Outcome};
+use super::{APART, Action, History, NEVER, NIL, Op, TransactionOutcome};
 use std::fmt;
 
 /// The maximum number of operations. Their numbers must leave room for three flag bits.
@@ -10,12 +10,12 @@ const MOST: usize = 1 << 29;
 ///
 /// # Examples
 /// ```
-/// use tribunal_transactions::history::{Builder, Outcome};
+/// use tribunal_transactions::history::{Builder, TransactionOutcome};
 ///
 /// let mut builder = Builder::new();
-/// builder.begin(0, Outcome::Committed, Some((0, 5)));
+/// builder.begin(0, TransactionOutcome::Committed, Some((0, 5)));
 /// builder.append(0, 7);
-/// builder.begin(1, Outcome::Committed, Some((2, 9)));
+/// builder.begin(1, TransactionOutcome::Committed, Some((2, 9)));
 /// builder.read_list(0, &[7]);
 /// assert_eq!(builder.finish().unwrap().len(), 2);
 /// ```
@@ -146,7 +146,7 @@ impl Builder {
 
     /// Begins the next transaction; `interval` is from its start to its end, [`NEVER`] where that is not known.
     #[expect(clippy::cast_possible_truncation, reason = "`finish` refuses more than 2^30")]
-    pub fn begin(&mut self, session: u32, outcome: Outcome, interval: Option<(i64, i64)>) -> u32 {
+    pub fn begin(&mut self, session: u32, outcome: TransactionOutcome, interval: Option<(i64, i64)>) -> u32 {
         let history = &mut self.history;
         history.session.push(session);
         history.outcome.push(outcome);
@@ -155,7 +155,7 @@ impl Builder {
         self.mixed_times |= *self.timed.get_or_insert(interval.is_some()) != interval.is_some();
         if let Some((start, end)) = interval {
             history.start.push(start);
-            history.end.push(if outcome == Outcome::Unknown { NEVER } else { end });
+            history.end.push(if outcome == TransactionOutcome::Unknown { NEVER } else { end });
         }
         history.session.len() as u32 - 1
     }
@@ -201,7 +201,7 @@ impl Builder {
     /// its length.
     pub fn read_list(&mut self, key: u32, list: &[u64]) -> bool {
         // The reads of these transactions are not checked.
-        if self.history.outcome.last() != Some(&Outcome::Committed) {
+        if self.history.outcome.last() != Some(&TransactionOutcome::Committed) {
             return false;
         }
         let longest = &mut self.history.longest;
@@ -226,7 +226,7 @@ impl Builder {
     /// # Panics
     /// If that list is shorter.
     pub fn read_beginning(&mut self, key: u32, length: usize) {
-        if self.history.outcome.last() == Some(&Outcome::Committed) {
+        if self.history.outcome.last() == Some(&TransactionOutcome::Committed) {
             assert!(length <= self.history.longest(key).len(), "no more than was read");
             self.push(Action::ReadList, key, length as u64);
         }
@@ -331,7 +331,7 @@ fn sessions(history: &History) -> Result<(), HistoryError> {
     }
     let mut last = vec![u32::MAX; history.sessions as usize];
     for transaction in history.transactions() {
-        if history.outcome(transaction) != Outcome::Committed {
+        if history.outcome(transaction) != TransactionOutcome::Committed {
             continue;
         }
         let session = history.session(transaction);

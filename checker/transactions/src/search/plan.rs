@@ -3,7 +3,7 @@
 //! Each value of a register is a *slot*, so that its readers and writers can be counted. The slot of a counter is its key. A list
 //! is a register that holds its last version, because the lists that were read fix the order of the versions.
 
-use crate::history::{Action, Count, History, Op, Outcome};
+use crate::history::{Action, Count, History, Op, TransactionOutcome};
 use crate::sources::{NONE, Presence, Sources};
 use tribunal_base::interner::Interner;
 use tribunal_base::sort::Sort;
@@ -143,7 +143,7 @@ fn transaction(
         end: history.end(one),
         ..Transaction::default()
     };
-    if history.outcome(one) == Outcome::Aborted {
+    if history.outcome(one) == TransactionOutcome::Aborted {
         return made;
     }
 
@@ -171,7 +171,7 @@ fn transaction(
                 places[key as usize] = made.effects.len() as u32;
                 made.effects.push(Effect { key, slot, value, is_read_back: false });
             }
-            _ if history.outcome(one) != Outcome::Committed => {}
+            _ if history.outcome(one) != TransactionOutcome::Committed => {}
             (Some(_), _) if !is_counter && action != Action::ReadList => {}
             (own, _) => {
                 let (slot, mut value) = cell();
@@ -248,7 +248,7 @@ fn order_recorded(history: &History, transactions: &mut [Transaction]) {
             if transaction.is_certain {
                 last = Some(one);
                 uncertain.clear();
-            } else if history.outcome(one) == Outcome::Unknown {
+            } else if history.outcome(one) == TransactionOutcome::Unknown {
                 uncertain.push(one);
             }
         }
@@ -277,7 +277,7 @@ fn ranks(history: &History) -> Vec<Vec<u32>> {
     };
 
     vec![
-        ranked(&|one| (history.outcome(one) != Outcome::Committed, history.end(one))),
+        ranked(&|one| (history.outcome(one) != TransactionOutcome::Committed, history.end(one))),
         ranked(&|_| (false, 0)),
         ranked(&|one| (false, begun(one))),
     ]

@@ -7,7 +7,7 @@
 mod rules;
 
 use super::plan::{Effect, Need, Plan, Tally};
-use crate::history::{History, NEVER, Outcome};
+use crate::history::{History, NEVER, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use crate::sources::NONE;
 
@@ -98,7 +98,7 @@ impl Store {
         };
 
         let mut last = vec![NONE; history.sessions() as usize];
-        for one in history.transactions().filter(|&one| history.outcome(one) != Outcome::Aborted) {
+        for one in history.transactions().filter(|&one| history.outcome(one) != TransactionOutcome::Aborted) {
             let last = &mut last[history.session(one) as usize];
             store.previous[one as usize] = *last;
             // A generalized snapshot may be older than the session.
@@ -107,7 +107,7 @@ impl Store {
             } else {
                 store.following[*last as usize].push(one);
             }
-            if level.strength() != Strength::Free && history.outcome(one) == Outcome::Committed {
+            if level.strength() != Strength::Free && history.outcome(one) == TransactionOutcome::Committed {
                 *last = one;
             }
             store.count(plan, one, 1);

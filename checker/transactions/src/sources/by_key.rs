@@ -5,7 +5,7 @@
 
 use super::faults::Suspect;
 use super::{Deed, Did, NONE, Read, Version};
-use crate::history::{Action, History, Op, Outcome};
+use crate::history::{Action, History, Op, TransactionOutcome};
 use std::ops::Range;
 use tribunal_base::csr::accumulate;
 
@@ -133,7 +133,7 @@ impl ByKey {
 /// returned does not come from a single transaction.
 #[inline]
 fn each(history: &History, transactions: Range<u32>, mut take: impl FnMut(u32, usize, Op)) {
-    for transaction in transactions.filter(|&t| history.outcome(t) != Outcome::Aborted) {
+    for transaction in transactions.filter(|&t| history.outcome(t) != TransactionOutcome::Aborted) {
         for at in history.range(transaction) {
             let op = history.all_ops()[at];
             if !history.is_counter(op.key) {
@@ -192,7 +192,7 @@ fn read(history: &History, mut reads: Rows<Read>) -> (Rows<Read>, Vec<Suspect>) 
             *left = Left { transaction, appends: if mine { left.appends + 1 } else { 1 }, value: op.value };
             return;
         }
-        if history.outcome(transaction) != Outcome::Committed {
+        if history.outcome(transaction) != TransactionOutcome::Committed {
             return;
         }
         let value = match op.action {
@@ -229,7 +229,7 @@ impl Counts {
             // Reads and writes alternate almost at random, so this code does not branch on that.
             let (key, writes) = (op.key as usize, op.writes());
             let (lists, appends) = (op.action == Action::ReadList, op.action == Action::Append);
-            let committed = history.outcome(transaction) == Outcome::Committed;
+            let committed = history.outcome(transaction) == TransactionOutcome::Committed;
             let first = last[key] != transaction;
             last[key] = if writes { transaction } else { last[key] };
             versions[key + 1] += u32::from(writes & first);

@@ -2,7 +2,7 @@
 
 use super::NONE;
 use crate::anomaly::Anomaly;
-use crate::history::{Action, History, Op, Outcome};
+use crate::history::{Action, History, Op, TransactionOutcome};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
@@ -86,7 +86,7 @@ impl Index {
                     .writers
                     .entry((op.key, op.value))
                     .or_insert(Writers { live: [NONE; 2], aborted: NONE });
-                if history.outcome(transaction) == Outcome::Aborted {
+                if history.outcome(transaction) == TransactionOutcome::Aborted {
                     writers.aborted = transaction;
                 } else if writers.live[0] == NONE || writers.live[0] == transaction {
                     writers.live[0] = transaction;

@@ -13,7 +13,7 @@ use super::by_key::ByKey;
 use super::faults::Suspect;
 use super::table::Table;
 use super::{NONE, Part, Read};
-use crate::history::{History, HistoryError, Outcome};
+use crate::history::{History, HistoryError, TransactionOutcome};
 
 /// Buffers that are reused for each key.
 #[derive(Default)]
@@ -72,7 +72,7 @@ pub(super) fn resolve(
         begins[(version - range.start) as usize] = begin;
         part.next[(last - part.first) as usize] = version;
         last = version;
-        if history.outcome(writer(version)) == Outcome::Unknown {
+        if history.outcome(writer(version)) == TransactionOutcome::Unknown {
             part.committed.push(writer(version));
         }
         for appended in elements[first..].iter().take_while(|appended| appended.version == version) {

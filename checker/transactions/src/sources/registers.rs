@@ -4,7 +4,7 @@ use super::by_key::ByKey;
 use super::faults::Suspect;
 use super::table::Table;
 use super::{NONE, OPEN, Part, Read};
-use crate::history::{History, Outcome};
+use crate::history::{History, TransactionOutcome};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
 use tribunal_base::sort::Sort;
@@ -69,7 +69,7 @@ pub(super) fn resolve(
         };
         if source & OPEN == 0 {
             let writer = versions[(source - start) as usize].transaction;
-            if writer != NONE && history.outcome(writer) == Outcome::Unknown {
+            if writer != NONE && history.outcome(writer) == TransactionOutcome::Unknown {
                 part.committed.push(writer);
             }
         }

@@ -3,7 +3,7 @@
 use super::facts::Facts;
 use super::{Fault, refuted};
 use crate::certificate::{Because, Step, Why};
-use crate::history::{Action, History, Outcome};
+use crate::history::{Action, History, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 
 pub(super) fn check(history: &History, level: Level, steps: &[Step]) -> Result<(), Fault> {
@@ -116,7 +116,7 @@ impl Case<'_> {
 
     fn holds(&self, step: &Step) -> bool {
         let (history, &Step { from, to, .. }) = (self.history, step);
-        let committed = |t| history.outcome(t) == Outcome::Committed;
+        let committed = |t| history.outcome(t) == TransactionOutcome::Committed;
         match (step.why, step.key) {
             (Why::Session, _) => {
                 let same = history.session(from) == history.session(to);
@@ -221,15 +221,17 @@ impl Case<'_> {
             ops.filter(|op| op.key == key && op.action == Action::Append).filter_map(|op| op.value()).next()
         };
         let (Some(a), Some(b)) = (appended(earlier), appended(later)) else { return false };
-        self.history.transactions().filter(|&t| self.history.outcome(t) == Outcome::Committed).any(|t| {
-            self.history.ops(t).iter().filter(|op| op.key == key && op.action == Action::ReadList).any(
-                |&op| {
-                    let list = self.history.list(op);
-                    let place = |element| list.iter().position(|&other| other == element);
-                    place(a).is_some_and(|a| place(b).is_none_or(|b| a < b))
-                },
-            )
-        })
+        self.history.transactions().filter(|&t| self.history.outcome(t) == TransactionOutcome::Committed).any(
+            |t| {
+                self.history.ops(t).iter().filter(|op| op.key == key && op.action == Action::ReadList).any(
+                    |&op| {
+                        let list = self.history.list(op);
+                        let place = |element| list.iter().position(|&other| other == element);
+                        place(a).is_some_and(|a| place(b).is_none_or(|b| a < b))
+                    },
+                )
+            },
+        )
     }
 
     /// Whether steps lead from one transaction to another one, under a level that has one order of all snapshots and commits.

@@ -1,6 +1,6 @@
 //! The possible writers of each value that was read.
 
-use crate::history::{Action, History, NIL, Op, Outcome};
+use crate::history::{Action, History, NIL, Op, TransactionOutcome};
 use rustc_hash::FxHashMap;
 
 /// For each key and value the transactions that may have committed it, final or not.
@@ -12,7 +12,9 @@ pub(super) struct Facts<'a> {
 impl<'a> Facts<'a> {
     pub(super) fn new(history: &'a History) -> Self {
         let mut writers: FxHashMap<_, Vec<u32>> = FxHashMap::default();
-        for transaction in history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted) {
+        for transaction in
+            history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted)
+        {
             for op in history.ops(transaction).iter().filter(|op| op.writes()) {
                 let of = writers.entry((op.key, op.value().unwrap_or(NIL))).or_default();
                 if of.last() != Some(&transaction) {
@@ -30,7 +32,7 @@ impl<'a> Facts<'a> {
 
     /// A possible source of one of the transaction's reads that is not in `among`.
     pub(super) fn missing(&self, transaction: u32, among: &[u32]) -> Option<u32> {
-        if self.history.outcome(transaction) != Outcome::Committed {
+        if self.history.outcome(transaction) != TransactionOutcome::Committed {
             return None;
         }
         let ops = self.history.ops(transaction);
@@ -40,7 +42,9 @@ impl<'a> Facts<'a> {
             let absent = |t: &&u32| **t != transaction && !among.contains(t);
             if self.history.is_counter(op.key) {
                 // Any transaction that adds to it may be part of the sum.
-                let adds = |&t: &u32| self.history.outcome(t) != Outcome::Aborted && self.writes(t, op.key);
+                let adds = |&t: &u32| {
+                    self.history.outcome(t) != TransactionOutcome::Aborted && self.writes(t, op.key)
+                };
                 return self.history.transactions().filter(adds).find(|t| absent(&t));
             }
             match op.action {
@@ -75,7 +79,7 @@ impl<'a> Facts<'a> {
         if self.history.is_counter(key) {
             return None;
         }
-        if op.key != key || op.writes() || self.history.outcome(reader) != Outcome::Committed {
+        if op.key != key || op.writes() || self.history.outcome(reader) != TransactionOutcome::Committed {
             return None;
         }
         if op.action == Action::ReadList {

@@ -4,7 +4,7 @@ use super::facts::Facts;
 use super::{Fault, refuted};
 use crate::anomaly::Anomaly;
 use crate::certificate::Violation;
-use crate::history::{Action, History, Outcome};
+use crate::history::{Action, History, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 
 pub(super) fn check(
@@ -18,7 +18,7 @@ pub(super) fn check(
     let Some(&op) = ops.get(at).filter(|op| !op.writes()) else {
         return refuted(format!("operation {position} of transaction {reader} is no read"));
     };
-    if history.outcome(reader) != Outcome::Committed || violation.key != Some(op.key) {
+    if history.outcome(reader) != TransactionOutcome::Committed || violation.key != Some(op.key) {
         return refuted("the reader did not commit, or read another key");
     }
     let writes = |t: u32, value: u64| {
@@ -28,7 +28,7 @@ pub(super) fn check(
             .any(|other| other.key == op.key && other.writes() && other.value() == Some(value))
     };
     let others = || history.transactions().filter(|&t| t != reader);
-    let live = |t: &u32| history.outcome(*t) != Outcome::Aborted;
+    let live = |t: &u32| history.outcome(*t) != TransactionOutcome::Aborted;
     let appended = |range: &[crate::history::Op]| -> Vec<u64> {
         range.iter().filter(|o| o.key == op.key && o.writes()).filter_map(|o| o.value()).collect()
     };
@@ -67,7 +67,7 @@ pub(super) fn check(
         Anomaly::IntermediateRead if is_list => intermediate(history, reader, op.key, list),
         Anomaly::IntermediateRead => !explained && own.is_empty() && with.iter().any(|&t| writes(t, value)),
         Anomaly::IncompatibleOrder => {
-            with.iter().filter(|&&t| history.outcome(t) == Outcome::Committed).any(|&t| {
+            with.iter().filter(|&&t| history.outcome(t) == TransactionOutcome::Committed).any(|&t| {
                 history.ops(t).iter().filter(|o| o.key == op.key && o.action == Action::ReadList).any(
                     |&other| {
                         let other = history.list(other);
@@ -103,7 +103,8 @@ pub(super) fn check(
             };
             let same =
                 |t: u32| facts.sources(t, op.key).any(|(at, source)| Some(source) == mine && counts(t, at));
-            let updates = |t: u32| facts.writes(t, op.key) && history.outcome(t) == Outcome::Committed;
+            let updates =
+                |t: u32| facts.writes(t, op.key) && history.outcome(t) == TransactionOutcome::Committed;
             unique(violation.level)
                 && mine.is_some()
                 && counts(reader, at)
@@ -138,7 +139,7 @@ fn unique(level: Level) -> bool {
 
 /// Whether a list ends, or continues with another transaction's element, in the middle of one transaction's appends.
 fn intermediate(history: &History, reader: u32, key: u32, list: &[u64]) -> bool {
-    history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).any(|t| {
+    history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted).any(|t| {
         let appends = history.ops(t).iter().filter(|op| op.key == key && op.action == Action::Append);
         let all: Vec<u64> = appends.filter_map(|op| op.value()).collect();
         let places: Vec<Option<usize>> =
@@ -166,7 +167,7 @@ fn wrong_total(history: &History, reader: u32, with: &[u32]) -> bool {
     let differs = match with {
         [other] => {
             read(*other).keys().eq(keys.keys())
-                && history.outcome(*other) == Outcome::Committed
+                && history.outcome(*other) == TransactionOutcome::Committed
                 && total(*other).is_some_and(|other| total(reader).is_some_and(|own| own != other))
         }
         _ => !guessed && total(reader).is_some_and(|total| total != 0),
@@ -175,5 +176,6 @@ fn wrong_total(history: &History, reader: u32, with: &[u32]) -> bool {
         let adds = history.ops(t).iter().filter(|op| op.action == Action::Add && keys.contains_key(&op.key));
         adds.fold(0_u64, |sum, op| sum.wrapping_add(op.value().unwrap_or(0))) == 0
     };
-    differs && history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).all(keeps)
+    differs
+        && history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted).all(keeps)
 }

@@ -2,7 +2,7 @@
 
 use super::{Fault, refuted};
 use crate::certificate::Witness;
-use crate::history::{Action, History, NEVER, Outcome};
+use crate::history::{Action, History, NEVER, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -32,11 +32,14 @@ impl<'a> Replay<'a> {
         let mut place = vec![None; history.len()];
         for (at, &transaction) in (0..).zip(&witness.commit_order) {
             match place.get_mut(transaction as usize) {
-                Some(slot @ None) if history.outcome(transaction) != Outcome::Aborted => *slot = Some(at),
+                Some(slot @ None) if history.outcome(transaction) != TransactionOutcome::Aborted => {
+                    *slot = Some(at)
+                }
                 _ => return refuted(format!("transaction {transaction} cannot commit here")),
             }
         }
-        let left_out = |&t: &u32| history.outcome(t) == Outcome::Committed && place[t as usize].is_none();
+        let left_out =
+            |&t: &u32| history.outcome(t) == TransactionOutcome::Committed && place[t as usize].is_none();
         if let Some(transaction) = history.transactions().find(left_out) {
             return refuted(format!("transaction {transaction} committed, and is not in the order"));
         }
@@ -60,8 +63,9 @@ impl<'a> Replay<'a> {
         let mut latest = i64::MIN;
         let mut last: FxHashMap<u32, u32> = FxHashMap::default();
         for &transaction in self.order {
-            let before =
-                |&other: &u32| transaction < other && history.outcome(transaction) == Outcome::Committed;
+            let before = |&other: &u32| {
+                transaction < other && history.outcome(transaction) == TransactionOutcome::Committed
+            };
             if strength >= Strength::Session {
                 let last = last.entry(history.session(transaction)).or_insert(transaction);
                 if before(last) {
@@ -116,7 +120,7 @@ impl<'a> Replay<'a> {
             for op in self.history.ops(transaction).iter().filter(|op| op.key == key) {
                 if op.writes() {
                     added = added.wrapping_add(op.value()?);
-                } else if self.history.outcome(transaction) == Outcome::Committed {
+                } else if self.history.outcome(transaction) == TransactionOutcome::Committed {
                     return Some(op.value()?.wrapping_sub(added));
                 }
             }
@@ -172,7 +176,9 @@ impl<'a> Replay<'a> {
         // The longest list of a key holds all others that are its prefixes, so it is compared once.
         let mut longest: FxHashMap<u32, bool> = FxHashMap::default();
         let mut own: FxHashMap<u32, (u64, usize)> = FxHashMap::default();
-        for transaction in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
+        for transaction in
+            history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed)
+        {
             let reader = self.place[transaction as usize].unwrap_or(0);
             own.clear();
             for (at, op) in (0..).zip(history.ops(transaction)) {
@@ -280,7 +286,8 @@ impl<'a> Replay<'a> {
         let by_other = |key: u32, value: u64, reader: u32| {
             writers.get(&(key, value)).is_some_and(|&(writer, _, several)| writer != reader || several)
         };
-        for reader in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
+        for reader in history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed)
+        {
             let ops = history.ops(reader);
             for (at, op) in ops.iter().enumerate().filter(|(_, op)| !op.writes()) {
                 let own: Vec<u64> = ops[..at]
@@ -326,7 +333,8 @@ impl<'a> Replay<'a> {
     /// If all reads of a list are prefixes of the longest one, unseen writers of the list come after the writers that were seen.
     fn unseen_last(&self) -> Result<(), Fault> {
         let history = self.history;
-        let committed = || history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed);
+        let committed =
+            || history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed);
         // For each list the longest read, and whether there are others.
         let mut longest: FxHashMap<u32, (&[u64], bool)> = FxHashMap::default();
         for op in committed().flat_map(|t| history.ops(t)).filter(|op| op.action == Action::ReadList) {

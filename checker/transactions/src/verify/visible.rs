@@ -5,7 +5,7 @@
 
 use super::replay::{Read, Replay};
 use super::{Fault, refuted};
-use crate::history::{Action, NEVER, Outcome};
+use crate::history::{Action, NEVER, TransactionOutcome};
 use crate::level::{Isolation, Level, Strength};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
@@ -66,7 +66,7 @@ impl<'a> Sets<'a> {
             }
             let by = history.session(transaction);
             session.push(last.get(&by).copied().filter(|_| level.strength() >= Strength::Session));
-            if history.outcome(transaction) == Outcome::Committed {
+            if history.outcome(transaction) == TransactionOutcome::Committed {
                 last.insert(by, place);
                 if history.is_timed() && history.end(transaction) != NEVER {
                     by_end.push((history.end(transaction), place, place));
@@ -189,7 +189,7 @@ impl<'a> Sets<'a> {
                     return self.wrong(read, last);
                 }
             }
-            if history.outcome(transaction) == Outcome::Committed {
+            if history.outcome(transaction) == TransactionOutcome::Committed {
                 self.written(place).for_each(|key| {
                     own.insert((session, key), place);
                 });

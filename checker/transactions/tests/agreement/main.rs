@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tribunal_transactions::anomaly::Anomaly;
 use tribunal_transactions::certificate::{Proof, Violation};
-use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Stop, Trial};
 use tribunal_transactions::history::History;
 use tribunal_transactions::level::{Isolation, Level};
 use tribunal_transactions::verify::Fault;
@@ -46,11 +46,13 @@ fn searches_differ(history: &History, trial: &Trial<'_>, level: Level, holds: bo
     let isolation = level.isolation();
     let is_serial =
         [Serializable, RepeatableRead, Snapshot, GeneralizedSnapshot, PrefixConsistency].contains(&isolation);
-    let has_fault = || matches!(trial.judge(level, Limits::default()), Verdict::Violated(_));
+    let has_fault = || matches!(trial.judge(level, Limits::default()), IsolationDecision::Violated(_));
     let is_right = match trial.search(level, Limits::default()) {
-        Verdict::Consistent(witness) => holds && verify::witness(history, level, &witness).is_ok(),
-        Verdict::Violated(violation) => !holds && verify::violation(history, level, &violation).is_ok(),
-        Verdict::Unknown(_) => !is_serial || !holds && has_fault(),
+        IsolationDecision::Consistent(witness) => holds && verify::witness(history, level, &witness).is_ok(),
+        IsolationDecision::Violated(violation) => {
+            !holds && verify::violation(history, level, &violation).is_ok()
+        }
+        IsolationDecision::Unknown(_) => !is_serial || !holds && has_fault(),
     };
     if !is_right {
         return Some(format!("search of the engine, {isolation:?}, holds: {holds}"));
@@ -92,15 +94,15 @@ fn engine_enumerator_and_verifier_agree() {
                 }
             };
             // With many transactions, the engine cannot try all sums.
-            if history.has_counters() && matches!(verdict, Verdict::Unknown(Stop::Work)) {
+            if history.has_counters() && matches!(verdict, IsolationDecision::Unknown(Stop::Work)) {
                 holds[at] += u64::from(expected.contains(&level));
                 continue;
             }
-            let consistent = matches!(verdict, Verdict::Consistent(_));
+            let consistent = matches!(verdict, IsolationDecision::Consistent(_));
             let verified = match &verdict {
-                Verdict::Consistent(witness) => verify::witness(&history, level, witness),
-                Verdict::Violated(violation) => verify::violation(&history, level, violation),
-                Verdict::Unknown(_) => Ok(()),
+                IsolationDecision::Consistent(witness) => verify::witness(&history, level, witness),
+                IsolationDecision::Violated(violation) => verify::violation(&history, level, violation),
+                IsolationDecision::Unknown(_) => Ok(()),
             };
             let kind = match verified {
                 _ if consistent != expected.contains(&level) => format!("engine says {consistent}, {level}"),

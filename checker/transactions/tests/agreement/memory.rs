@@ -2,7 +2,7 @@
 
 use super::{Random, random, show};
 use std::sync::{Mutex, PoisonError};
-use tribunal_transactions::engine::{Limits, Memory, Trial, Verdict};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Memory, Trial};
 use tribunal_transactions::level::Level;
 
 /// What a search knew before, and what it has learnt after each round.
@@ -26,7 +26,7 @@ impl Memory for Notebook {
     }
 }
 
-fn judge(trial: &Trial<'_>, level: Level, before: Option<Vec<u32>>) -> (Verdict, Vec<Vec<u32>>) {
+fn judge(trial: &Trial<'_>, level: Level, before: Option<Vec<u32>>) -> (IsolationDecision, Vec<Vec<u32>>) {
     let notebook = Notebook { before, ..Notebook::default() };
     let verdict = trial.judge(level, Limits { memory: Some(&notebook), ..Limits::default() });
     (verdict, notebook.learnt.into_inner().unwrap())

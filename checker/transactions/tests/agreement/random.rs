@@ -1,7 +1,7 @@
 //! Small random histories in which many levels hold and many do not.
 
 pub(crate) use tribunal_tiers::Random;
-use tribunal_transactions::history::{Builder, History, NIL, Outcome};
+use tribunal_transactions::history::{Builder, History, NIL, TransactionOutcome};
 
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
@@ -38,11 +38,11 @@ pub(crate) fn history(random: &mut Random, most: usize) -> History {
         let open: Vec<usize> = (0..sessions).filter(|&session| !closed[session]).collect();
         let Some(&session) = open.get(random.index(open.len().max(1))) else { break };
         let outcome = match random.index(12) {
-            0 => Outcome::Aborted,
-            1 | 2 => Outcome::Unknown,
-            _ => Outcome::Committed,
+            0 => TransactionOutcome::Aborted,
+            1 | 2 => TransactionOutcome::Unknown,
+            _ => TransactionOutcome::Committed,
         };
-        closed[session] |= outcome == Outcome::Unknown;
+        closed[session] |= outcome == TransactionOutcome::Unknown;
         let ops: Vec<(usize, Op)> = (0..1 + random.index(4))
             .map(|_| {
                 let key = random.index(keys);
@@ -84,8 +84,8 @@ pub(crate) fn history(random: &mut Random, most: usize) -> History {
             // What others had written up to some moment.
             let until = if random.chance(honest) { place } else { random.index(hidden.len() + 1) };
             let before = hidden[..until].iter().filter(|&&other| other != at);
-            let committed =
-                before.filter(|&&other| transactions[other].1 != Outcome::Aborted || random.chance(5));
+            let committed = before
+                .filter(|&&other| transactions[other].1 != TransactionOutcome::Aborted || random.chance(5));
             let written = |ops: &[(usize, Op)]| -> Vec<u64> {
                 let own = ops.iter().filter(|(of, _)| *of == key);
                 own.filter_map(|&(_, op)| if let Op::Write(value) = op { Some(value) } else { None })

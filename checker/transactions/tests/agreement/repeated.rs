@@ -1,7 +1,7 @@
 //! Values that repeat, such as whether a row matches a condition. The sources of reads are open, but the search must stay short.
 
-use tribunal_transactions::engine::{Limits, Trial, Verdict};
-use tribunal_transactions::history::{Builder, History, NIL, Outcome};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Trial};
+use tribunal_transactions::history::{Builder, History, NIL, TransactionOutcome};
 use tribunal_transactions::level::Level;
 
 const KEYS: u32 = 6;
@@ -29,7 +29,7 @@ fn snapshots(transactions: usize, sessions: u32, mut seed: u64) -> History {
         };
         let (key, value): (u32, u64) = (random(KEYS), random(2).into());
         let is_first = held[key as usize].1 < begun;
-        let outcome = if is_first { Outcome::Committed } else { Outcome::Aborted };
+        let outcome = if is_first { TransactionOutcome::Committed } else { TransactionOutcome::Aborted };
         builder.begin(session, outcome, Some((begun, now)));
         for _ in 0..3 {
             let key = random(KEYS);
@@ -53,7 +53,10 @@ fn snapshots_of_few_values_are_soon_explained() {
             let level = Level::from_name("snapshot-isolation").expect("a level");
             let work = Some(2_000 * history.len() as u64);
             let found = trial.judge(level, Limits { work, ..Limits::default() });
-            assert!(matches!(found, Verdict::Consistent(_)), "{sessions} sessions, seed {seed}: {found:?}");
+            assert!(
+                matches!(found, IsolationDecision::Consistent(_)),
+                "{sessions} sessions, seed {seed}: {found:?}"
+            );
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Reads after own updates, and histories that only the search for a serial order decides.
 
 use tribunal_transactions::certificate::{Proof, ReadFrom, Witness};
-use tribunal_transactions::engine::{Limits, Trial, Verdict};
-use tribunal_transactions::history::{Builder, History, Outcome};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Trial};
+use tribunal_transactions::history::{Builder, History, TransactionOutcome};
 use tribunal_transactions::level::Level;
 use tribunal_transactions::verify;
 
@@ -11,26 +11,26 @@ fn level(name: &str) -> Level {
 }
 
 /// The verdict within a small budget. Its evidence must be verified.
-fn judged(history: &History, name: &str) -> Verdict {
+fn judged(history: &History, name: &str) -> IsolationDecision {
     let limits = Limits { work: Some(1 << 20), ..Limits::default() };
     let verdict = Trial::new(history).unwrap().judge(level(name), limits);
     match &verdict {
-        Verdict::Consistent(witness) => verify::witness(history, level(name), witness).unwrap(),
-        Verdict::Violated(violation) => verify::violation(history, level(name), violation).unwrap(),
-        Verdict::Unknown(stop) => panic!("{name}: {stop}"),
+        IsolationDecision::Consistent(witness) => verify::witness(history, level(name), witness).unwrap(),
+        IsolationDecision::Violated(violation) => verify::violation(history, level(name), violation).unwrap(),
+        IsolationDecision::Unknown(stop) => panic!("{name}: {stop}"),
     }
     verdict
 }
 
 fn holds(history: &History, name: &str) -> bool {
-    matches!(judged(history, name), Verdict::Consistent(_))
+    matches!(judged(history, name), IsolationDecision::Consistent(_))
 }
 
 /// Each transaction in a session of its own.
 fn history(transactions: &[&dyn Fn(&mut Builder)]) -> History {
     let mut builder = Builder::new();
     for (session, transaction) in (0..).zip(transactions) {
-        builder.begin(session, Outcome::Committed, None);
+        builder.begin(session, TransactionOutcome::Committed, None);
         transaction(&mut builder);
     }
     builder.finish().unwrap()
@@ -98,17 +98,17 @@ fn a_read_after_an_own_addition_shows_an_unrecorded_initial_value() {
 fn sums_with_many_orders_and_few_states_are_decided() {
     let mut builder = Builder::new();
     for session in 0..12 {
-        builder.begin(session, Outcome::Committed, None);
+        builder.begin(session, TransactionOutcome::Committed, None);
         builder.add(session % 2, 2);
     }
     for (session, sum) in [(12, 4), (13, 7), (14, 10)] {
-        builder.begin(session, Outcome::Committed, None);
+        builder.begin(session, TransactionOutcome::Committed, None);
         builder.read(0, sum);
     }
     let history = builder.finish().unwrap();
 
     for name in ["serializable", "snapshot-isolation", "prefix-consistency"] {
-        let Verdict::Violated(violation) = judged(&history, name) else { panic!("{name}") };
+        let IsolationDecision::Violated(violation) = judged(&history, name) else { panic!("{name}") };
         assert_eq!(violation.proof, Proof::Core { transactions: vec![13], exhausted: true }, "{name}");
     }
 }

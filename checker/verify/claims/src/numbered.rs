@@ -5,7 +5,7 @@ use crate::claim::transactions::{Access, Anomaly, Evidence, ReadFault};
 use std::sync::OnceLock;
 use tribunal_history::history::{Function, History, OpId, Value};
 use tribunal_history::isolation::Bridge;
-use tribunal_transactions::history::{Action, History as Numbered, Op, Outcome};
+use tribunal_transactions::history::{Action, History as Numbered, Op, TransactionOutcome};
 
 /// The transactions of a history. They have numbers of their own.
 #[derive(Debug)]
@@ -68,7 +68,10 @@ impl Transactions {
         let versions = self.versions[key as usize].get_or_init(|| {
             let last_value =
                 |t: u32| self.history.ops(t).iter().rfind(|op| op.key == key && op.writes())?.value();
-            let writers = self.touching(key).iter().filter(|&&t| self.history.outcome(t) != Outcome::Aborted);
+            let writers = self
+                .touching(key)
+                .iter()
+                .filter(|&&t| self.history.outcome(t) != TransactionOutcome::Aborted);
             let mut versions: Vec<_> = writers.filter_map(|&t| Some((last_value(t)?, t))).collect();
             versions.sort_unstable();
             versions

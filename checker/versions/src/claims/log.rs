@@ -4,13 +4,13 @@ mod clients;
 mod commits;
 mod records;
 
-use crate::log::{Anomaly, Finding, Log, Outcome, Record, confirm};
+use crate::log::{Anomaly, FirstAnomaly, Log, LogOutcome, Record, confirm};
 use records::Records;
 
 /// Whether an anomaly of a log is true. A count of 1 claims nothing, and only some kinds can be counted.
 #[must_use]
-pub fn holds(log: &Log, finding: &Finding) -> Option<bool> {
-    let Finding { anomaly, ref operations, partition, offset, value, before, count } = *finding;
+pub fn holds(log: &Log, finding: &FirstAnomaly) -> Option<bool> {
+    let FirstAnomaly { anomaly, ref operations, partition, offset, value, before, count } = *finding;
     let (records, record) = (Records::of(log), Record { partition, offset, value });
     let (&first, second) = (operations.first()?, operations.get(1).copied());
     if count > 1 && records.count(anomaly)? != count {
@@ -18,7 +18,7 @@ pub fn holds(log: &Log, finding: &Finding) -> Option<bool> {
     }
 
     let has = |op: usize, record: Record| records.sent(op, record) || records.polled(op, record);
-    let is_committed = |op: usize| log.operation(op).outcome == Outcome::Ok;
+    let is_committed = |op: usize| log.operation(op).outcome == LogOutcome::Ok;
     let is_lost = || is_committed(first) && records.sent(first, record) && records.is_lost(record);
     Some(match anomaly {
         Anomaly::LostWrite => is_lost(),
@@ -43,7 +43,7 @@ pub fn holds(log: &Log, finding: &Finding) -> Option<bool> {
             let failed = log.operation(second?);
             let is_it = |sent: &Record| (sent.partition, sent.value) == (partition, value);
             records.polled(first, record)
-                && failed.outcome == Outcome::Fail
+                && failed.outcome == LogOutcome::Fail
                 && failed.sent.iter().any(is_it)
                 && records.senders(record).next().is_none()
         }
@@ -54,7 +54,7 @@ pub fn holds(log: &Log, finding: &Finding) -> Option<bool> {
                 let (earlier, later) = (log.operation(two[0]), log.operation(two[1]));
                 let is_over =
                     is_committed(two[0]) && earlier.start < earlier.end && earlier.end < later.start;
-                later.outcome != Outcome::Fail
+                later.outcome != LogOutcome::Fail
                     && (anomaly == Anomaly::RealtimeCycle && is_over
                         || later.polled.iter().any(|&polled| records.is_from(polled, two[0])))
             };

@@ -1,6 +1,6 @@
 //! Violations of a stream with a tail. `None` means that something which the claim needs is missing.
 
-use crate::stream::{Action, Append, Fault, Operation, Outcome, Stream, Token, Violation, fold};
+use crate::stream::{Action, Append, Fault, Operation, Stream, StreamOutcome, Token, Violation, fold};
 use std::ops::Range;
 
 fn all(stream: &Stream) -> impl Iterator<Item = Operation<'_>> {
@@ -8,7 +8,7 @@ fn all(stream: &Stream) -> impl Iterator<Item = Operation<'_>> {
 }
 
 fn tail(one: &Operation<'_>) -> Option<i64> {
-    if let Outcome::Done(tail) = one.outcome { Some(tail) } else { None }
+    if let StreamOutcome::Done(tail) = one.outcome { Some(tail) } else { None }
 }
 
 fn append<'a>(one: &Operation<'a>) -> Option<Append<'a>> {
@@ -18,10 +18,10 @@ fn append<'a>(one: &Operation<'a>) -> Option<Append<'a>> {
 /// The records that an operation appended or read, and their places.
 fn records<'a>(one: &Operation<'a>) -> Option<(Range<i64>, &'a [u64])> {
     match (one.action, one.outcome) {
-        (Action::Append(Append { records, .. }), Outcome::Done(tail)) => {
+        (Action::Append(Append { records, .. }), StreamOutcome::Done(tail)) => {
             Some((tail.checked_sub(records.len() as i64)?..tail, records))
         }
-        (Action::Read(from, records), Outcome::Done(_) | Outcome::Answered) => {
+        (Action::Read(from, records), StreamOutcome::Done(_) | StreamOutcome::Answered) => {
             Some((from..from.checked_add(records.len() as i64)?, records))
         }
         _ => None,
@@ -109,7 +109,7 @@ fn keeps_token(
 
     let is_replaced = setters().filter_map(|one| claimed(&one)).any(|own| (from..until).contains(&own.start));
     let may_be_replaced =
-        setters().any(|one| one.outcome == Outcome::Unknown) && appended(stream, from..until).is_none();
+        setters().any(|one| one.outcome == StreamOutcome::Unknown) && appended(stream, from..until).is_none();
     Some(set == held && from <= until && !is_replaced).filter(|&keeps| !keeps || !may_be_replaced)
 }
 
@@ -119,7 +119,7 @@ fn is_unexplained(stream: &Stream, gap: &Range<i64>) -> Option<bool> {
         all(stream).filter_map(|one| claimed(&one)).any(|own| own.start < gap.end && gap.start < own.end);
     let deadline = all(stream).filter(|one| reach(one) >= Some(gap.end)).map(|one| one.end).min()?;
 
-    let in_time = all(stream).filter(|one| one.outcome == Outcome::Unknown && one.call <= deadline);
+    let in_time = all(stream).filter(|one| one.outcome == StreamOutcome::Unknown && one.call <= deadline);
     let covered = |append: Append<'_>| {
         let length = append.records.len() as i64;
         let misses =

@@ -6,18 +6,18 @@
 use super::findings::Findings;
 use super::placed::Placed;
 use super::records::NONE;
-use super::{Anomaly, Finding, Outcome, clients, commits, cycles};
+use super::{Anomaly, FirstAnomaly, LogOutcome, clients, commits, cycles};
 use tribunal_base::sort::Sort;
 
 /// The anomalies, each kind once, the most serious first.
-pub(super) fn find(placed: &Placed<'_>) -> Vec<Finding> {
+pub(super) fn find(placed: &Placed<'_>) -> Vec<FirstAnomaly> {
     let (log, mut findings) = (placed.log, Findings::default());
     offsets(placed, &mut findings);
     for (number, row) in log.rows.iter().enumerate() {
         match row.outcome {
-            Outcome::Fail => continue,
-            Outcome::Info => {}
-            Outcome::Ok => sends(placed, number, &mut findings),
+            LogOutcome::Fail => continue,
+            LogOutcome::Info => {}
+            LogOutcome::Ok => sends(placed, number, &mut findings),
         }
         polls(placed, number, &mut findings);
     }

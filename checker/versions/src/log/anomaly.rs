@@ -1,6 +1,6 @@
 //! The anomalies of a log, with the names that Jepsen gave them.
 
-use super::{Log, Outcome, Partition, Record, Value};
+use super::{Log, LogOutcome, Partition, Record, Value};
 
 /// A kind of anomaly. The most serious comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -107,7 +107,7 @@ impl Anomaly {
 
 /// The first occurrence of an anomaly.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Finding {
+pub struct FirstAnomaly {
     /// The kind of anomaly.
     pub anomaly: Anomaly,
     /// The operations that show it, starting with the wrong one.
@@ -124,7 +124,7 @@ pub struct Finding {
     pub count: usize,
 }
 
-impl Finding {
+impl FirstAnomaly {
     /// Where records were skipped: the first of them, if an operation that succeeded shows it. O(n).
     #[must_use]
     pub fn skipped(&self, log: &Log) -> Option<Value> {
@@ -138,7 +138,7 @@ impl Finding {
             matches!(self.anomaly, Anomaly::PollSkip | Anomaly::InternalPollSkip | Anomaly::GroupSkip);
         let from = self.record_before(log).filter(|_| skips)?.offset?;
         let between = self
-            .records(log, &[Outcome::Ok])
+            .records(log, &[LogOutcome::Ok])
             .filter(|one| Some(from) < one.offset && one.offset < self.offset);
         between.min_by_key(|record| record.offset)
     }
@@ -166,13 +166,13 @@ impl Finding {
 
         // An operation without offsets has unique values.
         let elsewhere =
-            || self.records(log, &[Outcome::Ok, Outcome::Info]).find(|one| one.value == before.value);
+            || self.records(log, &[LogOutcome::Ok, LogOutcome::Info]).find(|one| one.value == before.value);
         let offset = named.and_then(|one| one.offset).or_else(|| elsewhere()?.offset);
         Some(Record { offset, ..before })
     }
 
     /// The records of the partition that operations with these outcomes sent or polled, if they have an offset.
-    fn records(&self, log: &Log, outcomes: &[Outcome]) -> impl Iterator<Item = Record> {
+    fn records(&self, log: &Log, outcomes: &[LogOutcome]) -> impl Iterator<Item = Record> {
         let operations = (0..log.len()).map(|number| log.operation(number));
         let operations = operations.filter(|one| outcomes.contains(&one.outcome));
         let records = operations.flat_map(|one| one.sent.iter().chain(one.polled)).copied();
@@ -181,7 +181,7 @@ impl Finding {
 
     /// Another record of the partition: its value, and its offset if the value stands at several.
     fn other(&self, log: &Log, record: Record) -> String {
-        let mut all = self.records(log, &[Outcome::Ok, Outcome::Info]);
+        let mut all = self.records(log, &[LogOutcome::Ok, LogOutcome::Info]);
         let is_repeated = all.any(|one| one.value == record.value && one.offset != record.offset);
         match record.offset.filter(|_| is_repeated && self.anomaly != Anomaly::InconsistentOffsets) {
             Some(offset) => format!("{} at offset {offset}", log.value(record.value)),
@@ -215,7 +215,7 @@ impl Finding {
                         (true, _) => "poll",
                         (false, false) => "transaction",
                     };
-                    let failed = if operation.outcome == Outcome::Fail { " failed" } else { "" };
+                    let failed = if operation.outcome == LogOutcome::Fail { " failed" } else { "" };
                     format!("{}'s{failed} {what}", log.values.client_name(operation.process))
                 },
             )
@@ -270,7 +270,7 @@ impl Finding {
             }
             Anomaly::Duplicate => {
                 let operations = (0..log.len()).map(|number| log.operation(number));
-                let sends = operations.filter(|one| one.outcome != Outcome::Fail).flat_map(|one| one.sent);
+                let sends = operations.filter(|one| one.outcome != LogOutcome::Fail).flat_map(|one| one.sent);
                 match sends.filter(|one| (one.partition, one.value) == (self.partition, self.value)).count() {
                     0 | 1 => format!("{record} is also at another offset"),
                     sends => format!(

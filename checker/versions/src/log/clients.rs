@@ -2,7 +2,7 @@
 
 use super::findings::Findings;
 use super::placed::{Placed, Step};
-use super::{Anomaly, Group, Operation, Outcome, Partition, Position};
+use super::{Anomaly, Group, LogOutcome, Operation, Partition, Position};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
@@ -33,7 +33,7 @@ pub(super) fn find(placed: &Placed<'_>, findings: &mut Findings) {
     for number in 0..placed.log.len() {
         let operation = placed.log.operation(number);
         let client = clients.entry(operation.process).or_default();
-        if operation.outcome != Outcome::Fail {
+        if operation.outcome != LogOutcome::Fail {
             client.reposition(operation.position);
         }
         client.poll(placed, (number, &operation), &mut last, findings);
@@ -77,7 +77,9 @@ impl Client {
                 continue;
             };
             let anomaly = match placed.step(before, entry) {
-                _ if operation.outcome == Outcome::Fail || rebalanced.contains(&record.partition) => continue,
+                _ if operation.outcome == LogOutcome::Fail || rebalanced.contains(&record.partition) => {
+                    continue;
+                }
                 Step::Next => continue,
                 Step::Back => Anomaly::InternalNonmonotonicPoll,
                 Step::Over => Anomaly::InternalPollSkip,
@@ -87,10 +89,10 @@ impl Client {
 
         for (partition, entry) in last.drain() {
             match (operation.outcome, self.polled.get_mut(&partition)) {
-                (Outcome::Ok, _) => {
+                (LogOutcome::Ok, _) => {
                     self.polled.insert(partition, Cursor { certain: (entry, number), possible: Vec::new() });
                 }
-                (Outcome::Info, Some(cursor)) => cursor.possible.push(entry),
+                (LogOutcome::Info, Some(cursor)) => cursor.possible.push(entry),
                 // After a failure the client continues from its previous position.
                 _ => {}
             }
@@ -143,7 +145,7 @@ fn groups(placed: &Placed<'_>, findings: &mut Findings) {
     for number in 0..placed.log.len() {
         let operation = placed.log.operation(number);
         match operation.position {
-            _ if operation.outcome == Outcome::Fail => continue,
+            _ if operation.outcome == LogOutcome::Fail => continue,
             Position::Joined(group) => drop(members.insert(operation.process, group)),
             Position::Kept | Position::Rebalanced(_) => {}
             _ => drop(members.remove(&operation.process)),
@@ -151,7 +153,7 @@ fn groups(placed: &Placed<'_>, findings: &mut Findings) {
         let Some(group) = members.get(&operation.process) else { continue };
 
         let (polled, excused) = groups.entry(*group).or_default();
-        *excused += usize::from(operation.outcome == Outcome::Info);
+        *excused += usize::from(operation.outcome == LogOutcome::Info);
         for &entry in placed.records.polled(placed.log.polls(number)) {
             match placed.place(entry) {
                 Some(place) => polled.push((placed.record(entry).partition, place, number, entry)),

@@ -1,6 +1,6 @@
 //! Exactly once: offsets that a consumer group commits, in one transaction with the records that it sends. O(n log n).
 
-use super::{Anomaly, Group, GroupOffset, Log, Outcome, Partition, Position, Record};
+use super::{Anomaly, Group, GroupOffset, Log, LogOutcome, Partition, Position, Record};
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_base::sort::Sort;
@@ -31,7 +31,7 @@ impl Members {
         }
         let unknown = (0..log.len())
             .map(|number| log.operation(number))
-            .filter(|one| one.outcome == Outcome::Info && one.polled.is_empty());
+            .filter(|one| one.outcome == LogOutcome::Info && one.polled.is_empty());
         Self {
             blind: unknown.filter_map(|one| groups.get(&one.process)).flatten().copied().collect(),
             groups,
@@ -52,7 +52,7 @@ fn committers(log: &Log) -> FxHashMap<(Group, Record), Vec<usize>> {
 fn acknowledged(log: &Log, is_commit: bool) -> impl Iterator<Item = &GroupOffset> {
     log.offsets
         .iter()
-        .filter(move |one| one.is_commit == is_commit && log.rows[one.operation].outcome == Outcome::Ok)
+        .filter(move |one| one.is_commit == is_commit && log.rows[one.operation].outcome == LogOutcome::Ok)
 }
 
 /// Whether an operation polled a record below the offset that it commits. Such an offset was not there from the start.
@@ -73,7 +73,7 @@ pub(super) fn seen(log: &Log) -> FxHashSet<usize> {
         let mut all = committers
             .get(&(told.group, told.at))?
             .iter()
-            .filter(|&&number| log.rows[number].outcome != Outcome::Fail);
+            .filter(|&&number| log.rows[number].outcome != LogOutcome::Fail);
         all.next().copied().filter(|&number| all.next().is_none() && advances(log, number, told.at))
     };
     acknowledged(log, false).filter(|told| !members.blind.contains(&told.group)).filter_map(only).collect()
@@ -116,10 +116,10 @@ fn skips(
 ) {
     let (mut sent, mut polled, mut first) = (Vec::new(), FxHashSet::default(), FxHashMap::default());
     for operation in (0..log.len()).map(|number| log.operation(number)) {
-        sent.extend(operation.sent.iter().copied().filter(|_| operation.outcome == Outcome::Ok));
+        sent.extend(operation.sent.iter().copied().filter(|_| operation.outcome == LogOutcome::Ok));
         for &group in members.groups.get(&operation.process).into_iter().flatten() {
             for record in operation.polled {
-                polled.extend((operation.outcome != Outcome::Fail).then_some((group, *record)));
+                polled.extend((operation.outcome != LogOutcome::Fail).then_some((group, *record)));
                 let first = first.entry((group, record.partition)).or_insert(i64::MAX);
                 *first = record.offset.unwrap_or(i64::MAX).min(*first);
             }
@@ -154,7 +154,7 @@ fn fetched(
     let start = |number: usize| log.rows[number].span.0;
     let end = |number: usize| {
         Some(log.rows[number])
-            .filter(|row| row.outcome == Outcome::Ok && row.span.1 > row.span.0)
+            .filter(|row| row.outcome == LogOutcome::Ok && row.span.1 > row.span.0)
             .map_or(i64::MAX, |row| row.span.1)
     };
     // Sorts the commits by end time, and pairs each end with the commit that began last among those that had ended by then.
@@ -172,7 +172,7 @@ fn fetched(
     for told in acknowledged(log, false).filter(|told| !members.blind.contains(&told.group)) {
         let tried = committers.get(&(told.group, told.at)).map_or(&[][..], Vec::as_slice);
         let sources =
-            || tried.iter().rev().copied().filter(|&number| log.rows[number].outcome != Outcome::Fail);
+            || tried.iter().rev().copied().filter(|&number| log.rows[number].outcome != LogOutcome::Fail);
         let ends = ends.get(&(told.group, told.at.partition)).map_or(&[][..], Vec::as_slice);
         if sources().next().is_none()
             && let Some(&failed) = tried.iter().find(|&&number| advances(log, number, told.at))

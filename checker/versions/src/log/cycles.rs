@@ -11,7 +11,7 @@
 //! connected components, then a shortest cycle in one of them. O(n + e).
 
 use super::placed::Placed;
-use super::{Outcome, Record};
+use super::{LogOutcome, Record};
 use tribunal_base::csr::Csr;
 use tribunal_base::graph::{scc, shortest_path};
 use tribunal_base::sort::Sort;
@@ -29,7 +29,7 @@ pub(super) fn find(placed: &Placed<'_>) -> Option<Cycle> {
     let log = placed.log;
     let polled = |op: usize| placed.records.polled(log.polls(op)).iter().copied();
     let number = |op: usize| u32::try_from(op).expect("a log has fewer than 2^31 operations");
-    let took_part = |op: &usize| log.operation(*op).outcome != Outcome::Fail;
+    let took_part = |op: &usize| log.operation(*op).outcome != LogOutcome::Fail;
     let mut polls = Vec::new();
     for op in (0..log.len()).filter(took_part) {
         // Polling one's own record is a separate anomaly.
@@ -38,7 +38,7 @@ pub(super) fn find(placed: &Placed<'_>) -> Option<Cycle> {
     }
     let mut ends: Vec<(i64, usize)> = (0..log.len())
         .map(|op| (log.operation(op), op))
-        .filter(|(operation, _)| operation.outcome == Outcome::Ok && operation.end > operation.start)
+        .filter(|(operation, _)| operation.outcome == LogOutcome::Ok && operation.end > operation.start)
         .map(|(operation, op)| (operation.end, op))
         .collect();
     ends.sort_by_rank();

@@ -1,10 +1,10 @@
 //! Collects findings: the first of each kind, and how many there are.
 
-use super::{Anomaly, Finding, Record, Value};
+use super::{Anomaly, FirstAnomaly, Record, Value};
 use std::collections::BTreeMap;
 
 #[derive(Default)]
-pub(super) struct Findings(BTreeMap<Anomaly, Finding>);
+pub(super) struct Findings(BTreeMap<Anomaly, FirstAnomaly>);
 
 impl Findings {
     pub(super) fn add(
@@ -14,7 +14,7 @@ impl Findings {
         record: Record,
         before: Option<Value>,
     ) {
-        let new = || Finding {
+        let new = || FirstAnomaly {
             anomaly,
             operations: operations.to_vec(),
             partition: record.partition,
@@ -27,7 +27,7 @@ impl Findings {
     }
 
     /// The most serious first.
-    pub(super) fn into_sorted(self) -> Vec<Finding> {
+    pub(super) fn into_sorted(self) -> Vec<FirstAnomaly> {
         self.0.into_values().collect()
     }
 }

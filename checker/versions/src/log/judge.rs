@@ -3,14 +3,14 @@
 use super::placed::{Choice, Placed};
 use super::records::Records;
 use super::senders::{self, Found};
-use super::{Anomaly, Finding, Log, anomalies};
+use super::{Anomaly, FirstAnomaly, Log, anomalies};
 use crate::Limits;
 
 /// The result of checking a log.
 #[derive(Clone, Debug)]
 pub struct Survey {
     /// The anomalies, each kind once, the most serious first.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<FirstAnomaly>,
     /// See [`unseen`].
     pub unseen: usize,
     /// The number of polled records whose order was not checked, because they have no offset and their value was sent repeatedly.
@@ -51,7 +51,7 @@ pub fn decide(log: &Log, limits: &Limits<'_>) -> Survey {
         }
         Found::Impossible(entry) => {
             let entry = records.entry(entry);
-            survey.findings.push(Finding {
+            survey.findings.push(FirstAnomaly {
                 anomaly: Anomaly::UnexplainedRead,
                 operations: vec![entry.poller as usize],
                 partition: entry.record.partition,
@@ -69,13 +69,13 @@ pub fn decide(log: &Log, limits: &Limits<'_>) -> Survey {
 /// The anomalies of a log, each kind once, the most serious first. Empty if the log is correct, or if the default limits of
 /// [`decide`] end its search.
 #[must_use]
-pub fn judge(log: &Log) -> Vec<Finding> {
+pub fn judge(log: &Log) -> Vec<FirstAnomaly> {
     survey(log).0
 }
 
 /// The results of [`judge`] and [`unseen`], from one pass over the offsets.
 #[must_use]
-pub fn survey(log: &Log) -> (Vec<Finding>, usize) {
+pub fn survey(log: &Log) -> (Vec<FirstAnomaly>, usize) {
     let survey = decide(log, &Limits::default());
     (survey.findings, survey.unseen)
 }

@@ -4,7 +4,7 @@
 //! that hold a committed record. The places of neighbouring records differ by one, whatever was between their offsets.
 
 use super::records::{NONE, Records};
-use super::{Log, Outcome, Partition, Record};
+use super::{Log, LogOutcome, Partition, Record};
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
 
@@ -73,7 +73,7 @@ impl<'a> Placed<'a> {
 
     /// The entry of a send, if it has committed and is known to have that one.
     pub(super) fn of_send(&self, send: usize) -> Option<u32> {
-        let is_committed = self.log.rows[self.records.operations[send] as usize].outcome == Outcome::Ok;
+        let is_committed = self.log.rows[self.records.operations[send] as usize].outcome == LogOutcome::Ok;
         Some(self.of_sent[send]).filter(|&entry| entry != NONE && is_committed)
     }
 

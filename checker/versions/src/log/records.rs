@@ -4,7 +4,7 @@
 //! was sent once. A record that was polled, and whose offset no send reported, was written by a send of its value that has no
 //! offset. If there are several, the sender is [open](Open).
 
-use super::{Log, Outcome, Partition, Record, Value};
+use super::{Log, LogOutcome, Partition, Record, Value};
 use rustc_hash::FxHashMap;
 use std::ops::Range;
 use tribunal_base::sort::Sort;
@@ -114,7 +114,7 @@ impl Records {
         let mut spare = Vec::new();
         mentions.retain_mut(|mention| {
             let content = &mut records.contents[mention.content as usize];
-            let has_failed = log.rows[mention.operation as usize].outcome == Outcome::Fail;
+            let has_failed = log.rows[mention.operation as usize].outcome == LogOutcome::Fail;
             if !mention.is_poll && has_failed {
                 return mention.record.offset.is_some();
             }
@@ -157,7 +157,7 @@ impl Records {
                 mentions.push(Mention { record, is_poll, index: short(index), operation, content });
 
                 let content = &mut self.contents[content as usize];
-                if !is_poll && row.outcome == Outcome::Fail {
+                if !is_poll && row.outcome == LogOutcome::Fail {
                     content.aborted = content.aborted.min(operation);
                 } else {
                     content.sends += u32::from(!is_poll);
@@ -174,13 +174,13 @@ impl Records {
         let (Mention { record, content, .. }, number) = (mentions[0], short(self.entries.len()));
         let outcome = |mention: &Mention| log.rows[mention.operation as usize].outcome;
         let (sends, polls) = mentions.split_at(mentions.partition_point(|mention| !mention.is_poll));
-        let claims = || sends.iter().filter(|send| outcome(send) != Outcome::Fail);
+        let claims = || sends.iter().filter(|send| outcome(send) != LogOutcome::Fail);
         claims().for_each(|send| self.of_sent[send.index as usize] = number);
         polls.iter().for_each(|poll| self.of_polled[poll.index as usize] = number);
 
         let operation = |mention: Option<&Mention>| mention.map_or(NONE, |mention| mention.operation);
-        let poller = operation(polls.iter().find(|poll| outcome(poll) != Outcome::Fail));
-        let acknowledged = claims().find(|send| outcome(send) == Outcome::Ok);
+        let poller = operation(polls.iter().find(|poll| outcome(poll) != LogOutcome::Fail));
+        let acknowledged = claims().find(|send| outcome(send) == LogOutcome::Ok);
         let sender = acknowledged.or(claims().next().filter(|_| claims().count() == 1));
         let is_never_sent = self.contents[content as usize].sends == 0;
         self.entries.push(Entry {
@@ -188,7 +188,7 @@ impl Records {
             content,
             receiver: operation(polls.first()),
             poller,
-            aborted: operation(sends.iter().find(|send| outcome(send) == Outcome::Fail)),
+            aborted: operation(sends.iter().find(|send| outcome(send) == LogOutcome::Fail)),
             sender: sender.map_or(NONE, |send| send.index),
             is_unsent: poller != NONE && is_never_sent,
         });

@@ -5,7 +5,7 @@ mod commits;
 mod cycles;
 mod plain;
 
-use super::{Log, Outcome, Record, Survey};
+use super::{Log, LogOutcome, Record, Survey};
 pub(super) use commits::of_offsets;
 use plain::{Breach, Plain};
 
@@ -33,7 +33,7 @@ impl std::fmt::Display for Rejection {
 fn certain(log: &Log) -> (Plain<'_>, Vec<Breach>) {
     let mut plain = Plain::of(log);
     for number in super::commits::seen(log) {
-        plain.steps[number].outcome = Outcome::Ok;
+        plain.steps[number].outcome = LogOutcome::Ok;
     }
     let mut breaches = choices::assume_only_senders(&mut plain);
     breaches.extend(plain.breaches());
@@ -95,7 +95,7 @@ pub fn verify(log: &Log, survey: &Survey) -> Result<(), String> {
         for &(number, offset) in &survey.senders {
             let &(operation, position) = sends.get(number).ok_or("the survey is of another log")?;
             let (step, sent) = (&plain.steps[operation], plain.steps[operation].sent[position]);
-            if step.outcome == Outcome::Fail || sent.offset.is_some_and(|own| own != offset) {
+            if step.outcome == LogOutcome::Fail || sent.offset.is_some_and(|own| own != offset) {
                 return Err(format!("operation {operation} cannot have written offset {offset}"));
             }
             plain.assume((operation, position), Record { offset: Some(offset), ..sent });

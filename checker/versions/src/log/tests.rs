@@ -1,7 +1,7 @@
 //! Every anomaly is found under its name, and a correct log has none.
 
 use super::{
-    Anomaly, Builder, Operation, Outcome, Partition, Position, Record, decide, judge, refute, verify,
+    Anomaly, Builder, LogOutcome, Operation, Partition, Position, Record, decide, judge, refute, verify,
 };
 use crate::Limits;
 
@@ -16,9 +16,9 @@ fn found(text: &str) -> Vec<&'static str> {
         let mut words = line.split_whitespace();
         let who = words.next().unwrap();
         let outcome = match who.as_bytes().last() {
-            Some(b'!') => Outcome::Fail,
-            Some(b'?') => Outcome::Info,
-            _ => Outcome::Ok,
+            Some(b'!') => LogOutcome::Fail,
+            Some(b'?') => LogOutcome::Info,
+            _ => LogOutcome::Ok,
         };
         let process = who.trim_end_matches(['!', '?']).parse().unwrap();
         let (mut position, mut times) = (Position::Kept, (0, 0));
@@ -146,7 +146,7 @@ fn a_long_log_without_offsets_of_sends_takes_a_few_steps_for_each_record() {
         let record = Record { partition, offset: None, value: values[(offset * offset / 7 % 3) as usize] };
         // Neighbours overlap, and every other pair began in the opposite order.
         let start = 10 * (offset ^ (offset >> 1 & 1));
-        let outcome = if offset % 23 == 0 { Outcome::Info } else { Outcome::Ok };
+        let outcome = if offset % 23 == 0 { LogOutcome::Info } else { LogOutcome::Ok };
         let send = Operation { process: offset % 4, outcome, start, end: start + 15, ..Operation::default() };
         builder.push(&Operation { sent: &[record], ..send });
         let poll =

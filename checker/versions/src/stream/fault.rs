@@ -1,6 +1,6 @@
 //! The violations of a stream, as data and in words.
 
-use super::{Action, Operation, Outcome, Place, Stream, Token};
+use super::{Action, Operation, Place, Stream, StreamOutcome, Token};
 
 /// The kind of violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -59,7 +59,7 @@ impl Violation {
         };
         let answered = |place: usize| match self.operations.get(place).map(|&op| stream.operation(op).outcome)
         {
-            Some(Outcome::Done(tail)) => format!(" answered tail {tail}"),
+            Some(StreamOutcome::Done(tail)) => format!(" answered tail {tail}"),
             _ => " was answered".into(),
         };
         let token = |token: Option<Token>| token.map_or_else(|| "none".into(), |token| stream.token(token));

@@ -18,7 +18,7 @@
 
 mod plan;
 
-use super::{Action, Append, Fault, Operation, Outcome, Place, Stream, Token, Violation, fold};
+use super::{Action, Append, Fault, Operation, Place, Stream, StreamOutcome, Token, Violation, fold};
 use crate::Limits;
 use plan::{Plan, length};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -26,7 +26,7 @@ use tribunal_base::sort::Sort;
 
 /// The result of checking a stream.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum StreamDecision {
     /// A correct stream can have given these answers, with the operations in this order.
     Consistent(Vec<usize>),
     /// No correct stream can have given these answers.
@@ -44,37 +44,37 @@ const WIDTHS: [usize; 4] = [4, 16, 64, usize::MAX];
 /// O(n log n) for n operations and records, if the reads show which operation appended each record. The rest is a search that
 /// [`Limits::steps`] bounds.
 #[must_use]
-pub fn judge(stream: &Stream, limits: &Limits<'_>) -> Verdict {
+pub fn judge(stream: &Stream, limits: &Limits<'_>) -> StreamDecision {
     let plan = match Plan::new(stream) {
         Ok(plan) => plan,
-        Err(violation) => return Verdict::Violated(violation),
+        Err(violation) => return StreamDecision::Violated(violation),
     };
     if let Some(violation) = behind_itself(stream) {
-        return Verdict::Violated(violation);
+        return StreamDecision::Violated(violation);
     }
     let allowed = 20 * stream.len() as u64;
     let mut brief = allowed;
     match Search::new(&plan, WIDTHS[0], &mut brief).run(limits.stop) {
-        None | Some(Verdict::Unknown) => {}
+        None | Some(StreamDecision::Unknown) => {}
         Some(verdict) => return verdict,
     }
 
     let mut left = limits.steps.saturating_add(allowed);
     let mut share = left / 4;
     let relaxed = Search { reuses: true, ..Search::new(&plan, usize::MAX, &mut share) };
-    if let Some(violated @ Verdict::Violated(_)) = relaxed.run(limits.stop) {
+    if let Some(violated @ StreamDecision::Violated(_)) = relaxed.run(limits.stop) {
         return violated;
     }
     let mut verdicts =
         WIDTHS.into_iter().filter_map(|width| Search::new(&plan, width, &mut left).run(limits.stop));
-    verdicts.next().unwrap_or(Verdict::Unknown)
+    verdicts.next().unwrap_or(StreamDecision::Unknown)
 }
 
 /// Finds a client that saw a smaller tail than it had seen before. The times alone miss this only if one call ends at the instant
 /// at which the next begins.
 fn behind_itself(stream: &Stream) -> Option<Violation> {
     let told = (0..stream.len()).filter_map(|op| match stream.operation(op) {
-        Operation { client, call, end, outcome: Outcome::Done(tail), action } => {
+        Operation { client, call, end, outcome: StreamOutcome::Done(tail), action } => {
             let from = if let Action::Append(append) = action { tail - length(append.records) } else { tail };
             Some((client, call, end, op as u32, from, tail))
         }
@@ -168,18 +168,18 @@ impl<'p, 's> Search<'p, 's> {
     }
 
     /// The verdict; `None` if not everything was tried.
-    fn run(mut self, stop: &dyn Fn() -> bool) -> Option<Verdict> {
+    fn run(mut self, stop: &dyn Fn() -> bool) -> Option<StreamDecision> {
         let mut deepest: Option<Violation> = None;
         loop {
-            let Err(violation) = self.go_on() else { return Some(Verdict::Consistent(self.finish())) };
+            let Err(violation) = self.go_on() else { return Some(StreamDecision::Consistent(self.finish())) };
             if *self.left == 0 || stop() {
-                return Some(Verdict::Unknown);
+                return Some(StreamDecision::Unknown);
             }
             if deepest.as_ref().is_none_or(|deepest| deepest.place < violation.place) {
                 deepest = Some(violation);
             }
             if !self.back() {
-                return deepest.filter(|_| !self.narrowed).map(Verdict::Violated);
+                return deepest.filter(|_| !self.narrowed).map(StreamDecision::Violated);
             }
         }
     }

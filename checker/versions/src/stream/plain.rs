@@ -1,6 +1,6 @@
 //! The stream, following its definition literally. It is used to verify the checker, and shares nothing with it.
 
-use super::{Action, Append, Operation, Outcome, Place, Stream, Token, fold};
+use super::{Action, Append, Operation, Place, Stream, StreamOutcome, Token, fold};
 use bitvec::order::Lsb0;
 use bitvec::view::BitView;
 use tribunal_base::sort::Sort;
@@ -28,7 +28,7 @@ impl State {
                 if expects.is_some_and(|expects| expects != self.tail())
                     || fence.is_some() && fence != self.token
                 {
-                    return operation.outcome == Outcome::Unknown;
+                    return operation.outcome == StreamOutcome::Unknown;
                 }
                 for &record in records {
                     self.records.push(record);
@@ -40,19 +40,19 @@ impl State {
             Action::Read(from, records) => {
                 let rest =
                     usize::try_from(from).ok().and_then(|from| self.records.get(from..)).unwrap_or(&[]);
-                let whole = matches!(operation.outcome, Outcome::Done(_));
+                let whole = matches!(operation.outcome, StreamOutcome::Done(_));
                 rest.starts_with(records) && (!whole || rest.len() == records.len())
             }
             Action::Digest(digest) => digest == self.digest,
             Action::Tail => true,
         };
-        right && !matches!(operation.outcome, Outcome::Done(tail) if tail != self.tail())
+        right && !matches!(operation.outcome, StreamOutcome::Done(tail) if tail != self.tail())
     }
 }
 
 /// Whether an operation must be in every order.
 fn happened(operation: &Operation<'_>) -> bool {
-    matches!(operation.outcome, Outcome::Done(_) | Outcome::Answered)
+    matches!(operation.outcome, StreamOutcome::Done(_) | StreamOutcome::Answered)
 }
 
 /// Checks that a stream that runs the operations in this order gives their answers, in real time.
@@ -73,7 +73,7 @@ pub fn verify(stream: &Stream, order: &[usize]) -> Result<(), String> {
         missing[op] = false;
         let operation = stream.operation(op);
         latest = latest.max(operation.call);
-        if operation.outcome == Outcome::Failed {
+        if operation.outcome == StreamOutcome::Failed {
             return Err(format!("operation {op} had no effect, and stands in the order"));
         }
         if happened(&operation) && operation.end < latest {
@@ -106,7 +106,7 @@ fn goes_on(operations: &[Operation<'_>], state: &State, done: Set) -> bool {
         }
         let (mut next, mut done) = (state.clone(), done);
         done.view_bits_mut::<Lsb0>().set(op, true);
-        operation.outcome != Outcome::Failed
+        operation.outcome != StreamOutcome::Failed
             && operation.call <= deadline
             && next.run(operation)
             && goes_on(operations, &next, done)
@@ -123,7 +123,7 @@ fn comes_first(earlier: &Operation<'_>, later: &Operation<'_>) -> bool {
 /// The range of places that an append's records occupy.
 fn stretch(operation: &Operation<'_>) -> Option<(Place, Place)> {
     match (operation.action, operation.outcome) {
-        (Action::Append(append), Outcome::Done(tail)) if !append.records.is_empty() => {
+        (Action::Append(append), StreamOutcome::Done(tail)) if !append.records.is_empty() => {
             Some((tail.saturating_sub(append.records.len() as Place), tail))
         }
         _ => None,
@@ -149,7 +149,8 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
         if stretch(operation).is_some_and(|(from, _)| from < 0) {
             return Ok("an append has more records than the stream after it".into());
         }
-        if let (Action::Read(from, records), Outcome::Done(tail)) = (operation.action, operation.outcome)
+        if let (Action::Read(from, records), StreamOutcome::Done(tail)) =
+            (operation.action, operation.outcome)
             && from.saturating_add(records.len() as Place) != tail.max(from)
         {
             return Ok("a read up to the tail has another number of records".into());
@@ -162,14 +163,14 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
             {
                 return Ok("two appends have the same place".into());
             }
-            if let (Some((from, to)), Outcome::Done(tail)) = (stretch(operation), other.outcome)
+            if let (Some((from, to)), StreamOutcome::Done(tail)) = (stretch(operation), other.outcome)
                 && from < tail
                 && tail < to
             {
                 return Ok("a tail was seen inside an append, which adds all its records or none".into());
             }
             // A client that received a record knows that all earlier records existed.
-            if let (Action::Read(from, records), Outcome::Answered, Outcome::Done(tail)) =
+            if let (Action::Read(from, records), StreamOutcome::Answered, StreamOutcome::Done(tail)) =
                 (operation.action, operation.outcome, other.outcome)
                 && !records.is_empty()
                 && stretch(other).map_or(tail, |(first, _)| first)
@@ -179,7 +180,8 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
                 return Ok("a record was read before one began that stands before it".into());
             }
             // An append comes before all other operations that returned its tail.
-            if let (Outcome::Done(before), Outcome::Done(after)) = (operation.outcome, other.outcome)
+            if let (StreamOutcome::Done(before), StreamOutcome::Done(after)) =
+                (operation.outcome, other.outcome)
                 && (before, stretch(operation).is_none()) < (after, stretch(other).is_none())
                 && comes_first(other, operation)
             {
@@ -209,8 +211,8 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
     claimed.sort_by_rank_of(|&(from, ..)| from);
     let is_claimed = |at: Place| claimed.iter().any(|&(from, to, _)| from <= at && at < to);
     let reached = all().filter(|operation| match (operation.outcome, operation.action) {
-        (Outcome::Done(tail), _) => tail > place,
-        (Outcome::Answered, Action::Read(from, records)) => {
+        (StreamOutcome::Done(tail), _) => tail > place,
+        (StreamOutcome::Answered, Action::Read(from, records)) => {
             !records.is_empty() && from.saturating_add(records.len() as Place) > place
         }
         _ => false,
@@ -222,7 +224,7 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
             Action::Append(Append { records, expects, .. }) => {
                 let length = records.len() as Place;
                 length > 0
-                    && operation.outcome == Outcome::Unknown
+                    && operation.outcome == StreamOutcome::Unknown
                     && operation.call <= deadline
                     && expects
                         .is_none_or(|expects| expects <= place && place < expects.saturating_add(length))
@@ -236,7 +238,7 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
     // An operation of unknown outcome may have set another token where the records are unclaimed.
     let sets = all().any(|operation| {
         matches!(operation.action, Action::Append(Append { sets: Some(_), .. }))
-            && operation.outcome == Outcome::Unknown
+            && operation.outcome == StreamOutcome::Unknown
     });
     let (mut tail, mut whole, mut digest, mut token) = (0, true, 0, Some(None));
     for (from, to, operation) in &claimed {
@@ -254,7 +256,8 @@ pub fn refute(stream: &Stream, named: &[usize], place: Place) -> Result<String, 
         digest = append.records.iter().fold(digest, |digest, &record| fold(digest, record));
         token = append.sets.map(Some).or(token);
         let differs = |read: &Operation<'_>| {
-            read.outcome == Outcome::Done(tail) && matches!(read.action, Action::Digest(its) if its != digest)
+            read.outcome == StreamOutcome::Done(tail)
+                && matches!(read.action, Action::Digest(its) if its != digest)
         };
         if whole && named.iter().any(differs) {
             return Ok("a read has another digest than the records".into());

@@ -5,7 +5,7 @@
 //! So the replay follows every such order. Of two ways to one state it keeps the one that leaves more time. It ignores the order of
 //! one client's operations that touch in time, which can only leave more ways open.
 
-use super::{Action, Append, Operation, Outcome, Place, Stream, Token, fold};
+use super::{Action, Append, Operation, Place, Stream, StreamOutcome, Token, fold};
 use std::collections::BTreeMap;
 use tribunal_base::sort::Sort;
 
@@ -56,13 +56,13 @@ impl<'s> Facts<'s> {
         let mut facts = Self::default();
         for operation in (0..stream.len()).map(|number| stream.operation(number)) {
             let mut known = match (operation.action, operation.outcome) {
-                (Action::Append(append), Outcome::Unknown) => {
+                (Action::Append(append), StreamOutcome::Unknown) => {
                     facts.unknown.push((operation.call, append));
                     continue;
                 }
-                (_, Outcome::Unknown | Outcome::Failed) => continue,
-                (_, Outcome::Answered) => 0,
-                (_, Outcome::Done(tail)) => {
+                (_, StreamOutcome::Unknown | StreamOutcome::Failed) => continue,
+                (_, StreamOutcome::Answered) => 0,
+                (_, StreamOutcome::Done(tail)) => {
                     facts.at.entry(tail).or_default().push(operation);
                     facts.has_digests |= matches!(operation.action, Action::Digest(_));
                     tail
@@ -70,7 +70,7 @@ impl<'s> Facts<'s> {
             };
             if let Action::Read(from, records) = operation.action {
                 let to = from.checked_add(records.len() as Place).filter(|_| from >= 0)?;
-                if operation.outcome != Outcome::Answered && to != known.max(from) {
+                if operation.outcome != StreamOutcome::Answered && to != known.max(from) {
                     return None;
                 }
                 for (&record, place) in records.iter().zip(from..) {

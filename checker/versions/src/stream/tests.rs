@@ -2,8 +2,8 @@
 //! certain facts.
 
 use super::{
-    Action, Append, Builder, Operation, Outcome, Stream, Token, Verdict, consistent, fold, judge, refute,
-    verify,
+    Action, Append, Builder, Operation, Stream, StreamDecision, StreamOutcome, Token, consistent, fold,
+    judge, refute, verify,
 };
 use crate::Limits;
 use tribunal_tiers::Random;
@@ -20,7 +20,7 @@ struct Draft {
     /// The start place and the records that a read received, or a digest.
     read: Option<(i64, Vec<u64>)>,
     digest: Option<u64>,
-    outcome: Outcome,
+    outcome: StreamOutcome,
 }
 
 fn build(drafts: &[Draft]) -> Stream {
@@ -52,8 +52,14 @@ fn draft(random: &mut Random) -> Vec<Draft> {
             let point = 10 * place;
             let (call, end) = (point - random.below(25) as i64, point + 1 + random.below(25) as i64);
             let tail = records.len() as i64;
-            let none =
-                Draft { call, end, append: None, read: None, digest: None, outcome: Outcome::Done(tail) };
+            let none = Draft {
+                call,
+                end,
+                append: None,
+                read: None,
+                digest: None,
+                outcome: StreamOutcome::Done(tail),
+            };
             match random.below(8) {
                 0 => none,
                 1 => Draft { digest: Some(digest), ..none },
@@ -61,7 +67,7 @@ fn draft(random: &mut Random) -> Vec<Draft> {
                     let from = random.below(3).min(records.len() as u64) as usize;
                     let whole = random.below(2) == 0;
                     let to = if whole { records.len() } else { from + (records.len() - from) / 2 };
-                    let outcome = if whole { Outcome::Done(tail) } else { Outcome::Answered };
+                    let outcome = if whole { StreamOutcome::Done(tail) } else { StreamOutcome::Answered };
                     Draft { read: Some((from as i64, records[from..to].to_vec())), outcome, ..none }
                 }
                 _ => {
@@ -74,7 +80,7 @@ fn draft(random: &mut Random) -> Vec<Draft> {
                         expects.is_none_or(|expects| expects == tail) && (fence.is_none() || fence == token);
                     let append = Some((own.clone(), expects, fence, sets));
                     if !fits || lost && !happens {
-                        let outcome = if lost { Outcome::Unknown } else { Outcome::Failed };
+                        let outcome = if lost { StreamOutcome::Unknown } else { StreamOutcome::Failed };
                         return Draft { append, outcome, ..none };
                     }
                     for record in own {
@@ -82,7 +88,8 @@ fn draft(random: &mut Random) -> Vec<Draft> {
                         digest = fold(digest, record);
                     }
                     token = sets.or(token);
-                    let outcome = if lost { Outcome::Unknown } else { Outcome::Done(records.len() as i64) };
+                    let outcome =
+                        if lost { StreamOutcome::Unknown } else { StreamOutcome::Done(records.len() as i64) };
                     Draft { append, outcome, ..none }
                 }
             }
@@ -99,7 +106,7 @@ fn plant(random: &mut Random, drafts: &mut Vec<Draft>) {
             (one.call, one.end) = (one.call + by, one.end + by);
         }
         1 => {
-            if let Outcome::Done(tail) = &mut one.outcome {
+            if let StreamOutcome::Done(tail) = &mut one.outcome {
                 *tail += if random.below(2) == 0 { 1 } else { -1 };
             }
         }
@@ -135,7 +142,7 @@ fn judge_enumeration_and_verifier_agree() {
         assert_eq!(super::has_no_order(&stream), !holds, "seed {seed}: {drafts:?}");
         assert!(holds || !whole, "seed {seed}: a working stream did this: {drafts:?}");
         match judge(&stream, &Limits::default()) {
-            Verdict::Consistent(order) => {
+            StreamDecision::Consistent(order) => {
                 assert_eq!(verify(&stream, &order), Ok(()), "seed {seed}: {order:?} {drafts:?}");
                 assert!(holds, "seed {seed}: {order:?} {drafts:?}");
                 // The certain facts contradict nothing here, whichever operations are named.
@@ -148,12 +155,12 @@ fn judge_enumeration_and_verifier_agree() {
                     );
                 }
             }
-            Verdict::Violated(violation) => {
+            StreamDecision::Violated(violation) => {
                 assert!(!holds, "seed {seed}: {} {drafts:?}", violation.sentence(&stream));
                 violated += 1;
                 proved += u64::from(refute(&stream, &violation.operations, violation.place).is_ok());
             }
-            Verdict::Unknown => panic!("seed {seed}: {drafts:?}"),
+            StreamDecision::Unknown => panic!("seed {seed}: {drafts:?}"),
         }
     }
     assert!(violated > cases / 20, "{violated} of {cases} streams are violated");
@@ -171,12 +178,12 @@ fn a_read_that_stops_inside_an_append_comes_after_its_start() {
         call: 0,
         end: 1,
         action: Action::Read(0, &[7]),
-        outcome: Outcome::Answered,
+        outcome: StreamOutcome::Answered,
     });
-    builder.push(&Operation { client: 2, call: 2, end: 3, action: append, outcome: Outcome::Done(2) });
+    builder.push(&Operation { client: 2, call: 2, end: 3, action: append, outcome: StreamOutcome::Done(2) });
     let stream = builder.finish();
 
-    let Verdict::Violated(violation) = judge(&stream, &Limits::default()) else {
+    let StreamDecision::Violated(violation) = judge(&stream, &Limits::default()) else {
         panic!("it read the future")
     };
     assert!(refute(&stream, &violation.operations, violation.place).is_ok());

@@ -4,7 +4,7 @@
 use crate::random::{self, Ask, Draft, Random, Reply};
 use std::panic::catch_unwind;
 use tribunal_versions::claims::{of_store, of_stream};
-use tribunal_versions::stream::{self, Action, Append, Operation, Outcome, Stream};
+use tribunal_versions::stream::{self, Action, Append, Operation, Stream, StreamOutcome};
 use tribunal_versions::{Condition, Entry, Limits, Verdict, judge, naive, refute, verify};
 
 const EXTREMES: [i64; 4] = [i64::MIN, i64::MIN + 1, i64::MAX - 1, i64::MAX];
@@ -100,12 +100,12 @@ fn random_stream(random: &mut Random) -> Stream {
     for client in 0..=random.index(3) as i64 {
         let records = &[7, 8][random.index(2)..];
         let expects = random.chance(40).then(|| offset(random));
-        let done = Outcome::Done(offset(random));
+        let done = StreamOutcome::Done(offset(random));
 
         let (action, other) = match random.index(4) {
             0 => (Action::Tail, done),
-            1 => (Action::Read(offset(random), &records[random.index(2)..]), Outcome::Answered),
-            _ => (Action::Append(Append { records, expects, ..Append::default() }), Outcome::Unknown),
+            1 => (Action::Read(offset(random), &records[random.index(2)..]), StreamOutcome::Answered),
+            _ => (Action::Append(Append { records, expects, ..Append::default() }), StreamOutcome::Unknown),
         };
         let outcome = if random.chance(50) { done } else { other };
         let call = random.index(20) as i64;
@@ -121,15 +121,15 @@ fn nothing_overflows_in_a_stream() {
         let has_no_order = stream::has_no_order(&history);
 
         match stream::judge(&history, &Limits::default()) {
-            stream::Verdict::Consistent(order) => {
+            stream::StreamDecision::Consistent(order) => {
                 assert!(!has_no_order && stream::verify(&history, &order).is_ok(), "{history:?}");
             }
-            stream::Verdict::Violated(violation) => {
+            stream::StreamDecision::Violated(violation) => {
                 assert!(has_no_order && !violation.sentence(&history).is_empty(), "{history:?}");
                 _ = of_stream(&history, &violation);
                 _ = stream::refute(&history, &violation.operations, violation.place);
             }
-            stream::Verdict::Unknown => panic!("{history:?}"),
+            stream::StreamDecision::Unknown => panic!("{history:?}"),
         }
     });
 }

@@ -3,7 +3,7 @@
 use crate::batch::{Position, read_again};
 use crate::inputs::{Input, Timer};
 use crate::progress::Meter;
-use crate::report::{EXPLAINED, Kind, Outcome};
+use crate::report::{CheckResult, EXPLAINED, VerdictKind};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -25,15 +25,15 @@ type KeyAndValue = (Datum, Datum);
 
 impl Unwritten {
     /// Takes in the results of a file.
-    pub(super) fn add(&self, position: Position, file: &Path, history: &History, outcomes: &[Outcome]) {
-        let is_violated = |outcome: &&Outcome| outcome.answer.kind() == Kind::Violated;
-        let Some(outcome) =
-            outcomes.iter().find(is_violated).filter(|outcome| file == Path::new(&outcome.history))
+    pub(super) fn add(&self, position: Position, file: &Path, history: &History, results: &[CheckResult]) {
+        let is_violated = |result: &&CheckResult| result.status.kind() == VerdictKind::Violated;
+        let Some(result) =
+            results.iter().find(is_violated).filter(|result| file == Path::new(&result.history))
         else {
             return;
         };
 
-        let shown = outcome.explanation.iter().flat_map(|explanation| explanation.operations.iter().copied());
+        let shown = result.explanation.iter().flat_map(|explanation| explanation.operations.iter().copied());
         let read = shown.chain(history.ops()).take(VALUES).flat_map(|op| accesses(history, op, true));
         let read = read.filter_map(|(key, value)| history.values().get(key).zip(history.values().get(value)));
         let mut values: Vec<(Datum, Datum)> =

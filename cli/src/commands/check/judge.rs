@@ -16,8 +16,8 @@ use super::{Certificates, reports};
 use crate::batch::{Fault, Position, ReadHistory};
 use crate::desk::Desk;
 use crate::report::{
-    Answer, Carried, INTERRUPTED, Note, Outcome, Piece, Problem, ProblemKind, Record, Renderer, ReportFormat,
-    Severity, WarningKind,
+    Carried, CheckResult, CheckStatus, INTERRUPTED, Note, Piece, Problem, ProblemKind, Record, Renderer,
+    ReportFormat, Severity, WarningKind,
 };
 use crate::shard::Shard;
 use crate::watchdog::Watchdog;
@@ -90,7 +90,7 @@ impl Judge {
 
     fn render_at(&self, report: &HistoryReport, position: Position) -> Vec<Piece> {
         #[cfg(test)]
-        report.history.iter().for_each(|_| tests::trip(&report.outcomes[0].history, "told"));
+        report.history.iter().for_each(|_| tests::trip(&report.results[0].history, "told"));
         reports::for_each(&self.renderers, |renderer| {
             if self.abridges && renderer.format == ReportFormat::Human {
                 self.render_abridged(report, renderer, position)
@@ -101,7 +101,7 @@ impl Judge {
     }
 
     fn render_abridged(&self, report: &HistoryReport, renderer: &Renderer, position: Position) -> Vec<Piece> {
-        let records = Record::all(&report.outcomes, report.history.as_ref());
+        let records = Record::all(&report.results, report.history.as_ref());
         let Some(severity) = Severity::of(&records) else { return report.render(renderer, Carried::None) };
 
         let explained = if self.only_names(severity, position) {
@@ -151,24 +151,24 @@ impl Judge {
             known = Some(which);
         }
         let mut said = Vec::new();
-        let (history, outcomes): (Option<History>, Vec<Outcome>) = match content {
+        let (history, results): (Option<History>, Vec<CheckResult>) = match content {
             Ok((history, notes)) => {
                 let judged = caught(|| {
                     #[cfg(test)]
                     tests::trip(&name, "judged");
                     let history = self.pipeline.reader.adapt(history);
                     let supervisor = &self.supervisor_at(&desk, &name, &history, position);
-                    let mut outcomes = self.pipeline.outcomes(Case {
+                    let mut results = self.pipeline.results(Case {
                         name: &name,
                         history: &history,
                         notes: &notes,
                         supervisor,
                     });
-                    self.sources.attach(&mut outcomes, &history, file.as_deref());
+                    self.sources.attach(&mut results, &history, file.as_deref());
                     if let Some((unwritten, file)) = self.unwritten.as_ref().zip(file.as_deref()) {
-                        unwritten.add(position, file, &history, &outcomes);
+                        unwritten.add(position, file, &history, &results);
                     }
-                    (Some(history), outcomes)
+                    (Some(history), results)
                 });
                 said = notes;
                 judged.unwrap_or_else(|fault| unread(Fault::Panic(fault)))
@@ -176,93 +176,92 @@ impl Judge {
             Err(fault) => unread(fault),
         };
         if waits
-            && outcomes.iter().any(is_open)
+            && results.iter().any(is_open)
             // A file that was not read may hold several histories, and those of a shard are counted.
             && (history.is_some() || file.is_some() && self.shard.is_none())
             && self.watchdog.over().is_none()
         {
-            let open = Open { name, history, notes: said, outcomes, file, known };
+            let open = Open { name, history, notes: said, results, file, known };
             return Some(Judged { open: Some(Box::new(open)), ..Judged::default() });
         }
-        Some(self.tell_at(position, outcomes, history, known))
+        Some(self.tell_at(position, results, history, known))
     }
 
     /// The results of a history in their output form, and what they mean.
     pub(super) fn tell(
         &self,
-        outcomes: Vec<Outcome>,
+        results: Vec<CheckResult>,
         history: Option<History>,
         known: Option<Known>,
     ) -> Judged {
-        self.tell_at(Position::LAST, outcomes, history, known)
+        self.tell_at(Position::LAST, results, history, known)
     }
 
     fn tell_at(
         &self,
         position: Position,
-        mut outcomes: Vec<Outcome>,
+        mut checked: Vec<CheckResult>,
         history: Option<History>,
         known: Option<Known>,
     ) -> Judged {
         // A signal also cuts short what follows a verdict: the check of other readings, or a retry. `merge` must see that too.
-        if self.watchdog.interrupted() && !outcomes.iter().any(|outcome| Record::of(outcome).is_interrupted())
-        {
+        if self.watchdog.interrupted() && !checked.iter().any(|result| Record::of(result).is_interrupted()) {
             let problem = Problem::new(ProblemKind::RunIncomplete, INTERRUPTED);
-            outcomes.iter_mut().for_each(|outcome| outcome.problems.push(problem.clone()));
+            checked.iter_mut().for_each(|result| result.problems.push(problem.clone()));
         }
 
-        let report = self.pipeline.conclude(outcomes, history);
+        let report = self.pipeline.conclude(checked, history);
         let mut tally = report.tally;
 
         let told = caught(|| {
-            let files = self.files(&report.outcomes, report.history.as_ref());
+            let files = self.files(&report.results, report.history.as_ref());
             (self.render_at(&report, position), files)
         });
         let (results, files) = told.unwrap_or_else(|fault| {
-            let errors = report.outcomes.iter().map(|outcome| unreported(outcome, &fault)).collect();
+            let errors = report.results.iter().map(|result| unreported(result, &fault)).collect();
             let errors = self.pipeline.conclude(errors, None);
             tally.totals = errors.tally.totals;
             (self.render(&errors), Vec::new())
         });
 
         // With other limits, a bound may be measured after all.
-        let mut problems = report.outcomes.iter().flat_map(|outcome| &outcome.problems);
+        let mut problems = report.results.iter().flat_map(|result| &result.problems);
         let is_measured = problems.all(|problem| problem.kind != ProblemKind::Unmeasured);
         // A result that was reported in a hurry may have a larger core than usual.
         let is_final =
             is_measured && tally.totals.unknown + tally.totals.errors == 0 && self.watchdog.over().is_none();
-        let name = report.outcomes.first().map(|outcome| outcome.history.clone()).unwrap_or_default();
+        let name = report.results.first().map(|result| result.history.clone()).unwrap_or_default();
         Judged { name, results, files, tally, known: known.filter(|_| is_final), open: None }
     }
 
     /// The results of a history that could not be read or fully checked. They include the answers known by then.
-    pub(super) fn unread(&self, name: &str, fault: &Fault, desk: &Desk) -> Vec<Outcome> {
-        let answer = match fault {
+    pub(super) fn unread(&self, name: &str, fault: &Fault, desk: &Desk) -> Vec<CheckResult> {
+        let status = match fault {
             Fault::Error(error) => unreadable(error),
             Fault::Panic(fault) => error(fault.clone()),
             Fault::Stopped(stop) => unfinished(*stop),
-            Fault::LeftBehind(stop) => Answer::Unknown {
+            Fault::LeftBehind(stop) => CheckStatus::Unknown {
                 reason: stop.reason(),
                 progress: "the check did not end there, and was left behind".into(),
             },
         };
 
         let judgements = desk.judgements();
-        let mut outcomes = self.pipeline.unchecked(name, &answer);
-        for outcome in &mut outcomes {
-            outcome.size = desk.size();
-            if let Some(known) = judgements.iter().find(|judgement| judgement.model == outcome.model) {
-                fill(outcome, known.clone());
+        let mut results = self.pipeline.unchecked(name, &status);
+        for result in &mut results {
+            result.size = desk.size();
+            if let Some(known) = judgements.iter().find(|judgement| judgement.model == result.model) {
+                fill(result, known.clone());
             }
-            if let Answer::Consistent(_) = outcome.answer {
+            if let CheckStatus::Consistent(_) = result.status {
                 let message = "the check ended before it had found out what this pass has tested";
-                outcome.notes.push(Note::warn(WarningKind::Untested, message));
+                result.notes.push(Note::warn(WarningKind::Untested, message));
             }
-            if let (Answer::Violated(_), Fault::LeftBehind(stop)) = (&outcome.answer, fault) {
-                outcome.notes.push(Note::cut_short(*stop));
+            if let (CheckStatus::Violated(_), Fault::LeftBehind(stop)) = (&result.status, fault) {
+                result.notes.push(Note::cut_short(*stop));
             }
         }
-        outcomes
+        results
     }
 }
 

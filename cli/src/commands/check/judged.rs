@@ -1,7 +1,7 @@
 //! The final or partial results of a history.
 
 use crate::console::file;
-use crate::report::{Answer, Outcome, Piece, Tally};
+use crate::report::{CheckResult, CheckStatus, Piece, Tally};
 use serde::{Deserialize, Serialize};
 use std::io;
 use std::path::PathBuf;
@@ -32,7 +32,7 @@ pub(super) struct Open {
     pub(super) history: Option<History>,
     pub(super) notes: Vec<Notice>,
     /// Its results so far.
-    pub(super) outcomes: Vec<Outcome>,
+    pub(super) results: Vec<CheckResult>,
     /// Its file, if that can be read again.
     pub(super) file: Option<PathBuf>,
     /// For a checkpoint.
@@ -40,9 +40,9 @@ pub(super) struct Open {
 }
 
 /// Whether a limit of time or memory left a question open.
-pub(super) fn is_open(outcome: &Outcome) -> bool {
+pub(super) fn is_open(result: &CheckResult) -> bool {
     let limits = [Stop::Timeout.reason(), Stop::Memory.reason()];
-    matches!(&outcome.answer, Answer::Unknown { reason, .. } if limits.contains(reason))
+    matches!(&result.status, CheckStatus::Unknown { reason, .. } if limits.contains(reason))
 }
 
 /// A certificate to be written to a file of its own.

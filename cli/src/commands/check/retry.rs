@@ -8,7 +8,7 @@ use crate::batch::{self, Fault, Position, ReadHistory, read_again};
 use crate::console::Output;
 use crate::desk::Desk;
 use crate::inputs::Timer;
-use crate::report::Outcome;
+use crate::report::CheckResult;
 use rayon::ThreadPool;
 use std::io;
 use std::ops::ControlFlow;
@@ -30,7 +30,7 @@ const TICK: Duration = Duration::from_millis(20);
 impl Open {
     /// An estimate of the difficulty: the larger, the harder. Unread histories come first, because they may be easy.
     fn size(&self) -> usize {
-        self.outcomes.iter().map(|outcome| outcome.size.operations).max().unwrap_or(0)
+        self.results.iter().map(|result| result.size.operations).max().unwrap_or(0)
     }
 }
 
@@ -74,14 +74,14 @@ impl Report {
             let mut waiting = u32::try_from(open.len()).unwrap_or(u32::MAX);
             for (position, open) in std::mem::take(&mut open) {
                 if judge.watchdog.over().is_some() {
-                    let Open { outcomes, history, known, .. } = *open;
-                    self.print(vec![(position, judge.tell(outcomes, history, known))], output)?;
+                    let Open { results, history, known, .. } = *open;
+                    self.print(vec![(position, judge.tell(results, history, known))], output)?;
                     continue;
                 }
                 judge.pace.judge_again(round, waiting);
                 waiting -= 1;
                 let (is_last, desk, own) = (round == rounds, Arc::<Desk>::default(), Arc::clone(judge));
-                let (name, known) = (open.name.clone(), open.outcomes.clone());
+                let (name, known) = (open.name.clone(), open.results.clone());
                 let at_work = Arc::clone(&desk);
                 let judged =
                     self.meanwhile(judge, &desk, &pool, move || own.judge_again(*open, is_last, &at_work));
@@ -89,13 +89,13 @@ impl Report {
                     Ok(judged) => judged,
                     Err(stop) => {
                         pool = batch::threads(threads)?;
-                        let mut outcomes = judge.unread(&name, &Fault::LeftBehind(stop), &desk);
+                        let mut results = judge.unread(&name, &Fault::LeftBehind(stop), &desk);
                         // Earlier answers are kept.
-                        for known in known.into_iter().filter(|outcome| !is_open(outcome)) {
-                            let same = outcomes.iter_mut().find(|outcome| outcome.model == known.model);
-                            same.into_iter().for_each(|outcome| *outcome = known.clone());
+                        for known in known.into_iter().filter(|result| !is_open(result)) {
+                            let same = results.iter_mut().find(|result| result.model == known.model);
+                            same.into_iter().for_each(|result| *result = known.clone());
                         }
-                        vec![judge.tell(outcomes, None, None)]
+                        vec![judge.tell(results, None, None)]
                     }
                 };
                 let (again, done): (Vec<Judged>, Vec<Judged>) =
@@ -140,10 +140,10 @@ impl Report {
 impl Judge {
     /// Checks a history again against the models without an answer. If it has to be read again, checks it against all models.
     fn judge_again(&self, open: Open, is_last: bool, desk: &Arc<Desk>) -> Vec<Judged> {
-        let Open { name, history, notes, outcomes, file, known } = open;
+        let Open { name, history, notes, results, file, known } = open;
         let mut judged = Vec::new();
         let Some(history) = history else {
-            let Some(file) = file else { return vec![self.tell(outcomes, None, None)] };
+            let Some(file) = file else { return vec![self.tell(results, None, None)] };
             let whole = file.as_os_str() == name.as_str();
             let timer = Timer::start(&self.watchdog, self.pace.time());
             desk.read(&timer);
@@ -161,31 +161,31 @@ impl Judge {
             );
             if judged.is_empty() {
                 // It is gone.
-                judged.push(self.tell(outcomes, None, None));
+                judged.push(self.tell(results, None, None));
             }
             return judged;
         };
         let supervisor = &self.supervisor_at(desk, &name, &history, Position::LAST);
         let case = Case { name: &name, history: &history, notes: &notes, supervisor };
-        let mut outcomes = self.answered(case, outcomes);
-        self.sources.attach(&mut outcomes, &history, file.as_deref());
-        if !is_last && outcomes.iter().any(is_open) {
-            let open = Open { name, history: Some(history), notes, outcomes, file, known };
+        let mut results = self.answered(case, results);
+        self.sources.attach(&mut results, &history, file.as_deref());
+        if !is_last && results.iter().any(is_open) {
+            let open = Open { name, history: Some(history), notes, results, file, known };
             return vec![Judged { open: Some(Box::new(open)), ..Judged::default() }];
         }
-        vec![self.tell(outcomes, Some(history), known)]
+        vec![self.tell(results, Some(history), known)]
     }
 
     /// The results of a history, checked again by the models whose answers are open; a profile is made anew.
-    fn answered(&self, case: Case<'_>, before: Vec<Outcome>) -> Vec<Outcome> {
-        let (open, decided): (Vec<Outcome>, Vec<Outcome>) = before.into_iter().partition(is_open);
-        let mut outcomes = self.pipeline.outcomes_after(case, &decided);
+    fn answered(&self, case: Case<'_>, before: Vec<CheckResult>) -> Vec<CheckResult> {
+        let (open, decided): (Vec<CheckResult>, Vec<CheckResult>) = before.into_iter().partition(is_open);
+        let mut results = self.pipeline.results_after(case, &decided);
 
         // The time of a result is all that was spent on it.
-        for outcome in &mut outcomes {
-            let attempt = open.iter().find(|attempt| attempt.model == outcome.model);
-            outcome.elapsed += attempt.map_or(Duration::ZERO, |attempt| attempt.elapsed);
+        for result in &mut results {
+            let attempt = open.iter().find(|attempt| attempt.model == result.model);
+            result.elapsed += attempt.map_or(Duration::ZERO, |attempt| attempt.elapsed);
         }
-        outcomes
+        results
     }
 }

@@ -5,7 +5,7 @@ use super::{Judge, ResultArgs, TrialArgs};
 use crate::Failure;
 use crate::args::UnknownArg;
 use crate::console::{Console, Output};
-use crate::report::{Carried, Note, Outcome, Renderer, ReportFormat, Totals};
+use crate::report::{Carried, CheckResult, Note, Renderer, ReportFormat, Totals};
 use crate::watchdog;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
@@ -45,34 +45,34 @@ pub(crate) fn report_series(
 
     let mut pieces = Vec::new();
     let mut shown = Totals::default();
-    if !whole.outcomes.is_empty() {
+    if !whole.results.is_empty() {
         // No single history belongs to these results. But a terminal draws a profile only if it has one.
         pieces = reports::for_each(&judge.renderers, |renderer| {
             let any = any.filter(|_| renderer.format == ReportFormat::Human);
             Renderer { walks: false, ..*renderer }.render(
-                &whole.outcomes,
+                &whole.results,
                 any,
                 &whole.tally,
                 &Default::default(),
                 Carried::None,
             )
         });
-        shown = Totals::of(whole.outcomes.iter().map(Outcome::verdict));
+        shown = Totals::of(whole.results.iter().map(CheckResult::verdict));
     }
 
     for Example { name, history, models, notes, anomaly, summary, known } in examples {
         let case = Case { name, history, notes: &[], supervisor: &judge.supervisor(name, None) };
         // The usual notes look for mistakes of a recorder, and count anomalies.
         let notes = Vec::from_iter(notes.iter().cloned().map(Note::info));
-        let outcomes = models.iter().map(|&model| {
-            let mut outcome = judge.pipeline.check(case, model);
-            if let Some((explanation, anomaly)) = outcome.explanation.as_mut().zip(*anomaly) {
+        let checked = models.iter().map(|&model| {
+            let mut result = judge.pipeline.check(case, model);
+            if let Some((explanation, anomaly)) = result.explanation.as_mut().zip(*anomaly) {
                 explanation.anomaly = Some(anomaly.into());
                 summary.iter().for_each(|summary| explanation.summary.clone_from(summary));
             }
-            Outcome { notes: notes.clone(), known: known.clone(), ..outcome }
+            CheckResult { notes: notes.clone(), known: known.clone(), ..result }
         });
-        let judged = judge.tell(outcomes.collect(), Some(history.clone()), None);
+        let judged = judge.tell(checked.collect(), Some(history.clone()), None);
 
         judged.files.iter().try_for_each(super::judged::CertificateFile::write)?;
         shown.add(&judged.tally.totals);

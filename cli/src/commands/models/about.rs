@@ -74,7 +74,7 @@ pub(super) fn example(path: &str) -> (&'static str, Vec<&'static str>) {
 mod tests {
     use super::*;
     use tribunal_checker::engine::{Options, check};
-    use tribunal_checker::verdict::Verdict;
+    use tribunal_checker::verdict::Decision;
 
     #[test]
     fn examples_are_litmus_histories_that_the_engine_judges_so() {
@@ -84,7 +84,7 @@ mod tests {
             for (path, holds) in [(about.holds, true), (about.breaks, false)] {
                 let litmus = litmus::at(path).unwrap_or_else(|| panic!("{model}: there is no {path}"));
                 let verdict = check(&litmus.history, model, &Options::default()).expect("it applies").verdict;
-                assert_eq!(matches!(verdict, Verdict::Consistent(_)), holds, "{model}: {path}");
+                assert_eq!(matches!(verdict, Decision::Consistent(_)), holds, "{model}: {path}");
                 let expected = litmus.expectations.iter().find(|(of, _)| *of == model);
                 assert!(expected.is_none_or(|&(_, expected)| expected == holds), "{model}: {path}");
             }

@@ -204,7 +204,7 @@ mod tests {
     use super::*;
     use tribunal_checker::engine::{Options, check};
     use tribunal_checker::model::Model;
-    use tribunal_checker::verdict::Verdict;
+    use tribunal_checker::verdict::Decision;
 
     #[test]
     fn examples_violate_their_levels_and_nothing_weaker() {
@@ -213,7 +213,7 @@ mod tests {
             let holds = |level| {
                 let judgement =
                     check(&history, Model::Isolation(level), &Options::default()).expect("it applies");
-                matches!(judgement.verdict, Verdict::Consistent(_))
+                matches!(judgement.verdict, Decision::Consistent(_))
             };
             assert!(!holds(level), "{level}");
             if level.strength() == Strength::Free {

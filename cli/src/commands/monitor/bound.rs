@@ -1,7 +1,7 @@
 //! When the lines of a history are forgotten, and which verdicts hold without them.
 
 use super::claim::{is_read_alike, only_history};
-use crate::report::{Answer, Kind, Note, Outcome, WarningKind, count};
+use crate::report::{CheckResult, CheckStatus, Note, VerdictKind, WarningKind, count};
 use tribunal_checker::advice::Message;
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
@@ -75,10 +75,10 @@ impl Bound {
     }
 
     /// The answer that replaces a verdict, if only the forgotten lines could confirm it.
-    pub(super) fn objection(&self, follower: &mut Follower<'_>, outcome: &Outcome) -> Option<Answer> {
-        let (is_violated, known) = match outcome.answer {
-            Answer::Consistent(_) => (false, &self.against_pass),
-            Answer::Violated(_) => (true, &self.against_violation),
+    pub(super) fn objection(&self, follower: &mut Follower<'_>, result: &CheckResult) -> Option<CheckStatus> {
+        let (is_violated, known) = match result.status {
+            CheckStatus::Consistent(_) => (false, &self.against_pass),
+            CheckStatus::Violated(_) => (true, &self.against_violation),
             _ => return None,
         };
         let (doubt, remedy) = if follower.has_other_order(is_violated) {
@@ -91,10 +91,10 @@ impl Bound {
         let progress = format!(
             "{} up to line {}, but that may depend on {doubt}, and the earlier lines are no longer kept; {remedy}, \
              or run check on the whole file",
-            outcome.answer.kind().word(),
+            result.status.kind().word(),
             follower.line_number(),
         );
-        Some(Answer::Unknown { reason: Stop::Forgotten.reason(), progress })
+        Some(CheckStatus::Unknown { reason: Stop::Forgotten.reason(), progress })
     }
 }
 
@@ -104,10 +104,11 @@ impl Bound {
 /// The answer that replaces the pass, where `check` would give an error if that reading were violated.
 pub(super) fn absent_results(
     follower: &Follower<'_>,
-    outcome: &Outcome,
+    result: &CheckResult,
     reader: &Reader,
-) -> Result<Option<Note>, Answer> {
-    let Some(absent) = follower.absent_results().filter(|_| outcome.answer.kind() == Kind::Consistent) else {
+) -> Result<Option<Note>, CheckStatus> {
+    let Some(absent) = follower.absent_results().filter(|_| result.status.kind() == VerdictKind::Consistent)
+    else {
         return Ok(None);
     };
 
@@ -116,11 +117,11 @@ pub(super) fn absent_results(
          nothing was there, and the earlier lines are no longer kept",
         count(absent.reads, "read"),
         absent.first_line,
-        outcome.model,
+        result.model,
     );
     let message = Message::new(message).with(AbsentCount::entries());
     if reader.is_strict || !absent.has_standard_names {
-        return Err(Answer::Unknown { reason: Stop::Forgotten.reason(), progress: message.to_string() });
+        return Err(CheckStatus::Unknown { reason: Stop::Forgotten.reason(), progress: message.to_string() });
     }
     Ok(Some(Note::warn(WarningKind::Assumption, message)))
 }

@@ -1,13 +1,13 @@
 //! What the online checker has found. It reads each line by itself, so its verdict counts only if `check` reads the lines alike.
 
-use crate::report::{Answer, Outcome};
+use crate::report::{CheckResult, CheckStatus};
 use std::time::Duration;
 use tribunal_checker::certificate::Witness;
 use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::history::{History, HistoryBuilder, OpId, Value};
 use tribunal_checker::limits::{Allowance, Limits};
 use tribunal_checker::spec::infer;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::Reread;
 use tribunal_pipeline::read::Reader;
 use tribunal_pipeline::{Guard, Supervisor, Task};
@@ -17,7 +17,7 @@ const LOOKS: i64 = 2_000;
 
 /// A pass or a violation.
 pub(super) struct Claim {
-    pub(super) outcome: Outcome,
+    pub(super) result: CheckResult,
     /// It is about this many lines, which were read as `stream`.
     pub(super) lines: usize,
     pub(super) stream: HistoryBuilder,
@@ -26,7 +26,7 @@ pub(super) struct Claim {
 /// Lets the pipeline find a known verdict again, for its notes and evidence, but spares it a long search.
 pub(super) struct Forewarned<'a> {
     pub(super) supervisor: &'a dyn Supervisor,
-    pub(super) known: &'a Outcome,
+    pub(super) known: &'a CheckResult,
 }
 
 impl Supervisor for Forewarned<'_> {
@@ -37,8 +37,8 @@ impl Supervisor for Forewarned<'_> {
     fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
         let mut judgement = allowance(task.history).during(|| self.supervisor.decide(task))?;
 
-        if let (Verdict::Unknown(_), Answer::Consistent(_)) = (&judgement.verdict, &self.known.answer) {
-            judgement.verdict = Verdict::Consistent(Witness::Omitted);
+        if let (Decision::Unknown(_), CheckStatus::Consistent(_)) = (&judgement.verdict, &self.known.status) {
+            judgement.verdict = Decision::Consistent(Witness::Omitted);
         }
         Ok(judgement)
     }
@@ -81,8 +81,8 @@ fn is_same_operation(a: &History, b: &History, op: OpId) -> bool {
 fn frame(history: &History, op: OpId) -> impl PartialEq + use<> {
     let steps = Vec::from_iter(history.micros(op).map(|micro| micro.function));
     let times = (history.start(op), history.end(op), history.until(op));
-    let result = (history.outcome(op), history.answer(op));
-    (history.function(op), history.shared(op), history.level(op), steps, times, result)
+    let outcome = (history.outcome(op), history.answer(op));
+    (history.function(op), history.shared(op), history.level(op), steps, times, outcome)
 }
 
 /// The names and values of an operation, and the initial values of its keys.

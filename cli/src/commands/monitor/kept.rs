@@ -7,7 +7,7 @@
 use super::bound::KEPT;
 use super::claim::{Claim, Forewarned, allowance, is_read_alike, only_history};
 use crate::commands::check::Judge;
-use crate::report::{Answer, Kind, Note, Outcome, Size, count};
+use crate::report::{CheckResult, CheckStatus, Note, Size, VerdictKind, count};
 use crate::watchdog::StopHandle;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ use tribunal_checker::engine::{self, Options};
 use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::FormatError;
 use tribunal_formats::{ErrorKind, ReadOptions, Reread, Transcript};
 use tribunal_pipeline::{HistoryReport, Supervisor, unreadable};
@@ -51,7 +51,7 @@ pub(super) struct Kept<'a> {
     /// The result, if the lines turn out to be no events.
     pub(super) refusal: Option<FormatError>,
     /// The error of the last check, which later lines may settle.
-    error: Option<Answer>,
+    error: Option<CheckStatus>,
     is_error_told: bool,
     options: Options,
     handle: Arc<StopHandle>,
@@ -119,12 +119,12 @@ impl<'a> Kept<'a> {
     pub(super) fn stopped(&self, stop: Stop) -> Vec<HistoryReport> {
         let stop = self.handle.stopped().filter(|_| stop == Stop::Interrupted).unwrap_or(stop);
         let progress = format!("no violation in the first {}", count(self.size.operations, "operation"));
-        self.report_of(self.error.clone().unwrap_or(Answer::Unknown { reason: stop.reason(), progress }))
+        self.report_of(self.error.clone().unwrap_or(CheckStatus::Unknown { reason: stop.reason(), progress }))
     }
 
     /// Describes the error that waits for the end, but only the first time that there is one.
     pub(super) fn new_doubt(&mut self) -> Option<String> {
-        let Some(Answer::Error { message, line, .. }) = &self.error else { return None };
+        let Some(CheckStatus::Error { message, line, .. }) = &self.error else { return None };
         let place = if *line > 0 { format!("{}:{line}", self.name) } else { self.name.clone() };
         let is_new = !std::mem::replace(&mut self.is_error_told, true);
         is_new.then(|| format!("{place}: an error, unless later lines settle it: {message}"))
@@ -142,15 +142,15 @@ impl<'a> Kept<'a> {
         let is_proved = known.is_some() || is_proved_in_time;
         if !is_proved && format_error(&read).is_none() {
             match self.probe(&read, transcript.count()) {
-                Ok(Kind::Violated | Kind::Error) => {}
+                Ok(VerdictKind::Violated | VerdictKind::Error) => {}
                 Ok(_) => return None,
                 Err(stop) => return Some(self.stopped(stop)),
             }
         }
 
         let mut reports = self.reports(transcript, &read, known.as_ref());
-        if let Some(error) = find(&mut reports, Kind::Error) {
-            self.error = Some(error.answer.clone());
+        if let Some(error) = find(&mut reports, VerdictKind::Error) {
+            self.error = Some(error.status.clone());
             if read.is_unfinished {
                 return None;
             }
@@ -161,7 +161,9 @@ impl<'a> Kept<'a> {
 
         let is_timed = reports.iter().flat_map(|report| &report.history).any(History::has_clock);
         let may_be_reordered = is_timed && self.setting.options.order.is_none();
-        find(&mut reports, Kind::Violated)?.notes.extend(may_be_reordered.then(|| Note::info(AS_THEY_CAME)));
+        find(&mut reports, VerdictKind::Violated)?
+            .notes
+            .extend(may_be_reordered.then(|| Note::info(AS_THEY_CAME)));
         Some(reports)
     }
 
@@ -175,11 +177,11 @@ impl<'a> Kept<'a> {
     }
 
     /// The online checker's result and the number of its lines, if `check` reads these alike. `read` has all lines.
-    fn known(&mut self, transcript: &Transcript, read: &Reread) -> Option<(Outcome, usize)> {
-        let Claim { outcome, lines, stream } = self.claim.take()?;
+    fn known(&mut self, transcript: &Transcript, read: &Reread) -> Option<(CheckResult, usize)> {
+        let Claim { result, lines, stream } = self.claim.take()?;
         let prefix = (lines < transcript.count()).then(|| self.setting.read(transcript, lines));
         let history = only_history(prefix.as_ref().unwrap_or(read), &self.setting.judge.pipeline.reader)?;
-        is_read_alike(stream, &history).then_some((outcome, lines))
+        is_read_alike(stream, &history).then_some((result, lines))
     }
 
     /// What `check` says of all lines, and which of them proves a violation.
@@ -187,7 +189,7 @@ impl<'a> Kept<'a> {
         &mut self,
         transcript: &Transcript,
         read: &Reread,
-        known: Option<&(Outcome, usize)>,
+        known: Option<&(CheckResult, usize)>,
     ) -> Vec<HistoryReport> {
         let intact = self.violated_before_damage(transcript, read, known.map(|known| &known.0));
         let (read, count) =
@@ -199,12 +201,12 @@ impl<'a> Kept<'a> {
         };
 
         let suspect = reports.iter().find_map(last_refuted_line);
-        if let Some(violated) = find(&mut reports, Kind::Violated).filter(|_| known.is_none()) {
+        if let Some(violated) = find(&mut reports, VerdictKind::Violated).filter(|_| known.is_none()) {
             let line = self.bisect(transcript, read, count, suspect);
             violated.notes.extend(line.map(|line| Note::info(format!("line {line} proves it"))));
         }
-        for outcome in reports.iter_mut().flat_map(|report| &mut report.outcomes) {
-            outcome.elapsed = self.begin.elapsed();
+        for result in reports.iter_mut().flat_map(|report| &mut report.results) {
+            result.elapsed = self.begin.elapsed();
         }
         reports
     }
@@ -215,14 +217,14 @@ impl<'a> Kept<'a> {
         &mut self,
         transcript: &Transcript,
         read: &Reread,
-        known: Option<&Outcome>,
+        known: Option<&CheckResult>,
     ) -> Option<(Reread, usize)> {
         let damaged = format_error(read).filter(|error| is_malformed(error))?.line;
         let count = (0..transcript.count()).find(|count| transcript.line_number(count + 1) == damaged)?;
         let intact = self.setting.read(transcript, count);
 
-        let verdict = known.map_or_else(|| self.probe(&intact, count), |known| Ok(known.answer.kind()));
-        (verdict == Ok(Kind::Violated)).then_some((intact, count))
+        let verdict = known.map_or_else(|| self.probe(&intact, count), |known| Ok(known.status.kind()));
+        (verdict == Ok(VerdictKind::Violated)).then_some((intact, count))
     }
 
     /// The reports where the verdict on the first `lines` lines is `known`.
@@ -230,7 +232,7 @@ impl<'a> Kept<'a> {
         &self,
         transcript: &Transcript,
         read: &Reread,
-        known: &Outcome,
+        known: &CheckResult,
         lines: usize,
     ) -> Vec<HistoryReport> {
         let supervisor = &self.setting.judge.supervisor(&self.name, None);
@@ -244,14 +246,14 @@ impl<'a> Kept<'a> {
         if let Some(unknown) = at_limit(&mut reports) {
             let notes = [&unknown.notes[..], &known.notes].concat();
             return vec![
-                self.setting.judge.pipeline.conclude(vec![Outcome { notes, ..known.clone() }], None),
+                self.setting.judge.pipeline.conclude(vec![CheckResult { notes, ..known.clone() }], None),
             ];
         }
 
-        if let Some(outcome) = find(&mut reports, known.answer.kind()) {
-            outcome.method = known.method;
+        if let Some(result) = find(&mut reports, known.status.kind()) {
+            result.method = known.method;
             // The pipeline has found the warnings itself.
-            outcome.notes.extend(known.notes.iter().filter(|note| !note.is_warning()).cloned());
+            result.notes.extend(known.notes.iter().filter(|note| !note.is_warning()).cloned());
         }
         reports
     }
@@ -285,8 +287,8 @@ impl<'a> Kept<'a> {
         while violated > fine + 1 {
             let middle = next_probe(fine, violated, guess);
             match self.probe(&self.setting.read(transcript, middle), middle) {
-                Ok(Kind::Violated) => violated = middle,
-                Ok(Kind::Unknown) | Err(_) => break,
+                Ok(VerdictKind::Violated) => violated = middle,
+                Ok(VerdictKind::Unknown) | Err(_) => break,
                 Ok(_) => fine = middle,
             }
         }
@@ -294,9 +296,9 @@ impl<'a> Kept<'a> {
     }
 
     /// The bare verdict on the first `lines` lines, if it says something about longer histories.
-    fn probe(&mut self, read: &Reread, lines: usize) -> Result<Kind, Stop> {
+    fn probe(&mut self, read: &Reread, lines: usize) -> Result<VerdictKind, Stop> {
         self.meter.check()?;
-        let Some(history) = self.monotone(read) else { return Ok(Kind::Inapplicable) };
+        let Some(history) = self.monotone(read) else { return Ok(VerdictKind::Inapplicable) };
 
         self.options.limits.timeout = self.meter.left();
         let model = self.setting.model.on(&history);
@@ -306,14 +308,14 @@ impl<'a> Kept<'a> {
         let judgement = allowance
             .during(|| engine::check(&history, model, engine::Request::new(&self.options, Purpose::VERDICT)));
         match judgement.map(|judgement| judgement.verdict) {
-            Ok(Verdict::Consistent(_)) => {
+            Ok(Decision::Consistent(_)) => {
                 (self.fine, self.size) = (lines, Size::of(&history));
-                Ok(Kind::Consistent)
+                Ok(VerdictKind::Consistent)
             }
-            Ok(Verdict::Violated(_)) => Ok(Kind::Violated),
-            Ok(Verdict::Unknown(_)) if allowance.is_exceeded() => Ok(Kind::Unknown),
-            Ok(Verdict::Unknown(unknown)) => Err(unknown.reason),
-            Err(_) => Ok(Kind::Error),
+            Ok(Decision::Violated(_)) => Ok(VerdictKind::Violated),
+            Ok(Decision::Unknown(_)) if allowance.is_exceeded() => Ok(VerdictKind::Unknown),
+            Ok(Decision::Unknown(unknown)) => Err(unknown.reason),
+            Err(_) => Ok(VerdictKind::Error),
         }
     }
 
@@ -324,12 +326,14 @@ impl<'a> Kept<'a> {
             .then_some(history)
     }
 
-    fn report_of(&self, answer: Answer) -> Vec<HistoryReport> {
+    fn report_of(&self, status: CheckStatus) -> Vec<HistoryReport> {
         let pipeline = &self.setting.judge.pipeline;
-        let outcome = Outcome::new(&self.name, self.setting.model, pipeline.reader.spec(), answer);
+        let result = CheckResult::new(&self.name, self.setting.model, pipeline.reader.spec(), status);
         vec![
-            pipeline
-                .conclude(vec![Outcome { size: self.size, elapsed: self.begin.elapsed(), ..outcome }], None),
+            pipeline.conclude(
+                vec![CheckResult { size: self.size, elapsed: self.begin.elapsed(), ..result }],
+                None,
+            ),
         ]
     }
 }
@@ -349,7 +353,7 @@ fn next_probe(fine: usize, violated: usize, guess: Option<usize>) -> usize {
 /// events.
 fn last_refuted_line(report: &HistoryReport) -> Option<u64> {
     let history = report.history.as_ref().filter(|history| history.is_timed())?;
-    let Answer::Violated(refutation) = &report.outcomes.first()?.answer else { return None };
+    let CheckStatus::Violated(refutation) = &report.results.first()?.status else { return None };
 
     let named =
         refutation.named().into_iter().filter(|&op| op.index() < history.len() && history.end(op) != NEVER);
@@ -357,13 +361,13 @@ fn last_refuted_line(report: &HistoryReport) -> Option<u64> {
 }
 
 /// The first result of a kind.
-pub(super) fn find(reports: &mut [HistoryReport], kind: Kind) -> Option<&mut Outcome> {
-    reports.iter_mut().flat_map(|report| &mut report.outcomes).find(|outcome| outcome.answer.kind() == kind)
+pub(super) fn find(reports: &mut [HistoryReport], kind: VerdictKind) -> Option<&mut CheckResult> {
+    reports.iter_mut().flat_map(|report| &mut report.results).find(|result| result.status.kind() == kind)
 }
 
 /// The first result that a limit has left unknown.
-fn at_limit(reports: &mut [HistoryReport]) -> Option<&mut Outcome> {
-    find(reports, Kind::Unknown).filter(|outcome| !outcome.answer.is_bug())
+fn at_limit(reports: &mut [HistoryReport]) -> Option<&mut CheckResult> {
+    find(reports, VerdictKind::Unknown).filter(|result| !result.status.is_bug())
 }
 
 /// Whether an error is in the text itself, whatever its words mean.

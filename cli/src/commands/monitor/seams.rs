@@ -5,7 +5,7 @@
 //! A truncation without a copy is usually the start of a new run, so a pass next to it only gets a warning.
 
 use super::tail::Gap;
-use crate::report::{Answer, Kind, Note, Outcome, ProblemKind, WarningKind};
+use crate::report::{CheckResult, CheckStatus, Note, ProblemKind, VerdictKind, WarningKind};
 use tribunal_pipeline::{HistoryReport, Pipeline};
 
 /// The reason of the unknown verdict.
@@ -72,15 +72,15 @@ impl Seams {
     }
 
     fn qualify_report(&self, mut report: HistoryReport, pipeline: &Pipeline) -> HistoryReport {
-        for outcome in &mut report.outcomes {
+        for result in &mut report.results {
             match (&self.gap, &self.cut) {
                 (None, None) => {}
-                (None, Some(cut)) if outcome.answer.kind() == Kind::Consistent => {
-                    outcome.notes.push(Note::warn(WarningKind::UnusedInput, cut.clone()));
+                (None, Some(cut)) if result.status.kind() == VerdictKind::Consistent => {
+                    result.notes.push(Note::warn(WarningKind::UnusedInput, cut.clone()));
                 }
-                (Some(gap), _) | (None, Some(gap)) => withdraw_verdict(outcome, gap),
+                (Some(gap), _) | (None, Some(gap)) => withdraw_verdict(result, gap),
             }
-            outcome.notes.extend(self.rotation_note());
+            result.notes.extend(self.rotation_note());
         }
         if self.gap.is_none() && self.cut.is_none() {
             return report;
@@ -88,11 +88,11 @@ impl Seams {
 
         // The user's requirements apply to the new result. The pipeline finds an unexpected pass again.
         let mut problems = Vec::new();
-        for outcome in &mut report.outcomes {
-            problems.append(&mut outcome.problems);
+        for result in &mut report.results {
+            problems.append(&mut result.problems);
         }
         problems.retain(|problem| problem.kind != ProblemKind::UnexpectedPass);
-        pipeline.conclude_with(report.outcomes, report.history, problems)
+        pipeline.conclude_with(report.results, report.history, problems)
     }
 
     fn rotation_note(&self) -> Option<Note> {
@@ -105,26 +105,26 @@ impl Seams {
     }
 }
 
-fn withdraw_verdict(outcome: &mut Outcome, gap: &str) {
-    let found = match &outcome.answer {
-        Answer::Consistent(_) => "show no violation".to_owned(),
-        Answer::Violated(_) => "show a violation".to_owned(),
-        Answer::Error { message, line, .. } => format!("have an error in line {line}: {message}"),
-        Answer::Unknown { .. } | Answer::Inapplicable { .. } => {
-            outcome.notes.push(Note::info(gap));
+fn withdraw_verdict(result: &mut CheckResult, gap: &str) {
+    let found = match &result.status {
+        CheckStatus::Consistent(_) => "show no violation".to_owned(),
+        CheckStatus::Violated(_) => "show a violation".to_owned(),
+        CheckStatus::Error { message, line, .. } => format!("have an error in line {line}: {message}"),
+        CheckStatus::Unknown { .. } | CheckStatus::Inapplicable { .. } => {
+            result.notes.push(Note::info(gap));
             return;
         }
     };
 
-    let answer =
-        Answer::Unknown { reason: GAP, progress: format!("{gap}; the lines that were read {found}") };
-    let mut unknown = Outcome::new(&outcome.history, outcome.model, outcome.spec, answer);
-    unknown.size = outcome.size;
-    unknown.elapsed = outcome.elapsed;
-    unknown.problems = std::mem::take(&mut outcome.problems);
-    if outcome.answer.kind() == Kind::Violated {
+    let status =
+        CheckStatus::Unknown { reason: GAP, progress: format!("{gap}; the lines that were read {found}") };
+    let mut unknown = CheckResult::new(&result.history, result.model, result.spec, status);
+    unknown.size = result.size;
+    unknown.elapsed = result.elapsed;
+    unknown.problems = std::mem::take(&mut result.problems);
+    if result.status.kind() == VerdictKind::Violated {
         // They say where to look.
-        unknown.notes = std::mem::take(&mut outcome.notes);
+        unknown.notes = std::mem::take(&mut result.notes);
     }
-    *outcome = unknown;
+    *result = unknown;
 }

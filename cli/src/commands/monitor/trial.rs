@@ -3,13 +3,13 @@
 use super::MonitorArgs;
 use crate::Failure;
 use crate::commands::check::Judge;
-use crate::report::{Answer, Kind, Note, Outcome, Size};
+use crate::report::{CheckResult, CheckStatus, Note, Size, VerdictKind};
 use crate::watchdog::StopHandle;
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tribunal_checker::certificate::{Refutation, Witness};
-use tribunal_checker::engine::stream::{Online, OnlineError, Standing, Unexplained, Violation};
+use tribunal_checker::engine::stream::{Online, OnlineError, StreamStatus, Unexplained, Violation};
 use tribunal_checker::engine::{CheckError, Options};
 use tribunal_checker::history::{History, HistoryBuilder, OpId};
 use tribunal_checker::limits::Stop;
@@ -27,7 +27,7 @@ pub(super) struct Trial {
     /// Events and their lines, in runs: (event, line) wherever the line does not grow by one with the event.
     lines: VecDeque<(u64, u64)>,
     events: u64,
-    answer: Option<Result<Standing, OnlineError>>,
+    status: Option<Result<StreamStatus, OnlineError>>,
     /// The line at which an error was found.
     line: u64,
     /// Whether the warning about a possible violation was printed.
@@ -57,7 +57,7 @@ impl Trial {
             timeout: options.limits.timeout,
             lines,
             events: 0,
-            answer: None,
+            status: None,
             line: 0,
             told: false,
             coverage: StreamCoverage::default(),
@@ -93,17 +93,17 @@ impl Trial {
     }
 
     /// Adds what the pipeline would have added to a result, if it had the lines.
-    pub(super) fn add_notes(&self, stream: &HistoryBuilder, outcome: &mut Outcome) {
+    pub(super) fn add_notes(&self, stream: &HistoryBuilder, result: &mut CheckResult) {
         let mut facts = self.facts.clone();
         facts.take_all(&stream.events()[self.reviewed..]);
         for warning in facts.warnings() {
-            if !outcome.notes.contains(&warning) {
-                outcome.notes.push(warning);
+            if !result.notes.contains(&warning) {
+                result.notes.push(warning);
             }
         }
 
-        if outcome.answer.kind() == Kind::Consistent {
-            outcome.notes.extend(StreamCoverage::omissions(self.model));
+        if result.status.kind() == VerdictKind::Consistent {
+            result.notes.extend(StreamCoverage::omissions(self.model));
         }
     }
 
@@ -121,8 +121,8 @@ impl Trial {
 
     /// Nothing more will come.
     pub(super) fn finish(&mut self, stream: &mut HistoryBuilder) {
-        if self.answer.is_none() {
-            self.answer = Some(self.online.finish(stream));
+        if self.status.is_none() {
+            self.status = Some(self.online.finish(stream));
         }
     }
 
@@ -140,7 +140,7 @@ impl Trial {
 
     /// Whether there is a result.
     pub(super) fn is_decided(&self) -> bool {
-        self.answer.is_some()
+        self.status.is_some()
     }
 
     /// Whether the time is up, or the watchdog has ended the work. Otherwise `check` may succeed where the online checker gave up.
@@ -148,31 +148,31 @@ impl Trial {
         self.handle.stopped().is_some() || self.timeout.is_some_and(|timeout| self.begin.elapsed() >= timeout)
     }
 
-    fn hear(&mut self, said: Result<Standing, OnlineError>) {
-        if !matches!(said, Ok(Standing::Fine)) {
-            self.answer = Some(said);
+    fn hear(&mut self, said: Result<StreamStatus, OnlineError>) {
+        if !matches!(said, Ok(StreamStatus::Fine)) {
+            self.status = Some(said);
         }
     }
 
     /// The result of a history that was ended by a signal.
-    pub(super) fn interrupted(self, stream: &mut HistoryBuilder) -> Outcome {
+    pub(super) fn interrupted(self, stream: &mut HistoryBuilder) -> CheckResult {
         self.unknown(stream, Stop::Interrupted)
     }
 
     /// The result, without evidence.
-    pub(super) fn result(&self, stream: &mut HistoryBuilder) -> Outcome {
-        match self.answer.as_ref().unwrap_or(&Ok(Standing::Fine)) {
-            Ok(Standing::Fine) => {
-                let mut outcome = self.outcome(stream);
-                outcome.notes.extend(Unpaired::of(self.model).map(|unpaired| Note::info(unpaired.advice())));
-                self.coverage.qualify(&mut outcome, stream);
-                outcome
+    pub(super) fn result(&self, stream: &mut HistoryBuilder) -> CheckResult {
+        match self.status.as_ref().unwrap_or(&Ok(StreamStatus::Fine)) {
+            Ok(StreamStatus::Fine) => {
+                let mut result = self.undecided(stream);
+                result.notes.extend(Unpaired::of(self.model).map(|unpaired| Note::info(unpaired.advice())));
+                self.coverage.qualify(&mut result, stream);
+                result
             }
-            &Ok(Standing::Unknown(stop)) => {
+            &Ok(StreamStatus::Unknown(stop)) => {
                 let stop = self.handle.stopped().filter(|_| stop == Stop::Interrupted).unwrap_or(stop);
                 self.unknown(stream, stop)
             }
-            Ok(Standing::Violated(violation)) => self.violated(stream, violation),
+            Ok(StreamStatus::Violated(violation)) => self.violated(stream, violation),
             Err(error) => {
                 let message = match error {
                     OnlineError::Check(CheckError::Spec(error)) if error.line() == self.line => {
@@ -180,55 +180,55 @@ impl Trial {
                     }
                     _ => error.to_string().into(),
                 };
-                let answer = Answer::Error { message, line: self.line, column: 0 };
-                Outcome { answer, ..self.outcome(stream) }
+                let status = CheckStatus::Error { message, line: self.line, column: 0 };
+                CheckResult { status, ..self.undecided(stream) }
             }
         }
     }
 
-    fn violated(&self, stream: &HistoryBuilder, violation: &Violation) -> Outcome {
-        let none = Answer::Violated(Refutation::Core {
+    fn violated(&self, stream: &HistoryBuilder, violation: &Violation) -> CheckResult {
+        let none = CheckStatus::Violated(Refutation::Core {
             operations: Vec::new(),
             pending: Vec::new(),
             stuck: None,
             longest: Vec::new(),
             exhausted: true,
         });
-        let mut outcome = Outcome { answer: none, ..self.outcome(stream) };
-        outcome.notes.push(Note::info(format!("line {} proves it", self.line_of(violation.event))));
-        outcome
+        let mut result = CheckResult { status: none, ..self.undecided(stream) };
+        result.notes.push(Note::info(format!("line {} proves it", self.line_of(violation.event))));
+        result
     }
 
     /// Adds the evidence to a violation whose operations are still stored, and returns their history. The
     /// violation becomes `unknown` if their check contradicts it.
-    pub(super) fn add_evidence(&self, judge: &Judge, outcome: &mut Outcome) -> Option<History> {
-        let Some(Ok(Standing::Violated(Violation { prefix: Some(history), .. }))) = &self.answer else {
+    pub(super) fn add_evidence(&self, judge: &Judge, result: &mut CheckResult) -> Option<History> {
+        let Some(Ok(StreamStatus::Violated(Violation { prefix: Some(history), .. }))) = &self.status else {
             return None;
         };
         let (name, supervisor) = (&self.name, &judge.supervisor(&self.name, None));
         let mut checked = judge.pipeline.check(Case { name, history, notes: &[], supervisor }, self.model);
-        match checked.answer.kind() {
-            Kind::Violated => checked.notes.append(&mut outcome.notes),
-            Kind::Consistent => {
+        match checked.status.kind() {
+            VerdictKind::Violated => checked.notes.append(&mut result.notes),
+            VerdictKind::Consistent => {
                 let bug = contradicted("`check` finds its operations consistent");
-                checked = Outcome { answer: bug.into(), notes: Vec::new(), ..outcome.clone() };
+                checked = CheckResult { status: bug.into(), notes: Vec::new(), ..result.clone() };
             }
-            _ if checked.answer.is_bug() => {}
+            _ if checked.status.is_bug() => {}
             // A limit: the violation stands, without evidence.
             _ => return None,
         }
 
-        *outcome = Outcome {
-            size: outcome.size,
-            reads: outcome.reads,
-            elapsed: outcome.elapsed,
-            method: outcome.method,
+        *result = CheckResult {
+            size: result.size,
+            reads: result.reads,
+            elapsed: result.elapsed,
+            method: result.method,
             ..checked
         };
         Some(History::clone(history))
     }
 
-    fn unknown(&self, stream: &mut HistoryBuilder, stop: Stop) -> Outcome {
+    fn unknown(&self, stream: &mut HistoryBuilder, stop: Stop) -> CheckResult {
         let operations = self.online.operations(stream);
         let mut progress = match (self.online.doubt(), self.online.unexplained()) {
             (Some(doubt), _) => format!(
@@ -260,13 +260,16 @@ impl Trial {
             1 => progress.push_str(", and 1 waits for the write of a value that was read"),
             many => progress.push_str(&format!(", and {many} wait for the write of a value that was read")),
         }
-        Outcome { answer: Answer::Unknown { reason: stop.reason(), progress }, ..self.outcome(stream) }
+        CheckResult {
+            status: CheckStatus::Unknown { reason: stop.reason(), progress },
+            ..self.undecided(stream)
+        }
     }
 
     /// A result without an answer.
-    fn outcome(&self, stream: &HistoryBuilder) -> Outcome {
-        let answer = Answer::Consistent(Witness::Omitted);
-        Outcome {
+    fn undecided(&self, stream: &HistoryBuilder) -> CheckResult {
+        let status = CheckStatus::Consistent(Witness::Omitted);
+        CheckResult {
             size: Size {
                 operations: usize::try_from(self.online.operations(stream)).unwrap_or(usize::MAX),
                 processes: stream.process_count(),
@@ -275,7 +278,7 @@ impl Trial {
             reads: Some(self.coverage.reads),
             method: Some(self.online.method()),
             elapsed: self.begin.elapsed(),
-            ..Outcome::new(&self.name, self.model, self.online.spec(), answer)
+            ..CheckResult::new(&self.name, self.model, self.online.spec(), status)
         }
     }
 

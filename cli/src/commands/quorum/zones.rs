@@ -6,7 +6,7 @@ use crate::report::Exit;
 use std::collections::{BTreeMap, HashMap};
 use tribunal_formats::quorum_config::Value;
 use tribunal_pipeline::quorum::{Request, evaluate};
-use tribunal_report::quorum::Outcome;
+use tribunal_report::quorum::QuorumResult;
 
 /// Warns of such zones.
 ///
@@ -14,17 +14,17 @@ use tribunal_report::quorum::Outcome;
 /// If the configuration passes only while they count as several.
 pub(super) fn compare_spellings(
     config: &Value,
-    outcome: &Outcome,
+    result: &QuorumResult,
     request: Request,
     console: &mut Console<'_>,
 ) -> Result<(), Failure> {
-    let variants = variants(outcome);
+    let variants = variants(result);
     for (variant, first) in &variants {
         console.warn(&format!(
             "{first:?} and {variant:?} count as two zones; if they are one, spell them alike"
         ));
     }
-    if variants.is_empty() || outcome.exit() != Exit::Good {
+    if variants.is_empty() || result.exit() != Exit::Good {
         return Ok(());
     }
 
@@ -39,9 +39,9 @@ pub(super) fn compare_spellings(
 }
 
 /// Each further spelling of a zone, with the first.
-fn variants(outcome: &Outcome) -> BTreeMap<&str, &str> {
+fn variants(result: &QuorumResult) -> BTreeMap<&str, &str> {
     let (mut firsts, mut variants) = (HashMap::new(), BTreeMap::new());
-    for zone in outcome.system.replicas().iter().filter_map(|replica| replica.zone.as_deref()) {
+    for zone in result.system.replicas().iter().filter_map(|replica| replica.zone.as_deref()) {
         let letters: String =
             zone.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect();
         let first = *firsts.entry(letters).or_insert(zone);

@@ -4,7 +4,7 @@ use super::RunArgs;
 use crate::Failure;
 use crate::commands::check::{ResultArgs, report_without_history};
 use crate::console::Console;
-use crate::report::{Answer, Exit, NOTHING, Problem, ProblemKind};
+use crate::report::{CheckStatus, Exit, NOTHING, Problem, ProblemKind};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -116,18 +116,18 @@ impl Fallback {
         console: &mut Console<'_>,
     ) -> Result<Exit, Failure> {
         console.warn(message);
-        let answer = Answer::Inapplicable { reason: NOTHING, message: message.into() };
-        self.report(&answer, ending(None, was_interrupted).collect(), console)
+        let status = CheckStatus::Inapplicable { reason: NOTHING, message: message.into() };
+        self.report(&status, ending(None, was_interrupted).collect(), console)
     }
 
     fn report(
         &self,
-        answer: &Answer,
+        status: &CheckStatus,
         run_problems: Vec<Problem>,
         console: &mut Console<'_>,
     ) -> Result<Exit, Failure> {
         let pipeline = Pipeline { run_problems, ..Pipeline::new(Question::of_models(&self.models)) };
-        let report = pipeline.without_history(&self.history.to_string_lossy(), answer);
+        let report = pipeline.without_history(&self.history.to_string_lossy(), status);
         report_without_history(&report, &self.results, console)?;
         Ok(report.tally.exit(false))
     }

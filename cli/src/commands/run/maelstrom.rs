@@ -17,7 +17,7 @@ use args::{Action, TestArgs};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tribunal_maelstrom::{Event, Logging, Settings, Store};
-use verdict::Verdict;
+use verdict::TestResult;
 
 /// Runs `maelstrom`.
 pub(in crate::commands) fn run(args: &MaelstromArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
@@ -70,7 +70,7 @@ fn test(
         interrupt.store(false, Ordering::Relaxed);
     }
     let watchdog = Watchdog::start(args.limits.memory, Arc::clone(interrupt), LATE);
-    let verdict = Verdict::of(args, settings, &store, summary, watchdog);
+    let verdict = TestResult::of(args, settings, &store, summary, watchdog);
     if verdict.has_history() {
         super::conclusion::record(&verdict.problems(), &store.history(), console);
     }

@@ -13,7 +13,7 @@ use crate::Failure;
 use crate::args::UnknownArg;
 use crate::commands::check::{TrialArgs, report_series};
 use crate::console::Console;
-use crate::report::{Answer, Exit, Note, WarningKind, count};
+use crate::report::{CheckStatus, Exit, Note, WarningKind, count};
 use findings::{Examples, failed_replays};
 use indicatif::HumanCount;
 use serde_json::{Value, json};
@@ -24,12 +24,12 @@ use tribunal_explain::text::shell_word;
 use tribunal_pipeline::{Pipeline, Question};
 use tribunal_runner::About;
 use tribunal_runner::run::{Status, Summary};
-use tribunal_scenarios::{Known, Report, Script, Settings, Tally};
+use tribunal_scenarios::{Known, ScenarioReport, Script, Settings, Tally};
 use verdicts::Verdicts;
 
 /// What the scenarios of a run gave.
 struct Ran {
-    report: Report,
+    report: ScenarioReport,
     verdicts: Verdicts,
     /// The field `run` of the history's header.
     header: Value,
@@ -185,7 +185,13 @@ fn show(display: &mut Display, tally: &Tally, settings: &Settings) {
     });
 }
 
-fn summarize(report: &Report, store: &str, settings: &Settings, is_replay: bool, console: &mut Console<'_>) {
+fn summarize(
+    report: &ScenarioReport,
+    store: &str,
+    settings: &Settings,
+    is_replay: bool,
+    console: &mut Console<'_>,
+) {
     let Tally { scenarios, failed, incomplete, waits, counts, elapsed, .. } = report.tally;
     if scenarios == 0 {
         return;
@@ -225,7 +231,7 @@ fn summarize(report: &Report, store: &str, settings: &Settings, is_replay: bool,
 }
 
 /// Why a pass would prove too little.
-fn doubts(report: &Report, settings: &Settings, script: Option<&Script>) -> Vec<String> {
+fn doubts(report: &ScenarioReport, settings: &Settings, script: Option<&Script>) -> Vec<String> {
     let Tally { scenarios, incomplete, counts, .. } = report.tally;
     // A model allows for an unknown outcome, but an expectation then goes unchecked.
     let may_be_incomplete = if script.is_some_and(Script::has_expectations) { 0 } else { scenarios / 2 };
@@ -259,12 +265,12 @@ fn conclude(
     summary: &Summary,
     console: &mut Console<'_>,
 ) -> Result<Exit, Failure> {
-    let mut whole = verdicts.outcomes(&path.to_string_lossy(), report.tally.unchecked);
+    let mut whole = verdicts.results(&path.to_string_lossy(), report.tally.unchecked);
     let are_known = report.findings.iter().all(|finding| finding.known.is_some());
-    for outcome in &mut whole {
-        outcome.notes.push(Note::info(format!("tested: {}", store(header))));
-        if are_known && verdicts::is_violated(&outcome.answer) {
-            outcome.known = report.findings.first().and_then(findings::excuse);
+    for result in &mut whole {
+        result.notes.push(Note::info(format!("tested: {}", store(header))));
+        if are_known && verdicts::is_violated(&result.status) {
+            result.known = report.findings.first().and_then(findings::excuse);
         }
     }
 
@@ -310,13 +316,13 @@ fn conclude(
     whole.tally.any_operation |= has_replayed;
     if let Some(unknown) = script.and_then(Script::unknown_meaning).filter(|_| !whole.tally.fails) {
         whole.tally.any_operation = true;
-        whole.outcomes[0].answer =
-            Answer::Inapplicable { reason: "all expectations were met", message: unknown.to_string().into() };
+        whole.results[0].status = CheckStatus::Inapplicable {
+            reason: "all expectations were met",
+            message: unknown.to_string().into(),
+        };
     }
     if !verdicts.is_profile {
-        whole
-            .outcomes
-            .retain(|outcome| !examples.iter().any(|example| example.models.contains(&outcome.model)));
+        whole.results.retain(|result| !examples.iter().any(|example| example.models.contains(&result.model)));
     }
 
     let unknown_passes = args.unknown == UnknownArg::Warn;

@@ -10,7 +10,7 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::named::{Definition, Returns};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{ReadOptions, read_bytes};
 
 /// The most characters of a user's line.
@@ -112,8 +112,8 @@ fn is_linearizable(of: &DataType, text: &str) -> Result<bool, String> {
         .map_err(|error| error.to_string())?
         .verdict
     {
-        Verdict::Consistent(_) => Ok(true),
-        Verdict::Violated(_) => Ok(false),
-        Verdict::Unknown(unknown) => Err(unknown.reason.to_string()),
+        Decision::Consistent(_) => Ok(true),
+        Decision::Violated(_) => Ok(false),
+        Decision::Unknown(unknown) => Err(unknown.reason.to_string()),
     }
 }

@@ -6,7 +6,7 @@ use tribunal_checker::history::{History, KeyId};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{Format, ReadOptions, read_bytes, write};
 
 /// The same history, but one key gets only a few different values.
@@ -63,9 +63,9 @@ fn one_key_that_repeats_values_does_not_make_the_others_hard() {
             let history = folded(history, other.expect("one of the two"));
             let verdict = check(&history, model, &options).expect("registers").verdict;
             let right = match verdict {
-                Verdict::Consistent(_) => violation.is_none(),
-                Verdict::Violated(_) => violation.is_some(),
-                Verdict::Unknown(_) => false,
+                Decision::Consistent(_) => violation.is_none(),
+                Decision::Violated(_) => violation.is_some(),
+                Decision::Unknown(_) => false,
             };
             assert!(right, "{model}, {violation:?}: {verdict:?}");
         }
@@ -90,6 +90,6 @@ fn processor_is_decided_where_every_value_repeats() {
         let limits = Limits { memory: Some(8 << 20), ..Limits::default() };
         let verdict = check(&history, Model::Processor, &Options { limits, ..Options::default() });
         let verdict = verdict.expect("registers").verdict;
-        assert!(matches!(verdict, Verdict::Consistent(_)), "seed {seed}: {verdict:?}");
+        assert!(matches!(verdict, Decision::Consistent(_)), "seed {seed}: {verdict:?}");
     }
 }

@@ -8,7 +8,7 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_tiers::{by_tier, cases};
 
 #[test]
@@ -30,7 +30,7 @@ fn timeouts_do_not_pile_up() {
 
             let allowance = Allowance::new(operations as i64).alone();
             let judgement = allowance.during(|| check(&history, Model::Linearizable, &Options::default()));
-            let Verdict::Consistent(witness) = judgement.expect("it fits").verdict else {
+            let Decision::Consistent(witness) = judgement.expect("it fits").verdict else {
                 panic!("no order for {options:?}");
             };
             let certificate = Certificate::Witness(witness);

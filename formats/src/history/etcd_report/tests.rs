@@ -2,7 +2,7 @@
 
 use crate::{Format, ReadOptions, Recording, read_bytes};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_history::evidence::Refutation;
 use tribunal_history::model::Model;
 
@@ -30,7 +30,7 @@ fn read(text: &str) -> Recording {
     read_bytes(text.as_bytes(), "operations.json", &ReadOptions::new()).unwrap().remove(0)
 }
 
-fn verdict(text: &str) -> Verdict {
+fn verdict(text: &str) -> Decision {
     let history = read(text).history.unwrap_or_else(|error| panic!("{error}"));
     check(&history, Model::Linearizable, &Options::default()).unwrap().verdict
 }
@@ -42,8 +42,8 @@ fn objects_on_lines_and_indented_ones_are_one_history() {
     assert_eq!(recording.format, Format::EtcdReport);
     let history = recording.history.unwrap();
     assert_eq!((history.len(), history.store().unwrap().watch_count()), (2, 1));
-    assert!(matches!(verdict(&text), Verdict::Consistent(_)));
-    assert!(matches!(verdict(PUT), Verdict::Consistent(_)));
+    assert!(matches!(verdict(&text), Decision::Consistent(_)));
+    assert!(matches!(verdict(PUT), Decision::Consistent(_)));
     for (right, wrong, told) in [
         ("\"Count\": 1", "\"Count\": 2", "counts 2 in a/*"),
         ("{ \"Value\": \"x\" }", "{ \"Value\": \"y\" }", "a/1 = \"y\""),
@@ -54,8 +54,8 @@ fn objects_on_lines_and_indented_ones_are_one_history() {
         let changed = text.replace(right, wrong);
         assert_ne!(changed, text);
         match verdict(&changed) {
-            Verdict::Consistent(_) if told.is_empty() => {}
-            Verdict::Violated(Refutation::Versions { text, .. }) => assert!(text.contains(told), "{text}"),
+            Decision::Consistent(_) if told.is_empty() => {}
+            Decision::Violated(Refutation::Versions { text, .. }) => assert!(text.contains(told), "{text}"),
             other => panic!("{wrong}: {other:?}"),
         }
     }

@@ -23,7 +23,7 @@ use tribunal_history::history::{
     Datum, EventOrder, Function, HistoryBuilder, HistoryError, MadeUpTimes, Micro, Operation as Drawn,
     Outcome as Known, Value,
 };
-use tribunal_versions::log::{Builder, Group, Operation, Outcome, Partition, Position, Record};
+use tribunal_versions::log::{Builder, Group, LogOutcome, Operation, Partition, Position, Record};
 
 /// The functions of Jepsen's workload that end a client or only inspect the system.
 const IDLE: [&str; 2] = ["crash", "debug-topic-partitions"];
@@ -203,7 +203,7 @@ impl Reader {
     /// Adds a call that got no completion, and so may have taken effect.
     fn unanswered(&mut self, start: i64, call: &Event, source: &Source<'_>) {
         // Only its steps can be malformed, and then they give no information.
-        if self.operation(call, Outcome::Info, start, start).is_ok() {
+        if self.operation(call, LogOutcome::Info, start, start).is_ok() {
             self.account.add(source, &mut self.picture, (&call.rest, &call.f), true);
         }
     }
@@ -224,7 +224,7 @@ impl Reader {
         Ok(())
     }
 
-    fn operation(&mut self, event: &Event, outcome: Outcome, start: i64, end: i64) -> Expected {
+    fn operation(&mut self, event: &Event, outcome: LogOutcome, start: i64, end: i64) -> Expected {
         let (mut sent, mut polled, mut partitions) = (Vec::new(), Vec::new(), Vec::new());
         let mut position = Position::Kept;
         if event.group != Datum::Null {
@@ -233,7 +233,7 @@ impl Reader {
         match &*event.f {
             f @ ("commit" | "committed") => self.offsets(event.process, f, &event.value)?,
             f @ ("send" | "poll" | "txn" | "assign" | "seek")
-                if outcome == Outcome::Ok && !matches!(event.value, Datum::List(_) | Datum::Null) =>
+                if outcome == LogOutcome::Ok && !matches!(event.value, Datum::List(_) | Datum::Null) =>
             {
                 return Err(match f {
                     "send" => "the \"key\" of the partition".into(),
@@ -336,7 +336,7 @@ impl Reader {
     }
 
     /// Adds the operation as an operation on registers, for pictures and lists.
-    fn draw(&mut self, event: &Event, outcome: Outcome, start: i64, end: i64) -> Result<(), HistoryError> {
+    fn draw(&mut self, event: &Event, outcome: LogOutcome, start: i64, end: i64) -> Result<(), HistoryError> {
         let mut micros = Vec::new();
         let alone = matches!(event.value, Datum::Map(_))
             .then(|| Datum::List(vec![Datum::Text(event.f.clone()), event.value.clone()]));
@@ -367,9 +367,9 @@ impl Reader {
         }
         let function = if let [one] = &micros[..] { one.function } else { Function::Txn };
         let known = match outcome {
-            Outcome::Ok => Known::Ok,
-            Outcome::Fail => Known::Fail,
-            Outcome::Info => Known::Info,
+            LogOutcome::Ok => Known::Ok,
+            LogOutcome::Fail => Known::Fail,
+            LogOutcome::Info => Known::Info,
         };
 
         let drawn = Drawn {

@@ -8,7 +8,7 @@ use crate::mapping::Mapping;
 use crate::names::{self, Member, plain};
 use crate::recording::{Parsed, Source};
 use tribunal_history::history::{Datum, History, HistoryBuilder, HistoryError, OpId, Outcome as Known};
-use tribunal_versions::log::Outcome;
+use tribunal_versions::log::LogOutcome;
 
 /// On an error: what was expected.
 pub(super) type Expected<T = ()> = Result<T, String>;
@@ -58,7 +58,7 @@ pub(super) struct Frame {
     pub(super) process: Datum,
     pub(super) start: i64,
     pub(super) end: i64,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: LogOutcome,
 }
 
 /// The standard name of a field, or an empty string.
@@ -223,7 +223,7 @@ impl Record {
     }
 
     /// Takes the outcome, if its `type`, `outcome` or `ok` has one. A word for a failure has priority over one for success.
-    pub(super) fn outcome(&mut self) -> Expected<Option<Outcome>> {
+    pub(super) fn outcome(&mut self) -> Expected<Option<LogOutcome>> {
         let named = |value: &Datum| match value {
             Datum::Text(word) if &**word == "ok" => Some(Known::Ok),
             Datum::Text(word) => names::outcome(word).or_else(|| names::event_type(word)?),
@@ -249,9 +249,9 @@ impl Record {
             }
         }
         Ok(outcome.map(|outcome| match outcome {
-            Known::Ok => Outcome::Ok,
-            Known::Fail => Outcome::Fail,
-            Known::Info => Outcome::Info,
+            Known::Ok => LogOutcome::Ok,
+            Known::Fail => LogOutcome::Fail,
+            Known::Info => LogOutcome::Info,
         }))
     }
 
@@ -284,13 +284,13 @@ impl Record {
         let stated = self.outcome()?;
         self.has_only_error = stated.is_none() && self.lacks_answer(function);
         let has_ended = self.has(end) && !self.has_only_error;
-        let outcome = stated.unwrap_or(if has_ended { Outcome::Ok } else { Outcome::Info });
+        let outcome = stated.unwrap_or(if has_ended { LogOutcome::Ok } else { LogOutcome::Info });
 
         let start = self.time("start", unit)?.ok_or("a \"start\"")?;
         let end = match (self.time(end, unit)?, outcome) {
             (Some(end), _) if end < start => return Err("an \"end\" that is not before its \"start\"".into()),
             (Some(end), _) => end,
-            (None, Outcome::Ok) => return Err("an \"end\", or the type info".into()),
+            (None, LogOutcome::Ok) => return Err("an \"end\", or the type info".into()),
             (None, _) => start,
         };
         Ok(Frame { process: self.process()?, start, end, outcome })

@@ -9,8 +9,8 @@ use std::sync::Arc;
 use tribunal_history::history::{
     Datum, Function, HistoryBuilder, HistoryError, MadeUpTimes, Micro, Operation as Drawn, Outcome as Known,
 };
-use tribunal_versions::log::Outcome as Became;
-use tribunal_versions::stream::{Action, Append, Builder, Operation, Outcome};
+use tribunal_versions::log::LogOutcome as Became;
+use tribunal_versions::stream::{Action, Append, Builder, Operation, StreamOutcome};
 
 /// A stream that is being read.
 #[derive(Default)]
@@ -33,15 +33,15 @@ impl Reader {
         self.stream.push(operation);
         let writes = matches!(operation.action, Action::Append(_));
         let value = match operation.outcome {
-            Outcome::Done(tail) => self.picture.int(tail),
+            StreamOutcome::Done(tail) => self.picture.int(tail),
             _ => tribunal_history::history::Value::ABSENT,
         };
         let function = if writes { Function::Write } else { Function::Read };
         let key = self.picture.key_text(key);
         let outcome = match operation.outcome {
-            Outcome::Done(_) | Outcome::Answered => Known::Ok,
-            Outcome::Failed => Known::Fail,
-            Outcome::Unknown => Known::Info,
+            StreamOutcome::Done(_) | StreamOutcome::Answered => Known::Ok,
+            StreamOutcome::Failed => Known::Fail,
+            StreamOutcome::Unknown => Known::Info,
         };
         let client = self.picture.datum(client);
         let process = self.picture.process(client);
@@ -124,10 +124,10 @@ impl Streams {
             _ => Action::Tail,
         };
         let outcome = match (became, tail, f) {
-            (Became::Fail, ..) => Outcome::Failed,
-            (Became::Info, ..) => Outcome::Unknown,
-            (Became::Ok, Some(tail), _) => Outcome::Done(tail),
-            (Became::Ok, None, "read") => Outcome::Answered,
+            (Became::Fail, ..) => StreamOutcome::Failed,
+            (Became::Info, ..) => StreamOutcome::Unknown,
+            (Became::Ok, Some(tail), _) => StreamOutcome::Done(tail),
+            (Became::Ok, None, "read") => StreamOutcome::Answered,
             (Became::Ok, None, _) => return Err(format!("the \"tail\" after the {f}")),
         };
         reader
@@ -197,11 +197,11 @@ impl Streams {
         let outcome = match (call, finish) {
             (Call::Append { .. }, Some(Finish::AppendSuccess { tail }))
             | (Call::Read, Some(Finish::ReadSuccess { tail, .. }))
-            | (Call::Tail, Some(Finish::CheckTailSuccess { tail })) => Outcome::Done(tail),
+            | (Call::Tail, Some(Finish::CheckTailSuccess { tail })) => StreamOutcome::Done(tail),
             (Call::Append { .. }, Some(Finish::AppendDefiniteFailure))
             | (Call::Read, Some(Finish::ReadFailure) | None)
-            | (Call::Tail, Some(Finish::CheckTailFailure) | None) => Outcome::Failed,
-            (Call::Append { .. }, Some(Finish::AppendIndefiniteFailure) | None) => Outcome::Unknown,
+            | (Call::Tail, Some(Finish::CheckTailFailure) | None) => StreamOutcome::Failed,
+            (Call::Append { .. }, Some(Finish::AppendIndefiniteFailure) | None) => StreamOutcome::Unknown,
             _ => return Err("a Finish that fits the operation's Start".into()),
         };
         let operation = Operation { client, call: start, end, action, outcome };

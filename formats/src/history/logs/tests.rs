@@ -2,7 +2,7 @@
 
 use crate::{Format, ReadOptions, Recording, read_bytes};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_history::evidence::Refutation;
 use tribunal_history::model::Model;
 
@@ -16,8 +16,8 @@ fn told(text: &str) -> String {
     for recording in read(text) {
         let history = recording.history.unwrap_or_else(|error| panic!("{error}"));
         match check(&history, Model::Linearizable, &Options::default()).unwrap().verdict {
-            Verdict::Consistent(_) => {}
-            Verdict::Violated(Refutation::Versions { text, .. }) => told.push_str(&text),
+            Decision::Consistent(_) => {}
+            Decision::Violated(Refutation::Versions { text, .. }) => told.push_str(&text),
             verdict => panic!("{verdict:?}"),
         }
     }

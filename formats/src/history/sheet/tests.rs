@@ -1,6 +1,6 @@
 use crate::{Format, ReadOptions, read_bytes};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_history::history::{Function, History, MicroOp, Outcome};
 use tribunal_history::model::Model;
 
@@ -12,7 +12,7 @@ fn read(bytes: &[u8], format: Format) -> History {
 
 fn holds(history: &History, level: &str) -> bool {
     let judgement = check(history, Model::from_name(level).unwrap(), &Options::default()).unwrap();
-    matches!(judgement.verdict, Verdict::Consistent(_))
+    matches!(judgement.verdict, Decision::Consistent(_))
 }
 
 /// What a transaction does: writes or reads, a key, a value.

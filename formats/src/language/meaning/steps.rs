@@ -203,7 +203,7 @@ impl Words<'_> {
 mod tests {
     use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
     use tribunal_checker::engine::{CheckError, Options, check};
-    use tribunal_checker::verdict::Verdict;
+    use tribunal_checker::verdict::Decision;
     use tribunal_history::evidence::Certificate;
     use tribunal_history::model::Model;
 
@@ -217,9 +217,9 @@ mod tests {
             judgement => judgement.unwrap(),
         };
         let (holds, certificate) = match judgement.verdict {
-            Verdict::Consistent(witness) => (true, Certificate::Witness(witness)),
-            Verdict::Violated(refutation) => (false, Certificate::Refutation(refutation)),
-            Verdict::Unknown(unknown) => panic!("{level}: {unknown:?}"),
+            Decision::Consistent(witness) => (true, Certificate::Witness(witness)),
+            Decision::Violated(refutation) => (false, Certificate::Refutation(refutation)),
+            Decision::Unknown(unknown) => panic!("{level}: {unknown:?}"),
         };
         let verified = verify(&history, model, judgement.spec, &certificate, &VerifyOptions::default());
         assert!(matches!(verified, Ok(Verification::Verified)), "{level}: {verified:?}\n{lines}");

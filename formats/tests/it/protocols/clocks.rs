@@ -3,7 +3,7 @@
 use super::{config, read, verdict};
 use proptest::prelude::*;
 use serde_json::json;
-use tribunal_checker::engine::{Options, ProfileAnswer};
+use tribunal_checker::engine::{Options, ProfileVerdict};
 use tribunal_checker::model::Model;
 use tribunal_checker::testing::full_profile;
 use tribunal_formats::{Format, write};
@@ -128,7 +128,7 @@ proptest! {
             let expected = by_definition(&ops, &[], model);
             prop_assert_eq!(verdict(&text, model), Ok(expected), "{}\n{}", model, text);
             let entry = all.entry(Model::from_name(model).unwrap());
-            prop_assert!(entry.is_none_or(|entry| (entry.answer == ProfileAnswer::Holds) == expected), "{}\n{}", model, text);
+            prop_assert!(entry.is_none_or(|entry| (entry.answer == ProfileVerdict::Holds) == expected), "{}\n{}", model, text);
         }
         prop_assert_eq!(verdict(&text, "linearizable"), verdict(&text, "sequential"));
     }

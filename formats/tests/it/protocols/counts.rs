@@ -1,6 +1,6 @@
 //! Counts, scans through an index, and range deletes while others write: against all serial orders.
 
-use super::{Model, Options, Verdict, check, config, read, verdict};
+use super::{Decision, Model, Options, check, config, read, verdict};
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
@@ -105,7 +105,7 @@ fn has_scans(all: &[Transaction], level: &str) -> bool {
         let (history, model) = (read(&lines(all)).unwrap(), Model::from_name(level).unwrap());
         return matches!(
             check(&history, model, &Options::default()).unwrap().verdict,
-            Verdict::Consistent(_)
+            Decision::Consistent(_)
         );
     };
     let mut scans = vec![Table::new()];

@@ -12,7 +12,7 @@ use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, OpId, 
 use tribunal_checker::limits::{Limits, Purpose};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// Longer histories are not checked again: their recordings begin with what they are about.
 pub(super) const MOST: usize = 4096;
@@ -61,7 +61,7 @@ pub(super) fn is_consistent(history: &History, model: Model, spec: SpecKind) -> 
     let limits = Limits { memory: Some(TABLES), ..Limits::default() };
     let options = Options { spec: Some(spec), limits, ..Options::default() };
     let holds = check(&clocked(history, model, 0), model, Request::new(&options, Purpose::VERDICT))
-        .is_ok_and(|judged| matches!(judged.verdict, Verdict::Consistent(_)));
+        .is_ok_and(|judged| matches!(judged.verdict, Decision::Consistent(_)));
 
     #[cfg(feature = "formats")]
     if holds {

@@ -13,7 +13,7 @@ use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::spec::replicated::as_operations;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// The most times that are tried, and the most operations that all tries have together.
 const TRIES: usize = 32;
@@ -38,15 +38,15 @@ pub(crate) fn advice(history: &History, spec: SpecKind, refutation: &Refutation)
             .ok()?
             .verdict
         {
-            Verdict::Consistent(_) => {
+            Decision::Consistent(_) => {
                 let option = Setting::SETTLE.with_length(&history.duration(settle).replace(' ', ""), settle);
                 let opening = say("the store may still have been converging: with ");
                 return Some(Message::new(
                     opening + option + ", only later reads are final, and eventual holds",
                 ));
             }
-            Verdict::Violated(next) => refutation = next,
-            Verdict::Unknown(_) => return None,
+            Decision::Violated(next) => refutation = next,
+            Decision::Unknown(_) => return None,
         }
     }
     None

@@ -11,7 +11,7 @@ use tribunal_checker::advice::{Message, at_line, say};
 use tribunal_checker::engine::Options;
 use tribunal_checker::history::{History, OpId};
 use tribunal_formats::{Alternative, Assumption, AssumptionKind};
-use tribunal_report::{Note, Outcome, WarningKind};
+use tribunal_report::{CheckResult, Note, WarningKind};
 
 /// No report shows more operations than this.
 const MOST_OPERATIONS: usize = 1 << 10;
@@ -24,9 +24,9 @@ impl Pipeline {
     }
 
     /// Adds a warning to an explained violation if it rests on an unused field.
-    pub(crate) fn question_counterexample(&self, outcome: &mut Outcome, case: Case<'_>) {
+    pub(crate) fn question_counterexample(&self, result: &mut CheckResult, case: Case<'_>) {
         let mut fields = unused_fields(case.history).peekable();
-        let (Some(explanation), Some(_)) = (&outcome.explanation, fields.peek()) else { return };
+        let (Some(explanation), Some(_)) = (&result.explanation, fields.peek()) else { return };
 
         let (mut ops, pending) = match explanation.counterexample() {
             Some(part) => (part.operations.clone(), &part.pending[..]),
@@ -40,11 +40,11 @@ impl Pipeline {
 
         let (limits, _guard) = case.supervisor.begin();
         let judge = |part: &History, spec| {
-            verdict(part, outcome.model, &Options { spec, settle: outcome.settle, limits: limits.clone() })
+            verdict(part, result.model, &Options { spec, settle: result.settle, limits: limits.clone() })
         };
         let part = case.history.subset(&ops, pending);
         // The operations that are shown need not be violated without the others.
-        let is_violated = judge(&part, outcome.spec) == Some(Finding::Violated);
+        let is_violated = judge(&part, result.spec) == Some(Finding::Violated);
 
         let changes = |other: &&Alternative| {
             // The records speak against such a reading, and the result names it if it removes the violation.
@@ -54,13 +54,13 @@ impl Pipeline {
             let Some(changed) = other.read_part(&part, &ops).map(|changed| self.reader.adapt(changed)) else {
                 return false;
             };
-            let found = || judge(&changed, other.spec(self.reader.spec(), outcome.spec));
+            let found = || judge(&changed, other.spec(self.reader.spec(), result.spec));
             has_other_results(&part, &changed)
                 || is_violated && matches!(found(), Some(Finding::Holds | Finding::Vacuous))
         };
         let doubt = caught(|| fields.find_map(|field| Some((field, field.others.iter().find(changes)?))));
         if let Ok(Some((field, other))) = doubt {
-            outcome.notes.push(warning(field, other, case.history));
+            result.notes.push(warning(field, other, case.history));
         }
     }
 }

@@ -283,8 +283,8 @@ impl Steps<'_> {
         let adds = micro.function == Function::Add;
         let changes = micro.function != Function::Contains && !self.history.was_refused(self.blank.op);
 
-        if let Some(answer) = self.history.answer(self.blank.op) {
-            let is_there = answer != adds;
+        if let Some(status) = self.history.answer(self.blank.op) {
+            let is_there = status != adds;
             if changes && is_there != was_there {
                 self.push(Role::Removal, element, micro.value);
             } else {

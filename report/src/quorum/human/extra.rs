@@ -5,7 +5,7 @@ use std::fmt::Write;
 use tribunal_quorum::caveats::{Figure, Side};
 use tribunal_quorum::dialect::Pair;
 
-use super::super::{Outcome, Product, Stale};
+use super::super::{Product, QuorumResult, Stale};
 use super::{mark, paragraph};
 use crate::look::Look;
 use crate::text::clean;
@@ -38,10 +38,10 @@ pub(super) fn pairs(text: &mut String, pairs: &[Pair], look: &Look) {
 }
 
 /// The replicas that decide, the replicas that never matter, and equivalent votes.
-pub(super) fn influence(text: &mut String, outcome: &Outcome, look: &Look) {
-    let (system, measures) = (&outcome.system, &outcome.measures);
+pub(super) fn influence(text: &mut String, result: &QuorumResult, look: &Look) {
+    let (system, measures) = (&result.system, &result.measures);
     for (side, own) in Side::BOTH.into_iter().zip(&measures.influence) {
-        if !outcome.caveats.knows(Figure::Quorums(side)) {
+        if !result.caveats.knows(Figure::Quorums(side)) {
             continue;
         }
 
@@ -61,7 +61,7 @@ pub(super) fn influence(text: &mut String, outcome: &Outcome, look: &Look) {
     }
     if let (Some(Ok(fewest)), Some(voting)) = (&measures.effective_votes, system.voting())
         && fewest.votes != voting.votes()
-        && outcome.caveats.knows(Figure::Minimality)
+        && result.caveats.knows(Figure::Minimality)
     {
         let votes = fewest.votes.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         let line =

@@ -6,7 +6,7 @@ use tribunal_quorum::caveats::{Figure, Side};
 use tribunal_quorum::{Choice, QuorumSystem, Strategy, Verdict};
 
 use super::super::drawing::padded;
-use super::super::{Listing, Outcome};
+use super::super::{Listing, QuorumResult};
 use super::paragraph;
 use crate::look::{Look, Role, plain_width};
 use crate::text::clean;
@@ -14,12 +14,12 @@ use crate::text::clean;
 /// The most sets of a strategy that are shown.
 const SHOWN: usize = 8;
 
-pub(super) fn domination(text: &mut String, outcome: &Outcome) {
-    match outcome.measures.nondominated {
+pub(super) fn domination(text: &mut String, result: &QuorumResult) {
+    match result.measures.nondominated {
         // The user cannot choose the quorums of a product.
-        _ if outcome.product.is_some() => {}
+        _ if result.product.is_some() => {}
         // Advice on smaller quorums presumes that the present ones are safe.
-        _ if outcome.judgement.verdict != Verdict::Safe => {}
+        _ if result.judgement.verdict != Verdict::Safe => {}
         Ok(true) => {
             text.push_str("  quorums nondominated: it is not safe to make one smaller, or to add one\n");
         }
@@ -30,13 +30,13 @@ pub(super) fn domination(text: &mut String, outcome: &Outcome) {
     }
 }
 
-pub(super) fn load(text: &mut String, outcome: &Outcome, look: &Look) {
-    if let Some(reason) = outcome.unknown_load {
+pub(super) fn load(text: &mut String, result: &QuorumResult, look: &Look) {
+    if let Some(reason) = result.unknown_load {
         paragraph(text, &format!("  load not known: {reason}"), 4, look);
     }
 
-    match &outcome.measures.strategy {
-        Some(Ok(strategy)) => strategy_lines(text, outcome, strategy, look),
+    match &result.measures.strategy {
+        Some(Ok(strategy)) => strategy_lines(text, result, strategy, look),
         Some(Err(why)) => {
             let _ = writeln!(text, "  load not known: {}", clean(&why.to_string()));
         }
@@ -44,7 +44,7 @@ pub(super) fn load(text: &mut String, outcome: &Outcome, look: &Look) {
     }
 }
 
-fn strategy_lines(text: &mut String, outcome: &Outcome, strategy: &Strategy, look: &Look) {
+fn strategy_lines(text: &mut String, result: &QuorumResult, strategy: &Strategy, look: &Look) {
     let fractions = match strategy.loads.as_slice() {
         [(fraction, _)] => format!("read fraction {fraction}"),
         _ => "the given read fractions".to_owned(),
@@ -78,7 +78,7 @@ fn strategy_lines(text: &mut String, outcome: &Outcome, strategy: &Strategy, loo
         None => text.push('\n'),
     }
     for (name, choices) in [("read", &strategy.reads), ("write", &strategy.writes)] {
-        choice_lines(text, &outcome.system, name, choices, look);
+        choice_lines(text, &result.system, name, choices, look);
     }
 }
 
@@ -99,10 +99,10 @@ fn choice_lines(text: &mut String, system: &QuorumSystem, name: &str, choices: &
     }
 }
 
-pub(super) fn listings(text: &mut String, outcome: &Outcome, look: &Look) {
-    for (side, listing) in Side::BOTH.into_iter().zip(&outcome.listings) {
+pub(super) fn listings(text: &mut String, result: &QuorumResult, look: &Look) {
+    for (side, listing) in Side::BOTH.into_iter().zip(&result.listings) {
         let name = side.name();
-        match (listing, outcome.caveats.why_unknown(Figure::Quorums(side))) {
+        match (listing, result.caveats.why_unknown(Figure::Quorums(side))) {
             (None, _) => {}
             (Some(_), Some(reason)) => {
                 let _ = writeln!(text, "\nminimal {name} quorums not known: {reason}");
@@ -114,7 +114,7 @@ pub(super) fn listings(text: &mut String, outcome: &Outcome, look: &Look) {
                 let more = if *all { "" } else { " (the first of more)" };
                 let _ = writeln!(text, "\nminimal {name} quorums{more}:");
                 for quorum in quorums {
-                    paragraph(text, &format!("  {}", outcome.system.names(quorum).join(" ")), 4, look);
+                    paragraph(text, &format!("  {}", result.system.names(quorum).join(" ")), 4, look);
                 }
             }
         }
@@ -122,25 +122,25 @@ pub(super) fn listings(text: &mut String, outcome: &Outcome, look: &Look) {
 }
 
 /// The neighbours of a safe configuration that are not safe.
-pub(super) fn unsafe_neighbours(text: &mut String, outcome: &Outcome, look: &Look) {
-    let rows = outcome.what_ifs.iter().filter(|row| row.verdict == Verdict::Unsafe);
+pub(super) fn unsafe_neighbours(text: &mut String, result: &QuorumResult, look: &Look) {
+    let rows = result.what_ifs.iter().filter(|row| row.verdict == Verdict::Unsafe);
     let changes = Vec::from_iter(rows.map(|row| row.change.as_str()));
 
-    if outcome.judgement.verdict == Verdict::Safe && !changes.is_empty() {
+    if result.judgement.verdict == Verdict::Safe && !changes.is_empty() {
         paragraph(text, &format!("  unsafe after any one of: {}", changes.join(", ")), 4, look);
     }
 }
 
-pub(super) fn what_ifs(text: &mut String, outcome: &Outcome, look: &Look) {
-    if outcome.what_ifs.is_empty() {
+pub(super) fn what_ifs(text: &mut String, result: &QuorumResult, look: &Look) {
+    if result.what_ifs.is_empty() {
         return;
     }
-    let width = outcome.what_ifs.iter().map(|row| plain_width(&clean(&row.change))).max().unwrap_or(0);
+    let width = result.what_ifs.iter().map(|row| plain_width(&clean(&row.change))).max().unwrap_or(0);
     let _ = writeln!(text, "\none misconfiguration away:\n  {:width$}  verdict    reads  writes survive", "");
-    for row in &outcome.what_ifs {
+    for row in &result.what_ifs {
         let shown =
             |resilience: Option<usize>| resilience.map_or_else(|| "blocked".to_owned(), |f| f.to_string());
-        let changed = if row.verdict == Verdict::Unsafe && outcome.judgement.verdict == Verdict::Safe {
+        let changed = if row.verdict == Verdict::Unsafe && result.judgement.verdict == Verdict::Safe {
             format!("  {}", look.paint(Role::Bad, "<- no longer safe"))
         } else {
             String::new()

@@ -6,7 +6,7 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Datum, Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{Decoder, object_of};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_claims::{
     Anomaly, Arrow, At, Because, Claim, Counterexample, Forced, Ground, Held, Hint, Legal, Order, Reason,
     Row, Scope, Split, altered, prefix,
@@ -352,7 +352,7 @@ fn is_anomaly(history: &History, right: &Anomaly, forged: &Anomaly) -> Option<bo
     let roles: Vec<_> = right.evidence.accesses().iter().map(|step| role(step.at())).collect();
     let are_alike = forged.evidence.accesses().iter().all(|step| roles.contains(&role(step.at())));
     Some(
-        matches!(verdict, Verdict::Violated(_))
+        matches!(verdict, Decision::Violated(_))
             && are_alike
             && right.name == forged.name
             && (right.is_weakest || !forged.is_weakest),

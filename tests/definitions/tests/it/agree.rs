@@ -6,10 +6,10 @@ use std::sync::Mutex;
 use tribunal::Model;
 use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal_checker::engine::{Options, ProfileAnswer as Answer, check};
+use tribunal_checker::engine::{Options, ProfileVerdict, check};
 use tribunal_checker::shrink::{ShrinkOptions, shrink};
 use tribunal_checker::testing::full_profile;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, transactions};
 use tribunal_definitions::named::NAMED;
@@ -87,9 +87,9 @@ fn checked(text: &str, model: &str) -> String {
     };
     let model = Model::from_name(model).expect("a model");
     match check(recorded, model, &Options::default()).map(|judgement| judgement.verdict) {
-        Ok(Verdict::Consistent(_)) => "consistent".into(),
-        Ok(Verdict::Violated(_)) => "violated".into(),
-        Ok(Verdict::Unknown(unknown)) => format!("unknown: {}", unknown.reason),
+        Ok(Decision::Consistent(_)) => "consistent".into(),
+        Ok(Decision::Violated(_)) => "violated".into(),
+        Ok(Decision::Unknown(unknown)) => format!("unknown: {}", unknown.reason),
         Err(error) => format!("error: {error}"),
     }
 }
@@ -203,27 +203,27 @@ pub(crate) fn other_doors(text: &str, models: &[&str]) -> Vec<String> {
         let Ok(judgement) = check(history, model, &Options::default()) else { continue };
         let (spec, options) = (judgement.spec, VerifyOptions::default());
         let certificate = match &judgement.verdict {
-            Verdict::Consistent(witness) => Certificate::Witness(witness.clone()),
-            Verdict::Violated(refutation) => Certificate::Refutation(refutation.clone()),
-            Verdict::Unknown(_) => continue,
+            Decision::Consistent(witness) => Certificate::Witness(witness.clone()),
+            Decision::Violated(refutation) => Certificate::Refutation(refutation.clone()),
+            Decision::Unknown(_) => continue,
         };
         if let Ok(Verification::Refuted(why)) = verify(history, model, spec, &certificate, &options) {
             wrong.push(format!("certify {name}: {why}"));
         }
-        if let Verdict::Violated(refutation) = &judgement.verdict {
+        if let Decision::Violated(refutation) = &judgement.verdict {
             let part = shrink(history, model, spec, refutation, &ShrinkOptions::default()).history;
             let options = Options { spec: Some(spec), ..Options::default() };
             let judged = check(&part, model, &options).map(|judgement| judgement.verdict);
-            if !matches!(judged, Ok(Verdict::Violated(_))) {
+            if !matches!(judged, Ok(Decision::Violated(_))) {
                 wrong.push(format!("shrink {name}: the part is not violated"));
             }
         }
-        verdicts.insert(model.to_string(), matches!(judgement.verdict, Verdict::Consistent(_)));
+        verdicts.insert(model.to_string(), matches!(judgement.verdict, Decision::Consistent(_)));
     }
     let profiled =
         full_profile(history, &[], &Options::default()).map(|profile| profile.entries).unwrap_or_default();
     for entry in profiled {
-        let (name, holds) = (entry.model.to_string(), entry.answer == Answer::Holds);
+        let (name, holds) = (entry.model.to_string(), entry.answer == ProfileVerdict::Holds);
         if verdicts.get(&name).is_some_and(|&is| is != holds) {
             wrong.push(format!("profile {name}: by {:?}", entry.because.map(|model| model.to_string())));
         }

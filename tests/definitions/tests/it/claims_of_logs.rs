@@ -18,7 +18,7 @@ fn read(lines: &[Value]) -> Option<History> {
 fn answers(history: &History, right: &History) -> Vec<(String, Option<bool>, Option<bool>)> {
     let exists = |operations: &[usize]| operations.iter().all(|&op| op < right.len());
 
-    if let Some(stream::Verdict::Violated(found)) =
+    if let Some(stream::StreamDecision::Violated(found)) =
         history.stream().map(|of| stream::judge(of, &Limits::default()))
     {
         let holds = |history: &History| claims::of_stream(history.stream()?, &found);
@@ -26,9 +26,9 @@ fn answers(history: &History, right: &History) -> Vec<(String, Option<bool>, Opt
         return vec![(kind, holds(history), exists(&found.operations).then(|| holds(right)).flatten())];
     }
 
-    let answer = |found: log::Finding| {
+    let answer = |found: log::FirstAnomaly| {
         let holds = |history: &History, count| {
-            claims::of_log(history.log()?, &log::Finding { count, ..found.clone() })
+            claims::of_log(history.log()?, &log::FirstAnomaly { count, ..found.clone() })
         };
         assert_ne!(holds(history, 1 << 20), Some(true), "{found:?}");
         let own = holds(history, found.count).or_else(|| holds(history, 1));

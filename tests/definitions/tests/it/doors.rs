@@ -12,7 +12,7 @@ use tribunal::{Calls, Model};
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::certificate::{Certificate, Refutation};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, longer};
 use tribunal_definitions::named::NAMED;
@@ -284,9 +284,9 @@ fn typed_calls_get_the_same_verdicts() {
             let model = Model::from_name(name).expect("a model");
             let (code, _) = run(&["check", "-q", "-m", name, "-"], text);
             let typed = match check(&calls, &Registers::new(), model, &Limits::default()) {
-                Ok(Verdict::Consistent(_)) => 0,
-                Ok(Verdict::Violated(_)) => 1,
-                Ok(Verdict::Unknown(_)) => 3,
+                Ok(Decision::Consistent(_)) => 0,
+                Ok(Decision::Violated(_)) => 1,
+                Ok(Decision::Unknown(_)) => 3,
                 Err(_) => 2,
             };
             *judged.lock().unwrap() += 1;

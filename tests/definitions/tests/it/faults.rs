@@ -8,7 +8,7 @@ use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify}
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::Procedures;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// A correct run, with some more operations spread over its second half. Each has a client of its own, and
 /// they lie far apart.
@@ -40,7 +40,7 @@ pub(super) fn timeouts_and_reads(timeouts: usize, reads: usize) -> Vec<Value> {
     with_more("-n 3000 -p 12 --values 5 --reads 0.1 --seed 3", &more)
 }
 
-fn verdict(history: &History, model: &str, threads: usize) -> Verdict {
+fn verdict(history: &History, model: &str, threads: usize) -> Decision {
     let mut options = Options::default();
     options.limits.threads = Some(threads);
     let model = Model::from_name(model).unwrap();
@@ -132,7 +132,7 @@ fn the_count_of_a_window_or_of_transactions_is_not_refuted() {
         let model = Model::Linearizable;
         let judgement =
             Procedures::without(without).during(|| check(&recorded, model, &Options::default())).unwrap();
-        let Verdict::Violated(refutation) = judgement.verdict else { panic!("{:?}", judgement.verdict) };
+        let Decision::Violated(refutation) = judgement.verdict else { panic!("{:?}", judgement.verdict) };
 
         let certificate = Certificate::Refutation(refutation);
         let verified = verify(&recorded, model, judgement.spec, &certificate, &VerifyOptions::default());

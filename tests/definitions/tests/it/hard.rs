@@ -8,7 +8,7 @@ use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify}
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::Procedures;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::generate::Random;
 use tribunal_formats::{ReadOptions, read_bytes};
 
@@ -35,9 +35,9 @@ pub(super) fn holds(name: &str, history: &History, model: &str, procedure: &str)
     options.limits.memory = Some(1 << 25);
     let judgement = procedures.during(|| check(history, model, &options)).unwrap();
     let certificate = match judgement.verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => panic!("{name}, {model}: {unknown:?}"),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => panic!("{name}, {model}: {unknown:?}"),
     };
     let verified = verify(history, model, judgement.spec, &certificate, &VerifyOptions::default());
     assert_eq!(verified, Ok(Verification::Verified), "{name}, {model}");
@@ -313,15 +313,15 @@ fn repeated_values_get_the_verdict_of_the_complete_search() {
                 procedures.during(|| check(&history, Model::Linearizable, &limited)).unwrap()
             });
             let holds = match (found.verdict, expected.verdict) {
-                (Verdict::Consistent(witness), Verdict::Consistent(_) | Verdict::Unknown(_)) => {
+                (Decision::Consistent(witness), Decision::Consistent(_) | Decision::Unknown(_)) => {
                     let certificate = Certificate::Witness(witness);
                     let verified =
                         verify(&history, found.model, found.spec, &certificate, &VerifyOptions::default());
                     assert_eq!(verified, Ok(Verification::Verified), "{options} {seed}");
                     true
                 }
-                (Verdict::Violated(_), Verdict::Violated(_)) => false,
-                (_, Verdict::Unknown(_)) => return None,
+                (Decision::Violated(_), Decision::Violated(_)) => false,
+                (_, Decision::Unknown(_)) => return None,
                 differing => panic!("{options} {seed}: {differing:?}"),
             };
             Some((holds, with.asked().iter().any(|asked| asked.name == tested && asked.answers > 0)))
@@ -408,15 +408,15 @@ fn long_histories_of_named_types_agree_with_the_complete_search() {
         let expected = search.during(|| check(&history, Model::Linearizable, &limited)).unwrap().verdict;
         let found = check(&history, Model::Linearizable, &limited).unwrap();
         match (found.verdict, expected) {
-            (Verdict::Consistent(witness), Verdict::Consistent(_) | Verdict::Unknown(_)) => {
+            (Decision::Consistent(witness), Decision::Consistent(_) | Decision::Unknown(_)) => {
                 let certificate = Certificate::Witness(witness);
                 let verified =
                     verify(&history, found.model, found.spec, &certificate, &VerifyOptions::default());
                 assert_eq!(verified, Ok(Verification::Verified), "{options}");
                 Some(true)
             }
-            (Verdict::Violated(_), Verdict::Violated(_)) => Some(false),
-            (_, Verdict::Unknown(_)) => None,
+            (Decision::Violated(_), Decision::Violated(_)) => Some(false),
+            (_, Decision::Unknown(_)) => None,
             differing => panic!("{options}: {differing:?}"),
         }
     };

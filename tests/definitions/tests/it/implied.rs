@@ -11,7 +11,7 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::History;
 use tribunal_checker::model::{Model, implied};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, Shape, simulate_from};
 use tribunal_definitions::named::NAMED;
@@ -94,7 +94,7 @@ impl Passes {
             let is_level = matches!(model, Model::Isolation(_));
             let family = if is_level { "a level".to_owned() } else { model.to_string() };
 
-            let Verdict::Consistent(witness) = judgement.verdict else {
+            let Decision::Consistent(witness) = judgement.verdict else {
                 self.differences.add(format!("{what}: {family} does not hold"), &format!("{model}\n{text}"));
                 continue;
             };
@@ -115,7 +115,7 @@ impl Passes {
 fn is_linearizable(text: &str, spec: Option<SpecKind>) -> bool {
     let options = Options { spec, ..Options::default() };
     let judgement = read(text).and_then(|history| check(&history, Model::Linearizable, &options).ok());
-    judgement.is_some_and(|judgement| matches!(judgement.verdict, Verdict::Consistent(_)))
+    judgement.is_some_and(|judgement| matches!(judgement.verdict, Decision::Consistent(_)))
 }
 
 #[test]
@@ -202,7 +202,7 @@ fn an_unchanged_key_has_no_other_value() {
         ]);
         let model = Model::from_name("read-committed").unwrap();
         let verdict = check(&read(&text).unwrap(), model, &Options::default()).unwrap().verdict;
-        assert!(matches!(verdict, Verdict::Violated(_)), "{text}");
+        assert!(matches!(verdict, Decision::Violated(_)), "{text}");
     }
 }
 

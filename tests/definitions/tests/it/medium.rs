@@ -11,7 +11,7 @@ use tribunal_checker::engine::{Judgement, Options, check};
 use tribunal_checker::history::History as Recorded;
 use tribunal_checker::limits::Procedures;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, Shape, simulate};
 use tribunal_definitions::named::NAMED;
@@ -70,9 +70,9 @@ impl Comparison {
         let judgement = check_within_memory(&history, Model::from_name(model).expect("a model"));
 
         let certificate = match judgement.verdict {
-            Verdict::Consistent(witness) => Some(Certificate::Witness(witness)),
-            Verdict::Violated(refutation) => Some(Certificate::Refutation(refutation)),
-            Verdict::Unknown(_) => None,
+            Decision::Consistent(witness) => Some(Certificate::Witness(witness)),
+            Decision::Violated(refutation) => Some(Certificate::Refutation(refutation)),
+            Decision::Unknown(_) => None,
         };
         let found = certificate.as_ref().map(|certificate| matches!(certificate, Certificate::Witness(_)));
         if searched.is_some() && found != searched || !shape.is_faulty && found == Some(false) {
@@ -147,7 +147,7 @@ fn the_plain_search_is_a_floor() {
 
         let procedures = Procedures::without(Vec::new());
         let judgement = procedures.during(|| check_within_memory(&read(&text), Model::Sequential));
-        assert!(matches!(judgement.verdict, Verdict::Consistent(_)), "{spec}");
+        assert!(matches!(judgement.verdict, Decision::Consistent(_)), "{spec}");
         assert!(
             procedures.asked().iter().any(|asked| asked.name == "plain-search" && asked.answers > 0),
             "{spec}"
@@ -192,7 +192,7 @@ fn removals_without_a_result_need_no_search() {
             };
             let judgement = check_within_memory(&read(&simulate(random, spec, fixed)), Model::Linearizable);
             assert_eq!(judgement.method, "monitor", "{spec} {seed}");
-            assert!(is_faulty || matches!(judgement.verdict, Verdict::Consistent(_)), "{spec} {seed}");
+            assert!(is_faulty || matches!(judgement.verdict, Decision::Consistent(_)), "{spec} {seed}");
         }
     });
 }

@@ -7,7 +7,7 @@ use tribunal::Model;
 use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::Random;
 use tribunal_definitions::logs::{broker, mutate::mutate, partitions, stream, stream_server, text};
@@ -23,9 +23,9 @@ fn checked(text: &str) -> Result<Option<(bool, Verification)>, String> {
     let judgement =
         check(&history, Model::Linearizable, &Options::default()).map_err(|error| error.to_string())?;
     let (is_consistent, certificate) = match judgement.verdict {
-        Verdict::Consistent(witness) => (true, Certificate::Witness(witness)),
-        Verdict::Violated(refutation) => (false, Certificate::Refutation(refutation)),
-        Verdict::Unknown(_) => return Ok(None),
+        Decision::Consistent(witness) => (true, Certificate::Witness(witness)),
+        Decision::Violated(refutation) => (false, Certificate::Refutation(refutation)),
+        Decision::Unknown(_) => return Ok(None),
     };
     let verified =
         verify(&history, Model::Linearizable, judgement.spec, &certificate, &VerifyOptions::default());

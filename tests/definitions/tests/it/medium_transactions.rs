@@ -12,7 +12,7 @@ use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::isolation::Level;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, Run, WORKLOADS, simulated};
 use tribunal_definitions::record::History;
@@ -67,9 +67,9 @@ impl Comparison {
         options.limits.timeout = Some(Duration::from_secs(if expected.is_some() { 60 } else { 1 }));
         let judgement = check(history, model, &options).expect("the level applies");
         let (holds, certificate) = match judgement.verdict {
-            Verdict::Consistent(witness) => (Some(true), Some(Certificate::Witness(witness))),
-            Verdict::Violated(refutation) => (Some(false), Some(Certificate::Refutation(refutation))),
-            Verdict::Unknown(_) => (None, None),
+            Decision::Consistent(witness) => (Some(true), Some(Certificate::Witness(witness))),
+            Decision::Violated(refutation) => (Some(false), Some(Certificate::Refutation(refutation))),
+            Decision::Unknown(_) => (None, None),
         };
         let verified =
             certificate.map(|one| verify(history, model, judgement.spec, &one, &VerifyOptions::default()));

@@ -8,7 +8,7 @@ use tribunal::Model;
 use tribunal_checker::engine::{Options, PROCEDURES, Request, check, procedure_named};
 use tribunal_checker::limits::Procedures;
 use tribunal_checker::limits::Purpose;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, SPECS, history, longer, transactions};
 use tribunal_definitions::named::NAMED;
@@ -88,9 +88,9 @@ pub(crate) fn judged(text: &str, model: &str, without: &[&str]) -> (String, BTre
     let verdict = match procedures.during(|| check(recorded, model, Request::new(&options, Purpose::ANSWER)))
     {
         Ok(judgement) => match judgement.verdict {
-            Verdict::Consistent(_) => "consistent",
-            Verdict::Violated(_) => "violated",
-            Verdict::Unknown(_) => "unknown",
+            Decision::Consistent(_) => "consistent",
+            Decision::Violated(_) => "violated",
+            Decision::Unknown(_) => "unknown",
         },
         Err(_) => "inapplicable",
     };

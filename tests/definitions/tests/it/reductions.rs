@@ -9,7 +9,7 @@ use tribunal_checker::engine::{Options, Request, check};
 use tribunal_checker::limits::Procedures;
 use tribunal_checker::limits::Purpose;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, mixed_keys, padded};
 use tribunal_definitions::record::History;
@@ -68,9 +68,9 @@ impl Comparison {
             self.note(model, &procedures);
 
             match judgement.verdict {
-                Verdict::Consistent(_) if expected == Some(false) => differs("a violation passes"),
-                Verdict::Violated(_) if expected == Some(true) => differs("a correct history is violated"),
-                Verdict::Violated(refutation) => {
+                Decision::Consistent(_) if expected == Some(false) => differs("a violation passes"),
+                Decision::Violated(_) if expected == Some(true) => differs("a correct history is violated"),
+                Decision::Violated(refutation) => {
                     let certificate = Certificate::Refutation(refutation);
                     let options = VerifyOptions { steps: Some(1 << 20), ..VerifyOptions::default() };
                     let found = verify(&history, judgement.model, judgement.spec, &certificate, &options);

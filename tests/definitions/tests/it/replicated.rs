@@ -10,7 +10,7 @@ use tribunal_checker::limits::Procedures;
 use tribunal_checker::model::implied;
 use tribunal_checker::naive::{NaiveOptions, judge};
 use tribunal_checker::spec::infer;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_definitions::differences::Differences;
 use tribunal_definitions::generate::{Random, Replicas};
 use tribunal_definitions::replicated::{GUARANTEES, MODELS};
@@ -43,9 +43,9 @@ fn models(random: &mut Random) -> Vec<Model> {
 fn certificate(history: &History, model: Model, without: &[&str]) -> Option<Certificate> {
     let procedures = Procedures::without(without.iter().map(|&name| name.into()).collect());
     match procedures.during(|| check(history, model, &Options::default())).unwrap().verdict {
-        Verdict::Consistent(witness) => Some(Certificate::Witness(witness)),
-        Verdict::Violated(refutation) => Some(Certificate::Refutation(refutation)),
-        Verdict::Unknown(_) => None,
+        Decision::Consistent(witness) => Some(Certificate::Witness(witness)),
+        Decision::Violated(refutation) => Some(Certificate::Refutation(refutation)),
+        Decision::Unknown(_) => None,
     }
 }
 

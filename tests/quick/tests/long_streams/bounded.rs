@@ -4,14 +4,14 @@
 use crate::support::{folder, run_in, said};
 use fastrand::Rng;
 use serde_json::{Value as Json, json};
-use tribunal_checker::engine::stream::{Online, Standing};
+use tribunal_checker::engine::stream::{Online, StreamStatus};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{Function, History, Micro, NEVER, Operation, Outcome, Response, Value};
 use tribunal_checker::limits::Allowance;
 use tribunal_checker::model::Model;
 use tribunal_checker::naive::{NaiveOptions, judge};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_corpus::generate::{Generate, Values, generate};
 use tribunal_formats::{Followed, Follower, ReadOptions};
 use tribunal_tiers::{by_tier, cases};
@@ -26,8 +26,8 @@ fn is_violated(history: &History, model: Model, spec: SpecKind) -> Option<bool> 
     let options = Options { spec: Some(spec), ..Options::default() };
     let allowance = Allowance::new(1_000 + history.len() as i64).alone();
     match allowance.during(|| check(history, model, &options)).unwrap().verdict {
-        Verdict::Unknown(_) => None,
-        verdict => Some(matches!(verdict, Verdict::Violated(_))),
+        Decision::Unknown(_) => None,
+        verdict => Some(matches!(verdict, Decision::Violated(_))),
     }
 }
 
@@ -137,7 +137,7 @@ fn online(model: Model, spec: SpecKind, rng: &mut Rng) -> Online {
     if rng.bool() { online.with_steps(rng.usize(..12)) } else { online }
 }
 
-fn monitor(lines: &[String], model: Model, rng: &mut Rng) -> Standing {
+fn monitor(lines: &[String], model: Model, rng: &mut Rng) -> StreamStatus {
     let options = ReadOptions::new();
     let mut follower = Follower::new("-", &options, None);
     let mut online = online(model, SpecKind::Register, rng);
@@ -174,9 +174,9 @@ fn compare(
         let Some(expected) = reference(&history_of(&lines), model) else { continue };
         verdicts[usize::from(expected)] += 1;
         match bounded(lines.len(), || monitor(&lines, model, rng)) {
-            Standing::Fine => assert!(!expected, "a false pass: {}", about()),
-            Standing::Unknown(stop) => panic!("{stop}: {}", about()),
-            Standing::Violated(violation) => {
+            StreamStatus::Fine => assert!(!expected, "a false pass: {}", about()),
+            StreamStatus::Unknown(stop) => panic!("{stop}: {}", about()),
+            StreamStatus::Violated(violation) => {
                 assert!(expected, "a false alarm: {}", about());
                 if model == Model::Linearizable {
                     let event = violation.event as usize;
@@ -258,7 +258,7 @@ fn the_lines_before_a_rejected_event_are_still_checked() {
 }
 
 /// The verdict of the online checker on the events of a history.
-fn follow(history: &History, mut online: Online) -> Standing {
+fn follow(history: &History, mut online: Online) -> StreamStatus {
     let calls = history.ops().map(|op| (history.start(op), false, op));
     let responses = history.ops().map(|op| (history.end(op), true, op)).filter(|event| event.0 != NEVER);
     let mut events = Vec::from_iter(calls.chain(responses));
@@ -332,9 +332,8 @@ fn every_data_type_is_decided_with_timeouts_and_repeated_values() {
 
         let Some(expected) = is_violated(&history, Model::Linearizable, spec) else { continue };
         verdicts[usize::from(expected)] += 1;
-        let standing =
-            bounded(2 * history.len(), || follow(&history, online(Model::Linearizable, spec, rng)));
-        let is_right = if expected { matches!(standing, Standing::Violated(_)) } else { standing.is_fine() };
+        let status = bounded(2 * history.len(), || follow(&history, online(Model::Linearizable, spec, rng)));
+        let is_right = if expected { matches!(status, StreamStatus::Violated(_)) } else { status.is_fine() };
         assert!(is_right, "{spec}, seed {seed}: check finds a violation: {expected}");
     }
     assert!(verdicts.iter().all(|&found| found > 10), "passes and violations: {verdicts:?}");

@@ -4,10 +4,10 @@ use super::call;
 use fastrand::Rng;
 use serde_json::json;
 use std::collections::BTreeSet;
-use tribunal_checker::engine::stream::{Online, Standing};
+use tribunal_checker::engine::stream::{Online, StreamStatus};
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{Followed, Follower, ReadOptions};
 use tribunal_tiers::cases;
 
@@ -108,10 +108,10 @@ fn is_violated(ops: &[Op], model: Model) -> bool {
     }
 
     let history = follower.stream().clone().finish().unwrap();
-    matches!(check(&history, model, &Options::default()).unwrap().verdict, Verdict::Violated(_))
+    matches!(check(&history, model, &Options::default()).unwrap().verdict, Decision::Violated(_))
 }
 
-fn monitor(ops: &[Op], model: Model, rows: usize) -> Standing {
+fn monitor(ops: &[Op], model: Model, rows: usize) -> StreamStatus {
     let options = ReadOptions::new();
     let mut follower = Follower::new("-", &options, None);
     let mut online = Online::new(model, &Options::default()).unwrap().with_rows(rows);
@@ -135,9 +135,9 @@ fn repeats_and_cas_get_the_verdict_of_the_whole_history() {
         let (ops, model) = (operations(rng), name.parse().unwrap());
 
         let (is_right, fault) = match monitor(&ops, model, rng.usize(5..24)) {
-            Standing::Fine => (!is_violated(&ops, model), "a false pass"),
-            Standing::Violated(_) => (is_violated(&ops, model), "a false alarm"),
-            Standing::Unknown(_) => (false, "no verdict"),
+            StreamStatus::Fine => (!is_violated(&ops, model), "a false pass"),
+            StreamStatus::Violated(_) => (is_violated(&ops, model), "a false alarm"),
+            StreamStatus::Unknown(_) => (false, "no verdict"),
         };
         assert!(is_right, "seed {seed}, {name}: {fault}\n{}", events(&ops).concat());
         excluded.insert(fault);

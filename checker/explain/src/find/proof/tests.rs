@@ -18,7 +18,7 @@ use tribunal_checker::limits::Limits;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::naive::{NaiveOptions, NaiveVerdict, judge};
 use tribunal_checker::spec::SpecKind;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{ReadOptions, read_bytes};
 use tribunal_history::testing::{Registers, registers};
 
@@ -184,7 +184,7 @@ fn a_proof_is_refused_for_a_similar_check_that_holds() {
 
 fn explained(history: &History, model: Model) -> Explanation {
     let options = Options { spec: Some(SPEC), ..Options::default() };
-    let Verdict::Violated(refutation) = check(history, model, &options).unwrap().verdict else {
+    let Decision::Violated(refutation) = check(history, model, &options).unwrap().verdict else {
         panic!("{model} holds")
     };
     explain(

@@ -3,17 +3,17 @@
 use super::{Claims, Scene, moment};
 use tribunal_checker::history::{History, OpId};
 use tribunal_claims::{Claim, LogBreach, Reported, Series};
-use tribunal_versions::log::{Anomaly, Finding, Log, Outcome, Partition, Record};
+use tribunal_versions::log::{Anomaly, FirstAnomaly, Log, LogOutcome, Partition, Record};
 
 /// Claims each anomaly, and shows the first.
 pub(super) fn claim(
     history: &History,
     log: &Log,
-    findings: &[Finding],
+    findings: &[FirstAnomaly],
     claims: &mut Claims<'_>,
 ) -> Option<Scene> {
     let (finding, others) = findings.split_first()?;
-    let Finding { anomaly, partition, offset, value, .. } = *finding;
+    let FirstAnomaly { anomaly, partition, offset, value, .. } = *finding;
     let (sent, polled) = (|| records(log, partition, true), || records(log, partition, false));
 
     // The records that matter beside the finding's own, each with an operation that shows it.
@@ -93,7 +93,7 @@ fn strongest(breach: LogBreach, claims: &mut Claims<'_>) -> Option<LogBreach> {
 
 /// The records of a partition that were sent, or else polled, by operations that did not fail.
 fn records(log: &Log, partition: Partition, sent: bool) -> impl Iterator<Item = (usize, Record)> {
-    (0..log.len()).filter(|&op| log.operation(op).outcome != Outcome::Fail).flat_map(move |op| {
+    (0..log.len()).filter(|&op| log.operation(op).outcome != LogOutcome::Fail).flat_map(move |op| {
         let records = if sent { log.operation(op).sent } else { log.operation(op).polled };
         records.iter().filter(move |record| record.partition == partition).map(move |&record| (op, record))
     })

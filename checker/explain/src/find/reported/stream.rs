@@ -2,7 +2,7 @@
 
 use super::{Claims, Scene};
 use tribunal_claims::{Claim, Reported, Series, StreamBreach};
-use tribunal_versions::stream::{Action, Append, Fault, Outcome, Stream, Violation};
+use tribunal_versions::stream::{Action, Append, Fault, Stream, StreamOutcome, Violation};
 
 pub(super) fn claim(stream: &Stream, found: &Violation, claims: &mut Claims<'_>) -> Scene {
     if let Some(breach) = StreamBreach::of(stream, found) {
@@ -10,7 +10,7 @@ pub(super) fn claim(stream: &Stream, found: &Violation, claims: &mut Claims<'_>)
     }
 
     let acknowledged = |op: usize| match (stream.operation(op).action, stream.operation(op).outcome) {
-        (Action::Append(append), Outcome::Done(tail)) => Some((append, tail)),
+        (Action::Append(append), StreamOutcome::Done(tail)) => Some((append, tail)),
         _ => None,
     };
     let last = |fits: &dyn Fn(usize, Append<'_>, i64) -> bool| {

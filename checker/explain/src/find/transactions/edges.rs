@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::history::OpId;
 use tribunal_checker::isolation::{Isolation, Level, Strength};
 use tribunal_claims::{Access, Dependency, Edge, Transactions, VersionOrder};
-use tribunal_transactions::history::{Action, History, Op, Outcome};
+use tribunal_transactions::history::{Action, History, Op, TransactionOutcome};
 
 /// The most transactions of a graph. A set of them is one word.
 pub(super) const NODES: usize = 48;
@@ -64,7 +64,7 @@ impl Key {
         let history = &numbered.history;
         let mut reads = Vec::new();
         for &transaction in
-            numbered.touching(key).iter().filter(|&&t| history.outcome(t) == Outcome::Committed)
+            numbered.touching(key).iter().filter(|&&t| history.outcome(t) == TransactionOutcome::Committed)
         {
             let only_writer = |value: u64| numbered.only_writer(key, value, transaction);
 
@@ -170,8 +170,8 @@ impl Builder<'_> {
             let witnesses = written.flat_map(|(_, key)| &key.reads).filter(shows);
 
             match history.outcome(t) {
-                Outcome::Committed => kept.push(t),
-                Outcome::Unknown if trusts_reads => {
+                TransactionOutcome::Committed => kept.push(t),
+                TransactionOutcome::Unknown if trusts_reads => {
                     if let Some(read) =
                         witnesses.min_by_key(|read| !self.transactions.contains(&read.transaction))
                     {
@@ -238,7 +238,9 @@ impl Builder<'_> {
             links.extend(read.source.and_then(link));
         }
 
-        for &from in self.transactions.iter().filter(|&&t| history.outcome(t) == Outcome::Committed) {
+        for &from in
+            self.transactions.iter().filter(|&&t| history.outcome(t) == TransactionOutcome::Committed)
+        {
             for &to in self.transactions.iter().filter(|&&to| to != from) {
                 if level.strength() >= Strength::Session
                     && history.session(from) == history.session(to)
@@ -394,8 +396,9 @@ impl Builder<'_> {
 
         let mut way = Vec::new();
         if read.transaction != first {
-            let has_committed =
-                |&t: &u32| self.history.outcome(t) == Outcome::Committed || self.transactions.contains(&t);
+            let has_committed = |&t: &u32| {
+                self.history.outcome(t) == TransactionOutcome::Committed || self.transactions.contains(&t)
+            };
             let source = read.source.filter(has_committed)?;
             let last = self.version(source, read.op.key)?;
             way.extend(

@@ -10,7 +10,7 @@ use tribunal_checker::history::OpId;
 use tribunal_checker::limits::ask;
 use tribunal_claims::{Access, Dependency, Edge, Evidence, Transactions, VersionOrder};
 use tribunal_transactions::certificate::{Because, Step, Why};
-use tribunal_transactions::history::{Action, Outcome};
+use tribunal_transactions::history::{Action, TransactionOutcome};
 
 /// The evidence of a cycle, and the reads that show the commits in it. `None` if it rests on an order of versions that only a
 /// distinction of cases could show.
@@ -140,7 +140,8 @@ impl Observed<'_> {
     fn commits(&self, evidence: &Evidence) -> Vec<Access> {
         let history = &self.numbered.history;
         let named = evidence.operations().into_iter().filter_map(|op| self.numbered.number(op));
-        let unknown: Vec<u32> = named.filter(|&t| history.outcome(t) == Outcome::Unknown).collect();
+        let unknown: Vec<u32> =
+            named.filter(|&t| history.outcome(t) == TransactionOutcome::Unknown).collect();
 
         let writes = unknown.iter().flat_map(|&t| history.ops(t)).filter(|op| op.writes());
         let keys: BTreeSet<u32> = writes.map(|op| op.key).filter(|&key| !history.is_counter(key)).collect();

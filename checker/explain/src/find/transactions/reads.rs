@@ -3,7 +3,7 @@
 use tribunal_checker::history::{History, OpId};
 use tribunal_checker::isolation::{Anomaly, Proof, Violation};
 use tribunal_claims::{Access, Evidence, ReadFault, Transactions, bank};
-use tribunal_transactions::history::{Action, Op, Outcome};
+use tribunal_transactions::history::{Action, Op, TransactionOutcome};
 
 /// The most candidates of one kind, and the most transactions and steps that are compared in pairs.
 const CANDIDATES: usize = 64;
@@ -86,8 +86,13 @@ struct External<'a> {
 /// Non-repeatable reads, and then lost updates, among some transactions.
 pub(super) fn of_one_version(numbered: &Transactions, transactions: &[u32]) -> Vec<Evidence> {
     let history = &numbered.history;
-    let committed =
-        || transactions.iter().copied().filter(|&t| history.outcome(t) == Outcome::Committed).take(COMPARED);
+    let committed = || {
+        transactions
+            .iter()
+            .copied()
+            .filter(|&t| history.outcome(t) == TransactionOutcome::Committed)
+            .take(COMPARED)
+    };
     let is_written = |key: u32| {
         transactions
             .iter()
@@ -156,7 +161,9 @@ pub(super) fn writer(numbered: &Transactions, read: Access) -> Option<OpId> {
         .or_else(|| history.list(read).iter().copied().rfind(|&element| !writes(reader, element)))?;
 
     let may_be = |&&t: &&u32| {
-        t != reader && history.outcome(t) != Outcome::Aborted && history.start(t) <= history.end(reader)
+        t != reader
+            && history.outcome(t) != TransactionOutcome::Aborted
+            && history.start(t) <= history.end(reader)
     };
     numbered
         .touching(read.key)

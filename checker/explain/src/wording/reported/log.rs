@@ -3,7 +3,7 @@
 use crate::notation::{LONGEST, embed, found, value};
 use crate::subject::FEW;
 use tribunal_checker::history::{Function, History, MicroOp, OpId};
-use tribunal_versions::log::{Anomaly, Finding, Log, Outcome, Record, Value};
+use tribunal_versions::log::{Anomaly, FirstAnomaly, Log, LogOutcome, Record, Value};
 
 /// A record without its quotes.
 pub(super) fn bare(text: &str) -> String {
@@ -24,8 +24,8 @@ fn offsets(history: &History, op: usize) -> impl Iterator<Item = (String, MicroO
 }
 
 /// If `went_past`, it is about the poll that passed a lost record.
-pub(super) fn instead(log: &Log, finding: &Finding, went_past: bool) -> Option<String> {
-    let Finding { anomaly, partition, value, before, .. } = *finding;
+pub(super) fn instead(log: &Log, finding: &FirstAnomaly, went_past: bool) -> Option<String> {
+    let FirstAnomaly { anomaly, partition, value, before, .. } = *finding;
     let (this, before) = (text(log, value), before.map(|before| text(log, before)));
     let is_it = |record: &Record| (record.partition, record.value) == (partition, value);
 
@@ -37,7 +37,8 @@ pub(super) fn instead(log: &Log, finding: &Finding, went_past: bool) -> Option<S
         }
         Anomaly::InconsistentOffsets => format!("others got {} there", before?),
         Anomaly::Duplicate => {
-            let all = (0..log.len()).map(|op| log.operation(op)).filter(|one| one.outcome != Outcome::Fail);
+            let all =
+                (0..log.len()).map(|op| log.operation(op)).filter(|one| one.outcome != LogOutcome::Fail);
             match all.flat_map(|one| one.sent).filter(|record| is_it(record)).count() {
                 0 | 1 => format!("{this} should be in the log once"),
                 sends => format!("{this} should be in the log at most {sends} times"),

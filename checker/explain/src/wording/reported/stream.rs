@@ -1,10 +1,10 @@
 //! Streams with a tail: what an operation did, and what it should have done.
 
 use crate::notation::{LONGEST, count, embed};
-use tribunal_versions::stream::{Action, Append, Fault, Outcome, Stream, Violation};
+use tribunal_versions::stream::{Action, Append, Fault, Stream, StreamOutcome, Violation};
 
 fn tail(stream: &Stream, op: usize) -> Option<i64> {
-    if let Outcome::Done(tail) = stream.operation(op).outcome { Some(tail) } else { None }
+    if let StreamOutcome::Done(tail) = stream.operation(op).outcome { Some(tail) } else { None }
 }
 
 pub(super) fn instead(stream: &Stream, found: &Violation) -> Option<String> {

@@ -4,6 +4,7 @@ use crate::history::{Datum, Function, History, KeyId, MicroOp, OpId, Outcome, Va
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
+#[doc(hidden)]
 impl History {
     /// The same history as an excerpt of a longer one. A read of a value that no operation here wrote may have returned anything.
     /// A list or a set loses such elements, and the others are checked. Transfers that are not shown cannot change a total, so reads that disagree on it are kept.

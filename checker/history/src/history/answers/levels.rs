@@ -66,6 +66,7 @@ impl fmt::Display for OperationLevel {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// The consistency level requested for an operation.
     #[inline]

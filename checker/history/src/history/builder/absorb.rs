@@ -11,6 +11,7 @@ pub(super) const MANY: usize = 1 << 16;
 const JOINED: usize = 1 << 13;
 const MOST: usize = 1 << 22;
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Reserves enough room for most histories, unless that was done already.
     #[cold]

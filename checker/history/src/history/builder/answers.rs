@@ -62,6 +62,7 @@ impl Open {
     }
 }
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Replaces the value of an operation's first micro-operation.
     pub fn set_value(&mut self, op: OpId, value: Value) {

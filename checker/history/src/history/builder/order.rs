@@ -134,6 +134,7 @@ impl Marks {
     }
 }
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Records the order information of the next event of a list: its time, on a clock that all events share, and its index. Call
     /// this once for each instant that is passed to [`invoke`](Self::invoke), [`respond`](Self::respond) and
@@ -302,6 +303,7 @@ fn place(instant: i64) -> usize {
     usize::try_from(instant).expect("events count from 0")
 }
 
+#[doc(hidden)]
 impl History {
     /// Whether a list of events has a recorded clock in addition to its order.
     #[must_use]

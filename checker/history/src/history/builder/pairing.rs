@@ -28,6 +28,7 @@ pub struct Response<'a> {
     pub line: u64,
 }
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Appends a call at `operation.start`. The outcome and the end come with its [`Response`]. Until then, the call is `info`
     /// and never ends.

@@ -5,6 +5,7 @@ use crate::history::{Function, History, OpId, Stamp, Value};
 use std::sync::Arc;
 use tribunal_protocols::{Log, NONE};
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// The logical times of an operation, to be filled in.
     pub fn stamp_mut(&mut self, op: OpId) -> &mut Stamp {
@@ -12,6 +13,7 @@ impl HistoryBuilder {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// The log of a protocol as a history. Each event has an operation of the same number, which records only who and where.
     #[must_use]

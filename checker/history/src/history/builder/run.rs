@@ -5,6 +5,7 @@ use crate::history::provenance::Provenance;
 use crate::history::{Datum, OpId};
 use std::sync::Arc;
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Records the field `run` of the header. Whatever has another shape than the runner's is kept, and means nothing.
     pub fn set_run(&mut self, run: Datum) {

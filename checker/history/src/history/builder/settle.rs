@@ -19,6 +19,7 @@ impl Micro {
     }
 }
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Marks the write `op` as a delete: it leaves its key without a value. A missing value is `null`, or an empty text if that
     /// is the initial value.

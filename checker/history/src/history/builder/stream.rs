@@ -11,6 +11,7 @@ use crate::history::recorded::Recorded;
 use crate::history::{Event, Function, History, LockId, NEVER, OpId, Outcome, ProcessId, Value};
 use tribunal_base::sort::Sort;
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// The number of processes named so far.
     #[must_use]
@@ -141,6 +142,7 @@ impl HistoryBuilder {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// A builder without operations that has the same header, and the same ids for all names and values.
     #[must_use]

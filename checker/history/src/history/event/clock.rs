@@ -81,6 +81,7 @@ fn fraction(time: i64, unit: i64) -> String {
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
+#[doc(hidden)]
 impl History {
     /// How its times were written.
     #[must_use]

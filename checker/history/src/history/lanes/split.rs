@@ -11,6 +11,7 @@ use tribunal_base::sort::Sort;
 /// The first and the last operation of what stays in one lane: a call, the halves of a call that waits, or a hold.
 type Span = [OpId; 2];
 
+#[doc(hidden)]
 impl HistoryBuilder {
     /// Lets a client have several calls in flight.
     pub fn allow_overlap(&mut self) {

@@ -15,7 +15,7 @@ use crate::sort;
 use tribunal_base::csr::Csr;
 use tribunal_base::graph::least_toposort;
 use tribunal_transactions::certificate::{Names, ReadFrom, Violation};
-use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Stop, Trial};
 use tribunal_transactions::history::History;
 use tribunal_transactions::verify;
 
@@ -29,9 +29,9 @@ pub(super) fn decide(
     level: Level,
     steps: u64,
     meter: &Meter,
-) -> Option<Verdict> {
+) -> Option<IsolationDecision> {
     let (orders, open) = match heuristic::order_of_groups(history, meter)? {
-        BySubsets::Order(order) => return trial.witness_of(level, order).map(Verdict::Consistent),
+        BySubsets::Order(order) => return trial.witness_of(level, order).map(IsolationDecision::Consistent),
         BySubsets::Groups { orders, open } => (orders, open),
     };
     (orders.len() + open.len() > 1).then_some(())?;
@@ -39,14 +39,14 @@ pub(super) fn decide(
     let ordered = trial.witness_of(level, orders.concat());
     let mut banks = Banks { level, steps, meter, orders, reads_from: Vec::new(), undecided: 0 };
     if let Err(violation) = banks.check_all(history, &Vec::from_iter(history.transactions()), &open) {
-        return Some(Verdict::Violated(violation));
+        return Some(IsolationDecision::Violated(violation));
     }
     (banks.undecided == 0).then_some(())?;
 
     let mut reads_from = [ordered?.reads_from, banks.reads_from].concat();
     sort::by_key(&mut reads_from, |read| (read.reader, read.position));
     let witness = Witness { commit_order: merge(history, level, &banks.orders), reads_from };
-    verify::witness(history, level, &witness).is_ok().then_some(Verdict::Consistent(witness))
+    verify::witness(history, level, &witness).is_ok().then_some(IsolationDecision::Consistent(witness))
 }
 
 /// The witnesses of the banks so far.
@@ -81,7 +81,7 @@ impl Banks<'_> {
 
         let name = |one: u32| members[one as usize];
         match self.check_one(&part) {
-            Verdict::Consistent(Witness { commit_order, reads_from }) => {
+            IsolationDecision::Consistent(Witness { commit_order, reads_from }) => {
                 let renamed = |read: ReadFrom| ReadFrom {
                     reader: name(read.reader),
                     source: read.source.map(name),
@@ -90,7 +90,7 @@ impl Banks<'_> {
                 self.orders.push(commit_order.into_iter().map(name).collect());
                 self.reads_from.extend(reads_from.into_iter().map(renamed));
             }
-            Verdict::Violated(found) => {
+            IsolationDecision::Violated(found) => {
                 let transaction = &|one: u32| members.get(one as usize).copied();
                 match found.renamed(&Names {
                     transaction,
@@ -101,18 +101,18 @@ impl Banks<'_> {
                     None => self.undecided += 1,
                 }
             }
-            Verdict::Unknown(_) => self.undecided += 1,
+            IsolationDecision::Unknown(_) => self.undecided += 1,
         }
         Ok(())
     }
 
-    fn check_one(&self, bank: &History) -> Verdict {
+    fn check_one(&self, bank: &History) -> IsolationDecision {
         let Self { level, steps, meter, .. } = *self;
-        let Ok(trial) = Trial::new(bank) else { return Verdict::Unknown(Stop::Work) };
+        let Ok(trial) = Trial::new(bank) else { return IsolationDecision::Unknown(Stop::Work) };
 
         let guessed = heuristic::order_of_transactions(bank, level, steps, meter);
         match guessed.and_then(|order| trial.witness_of(level, order)) {
-            Some(witness) => Verdict::Consistent(witness),
+            Some(witness) => IsolationDecision::Consistent(witness),
             None => trial.for_purpose(meter.purpose()).judge(
                 level,
                 Limits { work: Some(steps), stop: Some(&|| meter.check().is_err()), memory: None },

@@ -21,7 +21,7 @@ use crate::limits::{Meter, Purpose};
 use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use tribunal_base::sort::Sort;
-use tribunal_transactions::engine::{Limits, Stop, Trial, Verdict};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Stop, Trial};
 
 /// The number of writers that a violation names beside the counts.
 const NAMED: usize = 4;
@@ -37,14 +37,14 @@ pub(super) fn judge(
     level: Level,
     meter: &Meter,
     work: Option<u64>,
-) -> Result<(Bridge, Verdict), NotTransactions> {
+) -> Result<(Bridge, IsolationDecision), NotTransactions> {
     let rows = Rows::at(history, level)?;
     let plain = Bridge::choosing(history, &rows, &rows.choice(None))?;
     let trial = Trial::new(&plain.transactions).map_err(|error| plain.tell(history, &error))?;
     let whole = Bridge::choosing(history, &rows, &rows.choice(Some(false)))?;
     let stuck = match run::find(&whole, &rows, level) {
         Ok(witness) if counted::explains(history, &rows, level, &witness).is_ok() => {
-            return Ok((plain, Verdict::Consistent(witness)));
+            return Ok((plain, IsolationDecision::Consistent(witness)));
         }
         found => found.err().flatten().map(|transaction| whole.ops[transaction as usize]),
     };
@@ -52,9 +52,9 @@ pub(super) fn judge(
     let stop = || meter.check().is_err();
     let mut limits = Limits { work, stop: Some(&stop), memory: None };
     let refuted = match serial_order(&whole, &rows, level, limits) {
-        Verdict::Consistent(witness) => return Ok((plain, Verdict::Consistent(witness))),
-        Verdict::Violated(violation) => Some(violation),
-        Verdict::Unknown(_) => None,
+        IsolationDecision::Consistent(witness) => return Ok((plain, IsolationDecision::Consistent(witness))),
+        IsolationDecision::Violated(violation) => Some(violation),
+        IsolationDecision::Unknown(_) => None,
     };
     drop(whole);
     // The verdict is known then, and the rest only looks for better evidence.
@@ -76,32 +76,32 @@ pub(super) fn judge(
     let found = match (0..rows.counts.len()).find(|&count| !search.may_add_up(count)) {
         Some(impossible) => Ok(Err(vec![impossible])),
         None => match trial.for_purpose(meter.purpose()).judge(level, limits) {
-            Verdict::Consistent(_) => search.all(active),
+            IsolationDecision::Consistent(_) => search.all(active),
             verdict => Ok(Ok(verdict)),
         },
     };
     let verdict = match found {
         Ok(Ok(verdict)) => verdict,
-        Ok(Err(active)) => Verdict::Violated(Box::new(search.wrong(&plain.ops, &active))),
-        Err(stop) => Verdict::Unknown(stop),
+        Ok(Err(active)) => IsolationDecision::Violated(Box::new(search.wrong(&plain.ops, &active))),
+        Err(stop) => IsolationDecision::Unknown(stop),
     };
     match (verdict, refuted) {
-        (Verdict::Unknown(_), Some(refuted)) => Ok((plain, Verdict::Violated(refuted))),
+        (IsolationDecision::Unknown(_), Some(refuted)) => Ok((plain, IsolationDecision::Violated(refuted))),
         (verdict, _) => Ok((plain, verdict)),
     }
 }
 
 /// A turn of the complete search for a serial order, on a bridge that reads every cell.
-fn serial_order(whole: &Bridge, rows: &Rows, level: Level, limits: Limits<'_>) -> Verdict {
+fn serial_order(whole: &Bridge, rows: &Rows, level: Level, limits: Limits<'_>) -> IsolationDecision {
     let limits = Limits { work: Some(BUDGETS.serial_order), ..limits };
     match Trial::search_counts(&whole.transactions, &counted::counts_of(whole, rows), level, limits) {
         // At this level a count may miss any row, so no serial order is needed.
-        Verdict::Violated(_) if level.isolation() == Isolation::RepeatableRead => {
-            Verdict::Unknown(Stop::Work)
+        IsolationDecision::Violated(_) if level.isolation() == Isolation::RepeatableRead => {
+            IsolationDecision::Unknown(Stop::Work)
         }
-        Verdict::Violated(found) => {
+        IsolationDecision::Violated(found) => {
             let proof = Proof::Core { transactions: found.transactions(), exhausted: true };
-            Verdict::Violated(Box::new(Violation { anomaly: Anomaly::WrongCount, proof, ..*found }))
+            IsolationDecision::Violated(Box::new(Violation { anomaly: Anomaly::WrongCount, proof, ..*found }))
         }
         verdict => verdict,
     }
@@ -121,7 +121,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// The verdict of a choice for all counts, or the counts that have none together. The count that came last is the first one.
-    fn all(&mut self, mut active: Vec<usize>) -> Result<Result<Verdict, Vec<usize>>, Stop> {
+    fn all(&mut self, mut active: Vec<usize>) -> Result<Result<IsolationDecision, Vec<usize>>, Stop> {
         // Counts that contradict each other are mostly near each other.
         let (mut others, center) =
             (Vec::from_iter(0..self.rows.counts.len()), active.first().copied().unwrap_or(0));
@@ -213,11 +213,11 @@ impl Search<'_> {
     }
 
     fn holds(&mut self) -> Result<bool, Stop> {
-        Ok(matches!(self.verdict(Purpose::VERDICT)?, Verdict::Consistent(_)))
+        Ok(matches!(self.verdict(Purpose::VERDICT)?, IsolationDecision::Consistent(_)))
     }
 
     /// The verdict of the history with the reads that are chosen so far.
-    fn verdict(&mut self, purpose: Purpose) -> Result<Verdict, Stop> {
+    fn verdict(&mut self, purpose: Purpose) -> Result<IsolationDecision, Stop> {
         if self.limits.stop.is_some_and(|stop| stop()) {
             return Err(Stop::Interrupted);
         }
@@ -231,7 +231,7 @@ impl Search<'_> {
             *work = work.checked_sub(COST * (size.sum::<usize>() as u64 + 64)).ok_or(Stop::Work)?;
         }
         match Trial::new(all).map_err(|_| Stop::Work)?.for_purpose(purpose).judge(self.level, self.limits) {
-            Verdict::Unknown(stop) => Err(stop),
+            IsolationDecision::Unknown(stop) => Err(stop),
             verdict => Ok(verdict),
         }
     }

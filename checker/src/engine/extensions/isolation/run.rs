@@ -14,7 +14,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
 use tribunal_base::sort::Sort;
-use tribunal_transactions::history::{Action, History, NEVER, Outcome};
+use tribunal_transactions::history::{Action, History, NEVER, TransactionOutcome};
 
 const STATES: usize = 256;
 /// The search gives up after this many states that get no further.
@@ -139,7 +139,8 @@ impl<'a> Run<'a> {
                 match op.action {
                     Action::Append | Action::Add | Action::ReadList => return None,
                     Action::Write => _ = own.insert(op.key),
-                    _ if own.contains(&op.key) || history.outcome(transaction) != Outcome::Committed => {}
+                    _ if own.contains(&op.key)
+                        || history.outcome(transaction) != TransactionOutcome::Committed => {}
                     _ => of_one.push(Look { positions, wanted: count.map(|count| count.wanted) }),
                 }
             }
@@ -147,8 +148,10 @@ impl<'a> Run<'a> {
         }
         let weaker = [Isolation::MonotonicAtomicView, Isolation::PrefixConsistency, Isolation::Snapshot];
         let store = weaker.into_iter().find(|&store| Level::new(store, Strength::RealTime).implies(level));
-        let mut by_start: Vec<u32> =
-            history.transactions().filter(|&one| history.outcome(one) != Outcome::Aborted).collect();
+        let mut by_start: Vec<u32> = history
+            .transactions()
+            .filter(|&one| history.outcome(one) != TransactionOutcome::Aborted)
+            .collect();
         let (keeps_sessions, mut is_read) =
             (level.strength() != Strength::Free, bitvec![0; history.keys() as usize]);
         let spans = spans(history, age, keeps_sessions);
@@ -173,7 +176,7 @@ impl<'a> Run<'a> {
     }
 
     fn is_certain(&self, transaction: u32) -> bool {
-        self.history.outcome(transaction) == Outcome::Committed
+        self.history.outcome(transaction) == TransactionOutcome::Committed
     }
 
     /// Whether an earlier transaction of its session is still open.
@@ -290,7 +293,7 @@ impl<'a> Run<'a> {
 fn spans(history: &History, age: i64, keeps_sessions: bool) -> Vec<(i64, i64)> {
     let span = |one: u32| match (history.is_timed(), history.outcome(one)) {
         (true, _) => (history.start(one), history.end(one)),
-        (_, Outcome::Committed) => (i64::from(one) - NEAR, one.into()),
+        (_, TransactionOutcome::Committed) => (i64::from(one) - NEAR, one.into()),
         _ => (i64::from(one) - NEAR, NEVER),
     };
     let lengths = history

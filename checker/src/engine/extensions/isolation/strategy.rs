@@ -10,7 +10,7 @@ use crate::isolation::{Bridge, Isolation, Level, Rows, Strength, Witness, has_li
 use crate::limits::{Meter, applies, is_left_out, search_by};
 use crate::model::Model;
 use crate::spec::SpecKind;
-use tribunal_transactions::engine::{Limits, Memory, Stop, Trial, Verdict};
+use tribunal_transactions::engine::{IsolationDecision, Limits, Memory, Stop, Trial};
 use tribunal_transactions::verify;
 
 /// The steps that the rows of the table get, and the sizes at which their order changes.
@@ -68,7 +68,7 @@ struct Row {
     name: &'static str,
     premises: &'static [Premise],
     /// [`Stop::Work`] says that the procedure gave up. Each function has its own budget.
-    decide: fn(&Question<'_>) -> Verdict,
+    decide: fn(&Question<'_>) -> IsolationDecision,
 }
 
 #[rustfmt::skip]
@@ -127,18 +127,19 @@ const GAVE_UP: Premise =
     Premise { holds: |_, stop| stop == Stop::Work, otherwise: "more steps would not help" };
 
 /// Asks one row after the other, until one has an answer.
-pub(super) fn decide(asked: &Question<'_>) -> Verdict {
-    let (mut stop, has_answer) = (Stop::Work, |found: &Verdict| !matches!(found, Verdict::Unknown(_)));
+pub(super) fn decide(asked: &Question<'_>) -> IsolationDecision {
+    let (mut stop, has_answer) =
+        (Stop::Work, |found: &IsolationDecision| !matches!(found, IsolationDecision::Unknown(_)));
     for row in TABLE.iter().filter(|row| row.name == SEARCH || !is_left_out(row.name)) {
         if applies(row.name, row.premises, |holds| holds(asked, stop)) {
             match search_by(row.name, has_answer, || (row.decide)(asked)) {
-                Verdict::Unknown(Stop::Work) => {}
-                Verdict::Unknown(other) => stop = other,
+                IsolationDecision::Unknown(Stop::Work) => {}
+                IsolationDecision::Unknown(other) => stop = other,
                 answer => return answer,
             }
         }
     }
-    Verdict::Unknown(stop)
+    IsolationDecision::Unknown(stop)
 }
 
 impl Question<'_> {
@@ -162,36 +163,40 @@ impl Question<'_> {
         first < last && busy >= CROWD * (i128::from(last) - i128::from(first))
     }
 
-    fn search(&self, work: Option<u64>, memory: Option<&dyn Memory>) -> Verdict {
+    fn search(&self, work: Option<u64>, memory: Option<&dyn Memory>) -> IsolationDecision {
         let meter = self.meter;
         self.trial.judge(self.level, Limits { work, stop: Some(&|| meter.check().is_err()), memory })
     }
 }
 
-fn short_turn(asked: &Question<'_>) -> Verdict {
+fn short_turn(asked: &Question<'_>) -> IsolationDecision {
     let Budgets { short_turn, short_turn_each, .. } = *asked.budgets;
     asked.search(Some(short_turn + short_turn_each * asked.history.len() as u64), None)
 }
 
-fn bank_by_bank(asked: &Question<'_>) -> Verdict {
+fn bank_by_bank(asked: &Question<'_>) -> IsolationDecision {
     let Question { bridge, trial, level, meter, .. } = *asked;
     banks::decide(&bridge.transactions, trial, level, asked.budgets.patience, meter)
-        .unwrap_or(Verdict::Unknown(Stop::Work))
+        .unwrap_or(IsolationDecision::Unknown(Stop::Work))
 }
 
-fn if_tangled(asked: &Question<'_>) -> Verdict {
+fn if_tangled(asked: &Question<'_>) -> IsolationDecision {
     let stop = || asked.meter.check().is_err();
     let limits = Limits { stop: Some(&stop), ..Limits::default() };
-    if asked.trial.is_tangled(asked.level, limits) { in_time(asked) } else { Verdict::Unknown(Stop::Work) }
+    if asked.trial.is_tangled(asked.level, limits) {
+        in_time(asked)
+    } else {
+        IsolationDecision::Unknown(Stop::Work)
+    }
 }
 
-fn by_statements(asked: &Question<'_>) -> Verdict {
+fn by_statements(asked: &Question<'_>) -> IsolationDecision {
     let found = run::find(asked.bridge, &Rows::default(), asked.level).ok();
     let is_right = |found: &Witness| verify::witness(&asked.bridge.transactions, asked.level, found).is_ok();
-    found.filter(is_right).map_or(Verdict::Unknown(Stop::Work), Verdict::Consistent)
+    found.filter(is_right).map_or(IsolationDecision::Unknown(Stop::Work), IsolationDecision::Consistent)
 }
 
-fn serial_order(asked: &Question<'_>) -> Verdict {
+fn serial_order(asked: &Question<'_>) -> IsolationDecision {
     let stop = || asked.meter.check().is_err();
     let steps =
         if asked.is_long_bank() { asked.budgets.serial_order_if_long } else { asked.budgets.serial_order };
@@ -199,28 +204,28 @@ fn serial_order(asked: &Question<'_>) -> Verdict {
 }
 
 /// A timeout from the user is respected. Without one, guessing the parts of sums could take years.
-fn last_turn(asked: &Question<'_>) -> Verdict {
+fn last_turn(asked: &Question<'_>) -> IsolationDecision {
     asked
         .search((asked.has_sums() && !asked.has_timeout).then_some(asked.budgets.guesses), Some(asked.memory))
 }
 
-fn guess_briefly(asked: &Question<'_>) -> Verdict {
+fn guess_briefly(asked: &Question<'_>) -> IsolationDecision {
     guess(asked, asked.budgets.patience)
 }
 
-fn guess_at_length(asked: &Question<'_>) -> Verdict {
+fn guess_at_length(asked: &Question<'_>) -> IsolationDecision {
     guess(asked, u64::MAX)
 }
 
-fn guess(asked: &Question<'_>, patience: u64) -> Verdict {
+fn guess(asked: &Question<'_>, patience: u64) -> IsolationDecision {
     let order =
         heuristic::order_of_transactions(&asked.bridge.transactions, asked.level, patience, asked.meter);
     let witness = order.and_then(|order| asked.trial.witness_of(asked.level, order));
-    witness.map_or(Verdict::Unknown(Stop::Work), Verdict::Consistent)
+    witness.map_or(IsolationDecision::Unknown(Stop::Work), IsolationDecision::Consistent)
 }
 
 /// A short search in real time. If it finds an order, the trial keeps it, and the last row makes a witness of it at once.
-fn in_time(asked: &Question<'_>) -> Verdict {
+fn in_time(asked: &Question<'_>) -> IsolationDecision {
     let Question { history, bridge, trial, level, meter, .. } = *asked;
     let kind = if has_transactions(history) { SpecKind::MultiRegister } else { SpecKind::Register };
     let number = |op: OpId| bridge.ops.binary_search(&op).ok().map(|at| at as u32);
@@ -236,8 +241,8 @@ fn in_time(asked: &Question<'_>) -> Verdict {
     };
     match trial.suppose(attempt) {
         Some(misfits) if level.implies(strict) && is_same() => {
-            Verdict::Violated(trial.violated_by(strict, misfits))
+            IsolationDecision::Violated(trial.violated_by(strict, misfits))
         }
-        _ => Verdict::Unknown(Stop::Work),
+        _ => IsolationDecision::Unknown(Stop::Work),
     }
 }

@@ -10,7 +10,7 @@ use crate::limits::{Meter, Procedures};
 use crate::model::Model;
 use crate::spec::SpecKind;
 use crate::testing::{history, of_kind};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -44,11 +44,11 @@ fn holds(history: &History, model: Model) -> bool {
 }
 
 /// The evidence of the verdict must be verified.
-fn is_consistent(history: &History, model: Model, spec: SpecKind, verdict: Verdict) -> bool {
+fn is_consistent(history: &History, model: Model, spec: SpecKind, verdict: Decision) -> bool {
     let (holds, certificate) = match verdict {
-        Verdict::Consistent(witness) => (true, Certificate::Witness(witness)),
-        Verdict::Violated(refutation) => (false, Certificate::Refutation(refutation)),
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}"),
+        Decision::Consistent(witness) => (true, Certificate::Witness(witness)),
+        Decision::Violated(refutation) => (false, Certificate::Refutation(refutation)),
+        Decision::Unknown(unknown) => panic!("{model}: {unknown:?}"),
     };
     if matches!(model, Model::Isolation(_)) {
         let found = verify(history, model, spec, &certificate, &VerifyOptions::default());

@@ -7,7 +7,9 @@ use super::store::Store;
 use crate::history::{Function, History, OpId, ProcessId};
 use crate::isolation::{Committed, Stamped};
 use crate::limits::ask_at;
-use tribunal_protocols::{Promise, Promises, Ranked, Report, Verdict, Violation, inversion};
+use tribunal_protocols::{
+    Promise, Promises, ProtocolDecision, ProtocolJudgement, Ranked, Violation, inversion,
+};
 
 /// How a transaction contradicts the timestamps of its store.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -53,7 +55,7 @@ fn first_broken(all: &Stamped<'_>, promises: Promises) -> Option<(Promise, Broke
     })
 }
 
-pub(super) fn check(all: &Stamped<'_>, promises: Promises) -> Report {
+pub(super) fn check(all: &Stamped<'_>, promises: Promises) -> ProtocolJudgement {
     let broken = first_broken(all, promises).map(|(promise, Broken { op, other, sentence, .. })| Violation {
         promise,
         events: [op].into_iter().chain(other).map(|op| op.0).collect(),
@@ -73,8 +75,8 @@ pub(super) fn check(all: &Stamped<'_>, promises: Promises) -> Report {
     let vacuous = broken.is_none()
         && !has_reads
         && (all.committed.len() < 2 || promises == Promise::TimestampSerializable.into());
-    Report {
-        verdict: broken.map_or(Verdict::Consistent(Vec::new()), Verdict::Violated),
+    ProtocolJudgement {
+        verdict: broken.map_or(ProtocolDecision::Consistent(Vec::new()), ProtocolDecision::Violated),
         reason: None,
         vacuous,
         notes,

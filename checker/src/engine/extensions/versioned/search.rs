@@ -34,7 +34,7 @@ use crate::problem::transitions::counted::{Count, agrees, keeps_leases};
 use crate::problem::versions::counts;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
-use crate::verdict::{Unknown, Verdict};
+use crate::verdict::{Decision, Unknown};
 use rustc_hash::FxHashMap;
 
 const MODEL: Model = Model::Linearizable;
@@ -45,7 +45,7 @@ pub(crate) const METHOD: &str = "versions";
 /// The result of the search of a history.
 pub(crate) enum Versioned {
     /// A verdict, and the procedure that gave it.
-    Told(Verdict, &'static str),
+    Told(Decision, &'static str),
     /// No order of these operations is valid.
     Unfit {
         operations: Vec<OpId>,
@@ -78,18 +78,18 @@ pub(crate) fn decide(
             return Ok(Versioned::Told(verdict, METHOD));
         }
         if linearizable::violates(Subject { model: MODEL, ..plain }, &BUDGETS).0 == Some(true)
-            && let (Verdict::Violated(refutation), method) = decide_plain()?
+            && let (Decision::Violated(refutation), method) = decide_plain()?
         {
-            return Ok(Versioned::Told(Verdict::Violated(refutation), method));
+            return Ok(Versioned::Told(Decision::Violated(refutation), method));
         }
     } else {
         let (verdict, method) = decide_plain()?;
         let is_final = match &verdict {
-            Verdict::Consistent(Witness::View(view)) => says_the_same(history, view, counts),
-            Verdict::Consistent(Witness::Views(views)) => {
+            Decision::Consistent(Witness::View(view)) => says_the_same(history, view, counts),
+            Decision::Consistent(Witness::Views(views)) => {
                 views.iter().all(|view| says_the_same(history, &view.order, counts))
             }
-            Verdict::Consistent(_) => false,
+            Decision::Consistent(_) => false,
             _ => true,
         };
         if is_final {
@@ -157,14 +157,14 @@ fn search_all(
         }
         if views.len() == ops.len() {
             let witness = Witness::View(merge(&views, |op| earliest(history, op)));
-            return Ok(Versioned::Told(Verdict::Consistent(witness), SEARCH));
+            return Ok(Versioned::Told(Decision::Consistent(witness), SEARCH));
         }
     }
     Ok(match (unknown, unfit) {
         (None, Some(unfit)) => unfit,
         (unknown, _) => {
             let unknown = unknown.unwrap_or(Unknown { reason: Stop::Budget, progress: String::new() });
-            Versioned::Told(Verdict::Unknown(unknown), SEARCH)
+            Versioned::Told(Decision::Unknown(unknown), SEARCH)
         }
     })
 }
@@ -176,7 +176,7 @@ fn at_instants(
     kind: SpecKind,
     counts: &[Count],
     meter: &Meter,
-) -> Result<Option<Verdict>, CheckError> {
+) -> Result<Option<Decision>, CheckError> {
     let parts = &split(history, MODEL, &|op| kept(history, kind, op));
     // At instants nothing touches, so each object is a part.
     let objects = split(settled, MODEL, &|op| kept(history, kind, op));
@@ -198,13 +198,13 @@ fn at_instants(
     for told in sync::try_map_with(objects.len(), || Decoder::new(settled), judge)? {
         match told {
             Some(Ok(view)) => views.push(view),
-            Some(Err(refutation)) => return Ok(Some(Verdict::Violated(refutation))),
+            Some(Err(refutation)) => return Ok(Some(Decision::Violated(refutation))),
             None => is_open = true,
         }
     }
     let order = merge(&views, |op| settled.start(op));
     let is_order = !is_open && fits(history, &order) && says_the_same(history, &order, counts);
-    Ok(is_order.then_some(Verdict::Consistent(Witness::View(order))))
+    Ok(is_order.then_some(Decision::Consistent(Witness::View(order))))
 }
 
 /// Whether a part has nothing but versions and times. Then the instants decide it completely.

@@ -9,7 +9,7 @@ use crate::model::Model;
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::SpecKind::{self, Deque, OrderedSet};
 use crate::spec::named::{record_answer, record_call};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
@@ -83,9 +83,9 @@ fn holds(history: &History, kind: SpecKind) -> bool {
     assert_eq!(found.method, "monitor");
 
     let certificate = match found.verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => panic!("{unknown:?}"),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => panic!("{unknown:?}"),
     };
     let verified = verify(history, Model::Linearizable, kind, &certificate, &VerifyOptions::default());
     assert_eq!(verified, Ok(Verification::Verified), "{certificate:?}");

@@ -7,7 +7,7 @@ use crate::model::Model;
 use crate::naive::{NaiveError, NaiveOptions, judge};
 use crate::spec::SpecKind;
 use crate::testing::of_kind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use tribunal_tiers::cases;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -32,9 +32,9 @@ proptest! {
         let options = Options { spec: Some(kind), settle, ..Options::default() };
         let judged = check(&history, Model::Eventual, &options).expect("it fits");
         let certificate = match judged.verdict {
-            Verdict::Consistent(witness) => (true, Certificate::Witness(witness)),
-            Verdict::Violated(refutation) => (false, Certificate::Refutation(refutation)),
-            Verdict::Unknown(unknown) => return Err(TestCaseError::fail(format!("{unknown:?}"))),
+            Decision::Consistent(witness) => (true, Certificate::Witness(witness)),
+            Decision::Violated(refutation) => (false, Certificate::Refutation(refutation)),
+            Decision::Unknown(unknown) => return Err(TestCaseError::fail(format!("{unknown:?}"))),
         };
         prop_assert_eq!(certificate.0, naive, "{:?}", certificate.1);
         let options = VerifyOptions { settle, ..VerifyOptions::default() };
@@ -98,7 +98,7 @@ fn registers_with_replicas() {
         let options = Options { spec: Some(spec), ..Options::default() };
         let judgement = check(&history(text), Model::Eventual, &options).expect("it fits");
         let found = match judgement.verdict {
-            Verdict::Violated(Refutation::OneStep { kind, .. }) => Some(kind),
+            Decision::Violated(Refutation::OneStep { kind, .. }) => Some(kind),
             _ => None,
         };
         assert_eq!(found, rule, "{spec} {text}");
@@ -132,7 +132,7 @@ fn each_rule_by_itself() {
         ("P inc 2 0-1; Q read -3 0-1", Some(OneStep::ThinAir)),
     ] {
         let found = match judged(text).verdict {
-            Verdict::Violated(Refutation::OneStep { kind, .. }) => Some(kind),
+            Decision::Violated(Refutation::OneStep { kind, .. }) => Some(kind),
             _ => None,
         };
         assert_eq!(found, rule, "{text}");

@@ -39,7 +39,7 @@ use crate::problem::parts::split;
 use crate::sort;
 use crate::spec::SpecKind;
 use crate::sync;
-use crate::verdict::{LeastBound, Verdict};
+use crate::verdict::{Decision, LeastBound};
 
 /// Checks delta-atomic; `None` = any Δ is allowed.
 pub(super) fn judge(question: Question<'_>, bound: Option<u64>) -> (Result<Found, Stopped>, &'static str) {
@@ -86,7 +86,7 @@ fn moved(question: Question<'_>, delta: u64) -> Subject<'_> {
     Subject { history, kind: SpecKind::Register, model: Model::DeltaAtomic(Some(delta)), meter }
 }
 
-fn verdict(question: Question<'_>, delta: u64) -> Verdict {
+fn verdict(question: Question<'_>, delta: u64) -> Decision {
     let meter = &Meter::start(&question.left()).for_purpose(question.meter.purpose());
     let subject = Subject { meter, ..moved(question, delta) };
     linearizable::decide(subject, &BUDGETS).expect("every operation has been decoded").0
@@ -99,9 +99,9 @@ fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
         return Ok(!violated);
     }
     match verdict(question, delta) {
-        Verdict::Consistent(_) => Ok(true),
-        Verdict::Violated(_) => Ok(false),
-        Verdict::Unknown(unknown) => Err(unknown.reason),
+        Decision::Consistent(_) => Ok(true),
+        Decision::Violated(_) => Ok(false),
+        Decision::Unknown(unknown) => Err(unknown.reason),
     }
 }
 
@@ -109,14 +109,14 @@ fn holds(question: Question<'_>, delta: u64) -> Result<bool, Stop> {
 fn at(question: Question<'_>, delta: u64) -> Result<Found, Stopped> {
     let bound = Staleness::Time(delta);
     match verdict(question, delta) {
-        Verdict::Consistent(Witness::View(order)) => {
+        Decision::Consistent(Witness::View(order)) => {
             let views = vec![View { process: None, key: None, order }];
             Ok(Ok((Witness::Stale { views, bound }, bound)))
         }
-        Verdict::Consistent(Witness::Views(views)) => Ok(Ok((Witness::Stale { views, bound }, bound))),
-        Verdict::Consistent(other) => unreachable!("no view: {other:?}"),
-        Verdict::Violated(refutation) => Ok(Err(refutation)),
-        Verdict::Unknown(unknown) => Err(Stopped { unknown, least_bound: None }),
+        Decision::Consistent(Witness::Views(views)) => Ok(Ok((Witness::Stale { views, bound }, bound))),
+        Decision::Consistent(other) => unreachable!("no view: {other:?}"),
+        Decision::Violated(refutation) => Ok(Err(refutation)),
+        Decision::Unknown(unknown) => Err(Stopped { unknown, least_bound: None }),
     }
 }
 

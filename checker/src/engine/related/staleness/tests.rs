@@ -7,7 +7,7 @@ use crate::model::Model;
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
 use crate::spec::SpecKind;
 use crate::testing::{Registers, history, registers};
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use std::num::NonZeroU32;
 use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
@@ -28,7 +28,7 @@ fn judged(history: &History, model: Model) -> Judgement {
 }
 
 fn holds(history: &History, model: Model) -> bool {
-    matches!(judged(history, model).verdict, Verdict::Consistent(_))
+    matches!(judged(history, model).verdict, Decision::Consistent(_))
 }
 
 /// What the definition says: `None` for a violation; the least bound where the model has one.
@@ -45,9 +45,9 @@ fn naive(history: &History, model: Model) -> Option<Option<Staleness>> {
 fn agrees(history: &History, model: Model) -> Result<(), TestCaseError> {
     let judgement = judged(history, model);
     let certificate = match judgement.verdict {
-        Verdict::Consistent(witness) => Certificate::Witness(witness),
-        Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-        Verdict::Unknown(unknown) => panic!("{model}: {unknown:?}"),
+        Decision::Consistent(witness) => Certificate::Witness(witness),
+        Decision::Violated(refutation) => Certificate::Refutation(refutation),
+        Decision::Unknown(unknown) => panic!("{model}: {unknown:?}"),
     };
     let consistent = matches!(certificate, Certificate::Witness(_));
     let found = consistent.then_some(judgement.staleness);
@@ -203,6 +203,6 @@ fn limits_leave_what_is_known() {
     let crossed = history(&text);
     let limits = crate::limits::Limits { memory: Some(1), ..crate::limits::Limits::default() };
     let found = check(&crossed, Model::KAtomic(None), &Options { limits, ..Options::default() }).unwrap();
-    let Verdict::Unknown(unknown) = found.verdict else { panic!("{:?}", found.verdict) };
+    let Decision::Unknown(unknown) = found.verdict else { panic!("{:?}", found.verdict) };
     assert!(unknown.progress.starts_with("the least k is at least 1"), "{}", unknown.progress);
 }

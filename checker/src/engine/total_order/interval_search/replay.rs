@@ -165,7 +165,7 @@ mod tests {
     use crate::model::Model;
     use crate::spec::SpecKind;
     use crate::testing::history;
-    use crate::verdict::Verdict;
+    use crate::verdict::Decision;
     use tribunal_verify::certificate::verify::{Verification, VerifyOptions, verify};
 
     /// Two writes of unknown outcome, and program order ties one of them. Both are needed, and must not be confused.
@@ -173,7 +173,7 @@ mod tests {
     fn what_is_tied_is_placed_for_itself() {
         let history = history("P: W(x)2@0-9?\nQ: R(x)NIL@0-3 W(x)2@3-9?\nR: C(x)2>3@0-3\nS: R(x)2@4-4");
         let found = check(&history, Model::Linearizable, &Options::default()).unwrap();
-        let Verdict::Consistent(witness) = found.verdict else { panic!("{:?}", found.verdict) };
+        let Decision::Consistent(witness) = found.verdict else { panic!("{:?}", found.verdict) };
         let certificate = Certificate::Witness(witness);
         let options = VerifyOptions::default();
         let verified = verify(&history, Model::Linearizable, SpecKind::Register, &certificate, &options);

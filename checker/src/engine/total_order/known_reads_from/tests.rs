@@ -10,7 +10,7 @@ use crate::limits::Meter;
 use crate::model::Model;
 use crate::naive::{NaiveOptions, judge};
 use crate::spec::SpecKind;
-use crate::verdict::Verdict;
+use crate::verdict::Decision;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use rustc_hash::FxHashSet;
@@ -151,9 +151,9 @@ proptest! {
             let naive = judge(&history, model, &options).expect("it fits").is_consistent();
             let options = Options { spec: Some(kind), ..Options::default() };
             let certificate = match check(&history, model, &options).expect("it fits").verdict {
-                Verdict::Consistent(witness) => Certificate::Witness(witness),
-                Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-                Verdict::Unknown(unknown) => panic!("{unknown:?}"),
+                Decision::Consistent(witness) => Certificate::Witness(witness),
+                Decision::Violated(refutation) => Certificate::Refutation(refutation),
+                Decision::Unknown(unknown) => panic!("{unknown:?}"),
             };
             prop_assert_eq!(matches!(certificate, Certificate::Witness(_)), naive, "{}", model);
             let verified = verify(&history, model, kind, &certificate, &VerifyOptions::default());

@@ -4,7 +4,7 @@ use super::super::scene::Scene;
 use super::super::{Trial, plain};
 use crate::anomaly::Anomaly;
 use crate::certificate::{Proof, Violation};
-use crate::history::{Action, Outcome as Fate};
+use crate::history::{Action, TransactionOutcome as Fate};
 use crate::level::{Isolation, Level};
 use crate::sources::{NONE, OPEN};
 use rustc_hash::FxHashMap;

@@ -4,10 +4,10 @@
 //! T1 adds 2, T2 adds 1, T3 adds 1, and a read returned 3:      [T1 T2], [T2 T1], [T1 T3] or [T3 T1]
 //! ```
 
-use super::super::{Budget, Limits, Stop, Trial, Verdict};
+use super::super::{Budget, IsolationDecision, Limits, Stop, Trial};
 use super::{Decided, core};
 use crate::certificate::Violation;
-use crate::history::{Action, Builder, History, Op, Outcome};
+use crate::history::{Action, Builder, History, Op, TransactionOutcome};
 use crate::level::Level;
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
@@ -55,9 +55,9 @@ pub(super) fn judge(history: &History, level: Level, budget: &Budget<'_>) -> Dec
             let (verdict, work) = trial.first(level, Limits { work: rest, memory: None, ..budget.limits });
             budget.share(work);
             match verdict {
-                Verdict::Consistent(witness) => return Ok(Ok(witness)),
-                Verdict::Violated(_) => {}
-                Verdict::Unknown(stop) => return Err(stop),
+                IsolationDecision::Consistent(witness) => return Ok(Ok(witness)),
+                IsolationDecision::Violated(_) => {}
+                IsolationDecision::Unknown(stop) => return Err(stop),
             }
         }
         budget.spend(history.all_ops().len() as u64);
@@ -78,7 +78,10 @@ pub(super) fn judge(history: &History, level: Level, budget: &Budget<'_>) -> Dec
 
 /// A violation whose core is the whole history.
 fn whole(history: &History, level: Level) -> Violation {
-    core(level, history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).collect())
+    core(
+        level,
+        history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted).collect(),
+    )
 }
 
 fn reads(history: &History) -> Reads {
@@ -87,7 +90,7 @@ fn reads(history: &History) -> Reads {
         let ops = history.ops(reader);
         for (at, op) in ops.iter().enumerate().filter(|(_, op)| history.is_counter(op.key)) {
             let of = reads.entry(op.key).or_default();
-            if op.writes() || history.outcome(reader) != Outcome::Committed {
+            if op.writes() || history.outcome(reader) != TransactionOutcome::Committed {
                 continue;
             }
             let own: Vec<&Op> = ops[..at].iter().filter(|o| o.key == op.key && o.writes()).collect();
@@ -123,7 +126,7 @@ impl<'a> Guesses<'a> {
             let ops = history.ops(t).iter().filter(|op| op.key == key && op.action == Action::Add);
             ops.map(|op| op.value).reduce(u64::wrapping_add)
         };
-        let writers = history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted);
+        let writers = history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted);
         let writers = writers.filter_map(|t| Some((t, adds(t)?))).collect();
         let is_free = history.is_free(key);
         let sums = vec![if is_free { 0 } else { history.initial(key) }];
@@ -249,7 +252,7 @@ fn listed(history: &History, lists: &FxHashMap<u32, &Guess>) -> Option<History> 
             match (op.action, lists.get(&op.key)) {
                 (Action::Add, _) => builder.append(op.key, at as u64),
                 (Action::Read | Action::ReadByCursor | Action::Miss, Some(guess)) => {
-                    if history.outcome(transaction) != Outcome::Committed {
+                    if history.outcome(transaction) != TransactionOutcome::Committed {
                         continue;
                     }
                     let number: &mut usize = read.entry(op.key).or_default();

@@ -5,7 +5,7 @@
 //! transaction of unknown outcome is tried when a reader misses something that it wrote.
 
 use super::super::{Budget, Stop};
-use crate::history::{Action, History, NEVER, Op, Outcome};
+use crate::history::{Action, History, NEVER, Op, TransactionOutcome};
 use crate::level::Strength;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
@@ -62,9 +62,11 @@ pub(super) fn simulate(
     let mut unknown = Vec::new();
     for transaction in history.transactions() {
         match history.outcome(transaction) {
-            Outcome::Committed => sessions[history.session(transaction) as usize].push(transaction),
-            Outcome::Unknown => unknown.push(transaction),
-            Outcome::Aborted => {}
+            TransactionOutcome::Committed => {
+                sessions[history.session(transaction) as usize].push(transaction)
+            }
+            TransactionOutcome::Unknown => unknown.push(transaction),
+            TransactionOutcome::Aborted => {}
         }
     }
     let all: usize = sessions.iter().map(Vec::len).sum();
@@ -108,13 +110,13 @@ pub(super) fn simulate(
         while next.is_empty() {
             let Some(frame) = frames.pop() else { return Ok(Simulated::Never) };
             simulation.undo(&frame);
-            committed -= usize::from(history.outcome(frame.transaction) == Outcome::Committed);
+            committed -= usize::from(history.outcome(frame.transaction) == TransactionOutcome::Committed);
             next = frame.others;
         }
         let transaction = next.remove(0);
         let undo = simulation.changes.len();
         simulation.apply(transaction);
-        committed += usize::from(history.outcome(transaction) == Outcome::Committed);
+        committed += usize::from(history.outcome(transaction) == TransactionOutcome::Committed);
         frames.push(Frame { transaction, undo, others: next });
     }
 }
@@ -195,7 +197,7 @@ impl Simulation<'_> {
 
     fn apply(&mut self, transaction: u32) {
         let history = self.history;
-        let is_known = history.outcome(transaction) == Outcome::Committed;
+        let is_known = history.outcome(transaction) == TransactionOutcome::Committed;
         if is_known {
             self.done[history.session(transaction) as usize] += 1;
         } else {
@@ -231,7 +233,7 @@ impl Simulation<'_> {
             }
         }
         let of = self.history.session(frame.transaction) as usize;
-        if self.history.outcome(frame.transaction) == Outcome::Committed {
+        if self.history.outcome(frame.transaction) == TransactionOutcome::Committed {
             self.done[of] -= 1;
         } else {
             self.used[frame.transaction as usize] = false;

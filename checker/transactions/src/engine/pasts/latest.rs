@@ -19,7 +19,7 @@ use super::Entry;
 use crate::engine::attempt::Attempt;
 use crate::engine::clocks::Clocks;
 use crate::graph::Edge;
-use crate::history::Outcome;
+use crate::history::TransactionOutcome;
 use crate::sources::NONE;
 use tribunal_base::threads;
 
@@ -65,7 +65,7 @@ impl Room {
         self.line_up(attempt, clocks, key);
         for at in reads.clone() {
             let read = sources.reads[at];
-            if history.outcome(read.transaction) != Outcome::Committed {
+            if history.outcome(read.transaction) != TransactionOutcome::Committed {
                 continue;
             }
             let source = attempt.source(read);

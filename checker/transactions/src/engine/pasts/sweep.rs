@@ -101,7 +101,7 @@ fn union(a: Set, b: Set) -> Set {
 mod tests {
     use super::*;
     use crate::engine::Trial;
-    use crate::history::{Builder, Outcome};
+    use crate::history::{Builder, TransactionOutcome};
     use crate::level::Level;
 
     #[test]
@@ -110,7 +110,7 @@ mod tests {
         let mut below = |bound: u64| random.u64(..bound);
         let mut builder = Builder::new();
         for transaction in 0..count {
-            builder.begin(transaction as u32, Outcome::Committed, None);
+            builder.begin(transaction as u32, TransactionOutcome::Committed, None);
             // Most transactions read from a source that may be far back. A few read nothing.
             if transaction > 0 && below(20) > 0 {
                 let source = transaction - 1 - below(transaction.min(90));

@@ -7,8 +7,8 @@
 use super::super::counters::core;
 use super::super::evidence::of_core;
 use super::super::verdict::{Turns, one_pass};
-use super::super::{Limits, Stop, Trial, Verdict};
-use crate::history::{Count, History, Outcome};
+use super::super::{IsolationDecision, Limits, Stop, Trial};
+use crate::history::{Count, History, TransactionOutcome};
 use crate::level::{Isolation, Level};
 use crate::search::{Found, Search};
 use std::cell::{Cell, OnceCell, RefCell};
@@ -52,29 +52,33 @@ impl<'a> Rival<'a> {
     }
 
     /// The verdict, if the search has found it.
-    pub(in super::super) fn verdict(&self) -> Option<Verdict> {
+    pub(in super::super) fn verdict(&self) -> Option<IsolationDecision> {
         let (trial, history) = (self.trial, self.trial.history);
         let mut named = match self.found.get()? {
             Found::Order(order) => {
-                return trial.witness_of(self.level, order.clone()).map(Verdict::Consistent);
+                return trial.witness_of(self.level, order.clone()).map(IsolationDecision::Consistent);
             }
-            Found::Never(_) if history.is_guessed() => return Some(Verdict::Unknown(Stop::Beginning)),
+            Found::Never(_) if history.is_guessed() => {
+                return Some(IsolationDecision::Unknown(Stop::Beginning));
+            }
             Found::Never(stuck) => stuck.clone(),
         };
         if named.is_empty() {
-            named.extend(history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted));
+            named.extend(
+                history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted),
+            );
         }
         let violation = match history.has_counters() {
             true => core(self.level, named),
             false => of_core(trial.scene(self.level), named),
         };
-        Some(Verdict::Violated(Box::new(violation)))
+        Some(IsolationDecision::Violated(Box::new(violation)))
     }
 
     /// Searches without a rival, up to the limit.
-    fn alone(&self) -> Verdict {
+    fn alone(&self) -> IsolationDecision {
         let stop = self.search_until(self.limits.work.unwrap_or(u64::MAX)).err().unwrap_or(Stop::Work);
-        self.verdict().unwrap_or(Verdict::Unknown(stop))
+        self.verdict().unwrap_or(IsolationDecision::Unknown(stop))
     }
 
     /// Searches until it has taken this many steps in all.
@@ -117,16 +121,21 @@ impl Turns for Rival<'_> {
 
 impl Trial<'_> {
     /// The verdict of the search alone, and its work. The limit counts steps of the search.
-    pub(in super::super) fn searched(&self, level: Level, limits: Limits<'_>) -> (Verdict, u64) {
+    pub(in super::super) fn searched(&self, level: Level, limits: Limits<'_>) -> (IsolationDecision, u64) {
         let rival = Rival::new(self, level, limits);
         (rival.alone(), rival.work())
     }
 
     /// Like [`search`](Self::search), for a history that counts rows. A violation names those whom the search could not serve.
     #[must_use]
-    pub fn search_counts(history: &History, counts: &[Count], level: Level, limits: Limits<'_>) -> Verdict {
+    pub fn search_counts(
+        history: &History,
+        counts: &[Count],
+        level: Level,
+        limits: Limits<'_>,
+    ) -> IsolationDecision {
         let history = history.without_results(counts);
-        let Ok(trial) = Trial::new(&history) else { return Verdict::Unknown(Stop::Work) };
+        let Ok(trial) = Trial::new(&history) else { return IsolationDecision::Unknown(Stop::Work) };
         Rival { counts, ..Rival::new(&trial, level, limits) }.alone()
     }
 }

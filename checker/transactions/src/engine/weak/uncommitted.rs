@@ -1,13 +1,13 @@
 //! Read uncommitted: the elements of each list that was read follow the commit order, and unseen appends come after them.
 
-use super::super::attempt::{Attempt, Outcome};
+use super::super::attempt::{Attempt, AttemptResult};
 use super::super::cycles;
 use crate::graph::{Edge, Graph, Marks, Why};
-use crate::history::{Action, Outcome as Fate};
+use crate::history::{Action, TransactionOutcome as Fate};
 use crate::sources::NONE;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-pub(in super::super) fn judge(attempt: &Attempt<'_>, base: &[Edge], marks: &mut Marks) -> Outcome {
+pub(in super::super) fn judge(attempt: &Attempt<'_>, base: &[Edge], marks: &mut Marks) -> AttemptResult {
     let (history, sources) = (attempt.scene.history, attempt.scene.sources);
     let mut edges = base.to_vec();
     attempt.recorded(&mut edges);
@@ -52,8 +52,8 @@ pub(in super::super) fn judge(attempt: &Attempt<'_>, base: &[Edge], marks: &mut 
     let graph = Graph::new(attempt.scene.nodes(), &edges);
     let order = graph.order();
     if order.len() < graph.len() {
-        return Outcome::Cycles(cycles::short(&graph, marks, |_| 0));
+        return AttemptResult::Cycles(cycles::short(&graph, marks, |_| 0));
     }
     let commits = |&node: &u32| attempt.scene.transaction(node).is_some_and(|t| committed(&t));
-    Outcome::Holds(order.into_iter().filter(commits).collect())
+    AttemptResult::Holds(order.into_iter().filter(commits).collect())
 }

@@ -6,9 +6,9 @@
 //!
 //! Correctness: an order of the whole history is an order of each such part. The verifier searches the same part.
 
-use super::super::{Trial, Verdict};
+use super::super::{IsolationDecision, Trial};
 use super::effort::Effort;
-use crate::history::{History, Op, Outcome};
+use crate::history::{History, Op, TransactionOutcome};
 use crate::level::Level;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -23,7 +23,8 @@ pub(super) fn smallest(
     effort: &Effort<'_>,
 ) -> Option<Vec<u32>> {
     let history = trial.history;
-    let all: Vec<u32> = history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted).collect();
+    let all: Vec<u32> =
+        history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted).collect();
     let stuck = |set: &[u32]| stuck(history, level, set, effort);
 
     let hint = if named.len() == all.len() { stuck(&all).unwrap_or_default() } else { named.to_vec() };
@@ -67,7 +68,9 @@ fn stuck(history: &History, level: Level, named: &[u32], effort: &Effort<'_>) ->
     effort.spend(8 * history.all_ops().len() as u64);
     let (part, kept) = part(history, named);
     match effort.judge(&Trial::new(&part).ok()?, level) {
-        Verdict::Violated(found) => Some(found.witnesses().into_iter().map(|t| kept[t as usize]).collect()),
+        IsolationDecision::Violated(found) => {
+            Some(found.witnesses().into_iter().map(|t| kept[t as usize]).collect())
+        }
         _ => None,
     }
 }
@@ -75,7 +78,7 @@ fn stuck(history: &History, level: Level, named: &[u32], effort: &Effort<'_>) ->
 /// The named transactions, and the writes that they may have read.
 fn part(history: &History, named: &[u32]) -> (History, Vec<u32>) {
     let cell = |op: Op| (op.key, if history.is_counter(op.key) { 0 } else { op.value });
-    let readers = named.iter().filter(|&&t| history.outcome(t) == Outcome::Committed);
+    let readers = named.iter().filter(|&&t| history.outcome(t) == TransactionOutcome::Committed);
     let mut read = FxHashSet::default();
     let mut lengths: FxHashMap<u32, usize> = FxHashMap::default();
     for &op in readers.flat_map(|&t| history.ops(t)).filter(|op| !op.writes()) {
@@ -90,7 +93,7 @@ fn part(history: &History, named: &[u32]) -> (History, Vec<u32>) {
     }
 
     let mut sources = FxHashSet::default();
-    for writer in history.transactions().filter(|&t| history.outcome(t) != Outcome::Aborted) {
+    for writer in history.transactions().filter(|&t| history.outcome(t) != TransactionOutcome::Aborted) {
         let writes = history.ops(writer).iter().filter(|&&op| op.writes() && read.contains(&cell(op)));
         sources.extend(writes.map(|op| (writer, op.key)));
     }

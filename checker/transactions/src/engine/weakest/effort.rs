@@ -1,7 +1,7 @@
 //! The work that may go into smaller evidence: a few times that of the verdict.
 
 use super::super::verdict::STEP;
-use super::super::{Limits, Trial, Verdict};
+use super::super::{IsolationDecision, Limits, Trial};
 use crate::level::Level;
 use crate::search::is_serial;
 use std::cell::Cell;
@@ -36,7 +36,7 @@ impl<'a> Effort<'a> {
     }
 
     /// The first verdict on a part of the history.
-    pub(super) fn judge(&self, trial: &Trial<'_>, level: Level) -> Verdict {
+    pub(super) fn judge(&self, trial: &Trial<'_>, level: Level) -> IsolationDecision {
         let most = self.each.min(self.left.get());
         let (verdict, work) = if trial.history.has_counters() && is_serial(level) {
             // The other procedures for sums are made for long histories with many reads.

@@ -20,7 +20,7 @@ mod causal;
 
 use super::super::scene::Scene;
 use super::replay::{Rule, replay};
-use crate::history::Outcome;
+use crate::history::TransactionOutcome;
 use crate::level::{Isolation, Strength};
 use crate::sources::{Deed, NONE};
 use causal::Causal;
@@ -145,7 +145,9 @@ impl<'a> Quick<'a> {
         // For each key: its last reader, and the first place of a version that this reader got.
         let mut read = vec![(NONE, 0_u32); history.keys() as usize];
         let mut found = Vec::new();
-        for transaction in history.transactions().filter(|&t| history.outcome(t) == Outcome::Committed) {
+        for transaction in
+            history.transactions().filter(|&t| history.outcome(t) == TransactionOutcome::Committed)
+        {
             let mark = |read: &mut [(u32, u32)], key: u32, writer: u32| {
                 let (by, first) = &mut read[key as usize];
                 let place = self.place(writer);
@@ -177,7 +179,7 @@ impl<'a> Quick<'a> {
     fn before(&self) -> Option<Vec<Order>> {
         let history = self.scene.history;
         let mut found = Vec::new();
-        let committed = |&t: &u32| history.outcome(t) == Outcome::Committed;
+        let committed = |&t: &u32| history.outcome(t) == TransactionOutcome::Committed;
         let mut by_session: Vec<u32> = history.transactions().filter(committed).collect();
         by_session.sort_by_rank_of(|&t| history.session(t));
         // For each key: its last writer in the session, and that writer's place.

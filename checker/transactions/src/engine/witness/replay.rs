@@ -20,7 +20,7 @@
 //! Complexity: O(n) steps, because each transaction waits for few events, plus sorting the starts.
 
 use super::super::scene::Scene;
-use crate::history::{History, Outcome};
+use crate::history::{History, TransactionOutcome};
 use crate::level::{Isolation, Strength};
 use crate::sources::{Did, NONE, Presence, Sources};
 use tribunal_base::csr::Csr;
@@ -120,7 +120,7 @@ impl<'a> Replay<'a> {
         for transaction in history.transactions().filter(|_| ordered) {
             let last = &mut last[history.session(transaction) as usize];
             before[transaction as usize] = *last;
-            if history.outcome(transaction) == Outcome::Committed {
+            if history.outcome(transaction) == TransactionOutcome::Committed {
                 *last = transaction;
             }
         }
@@ -294,7 +294,7 @@ impl<'a> Replay<'a> {
     /// A transaction with an unknown end runs when another one needs it.
     fn call(&mut self, transaction: u32) {
         if transaction != NONE
-            && self.history.outcome(transaction) == Outcome::Unknown
+            && self.history.outcome(transaction) == TransactionOutcome::Unknown
             && !std::mem::replace(&mut self.called[transaction as usize], true)
         {
             self.ready.push(transaction);

@@ -1,6 +1,6 @@
 //! The part of a history that a search is about: the named transactions, and the writes of others that they may have read.
 
-use crate::history::{Action, Count, History, Op, Outcome};
+use crate::history::{Action, Count, History, Op, TransactionOutcome};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// What the value of a key means.
@@ -120,7 +120,7 @@ impl Seen {
 impl Script {
     /// `None` if the reads contradict each other, or their own transactions' writes.
     pub(super) fn new(history: &History, named: &dyn Fn(u32) -> bool, counts: &[Count]) -> Option<Self> {
-        let reads = |&one: &u32| named(one) && history.outcome(one) == Outcome::Committed;
+        let reads = |&one: &u32| named(one) && history.outcome(one) == TransactionOutcome::Committed;
         let counts: Vec<Count> = counts.iter().filter(|count| reads(&count.reader)).cloned().collect();
         let seen = Seen::by(history, history.transactions().filter(reads), &counts)?;
         let mut counts_of: FxHashMap<u32, Vec<&Count>> = FxHashMap::default();
@@ -128,11 +128,11 @@ impl Script {
 
         let mut script = Self::default();
         let (mut numbers, mut last) = (FxHashMap::default(), FxHashMap::default());
-        for one in history.transactions().filter(|&one| history.outcome(one) != Outcome::Aborted) {
+        for one in history.transactions().filter(|&one| history.outcome(one) != TransactionOutcome::Aborted) {
             let ops = history.ops(one);
             let read: FxHashSet<u32> = ops.iter().filter(|op| seen.includes(op)).map(|op| op.key).collect();
             let mut part = Part {
-                is_certain: history.outcome(one) == Outcome::Committed,
+                is_certain: history.outcome(one) == TransactionOutcome::Committed,
                 previous: last.get(&history.session(one)).copied(),
                 start: history.start(one),
                 end: history.end(one),

@@ -13,7 +13,7 @@ use tribunal_history::model::Model;
 use tribunal_protocols::reason::Reason;
 use tribunal_protocols::{Options, Promise, Promises, definition};
 use tribunal_versions::claims::{of_log, of_store, of_stream};
-use tribunal_versions::log::{Finding, Log, Position, confirm};
+use tribunal_versions::log::{FirstAnomaly, Log, Position, confirm};
 use tribunal_versions::stream::{has_no_order, refute as refute_stream};
 
 /// What is certain about a store, a log or a stream, and contradicts the operations or the position. It is in the words of the
@@ -96,7 +96,7 @@ impl Verifier<'_> {
 }
 
 /// Whether two polls of one consumer, which did not seek in between, got records before and after the record of a finding.
-fn pass(log: &Log, finding: &Finding, polls: [OpId; 2]) -> bool {
+fn pass(log: &Log, finding: &FirstAnomaly, polls: [OpId; 2]) -> bool {
     let [earlier, later] = polls.map(OpId::index);
     let offsets = |op: usize| {
         let polled = log.operation(op).polled.iter().filter(|record| record.partition == finding.partition);

@@ -1,11 +1,11 @@
 //! Anomalies in the order in which a client sent or polled records, and in what a consumer group polled.
 
 use super::records::Records;
-use crate::log::{Anomaly, Finding, Group, Log, Outcome, Position, Record};
+use crate::log::{Anomaly, FirstAnomaly, Group, Log, LogOutcome, Position, Record};
 use rustc_hash::FxHashMap;
 
-pub(super) fn holds(records: &Records<'_>, finding: &Finding) -> Option<bool> {
-    let (log, Finding { anomaly, partition, offset, value, .. }) = (records.log, finding);
+pub(super) fn holds(records: &Records<'_>, finding: &FirstAnomaly) -> Option<bool> {
+    let (log, FirstAnomaly { anomaly, partition, offset, value, .. }) = (records.log, finding);
     let (record, before) =
         (Record { partition: *partition, offset: *offset, value: *value }, finding.record_before(log)?);
     let (own, earlier) = (*finding.operations.first()?, *finding.operations.last()?);
@@ -37,7 +37,7 @@ pub(super) fn holds(records: &Records<'_>, finding: &Finding) -> Option<bool> {
         (Anomaly::InternalNonmonotonicSend, true) | (Anomaly::NonmonotonicSend, false) => {
             let first = sent(earlier).iter().position(|&one| one == before)?;
             let second = sent(own).iter().rposition(|&one| one == record)?;
-            let is_committed = [own, earlier].iter().all(|&op| log.operation(op).outcome == Outcome::Ok);
+            let is_committed = [own, earlier].iter().all(|&op| log.operation(op).outcome == LogOutcome::Ok);
             by_one_client && is_committed && (earlier, first) < (own, second) && goes_back
         }
         (Anomaly::GroupSkip, _) => {
@@ -58,7 +58,7 @@ fn keeps_position(log: &Log, from: usize, to: usize, record: Record) -> bool {
     let (process, partition) = (log.operation(to).process, record.partition);
     let mut own = (from + 1..=to).map(|op| (op, log.operation(op))).filter(|one| one.1.process == process);
 
-    log.operation(from).outcome == Outcome::Ok
+    log.operation(from).outcome == LogOutcome::Ok
         && own.all(|(op, one)| {
             let stays = match one.position {
                 Position::Kept => true,
@@ -68,9 +68,9 @@ fn keeps_position(log: &Log, from: usize, to: usize, record: Record) -> bool {
             };
             let advances = op != to && one.polled.iter().any(|polled| polled.partition == partition);
             match one.outcome {
-                Outcome::Ok => stays && !advances,
-                Outcome::Info => stays,
-                Outcome::Fail => true,
+                LogOutcome::Ok => stays && !advances,
+                LogOutcome::Info => stays,
+                LogOutcome::Fail => true,
             }
         })
 }
@@ -79,7 +79,7 @@ fn keeps_position(log: &Log, from: usize, to: usize, record: Record) -> bool {
 fn groups(log: &Log) -> Vec<Option<Group>> {
     let mut joined = FxHashMap::default();
     let group = |op: usize| {
-        let one = Some(log.operation(op)).filter(|one| one.outcome != Outcome::Fail)?;
+        let one = Some(log.operation(op)).filter(|one| one.outcome != LogOutcome::Fail)?;
         match one.position {
             Position::Joined(group) => _ = joined.insert(one.process, group),
             Position::Kept | Position::Rebalanced(_) => {}

@@ -1,11 +1,11 @@
 //! Anomalies in the offsets that consumer groups commit. The value of such an offset's record is the name of its group.
 
 use super::records::Records;
-use crate::log::{Anomaly, Finding, Outcome, Position, Record, confirm};
+use crate::log::{Anomaly, FirstAnomaly, LogOutcome, Position, Record, confirm};
 use rustc_hash::FxHashSet;
 
-pub(super) fn holds(records: &Records<'_>, finding: &Finding) -> Option<bool> {
-    let (log, &Finding { anomaly, partition, offset, value, .. }) = (records.log, finding);
+pub(super) fn holds(records: &Records<'_>, finding: &FirstAnomaly) -> Option<bool> {
+    let (log, &FirstAnomaly { anomaly, partition, offset, value, .. }) = (records.log, finding);
     let (record, own, other) =
         (Record { partition, offset, value }, *finding.operations.first()?, *finding.operations.last()?);
 
@@ -15,7 +15,7 @@ pub(super) fn holds(records: &Records<'_>, finding: &Finding) -> Option<bool> {
     let passes = |op: usize| {
         let past = move |&(by, at): &(usize, Record)| by == op && offset.is_some() && at.offset > offset;
         commits()
-            .filter(move |commit| past(commit) && outcome(op) == Outcome::Ok)
+            .filter(move |commit| past(commit) && outcome(op) == LogOutcome::Ok)
             .map(|commit| commit.1.value)
     };
     let is_fetched = || log.group_offsets(false).any(|told| told == (own, record));
@@ -38,22 +38,22 @@ pub(super) fn holds(records: &Records<'_>, finding: &Finding) -> Option<bool> {
                 let members: FxHashSet<i64> = members.map(|op| log.operation(op).process).collect();
 
                 let mut theirs =
-                    all().filter(|one| members.contains(&one.1.process) && one.1.outcome != Outcome::Fail);
+                    all().filter(|one| members.contains(&one.1.process) && one.1.outcome != LogOutcome::Fail);
                 !theirs.any(|(op, _)| records.polled(op, record))
             };
-            all().any(|(op, one)| one.outcome == Outcome::Ok && records.sent(op, record))
+            all().any(|(op, one)| one.outcome == LogOutcome::Ok && records.sent(op, record))
                 && passes(own).any(is_skipped_by)
         }
         Anomaly::AbortedCommit => {
             let mut committers = commits().filter(|commit| commit.1 == record).peekable();
             is_fetched()
-                && outcome(other) == Outcome::Fail
+                && outcome(other) == LogOutcome::Fail
                 && committers.peek().is_some()
                 && committers.all(|commit| commit.0 == other)
         }
         Anomaly::LostCommit => {
             is_fetched()
-                && outcome(other) == Outcome::Ok
+                && outcome(other) == LogOutcome::Ok
                 && log.operation(other).end < log.operation(own).start
                 && commits().any(|(by, at)| by == other && at.value == value && at.offset != offset)
         }

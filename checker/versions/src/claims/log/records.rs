@@ -1,6 +1,6 @@
 //! Who sent and who polled each record of a log.
 
-use crate::log::{Anomaly, Log, Operation, Outcome, Partition, Record, Value};
+use crate::log::{Anomaly, Log, LogOutcome, Operation, Partition, Record, Value};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// What is recorded about one value in one partition.
@@ -38,7 +38,7 @@ impl<'a> Records<'a> {
         for (op, one) in (0..log.len()).map(|op| (op, log.operation(op))) {
             for record in one.sent {
                 let content = contents.entry((record.partition, record.value)).or_default();
-                if one.outcome == Outcome::Fail {
+                if one.outcome == LogOutcome::Fail {
                     content.has_failed_send = true;
                 } else {
                     content.sends.push((op, record.offset));
@@ -64,7 +64,7 @@ impl<'a> Records<'a> {
     /// The operations that did not fail.
     fn effective(&self) -> impl Iterator<Item = Operation<'a>> + use<'a> {
         let log = self.log;
-        (0..log.len()).map(|op| log.operation(op)).filter(|one| one.outcome != Outcome::Fail)
+        (0..log.len()).map(|op| log.operation(op)).filter(|one| one.outcome != LogOutcome::Fail)
     }
 
     fn content(&self, record: Record) -> Option<&Content> {
@@ -81,7 +81,7 @@ impl<'a> Records<'a> {
     /// Whether an operation that did not fail sent the record.
     pub(super) fn sent(&self, op: usize, record: Record) -> bool {
         let one = self.log.operation(op);
-        one.outcome != Outcome::Fail && one.sent.iter().any(|&sent| self.placed(sent) == record)
+        one.outcome != LogOutcome::Fail && one.sent.iter().any(|&sent| self.placed(sent) == record)
     }
 
     /// Whether an operation polled the record.
@@ -130,14 +130,14 @@ impl<'a> Records<'a> {
     /// The first record after another one that was acknowledged or polled.
     pub(super) fn next(&self, record: Record) -> Option<Record> {
         let all = (0..self.log.len()).map(|op| self.log.operation(op));
-        let known =
-            all.flat_map(|one| one.sent.iter().filter(move |_| one.outcome == Outcome::Ok).chain(one.polled));
+        let known = all
+            .flat_map(|one| one.sent.iter().filter(move |_| one.outcome == LogOutcome::Ok).chain(one.polled));
         known.filter(|one| one.partition == record.partition && one.offset > record.offset).min().copied()
     }
 
     /// The number of anomalies of a kind, for the kinds that are counted here.
     pub(super) fn count(&self, anomaly: Anomaly) -> Option<usize> {
-        let sent = self.effective().filter(|one| one.outcome == Outcome::Ok).flat_map(|one| one.sent);
+        let sent = self.effective().filter(|one| one.outcome == LogOutcome::Ok).flat_map(|one| one.sent);
         let polled = self.effective().flat_map(|one| one.polled);
         let is_aborted = |record: Record| {
             self.content(record).is_some_and(|content| content.has_failed_send)

@@ -1,7 +1,7 @@
 //! A group that copies records from one partition to another, on a correct broker and on brokers with one bug.
 
 use super::super::refute::of_offsets;
-use super::super::{Anomaly, Builder, Log, Operation, Outcome, Position, Record, judge, refute};
+use super::super::{Anomaly, Builder, Log, LogOutcome, Operation, Position, Record, judge, refute};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -45,11 +45,11 @@ fn run(mut seed: u64, bug: Bug) -> Log {
         let (at, commits, strikes) = (next.unwrap_or(0), below(3) > 0, below(3) == 0);
         let copies = [0, 1].map(|more| record(&mut builder, output, 2 * step + more));
         let outcome = if below(4) == 0 {
-            Outcome::Info
+            LogOutcome::Info
         } else if commits {
-            Outcome::Ok
+            LogOutcome::Ok
         } else {
-            Outcome::Fail
+            LogOutcome::Fail
         };
         builder.commit(group, input, at + 1);
         builder.push(&Operation { outcome, sent: &copies, polled: &sent[at as usize..][..1], ..plain });

@@ -5,7 +5,7 @@
 //! turn.
 
 use super::plain::{Breach, Plain, Send, content};
-use crate::log::{Outcome, Record};
+use crate::log::{LogOutcome, Record};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A polled record without a sender, and the sends that may have written it.
@@ -17,7 +17,7 @@ const BUDGET: usize = 20_000_000;
 /// The polled records that have no committed sender. Records of one value may share their list of candidates, so each list comes
 /// with all its records.
 pub(super) fn unsent(plain: &Plain<'_>) -> Vec<(Vec<Record>, Vec<Send>)> {
-    let (committed, unknown) = (plain.senders(Outcome::Ok), plain.senders(Outcome::Info));
+    let (committed, unknown) = (plain.senders(LogOutcome::Ok), plain.senders(LogOutcome::Info));
     let mut all = Vec::new();
     let mut by_value: BTreeMap<_, Vec<Record>> = BTreeMap::new();
     for record in plain.pollers.keys().filter(|record| !committed.contains_key(record)) {
@@ -168,7 +168,7 @@ impl Search {
 /// Drops the sends that began after a poll of the record had ended, or that would be out of order among those of their client.
 fn drop_misfits(plain: &Plain<'_>, open: &mut [Open]) {
     let mut placed = BTreeMap::new();
-    for (number, step) in plain.steps.iter().enumerate().filter(|(_, step)| step.outcome == Outcome::Ok) {
+    for (number, step) in plain.steps.iter().enumerate().filter(|(_, step)| step.outcome == LogOutcome::Ok) {
         for (position, record) in step.sent.iter().enumerate().filter(|(_, record)| record.offset.is_some()) {
             placed.insert(((step.recorded.process, record.partition), (number, position)), record.offset);
         }
@@ -177,7 +177,7 @@ fn drop_misfits(plain: &Plain<'_>, open: &mut [Open]) {
     for (record, sends) in open {
         let polls = plain.pollers[record].iter().map(|&poller| &plain.steps[poller].recorded);
         let ends =
-            polls.filter(|poll| poll.outcome == Outcome::Ok && poll.start < poll.end).map(|poll| poll.end);
+            polls.filter(|poll| poll.outcome == LogOutcome::Ok && poll.start < poll.end).map(|poll| poll.end);
         let deadline = ends.min().unwrap_or(i64::MAX);
         sends.retain(|&send| {
             let sender = &plain.steps[send.0].recorded;

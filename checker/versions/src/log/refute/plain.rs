@@ -1,6 +1,6 @@
 //! The rules of a log, one after the other on ordered maps. O(n log n).
 
-use crate::log::{Group, Log, Operation, Outcome, Partition, Position, Record, Value};
+use crate::log::{Group, Log, LogOutcome, Operation, Partition, Position, Record, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A send, as its operation and its position there.
@@ -17,7 +17,7 @@ pub(super) fn content(record: &Record) -> (Partition, Value) {
 #[derive(Clone)]
 pub(super) struct Step<'l> {
     pub(super) recorded: Operation<'l>,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: LogOutcome,
     pub(super) sent: Vec<Record>,
     pub(super) polled: Vec<Record>,
 }
@@ -50,7 +50,7 @@ impl<'l> Plain<'l> {
         let mut sends: BTreeMap<_, Vec<Send>> = BTreeMap::new();
         let mut offsets: BTreeMap<_, BTreeSet<i64>> = BTreeMap::new();
         for (number, step) in steps.iter().enumerate() {
-            let sent = if step.outcome == Outcome::Fail { &[][..] } else { &step.sent };
+            let sent = if step.outcome == LogOutcome::Fail { &[][..] } else { &step.sent };
             for (position, record) in sent.iter().enumerate() {
                 sends.entry(content(record)).or_default().push((number, position));
             }
@@ -64,7 +64,7 @@ impl<'l> Plain<'l> {
 
         let mut pollers: BTreeMap<Record, Vec<usize>> = BTreeMap::new();
         for (number, step) in steps.iter_mut().enumerate() {
-            let has_failed = step.outcome == Outcome::Fail;
+            let has_failed = step.outcome == LogOutcome::Fail;
             for record in step.sent.iter_mut().filter(|_| !has_failed).chain(&mut step.polled) {
                 if record.offset.is_none() && !repeated.contains(&content(record)) {
                     record.offset = offsets[&content(record)].first().copied();
@@ -85,11 +85,11 @@ impl<'l> Plain<'l> {
     /// Assumes that a send wrote a record, and so that its transaction has committed.
     pub(super) fn assume(&mut self, (operation, position): Send, record: Record) {
         self.steps[operation].sent[position] = record;
-        self.steps[operation].outcome = Outcome::Ok;
+        self.steps[operation].outcome = LogOutcome::Ok;
     }
 
     /// The operations with this outcome that sent each record.
-    pub(super) fn senders(&self, outcome: Outcome) -> BTreeMap<Record, Vec<Send>> {
+    pub(super) fn senders(&self, outcome: LogOutcome) -> BTreeMap<Record, Vec<Send>> {
         let mut senders: BTreeMap<Record, Vec<Send>> = BTreeMap::new();
         for (number, step) in self.steps.iter().enumerate().filter(|(_, step)| step.outcome == outcome) {
             for (position, record) in
@@ -103,7 +103,7 @@ impl<'l> Plain<'l> {
 
     /// All broken rules, apart from those about committed offsets, and about polled records without a sender.
     pub(super) fn breaches(&self) -> Vec<Breach> {
-        let senders = self.senders(Outcome::Ok);
+        let senders = self.senders(LogOutcome::Ok);
         let mut committed: BTreeMap<Record, Vec<usize>> = BTreeMap::new();
         for (record, sends) in &senders {
             committed.entry(*record).or_default().extend(sends.iter().map(|send| send.0));
@@ -136,8 +136,8 @@ impl<'l> Plain<'l> {
         }
         let span = |step: &Step<'_>| {
             let Operation { outcome, start, end, .. } = step.recorded;
-            (outcome != Outcome::Fail)
-                .then_some((start, (outcome == Outcome::Ok && start < end).then_some(end)))
+            (outcome != LogOutcome::Fail)
+                .then_some((start, (outcome == LogOutcome::Ok && start < end).then_some(end)))
         };
         super::cycles::on_cycles(&self.steps.iter().map(span).collect::<Vec<_>>(), edges)
     }
@@ -157,7 +157,7 @@ impl<'l> Plain<'l> {
             breaches.push(("two sends have one offset", sends.iter().map(|send| send.0).collect()));
         }
 
-        let aborted = self.senders(Outcome::Fail);
+        let aborted = self.senders(LogOutcome::Fail);
         let mut copies: BTreeMap<_, Vec<&[usize]>> = BTreeMap::new();
         for (record, operations) in committed {
             if senders.contains_key(record) || !aborted.contains_key(record) {
@@ -192,7 +192,8 @@ impl<'l> Plain<'l> {
 
     fn producers(&self, breaches: &mut Vec<Breach>) {
         let mut last = BTreeMap::new();
-        for (number, step) in self.steps.iter().enumerate().filter(|(_, step)| step.outcome == Outcome::Ok) {
+        for (number, step) in self.steps.iter().enumerate().filter(|(_, step)| step.outcome == LogOutcome::Ok)
+        {
             for record in step.sent.iter().filter(|record| record.offset.is_some()) {
                 let before = last.insert((step.recorded.process, record.partition), (record.offset, number));
                 if let Some((_, earlier)) = before.filter(|before| before.0 >= record.offset) {
@@ -211,7 +212,7 @@ impl<'l> Plain<'l> {
             let (is_subscribed, positions) = clients.entry(step.recorded.process).or_default();
             let mut moved: &[Partition] = &[];
             match step.recorded.position {
-                _ if step.outcome == Outcome::Fail => {}
+                _ if step.outcome == LogOutcome::Fail => {}
                 Position::Kept => {}
                 Position::Rebalanced(partitions) => moved = partitions,
                 Position::Assigned(partitions) => {
@@ -233,7 +234,7 @@ impl<'l> Plain<'l> {
                 let follows =
                     |before: &Vec<Record>| before.iter().rev().any(|one| offsets.follows(one, &records[0]));
                 let resumes = *is_subscribed || positions.get(&partition).is_none_or(follows);
-                let is_contiguous = step.outcome == Outcome::Fail
+                let is_contiguous = step.outcome == LogOutcome::Fail
                     || moved.contains(&partition)
                     || records.windows(2).all(|two| offsets.follows(&two[0], &two[1]));
                 if !resumes || !is_contiguous {
@@ -242,9 +243,11 @@ impl<'l> Plain<'l> {
 
                 let last = records[records.len() - 1];
                 match step.outcome {
-                    Outcome::Ok => drop(positions.insert(partition, vec![last])),
-                    Outcome::Info => positions.get_mut(&partition).into_iter().for_each(|all| all.push(last)),
-                    Outcome::Fail => {}
+                    LogOutcome::Ok => drop(positions.insert(partition, vec![last])),
+                    LogOutcome::Info => {
+                        positions.get_mut(&partition).into_iter().for_each(|all| all.push(last))
+                    }
+                    LogOutcome::Fail => {}
                 }
             }
         }
@@ -253,7 +256,8 @@ impl<'l> Plain<'l> {
     fn groups(&self, offsets: &Offsets, breaches: &mut Vec<Breach>) {
         let mut joined: BTreeMap<i64, Option<Group>> = BTreeMap::new();
         let mut members: BTreeMap<Group, Vec<usize>> = BTreeMap::new();
-        for (number, step) in self.steps.iter().enumerate().filter(|(_, step)| step.outcome != Outcome::Fail)
+        for (number, step) in
+            self.steps.iter().enumerate().filter(|(_, step)| step.outcome != LogOutcome::Fail)
         {
             let group = joined.entry(step.recorded.process).or_default();
             match step.recorded.position {
@@ -267,7 +271,7 @@ impl<'l> Plain<'l> {
         for operations in members.into_values() {
             let steps = || operations.iter().map(|&number| &self.steps[number]);
             let polled = || steps().flat_map(|step| &step.polled);
-            let unknown = steps().filter(|step| step.outcome == Outcome::Info).count()
+            let unknown = steps().filter(|step| step.outcome == LogOutcome::Info).count()
                 + polled().filter(|record| !self.is_identified(record)).count();
             let placed: BTreeSet<&Record> = polled().filter(|record| record.offset.is_some()).collect();
             let is_gap = |(a, b): &(&&Record, &&Record)| {

@@ -2,7 +2,7 @@
 
 use crate::log::placed::Placed;
 use crate::log::records::{NONE, short};
-use crate::log::{Outcome, Partition};
+use crate::log::{LogOutcome, Partition};
 use rustc_hash::FxHashMap;
 use tribunal_base::sort::Sort;
 
@@ -74,7 +74,7 @@ fn slots(certain: &Placed<'_>) -> Vec<Slot> {
     let (log, records) = (certain.log, certain.records);
     let mut deadlines = vec![i64::MAX; records.entries.len()];
     for (number, row) in log.rows.iter().enumerate() {
-        if row.outcome == Outcome::Ok && row.span.0 < row.span.1 {
+        if row.outcome == LogOutcome::Ok && row.span.0 < row.span.1 {
             for &entry in records.polled(log.polls(number)) {
                 deadlines[entry as usize] = deadlines[entry as usize].min(row.span.1);
             }
@@ -103,7 +103,7 @@ fn sends(certain: &Placed<'_>) -> (Vec<Send>, usize) {
         let row = &log.rows[records.operations[send] as usize];
         let chain = *numbers.entry((row.process, record.partition)).or_insert(chains.len());
         chains.resize(numbers.len(), (None, None));
-        let ((above, previous), is_committed) = (chains[chain], row.outcome == Outcome::Ok);
+        let ((above, previous), is_committed) = (chains[chain], row.outcome == LogOutcome::Ok);
         sends.push(Send { start: row.span.0, is_committed, chain, above, below: i64::MAX, previous });
         match offset(send) {
             Some(offset) => chains[chain] = (Some(offset), None),

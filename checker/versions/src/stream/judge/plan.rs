@@ -1,7 +1,7 @@
 //! The facts that answers give before any assumption: the place of each operation, the records that were read, by when records
 //! existed, and which appends may fill a gap.
 
-use super::super::{Action, Fault, Operation, Outcome, Place, Stream, Violation};
+use super::super::{Action, Fault, Operation, Place, Stream, StreamOutcome, Violation};
 use crate::history::NEVER;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
@@ -58,11 +58,11 @@ impl<'s> Plan<'s> {
             let operation = stream.operation(op as usize);
             plan.add(op, &operation)?;
             match (operation.action, operation.outcome) {
-                (Action::Append(append), Outcome::Unknown | Outcome::Answered) => {
+                (Action::Append(append), StreamOutcome::Unknown | StreamOutcome::Answered) => {
                     let kind = kinds.entry((append.records, append.expects, append.fence, append.sets));
                     plan.kinds.insert(op, *kind.or_insert(op));
                 }
-                (Action::Digest(_), Outcome::Done(_)) => plan.has_digests = true,
+                (Action::Digest(_), StreamOutcome::Done(_)) => plan.has_digests = true,
                 _ => {}
             }
         }
@@ -84,8 +84,8 @@ impl<'s> Plan<'s> {
     fn add(&mut self, op: u32, operation: &Operation<'_>) -> Result<(), Violation> {
         let wrong = |fault, place| Err(Violation::new(fault, place, [op]));
         match (operation.action, operation.outcome) {
-            (_, Outcome::Failed) => return Ok(()),
-            (Action::Append(append), Outcome::Unknown | Outcome::Answered) => {
+            (_, StreamOutcome::Failed) => return Ok(()),
+            (Action::Append(append), StreamOutcome::Unknown | StreamOutcome::Answered) => {
                 let own = match append.expects {
                     Some(expects) => self.asking.entry(expects).or_default(),
                     None => &mut self.free,
@@ -96,8 +96,8 @@ impl<'s> Plan<'s> {
                 }
                 return Ok(());
             }
-            (_, Outcome::Unknown) => return Ok(()),
-            (Action::Append(append), Outcome::Done(tail)) => {
+            (_, StreamOutcome::Unknown) => return Ok(()),
+            (Action::Append(append), StreamOutcome::Done(tail)) => {
                 let from = tail.saturating_sub(length(append.records));
                 if from < 0 {
                     return wrong(Fault::Tail, tail);
@@ -108,7 +108,7 @@ impl<'s> Plan<'s> {
             }
             (Action::Read(from, records), outcome) => {
                 let Some(to) = from.checked_add(length(records)) else { return wrong(Fault::Tail, from) };
-                if from < 0 || matches!(outcome, Outcome::Done(tail) if to != tail.max(from)) {
+                if from < 0 || matches!(outcome, StreamOutcome::Done(tail) if to != tail.max(from)) {
                     return wrong(Fault::Tail, to);
                 }
                 for (&record, place) in records.iter().zip(from..) {
@@ -117,7 +117,7 @@ impl<'s> Plan<'s> {
                         return Err(Violation::new(Fault::Record, place, [op, other]));
                     }
                 }
-                if outcome == Outcome::Answered {
+                if outcome == StreamOutcome::Answered {
                     // A read that received nothing proves no record.
                     let known = if records.is_empty() { 0 } else { to };
                     self.cut.push((known, op, (operation.end, op)));
@@ -126,7 +126,7 @@ impl<'s> Plan<'s> {
             }
             (Action::Digest(_) | Action::Tail, _) => {}
         }
-        if let Outcome::Done(tail) = operation.outcome {
+        if let StreamOutcome::Done(tail) = operation.outcome {
             if tail < 0 {
                 return wrong(Fault::Tail, tail);
             }

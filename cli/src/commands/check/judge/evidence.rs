@@ -3,7 +3,7 @@
 use super::Judge;
 use crate::commands::check::Certificates;
 use crate::commands::check::judged::CertificateFile;
-use crate::report::{Answer, Carried, Outcome, Renderer, ReportFormat};
+use crate::report::{Carried, CheckResult, CheckStatus, Renderer, ReportFormat};
 use tribunal_checker::history::History;
 use tribunal_pipeline::{Detail, INLINE, Question, carried_by_default};
 
@@ -38,18 +38,18 @@ impl Judge {
         }
     }
 
-    pub(super) fn files(&self, outcomes: &[Outcome], history: Option<&History>) -> Vec<CertificateFile> {
+    pub(super) fn files(&self, results: &[CheckResult], history: Option<&History>) -> Vec<CertificateFile> {
         let (Some(Certificates::Folder(folder)), Some(history)) = (&self.certificates, history) else {
             return Vec::new();
         };
-        let evident = outcomes.iter().filter(|outcome| {
-            matches!(outcome.answer, Answer::Consistent(_) | Answer::Violated(_))
-                && outcome.standing.is_none_or(|standing| standing.evident)
+        let evident = results.iter().filter(|result| {
+            matches!(result.status, CheckStatus::Consistent(_) | CheckStatus::Violated(_))
+                && result.standing.is_none_or(|standing| standing.evident)
         });
         evident
-            .map(|outcome| {
-                let name = format!("{}.{}.json", file_name(&outcome.history), outcome.model);
-                let content = Renderer::object(outcome, Some(history)) + "\n";
+            .map(|result| {
+                let name = format!("{}.{}.json", file_name(&result.history), result.model);
+                let content = Renderer::object(result, Some(history)) + "\n";
                 CertificateFile { path: folder.join(name), content }
             })
             .collect()

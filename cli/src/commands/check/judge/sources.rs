@@ -1,6 +1,6 @@
 //! Connects results with the text of their input, for ids and recorded lines.
 
-use crate::report::Outcome;
+use crate::report::CheckResult;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -26,10 +26,10 @@ impl Sources {
     }
 
     /// Gives the results of one history their lines, and its explanations their ids.
-    pub(crate) fn attach(&self, outcomes: &mut [Outcome], history: &History, file: Option<&Path>) {
+    pub(crate) fn attach(&self, results: &mut [CheckResult], history: &History, file: Option<&Path>) {
         let open = |file: &Path| Arc::new(Lines::of_file(file.to_owned()));
         let lines = match (file, &self.piped) {
-            (Some(file), _) if outcomes.iter().all(|outcome| file.as_os_str() == &*outcome.history) => {
+            (Some(file), _) if results.iter().all(|result| file.as_os_str() == &*result.history) => {
                 open(file)
             }
             (Some(file), _) => {
@@ -39,6 +39,6 @@ impl Sources {
             (None, Some(piped)) => Arc::clone(piped),
             (None, None) => return,
         };
-        tribunal_pipeline::attach_lines(outcomes, history, &lines);
+        tribunal_pipeline::attach_lines(results, history, &lines);
     }
 }

@@ -12,7 +12,7 @@ use tribunal_checker::engine::{self, CheckError, Judgement};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_pipeline::{Guard, Supervisor, Task};
 
 /// The work on one history.
@@ -102,7 +102,7 @@ impl Supervisor for Supervised<'_> {
         })?;
 
         // The engine sees only a flag, and the watchdog knows why it was raised.
-        if let Verdict::Unknown(unknown) = &mut judgement.verdict
+        if let Decision::Unknown(unknown) = &mut judgement.verdict
             && let Some(stop) = handle.stopped().filter(|_| unknown.reason == Stop::Interrupted)
         {
             unknown.reason = stop;

@@ -1,7 +1,7 @@
 //! The options of `maelstrom test`: Maelstrom's, with its meanings and defaults, and a few of our own.
 
 use crate::args::{LimitArgs, WarningArgs, model_parser};
-use crate::report::Answer;
+use crate::report::CheckStatus;
 use crate::units;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
@@ -239,11 +239,11 @@ impl TestArgs {
             "",
             &Limits::default(),
         );
-        let mut outcomes = reports.iter().flat_map(|report| &report.outcomes);
-        match outcomes.find(|outcome| !matches!(outcome.answer, Answer::Consistent(_))) {
-            Some(outcome) => Err(format!(
+        let mut results = reports.iter().flat_map(|report| &report.results);
+        match results.find(|result| !matches!(result.status, CheckStatus::Consistent(_))) {
+            Some(result) => Err(format!(
                 "--consistency-models {} does not apply to transactions; name an isolation level, such as transactional-causal or serializable",
-                outcome.model
+                result.model
             )),
             None => Ok(()),
         }

@@ -1,22 +1,22 @@
 //! The results in the folder of a test: those of the models, the summary for programs, and the page.
 
 use super::text;
-use super::verdict::{Verdict, standing_word};
+use super::verdict::{TestResult, status_word};
 use crate::console::file;
-use crate::report::network::{self, Finding, Message};
-use crate::report::{Joiner, Look, Piece, ReportFormat, Totals, Upshot};
+use crate::report::network::{self, Message, RequirementRow};
+use crate::report::{CaseStatus, Joiner, Look, Piece, ReportFormat, Totals};
 use serde_json::{Map, Value, json};
 use std::io;
-use tribunal_maelstrom::{Call, Ending, Entry, Focus, QUANTILES, Standing, around};
+use tribunal_maelstrom::{Call, Ending, Entry, Focus, QUANTILES, RequirementStatus, around};
 
 /// The most operations whose messages are drawn.
 const DRAWN: usize = 6;
 
-pub(super) fn write(verdict: &Verdict<'_>) -> io::Result<()> {
+pub(super) fn write(verdict: &TestResult<'_>) -> io::Result<()> {
     let save = |name: &str, text: String| {
         file::write(&verdict.store.path().join(name), |out| out.write_all(text.as_bytes()))
     };
-    let renderer = |format| Verdict::renderer(format, Look::detect(false));
+    let renderer = |format| TestResult::renderer(format, Look::detect(false));
 
     let mut joiner = Joiner::new(renderer(ReportFormat::Json));
     let results: String =
@@ -31,15 +31,14 @@ pub(super) fn write(verdict: &Verdict<'_>) -> io::Result<()> {
     save(text::PAGE, network::page(section, &page(verdict)?))
 }
 
-fn summary(verdict: &Verdict<'_>) -> Value {
-    let Verdict { settings, summary, requirements, outcomes, .. } = verdict;
+fn summary(verdict: &TestResult<'_>) -> Value {
+    let TestResult { settings, summary, requirements, results, .. } = verdict;
     let traffic = summary.traffic;
 
-    let models =
-        outcomes.iter().map(|outcome| (outcome.model.to_string(), json!(outcome.answer.kind().word())));
+    let models = results.iter().map(|result| (result.model.to_string(), json!(result.status.kind().word())));
     let requirements = requirements
         .iter()
-        .map(|one| json!({"name": one.name, "verdict": standing_word(one.standing), "text": one.text}));
+        .map(|one| json!({"name": one.name, "verdict": status_word(one.status), "text": one.text}));
     let functions = summary
         .functions()
         .into_iter()
@@ -63,27 +62,28 @@ fn summary(verdict: &Verdict<'_>) -> Value {
     })
 }
 
-fn page(verdict: &Verdict<'_>) -> io::Result<network::Test> {
-    let Verdict { summary, requirements, store, .. } = verdict;
+fn page(verdict: &TestResult<'_>) -> io::Result<network::Test> {
+    let TestResult { summary, requirements, store, .. } = verdict;
 
-    let broken = summary.error.iter().map(|text| Finding {
+    let broken = summary.error.iter().map(|text| RequirementRow {
         name: "nodes",
-        verdict: Upshot::Error,
+        verdict: CaseStatus::Error,
         passes: None,
         text: text.clone(),
     });
-    let required = requirements.iter().map(|requirement| Finding {
+    let required = requirements.iter().map(|requirement| RequirementRow {
         name: requirement.name,
-        verdict: match requirement.standing {
-            Standing::Unknown => Upshot::Unknown,
-            standing => Upshot::Other(standing_word(standing).into()),
+        verdict: match requirement.status {
+            RequirementStatus::Unknown => CaseStatus::Unknown,
+            status => CaseStatus::Other(status_word(status).into()),
         },
-        passes: (requirement.standing != Standing::Unknown).then_some(requirement.standing == Standing::Met),
+        passes: (requirement.status != RequirementStatus::Unknown)
+            .then_some(requirement.status == RequirementStatus::Met),
         text: requirement.text.clone(),
     });
-    let interrupted = summary.was_interrupted.then(|| Finding {
+    let interrupted = summary.was_interrupted.then(|| RequirementRow {
         name: "test",
-        verdict: Upshot::Unknown,
+        verdict: CaseStatus::Unknown,
         passes: None,
         text: "it was interrupted".into(),
     });
@@ -123,8 +123,8 @@ struct Scene {
 }
 
 impl Scene {
-    fn of(verdict: &Verdict<'_>) -> Self {
-        let Verdict { settings, summary, requirements, outcomes, .. } = verdict;
+    fn of(verdict: &TestResult<'_>) -> Self {
+        let TestResult { settings, summary, requirements, results, .. } = verdict;
         let of_calls = |calls: &[usize]| -> Vec<Focus> {
             let focus = |&call: &usize| {
                 let Call { client, node, start, end, .. } = summary.calls[call];
@@ -138,7 +138,7 @@ impl Scene {
 
         let caption = "The requests and replies of the operations in question, and the nearest messages between their nodes and \
                        the services. The client c3 is the process P3.";
-        if let Some(explanation) = outcomes.iter().find_map(|outcome| outcome.explanation.as_ref()) {
+        if let Some(explanation) = results.iter().find_map(|result| result.explanation.as_ref()) {
             let guilty = verdict.calls(&explanation.guilty);
             let others = verdict
                 .calls(&explanation.operations)

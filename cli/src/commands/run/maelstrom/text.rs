@@ -1,13 +1,13 @@
 //! What a person reads of a test: its figures, its verdicts, and where its files are.
 
-use super::verdict::{Verdict, standing_word};
+use super::verdict::{TestResult, status_word};
 use crate::console::Console;
-use crate::report::{Exit, Joiner, Look, Outcome, ReportFormat, Role, count, plain};
+use crate::report::{CheckResult, Exit, Joiner, Look, ReportFormat, Role, count, plain};
 use crate::text::clean;
 use indicatif::HumanCount;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use tribunal_maelstrom::{Ending, QUANTILES, Standing, Traffic, Workload};
+use tribunal_maelstrom::{Ending, QUANTILES, RequirementStatus, Traffic, Workload};
 
 /// The page of a test, in its folder.
 pub(super) const PAGE: &str = "report.html";
@@ -15,8 +15,8 @@ pub(super) const PAGE: &str = "report.html";
 /// The number of different errors that are shown.
 const ERRORS: usize = 3;
 
-pub(super) fn print(verdict: &Verdict<'_>, console: &mut Console<'_>) -> io::Result<()> {
-    let Verdict { summary, requirements, store, .. } = verdict;
+pub(super) fn print(verdict: &TestResult<'_>, console: &mut Console<'_>) -> io::Result<()> {
+    let TestResult { summary, requirements, store, .. } = verdict;
     let look = Look::detect(console.stdout.is_terminal());
 
     let mut text = String::new();
@@ -25,15 +25,15 @@ pub(super) fn print(verdict: &Verdict<'_>, console: &mut Console<'_>) -> io::Res
     }
     text.push('\n');
 
-    let renderer = Verdict::renderer(ReportFormat::Human, look);
+    let renderer = TestResult::renderer(ReportFormat::Human, look);
     let mut joiner = Joiner::new(renderer);
     text.extend(verdict.render(renderer).into_iter().map(|piece| joiner.piece(piece)));
     for requirement in requirements {
-        let word = standing_word(requirement.standing);
-        let word = match requirement.standing {
-            Standing::Met => look.paint(Role::Good, word),
-            Standing::Missed => look.paint(Role::Bad, &word.to_uppercase()),
-            Standing::Unknown => look.paint(Role::Doubt, &word.to_uppercase()),
+        let word = status_word(requirement.status);
+        let word = match requirement.status {
+            RequirementStatus::Met => look.paint(Role::Good, word),
+            RequirementStatus::Missed => look.paint(Role::Bad, &word.to_uppercase()),
+            RequirementStatus::Unknown => look.paint(Role::Doubt, &word.to_uppercase()),
         };
         text += &format!("{}: {word}: {}\n", requirement.name, clean(&requirement.text));
     }
@@ -61,7 +61,7 @@ pub(super) fn print(verdict: &Verdict<'_>, console: &mut Console<'_>) -> io::Res
 }
 
 /// What went wrong without deciding the verdict.
-pub(super) fn warnings(verdict: &Verdict<'_>) -> Vec<String> {
+pub(super) fn warnings(verdict: &TestResult<'_>) -> Vec<String> {
     let summary = &verdict.summary;
     let mistakes = summary.mistakes.iter().filter(|mistake| !mistake.is_grave);
     let mut warnings: Vec<String> = mistakes
@@ -71,15 +71,15 @@ pub(super) fn warnings(verdict: &Verdict<'_>) -> Vec<String> {
     warnings.extend(summary.warnings.iter().cloned());
     warnings.extend(summary.was_interrupted.then(|| "the test was interrupted, so it is no pass".into()));
     warnings.extend(
-        (verdict.exit() == Exit::Empty && !verdict.outcomes.iter().any(Outcome::is_telling))
+        (verdict.exit() == Exit::Empty && !verdict.results.iter().any(CheckResult::is_telling))
             .then(|| "nothing was checked: no operation has a result to check".into()),
     );
     warnings
 }
 
 /// The name and the value of each figure.
-pub(super) fn figures(verdict: &Verdict<'_>) -> Vec<(&'static str, String)> {
-    let Verdict { settings, summary, .. } = verdict;
+pub(super) fn figures(verdict: &TestResult<'_>) -> Vec<(&'static str, String)> {
+    let TestResult { settings, summary, .. } = verdict;
     let mut figures = vec![(
         settings.workload.name(),
         format!(
@@ -132,7 +132,7 @@ pub(super) fn figures(verdict: &Verdict<'_>) -> Vec<(&'static str, String)> {
 }
 
 /// `n2 lacks 38 messages; n0, n1 lack 4 messages`.
-fn lacking(Verdict { settings, summary, .. }: &Verdict<'_>) -> Option<String> {
+fn lacking(TestResult { settings, summary, .. }: &TestResult<'_>) -> Option<String> {
     let mut nodes: BTreeMap<usize, Vec<&str>> = BTreeMap::new();
     for &(node, elements) in &summary.lacking {
         nodes.entry(elements).or_default().push(&settings.nodes[node]);

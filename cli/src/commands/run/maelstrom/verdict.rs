@@ -4,8 +4,8 @@ use super::args::TestArgs;
 use crate::commands::check::Judge;
 use crate::commands::run::conclusion;
 use crate::report::{
-    Answer, Carried, Exit, Kind, Look, Mistake, NOTHING, Note, Outcome, Piece, Problem, ProblemKind,
-    ProfileView, Remark, Renderer, ReportFormat, Tally,
+    Carried, CheckResult, CheckStatus, Exit, Look, Mistake, NOTHING, Note, Piece, Problem, ProblemKind,
+    ProfileView, Remark, Renderer, ReportFormat, Tally, VerdictKind,
 };
 use crate::watchdog::Watchdog;
 use std::sync::Arc;
@@ -15,24 +15,24 @@ use tribunal_checker::history::{History, OpId};
 use tribunal_checker::isolation::{Anomaly, Isolation};
 use tribunal_claims::{Claim, Reported};
 use tribunal_explain::Overview;
-use tribunal_maelstrom::{Requirement, Settings, Standing, Store, Summary, Workload};
+use tribunal_maelstrom::{Requirement, RequirementStatus, Settings, Store, Summary, Workload};
 use tribunal_pipeline::{Case, HistoryReport, Pipeline, Question, Supervisor, carried_by_default};
 
 /// The default time limit of each model's check.
 const CHECK_TIME: Duration = Duration::from_secs(60);
 
-pub(super) struct Verdict<'a> {
+pub(super) struct TestResult<'a> {
     pub(super) settings: &'a Settings,
     pub(super) store: &'a Store,
     pub(super) summary: Summary,
     pub(super) requirements: Vec<Requirement>,
     /// One for each model, unless there is no history to check.
-    pub(super) outcomes: Vec<Outcome>,
+    pub(super) results: Vec<CheckResult>,
     history: Option<History>,
     pipeline: Pipeline,
 }
 
-impl<'a> Verdict<'a> {
+impl<'a> TestResult<'a> {
     pub(super) fn of(
         args: &TestArgs,
         settings: &'a Settings,
@@ -45,7 +45,7 @@ impl<'a> Verdict<'a> {
             store,
             requirements: summary.requirements(settings.workload, args.gates()),
             summary,
-            outcomes: Vec::new(),
+            results: Vec::new(),
             history: None,
             pipeline: Pipeline::new(Question::of_models(&args.models())),
         };
@@ -54,7 +54,7 @@ impl<'a> Verdict<'a> {
             verdict.check(args, watchdog);
         }
         // The engine's explanation says more about the same loss or cycle.
-        if verdict.has(Kind::Violated) {
+        if verdict.has(VerdictKind::Violated) {
             verdict
                 .requirements
                 .retain(|requirement| !["no-element-lost", "no-write-cycle"].contains(&requirement.name));
@@ -74,15 +74,15 @@ impl<'a> Verdict<'a> {
         let Some(report) = judge.pipeline.file(&self.store.history(), &supervisor).pop() else { return };
         self.history = report.history;
 
-        for mut outcome in report.outcomes {
-            outcome.notes.retain_mut(adapt);
-            outcome.notes.extend(self.difference(&outcome, &supervisor).map(Note::info));
-            self.outcomes.push(outcome);
+        for mut result in report.results {
+            result.notes.retain_mut(adapt);
+            result.notes.extend(self.difference(&result, &supervisor).map(Note::info));
+            self.results.push(result);
         }
     }
 
     pub(super) fn has_history(&self) -> bool {
-        !self.outcomes.is_empty()
+        !self.results.is_empty()
     }
 
     /// As for `run`: a violation stands however the test went, and a pass does not.
@@ -91,10 +91,10 @@ impl<'a> Verdict<'a> {
         let mut problems = Vec::from_iter(conclusion::ending(error.as_deref(), *was_interrupted));
 
         for requirement in self.requirements.iter().filter(|_| error.is_none()) {
-            let kind = match requirement.standing {
-                Standing::Met => continue,
-                Standing::Missed => ProblemKind::RunFailed,
-                Standing::Unknown => ProblemKind::RunIncomplete,
+            let kind = match requirement.status {
+                RequirementStatus::Met => continue,
+                RequirementStatus::Missed => ProblemKind::RunFailed,
+                RequirementStatus::Unknown => ProblemKind::RunIncomplete,
             };
             problems.push(Problem::new(kind, format!("{}: {}", requirement.name, requirement.text)));
         }
@@ -103,17 +103,17 @@ impl<'a> Verdict<'a> {
 
     fn report(&self) -> HistoryReport {
         if self.has_history() {
-            return self.pipeline.conclude(self.outcomes.clone(), self.history.clone());
+            return self.pipeline.conclude(self.results.clone(), self.history.clone());
         }
-        let answer =
-            Answer::Inapplicable { reason: NOTHING, message: "no whole history was recorded".into() };
-        self.pipeline.without_history(&self.store.history().to_string_lossy(), &answer)
+        let status =
+            CheckStatus::Inapplicable { reason: NOTHING, message: "no whole history was recorded".into() };
+        self.pipeline.without_history(&self.store.history().to_string_lossy(), &status)
     }
 
     /// The note for a violation that rests on something that Maelstrom does not check. It says "stricter" only if all else is right.
-    fn difference(&self, outcome: &Outcome, supervisor: &dyn Supervisor) -> Option<String> {
-        let Answer::Violated(refutation) = &outcome.answer else { return None };
-        let (explanation, history) = outcome.explanation.as_ref().zip(self.history.as_ref())?;
+    fn difference(&self, result: &CheckResult, supervisor: &dyn Supervisor) -> Option<String> {
+        let CheckStatus::Violated(refutation) = &result.status else { return None };
+        let (explanation, history) = result.explanation.as_ref().zip(self.history.as_ref())?;
         let anomaly =
             if let Refutation::Transactions(found) = refutation { Some(found.0.anomaly) } else { None };
 
@@ -122,7 +122,7 @@ impl<'a> Verdict<'a> {
         };
         let holds = |history: &History| {
             let case = Case { name: "", history, notes: &[], supervisor };
-            self.pipeline.decide(case, outcome.model).answer.kind() == Kind::Consistent
+            self.pipeline.decide(case, result.model).status.kind() == VerdictKind::Consistent
         };
 
         let (habit, is_rest_right) = match self.settings.workload {
@@ -150,7 +150,8 @@ impl<'a> Verdict<'a> {
             }
         };
 
-        let are_met = self.requirements.iter().all(|requirement| requirement.standing != Standing::Missed);
+        let are_met =
+            self.requirements.iter().all(|requirement| requirement.status != RequirementStatus::Missed);
         Some(match is_rest_right && are_met {
             true => format!("this check is stricter than Maelstrom, which {habit}"),
             false => format!("Maelstrom may not show this case, because it {habit}"),
@@ -190,10 +191,10 @@ impl<'a> Verdict<'a> {
             && self.settings.workload == Workload::UniqueIds
         {
             // A lane with all ids so far, after each operation, would take minutes and say nothing.
-            let shown = self.outcomes.iter().find_map(|outcome| outcome.explanation.as_ref());
+            let shown = self.results.iter().find_map(|result| result.explanation.as_ref());
             let overview = Overview::around(history, shown.map_or(&[], |shown| &shown.operations));
             return renderer.render(
-                &self.outcomes,
+                &self.results,
                 Some(history),
                 &Tally::default(),
                 &overview,
@@ -202,14 +203,14 @@ impl<'a> Verdict<'a> {
         }
         let report = HistoryReport {
             history: self.history.clone(),
-            outcomes: self.outcomes.clone(),
+            results: self.results.clone(),
             tally: Tally::default(),
         };
         report.render(&renderer, Carried::None)
     }
 
-    fn has(&self, kind: Kind) -> bool {
-        self.outcomes.iter().any(|outcome| outcome.answer.kind() == kind)
+    fn has(&self, kind: VerdictKind) -> bool {
+        self.results.iter().any(|result| result.status.kind() == kind)
     }
 
     pub(super) fn exit(&self) -> Exit {
@@ -250,10 +251,10 @@ fn adapt(note: &mut Note) -> bool {
 }
 
 /// A requirement's standing in a word.
-pub(super) fn standing_word(standing: Standing) -> &'static str {
-    match standing {
-        Standing::Met => "met",
-        Standing::Missed => "missed",
-        Standing::Unknown => "unknown",
+pub(super) fn status_word(status: RequirementStatus) -> &'static str {
+    match status {
+        RequirementStatus::Met => "met",
+        RequirementStatus::Missed => "missed",
+        RequirementStatus::Unknown => "unknown",
     }
 }

@@ -3,7 +3,7 @@
 use super::verdicts::{self, Verdicts, is_violated};
 use crate::commands::check::Example;
 use crate::console::{Console, file};
-use crate::report::{Outcome, count, who};
+use crate::report::{CheckResult, count, who};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ use tribunal_scenarios::{Finding, MAIN_SESSION};
 pub(super) struct Examples<'a> {
     pub(super) verdicts: &'a Verdicts,
     /// The results of the whole run.
-    pub(super) whole: &'a [Outcome],
+    pub(super) whole: &'a [CheckResult],
     /// The field `run` of the history's header.
     pub(super) run: &'a Value,
     /// The store, its version and its level.
@@ -75,9 +75,9 @@ impl Examples<'_> {
         for finding in findings {
             let history = verdicts::read(&finding.history.text(&self.run.to_string()))?;
             let wanted =
-                self.whole.iter().filter(|outcome| outcome.standing.is_none_or(|standing| standing.weakest));
+                self.whole.iter().filter(|result| result.standing.is_none_or(|standing| standing.weakest));
             let violated = |model: &Model| is_violated(&self.verdicts.answer(&history, *model));
-            let models: Vec<Model> = wanted.map(|outcome| outcome.model).filter(violated).collect();
+            let models: Vec<Model> = wanted.map(|result| result.model).filter(violated).collect();
 
             let is_covered =
                 models.iter().all(|model| groups.iter().any(|group| group[0].models.contains(model)));

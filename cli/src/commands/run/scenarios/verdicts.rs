@@ -2,7 +2,7 @@
 //!
 //! Without required models it checks the strongest isolation levels that still hold, and all others only if one of these does not.
 
-use crate::report::{Answer, Explanation, NOTHING, Outcome, Size, Standing};
+use crate::report::{CheckResult, CheckStatus, Explanation, NOTHING, ProfileStanding, Size};
 use std::collections::BTreeSet;
 use std::io::{BufWriter, Write};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -33,7 +33,7 @@ pub(super) struct Verdicts {
 }
 
 struct State {
-    answers: Vec<(Model, Answer)>,
+    answers: Vec<(Model, CheckStatus)>,
     /// The models by which the next history is checked first.
     targets: Vec<Model>,
     file: BufWriter<Box<dyn Write + Send>>,
@@ -66,7 +66,7 @@ impl Verdicts {
         }
 
         let state = State {
-            answers: models.iter().map(|&model| (model, Answer::Consistent(Witness::Omitted))).collect(),
+            answers: models.iter().map(|&model| (model, CheckStatus::Consistent(Witness::Omitted))).collect(),
             targets: models,
             file: BufWriter::new(file),
             run,
@@ -95,52 +95,53 @@ impl Verdicts {
     }
 
     /// The result of each model for all histories together. `unchecked` more had no history.
-    pub(super) fn outcomes(&self, name: &str, unchecked: u64) -> Vec<Outcome> {
+    pub(super) fn results(&self, name: &str, unchecked: u64) -> Vec<CheckResult> {
         let state = self.state();
-        let models = |wanted: fn(&Answer) -> bool| -> Vec<Model> {
-            state.answers.iter().filter(|(_, answer)| wanted(answer)).map(|(model, _)| *model).collect()
+        let models = |wanted: fn(&CheckStatus) -> bool| -> Vec<Model> {
+            state.answers.iter().filter(|(_, status)| wanted(status)).map(|(model, _)| *model).collect()
         };
         let strongest = extremes(&models(holds), implies);
         let weakest = extremes(&models(is_violated), |one, other| implies(other, one));
 
-        let outcome = |(index, (model, answer)): (usize, &(Model, Answer))| {
-            let answer = match answer {
-                _ if state.first.is_none() => {
-                    Answer::Inapplicable { reason: NOTHING, message: "no transaction had a result".into() }
-                }
-                Answer::Consistent(_) if unchecked > 0 => Answer::Unknown {
+        let result = |(index, (model, status)): (usize, &(Model, CheckStatus))| {
+            let status = match status {
+                _ if state.first.is_none() => CheckStatus::Inapplicable {
+                    reason: NOTHING,
+                    message: "no transaction had a result".into(),
+                },
+                CheckStatus::Consistent(_) if unchecked > 0 => CheckStatus::Unknown {
                     reason: "unclear results",
                     progress: format!(
                         "in {unchecked} scenarios it is not known which rows a statement changed"
                     ),
                 },
-                answer => answer.clone(),
+                status => status.clone(),
             };
-            let strongest = strongest.contains(model) && holds(&answer) && state.is_telling;
-            let standing = Standing {
+            let strongest = strongest.contains(model) && holds(&status) && state.is_telling;
+            let standing = ProfileStanding {
                 because: None,
                 strongest,
                 weakest: weakest.contains(model),
                 relevance: relevance(*model),
                 evident: false,
             };
-            Outcome {
+            CheckResult {
                 size: state.size,
                 elapsed: if index == 0 || !self.is_profile { state.elapsed } else { Duration::ZERO },
-                vacuous: holds(&answer) && !state.is_telling,
+                vacuous: holds(&status) && !state.is_telling,
                 standing: self.is_profile.then_some(standing),
-                ..Outcome::new(name, *model, Some(SPEC), answer)
+                ..CheckResult::new(name, *model, Some(SPEC), status)
             }
         };
-        state.answers.iter().enumerate().map(outcome).collect()
+        state.answers.iter().enumerate().map(result).collect()
     }
 
     /// The bare answer for one history. We wrote it, so it has no other reading, and only all together must prove something.
-    pub(super) fn answer(&self, history: &History, model: Model) -> Answer {
-        let outcome = self.pipeline.decide_or(self.case(history), level(history, model), &|error| {
-            Answer::Inapplicable { reason: error.reason(), message: error.to_string().into() }
+    pub(super) fn answer(&self, history: &History, model: Model) -> CheckStatus {
+        let result = self.pipeline.decide_or(self.case(history), level(history, model), &|error| {
+            CheckStatus::Inapplicable { reason: error.reason(), message: error.to_string().into() }
         });
-        outcome.answer
+        result.status
     }
 
     pub(super) fn explanation(&self, history: &History, model: Model) -> Option<Explanation> {
@@ -151,17 +152,21 @@ impl Verdicts {
         Case { name: "scenario", history, notes: &[], supervisor: &self.limits }
     }
 
-    fn answers(&self, history: &History, models: &[Model]) -> Vec<(Model, Answer)> {
+    fn answers(&self, history: &History, models: &[Model]) -> Vec<(Model, CheckStatus)> {
         models.iter().map(|&model| (model, self.answer(history, model))).collect()
     }
 
     /// The precedences of all models that a history would newly violate, given its answers for the targets.
-    fn violated_precedences(&self, history: &History, answers: &[(Model, Answer)]) -> BTreeSet<Precedence> {
-        let has_more = self.is_profile && !answers.iter().all(|(_, answer)| holds(answer));
+    fn violated_precedences(
+        &self,
+        history: &History,
+        answers: &[(Model, CheckStatus)],
+    ) -> BTreeSet<Precedence> {
+        let has_more = self.is_profile && !answers.iter().all(|(_, status)| holds(status));
         let others = if has_more { self.state().open() } else { Vec::new() };
         let others = self.answers(history, &others);
 
-        let violated = answers.iter().chain(&others).filter(|(_, answer)| is_violated(answer));
+        let violated = answers.iter().chain(&others).filter(|(_, status)| is_violated(status));
         violated.map(|(model, _)| precedence(history, *model)).collect()
     }
 
@@ -237,21 +242,26 @@ impl State {
 
     /// The models that apply, and that no history has violated.
     fn open(&self) -> Vec<Model> {
-        let is_open = |answer: &Answer| matches!(answer, Answer::Consistent(_) | Answer::Unknown { .. });
-        self.answers.iter().filter(|(_, answer)| is_open(answer)).map(|(model, _)| *model).collect()
+        let is_open =
+            |status: &CheckStatus| matches!(status, CheckStatus::Consistent(_) | CheckStatus::Unknown { .. });
+        self.answers.iter().filter(|(_, status)| is_open(status)).map(|(model, _)| *model).collect()
     }
 
     /// Takes the answers of one history, and returns the weakest models that it violates.
-    fn take(&mut self, answers: Vec<(Model, Answer)>, is_profile: bool) -> Result<Vec<Violation>, String> {
+    fn take(
+        &mut self,
+        answers: Vec<(Model, CheckStatus)>,
+        is_profile: bool,
+    ) -> Result<Vec<Violation>, String> {
         let violated: Vec<Model> =
-            answers.iter().filter(|(_, answer)| is_violated(answer)).map(|(model, _)| *model).collect();
+            answers.iter().filter(|(_, status)| is_violated(status)).map(|(model, _)| *model).collect();
         let weakest = extremes(&violated, |one, other| implies(other, one));
 
         let mut violations = Vec::new();
-        for (model, answer) in answers.into_iter().filter(|(_, answer)| !holds(answer)) {
-            match &answer {
-                Answer::Error { message, .. } => return Err(message.to_string()),
-                Answer::Inapplicable { message, .. } if !is_profile => {
+        for (model, status) in answers.into_iter().filter(|(_, status)| !holds(status)) {
+            match &status {
+                CheckStatus::Error { message, .. } => return Err(message.to_string()),
+                CheckStatus::Inapplicable { message, .. } if !is_profile => {
                     return Err(format!("{model} does not apply to scenarios: {message}"));
                 }
                 _ => {}
@@ -259,14 +269,14 @@ impl State {
 
             let Some((_, known)) = self.answers.iter_mut().find(|known| known.0 == model) else { continue };
             let is_first = !is_violated(known);
-            let anomaly = anomaly(&answer).filter(|_| weakest.contains(&model));
+            let anomaly = anomaly(&status).filter(|_| weakest.contains(&model));
             violations.extend(anomaly.map(|anomaly| Violation {
                 model: model.to_string(),
                 anomaly,
                 is_first,
             }));
             if is_first {
-                *known = answer;
+                *known = status;
             }
         }
         Ok(violations)
@@ -298,18 +308,18 @@ fn precedence(history: &History, model: Model) -> Precedence {
     }
 }
 
-fn holds(answer: &Answer) -> bool {
-    matches!(answer, Answer::Consistent(_))
+fn holds(status: &CheckStatus) -> bool {
+    matches!(status, CheckStatus::Consistent(_))
 }
 
-pub(super) fn is_violated(answer: &Answer) -> bool {
-    matches!(answer, Answer::Violated(_))
+pub(super) fn is_violated(status: &CheckStatus) -> bool {
+    matches!(status, CheckStatus::Violated(_))
 }
 
-fn anomaly(answer: &Answer) -> Option<String> {
-    match answer {
-        Answer::Violated(Refutation::Transactions(refuted)) => Some(refuted.0.anomaly.name().into()),
-        Answer::Violated(_) => Some("violation".into()),
+fn anomaly(status: &CheckStatus) -> Option<String> {
+    match status {
+        CheckStatus::Violated(Refutation::Transactions(refuted)) => Some(refuted.0.anomaly.name().into()),
+        CheckStatus::Violated(_) => Some("violation".into()),
         _ => None,
     }
 }

@@ -6,7 +6,7 @@ use crate::clock::Typed;
 use crate::json::{Cell, Scanner, Token};
 use std::fmt::Write;
 use tribunal_history::history::{Function, Micro, Operation as Drawn};
-use tribunal_versions::log::{Operation, Outcome, Position, Record};
+use tribunal_versions::log::{LogOutcome, Operation, Position, Record};
 
 /// Buffers that lines share.
 #[derive(Default)]
@@ -89,7 +89,7 @@ impl Reader {
             if function == Function::Write { (records, &[][..]) } else { (&[][..], records) };
         self.log.push(&Operation {
             process,
-            outcome: Outcome::Ok,
+            outcome: LogOutcome::Ok,
             start,
             end,
             sent,

@@ -3,7 +3,7 @@
 use crate::{ReadOptions, read_bytes};
 use serde_json::{Value, json};
 use tribunal_checker::engine::{Options, check};
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_history::model::Model;
 
 fn is_linearizable(descriptions: &[&str]) -> Result<bool, String> {
@@ -18,7 +18,7 @@ fn is_linearizable(descriptions: &[&str]) -> Result<bool, String> {
     let history = recording.history.map_err(|error| error.to_string())?;
     let judgement =
         check(&history, Model::Linearizable, &Options::default()).map_err(|error| error.to_string())?;
-    Ok(matches!(judgement.verdict, Verdict::Consistent(_)))
+    Ok(matches!(judgement.verdict, Decision::Consistent(_)))
 }
 
 /// A description, and the state after its call if that is legal.

@@ -109,6 +109,7 @@ impl Length {
     }
 }
 
+#[doc(hidden)]
 impl History {
     /// Says how its times were written.
     #[must_use]

@@ -17,7 +17,7 @@
 
 use super::{Chain, Order, Quick};
 use crate::engine::clocks::Clocks;
-use crate::history::Outcome;
+use crate::history::TransactionOutcome;
 use tribunal_base::threads;
 
 /// What is known of the last order.
@@ -80,7 +80,7 @@ impl Causal {
             for read in &sources.reads[sources.reads_of(of_key[0].key)] {
                 let returned = sources.writer(read.source);
                 let from = of_key.partition_point(|swapped| swapped.before < returned);
-                if history.outcome(read.transaction) != Outcome::Committed {
+                if history.outcome(read.transaction) != TransactionOutcome::Committed {
                     continue;
                 }
                 for swapped in of_key[from..].iter().take_while(|swapped| swapped.before == returned) {
@@ -107,7 +107,7 @@ impl Causal {
             let mut found = Vec::new();
             let mut left = 8 * history.all_ops().len() / history.sessions() as usize;
             for &transaction in clocks.of(session as u32) {
-                if history.outcome(transaction) != Outcome::Committed {
+                if history.outcome(transaction) != TransactionOutcome::Committed {
                     continue;
                 }
                 for (chain, (&now, seen)) in
@@ -164,7 +164,7 @@ mod tests {
     use super::*;
     use crate::engine::Trial;
     use crate::engine::witness::quick::{ROUNDS, written};
-    use crate::history::{Builder, History, NIL, Outcome};
+    use crate::history::{Builder, History, NIL, TransactionOutcome};
     use crate::level::Level;
 
     /// A history of a store in which some writes arrive late. Most are legal in some order, but few in the order of their ends.
@@ -177,7 +177,7 @@ mod tests {
             let session = below(9) as usize;
             let (start, end) = (free[session], free[session].max(10 * value) + below(200) as i64);
             free[session] = end + 1;
-            builder.begin(session as u32, Outcome::Committed, Some((start, end)));
+            builder.begin(session as u32, TransactionOutcome::Committed, Some((start, end)));
             for _ in 0..2 {
                 let key = below(4) as usize;
                 builder.read(key as u32, state[key]);
@@ -233,7 +233,7 @@ mod tests {
     fn a_version_that_moved_past_all_others_is_left_to_the_whole() {
         let (count, mut builder) = (400_u32, Builder::new());
         for value in 0..count {
-            builder.begin(value % 2, Outcome::Committed, None);
+            builder.begin(value % 2, TransactionOutcome::Committed, None);
             builder.write(0, u64::from(value));
         }
         let history = builder.finish().unwrap();

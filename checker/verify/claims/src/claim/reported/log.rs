@@ -3,9 +3,9 @@
 use super::{ids, numbers};
 use serde::{Deserialize, Serialize};
 use tribunal_history::history::OpId;
-use tribunal_versions::log::{Anomaly, Finding, Log};
+use tribunal_versions::log::{Anomaly, FirstAnomaly, Log};
 
-/// The fields are those of a [`Finding`].
+/// The fields are those of a [`FirstAnomaly`].
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, Debug)]
 pub struct LogBreach {
     pub anomaly: String,
@@ -25,7 +25,7 @@ pub struct LogBreach {
 }
 
 impl LogBreach {
-    pub fn of(log: &Log, finding: &Finding) -> Self {
+    pub fn of(log: &Log, finding: &FirstAnomaly) -> Self {
         Self {
             anomaly: finding.anomaly.name().to_owned(),
             operations: ids(&finding.operations),
@@ -39,13 +39,13 @@ impl LogBreach {
     }
 
     /// The finding that it claims, if the log has all that it names.
-    pub fn finding(&self, log: &Log) -> Option<Finding> {
+    pub fn finding(&self, log: &Log) -> Option<FirstAnomaly> {
         let before = match &self.before {
             Some(before) => Some(log.find_value(before)?),
             None => None,
         };
 
-        Some(Finding {
+        Some(FirstAnomaly {
             anomaly: Anomaly::ALL.into_iter().find(|anomaly| anomaly.name() == self.anomaly)?,
             operations: numbers(&self.operations, log.len())?,
             partition: log.find_partition(&self.partition)?,

@@ -61,7 +61,7 @@ fn position(history: &History, op: OpId) -> Option<i64> {
     match (history.store(), history.stream()) {
         (Some(store), _) => place(&store.operation(op.index())),
         (_, Some(of)) => match of.operation(op.index()).outcome {
-            stream::Outcome::Done(tail) => Some(tail),
+            stream::StreamOutcome::Done(tail) => Some(tail),
             _ => None,
         },
         _ => history.version(op),
@@ -161,7 +161,7 @@ impl Timeline {
         for op in history.ops().filter(|&op| history.outcome(op) == Outcome::Ok) {
             let operation = log.operation(op.index());
             let is_here =
-                |one: &&Record| Some(one.partition) == partition && operation.outcome == log::Outcome::Ok;
+                |one: &&Record| Some(one.partition) == partition && operation.outcome == log::LogOutcome::Ok;
 
             for record in operation.sent.iter().filter(is_here) {
                 let is_named = values.contains(&record.value) && self.shown.contains(&op);

@@ -4,7 +4,7 @@ use crate::claim::transactions::{Access, Dependency, Edge, Evidence, VersionOrde
 use crate::numbered::Transactions;
 use crate::verifier::facts::{Checked, Fault, refuted, require};
 use std::collections::BTreeSet;
-use tribunal_transactions::history::{Action, History, Op, Outcome};
+use tribunal_transactions::history::{Action, History, Op, TransactionOutcome};
 
 /// The condition of a case: a key, and two transactions in the order of their versions.
 type Assumption = (u32, u32, u32);
@@ -69,7 +69,7 @@ impl<'a> Observed<'a> {
             return Some(false);
         }
 
-        let has_returned = history.outcome(from) == Outcome::Committed;
+        let has_returned = history.outcome(from) == TransactionOutcome::Committed;
         Some(match &edge.why {
             Dependency::Session => has_returned && history.session(from) == history.session(to) && from < to,
             Dependency::RealTime => {
@@ -126,13 +126,14 @@ impl<'a> Observed<'a> {
     }
 
     fn has_committed(&self, t: u32) -> bool {
-        self.history.outcome(t) == Outcome::Committed || self.seen.contains(&t)
+        self.history.outcome(t) == TransactionOutcome::Committed || self.seen.contains(&t)
     }
 
     /// A read of a transaction that committed and returned.
     fn read(&self, access: Access) -> Option<(u32, usize, Op)> {
-        let is_read =
-            |&(t, _, op): &(u32, usize, Op)| !op.writes() && self.history.outcome(t) == Outcome::Committed;
+        let is_read = |&(t, _, op): &(u32, usize, Op)| {
+            !op.writes() && self.history.outcome(t) == TransactionOutcome::Committed
+        };
         self.numbered.resolve(access).filter(is_read)
     }
 
@@ -181,7 +182,8 @@ impl<'a> Observed<'a> {
             return Some(vec![self.source(read)?.2?]);
         }
         let is_shown = |&t: &u32| {
-            self.history.outcome(t) == Outcome::Unknown && matches!(self.place(read, t), Some(Some(_)))
+            self.history.outcome(t) == TransactionOutcome::Unknown
+                && matches!(self.place(read, t), Some(Some(_)))
         };
         Some(self.numbered.touching(op.key).iter().copied().filter(is_shown).collect())
     }

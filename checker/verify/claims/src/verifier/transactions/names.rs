@@ -10,7 +10,7 @@ use crate::numbered::Transactions;
 use std::collections::BTreeSet;
 use tribunal_history::history::History;
 use tribunal_history::isolation::{Anomaly, Isolation, Level, Strength};
-use tribunal_transactions::history::{Action, Outcome};
+use tribunal_transactions::history::{Action, TransactionOutcome};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
@@ -154,7 +154,8 @@ fn counts_for(numbered: &Transactions, level: Level, edge: &Edge) -> bool {
 /// Whether each list that a committed transaction read of this key is a prefix of the longest.
 fn all_agree(numbered: &Transactions, read: Access) -> bool {
     let (history, Some(key)) = (&numbered.history, key(numbered, read)) else { return false };
-    let committed = numbered.touching(key).iter().filter(|&&t| history.outcome(t) == Outcome::Committed);
+    let committed =
+        numbered.touching(key).iter().filter(|&&t| history.outcome(t) == TransactionOutcome::Committed);
     let lists =
         committed.flat_map(|&t| history.ops(t)).filter(|op| op.key == key).map(|&op| history.list(op));
 
@@ -173,8 +174,9 @@ fn is_rewritten(numbered: &Transactions, read: Access) -> bool {
 fn orders_versions(numbered: &Transactions, cycle: &[Edge], at: usize) -> bool {
     let Dependency::Rw { read, order: VersionOrder::List(_), .. } = cycle[at].why else { return false };
     let previous = &cycle[(at + cycle.len() - 1) % cycle.len()].why;
-    let is_committed =
-        numbered.resolve(read).is_some_and(|(t, ..)| numbered.history.outcome(t) == Outcome::Committed);
+    let is_committed = numbered
+        .resolve(read)
+        .is_some_and(|(t, ..)| numbered.history.outcome(t) == TransactionOutcome::Committed);
 
     is_committed
         && (numbered.shows(read, read)

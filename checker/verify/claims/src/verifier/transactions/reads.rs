@@ -8,7 +8,7 @@ use crate::numbered::Transactions;
 use crate::verifier::facts::{Checked, refuted, require};
 use tribunal_history::history::History;
 use tribunal_history::isolation::{Level, Proof, Violation};
-use tribunal_transactions::history::{Action, Op, Outcome};
+use tribunal_transactions::history::{Action, Op, TransactionOutcome};
 use tribunal_transactions::verify::violation;
 
 pub(super) fn check(
@@ -68,7 +68,7 @@ fn cites_its_steps(
             t == reader && history.ops(t)[..position].iter().rposition(is_write) == Some(at)
         }
         ReadFault::Future { .. } => t == reader && at > position && is_shown,
-        ReadFault::Aborted { .. } => is_shown && history.outcome(t) == Outcome::Aborted,
+        ReadFault::Aborted { .. } => is_shown && history.outcome(t) == TransactionOutcome::Aborted,
         ReadFault::Intermediate { .. } => {
             let next = history.ops(t)[at + 1..].iter().find(|step| is_write(step));
             let list = history.list(op);

@@ -7,7 +7,7 @@ use tribunal_checker::certificate::Refutation;
 use tribunal_checker::engine::Judgement;
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 
 /// What every report must say.
 const BUG: &str = "bug in tribunal";
@@ -15,7 +15,7 @@ const BUG: &str = "bug in tribunal";
 /// Makes a history whose name asks for it violate linearizability, with the evidence of a complete search.
 pub(in crate::commands::check::judge) fn inject(name: &str, history: &History, judgement: &mut Judgement) {
     if name.contains("misjudged") && judgement.model == Model::Linearizable {
-        judgement.verdict = Verdict::Violated(Refutation::core(history.ops().collect(), true));
+        judgement.verdict = Decision::Violated(Refutation::core(history.ops().collect(), true));
     }
 }
 

@@ -10,7 +10,7 @@ use std::fmt;
 /// What a test case came to.
 #[derive(Clone, PartialEq, Eq, Deserialize, Debug)]
 #[serde(from = "String")]
-pub enum Upshot {
+pub enum CaseStatus {
     Consistent,
     /// Consistent, but no result could have been wrong.
     Vacuous,
@@ -36,7 +36,7 @@ pub enum Upshot {
     Other(String),
 }
 
-impl Upshot {
+impl CaseStatus {
     /// The words are also what checkpoints store, so they must not change.
     pub(crate) fn word(&self) -> &str {
         match self {
@@ -66,13 +66,13 @@ impl Upshot {
     }
 }
 
-impl fmt::Display for Upshot {
+impl fmt::Display for CaseStatus {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.word())
     }
 }
 
-impl Serialize for Upshot {
+impl Serialize for CaseStatus {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }
@@ -109,7 +109,7 @@ impl fmt::Display for CaseNote {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Warning(warning) => write!(f, "warning: {warning}"),
-            Self::NoPass(problems) => write!(f, "{}: {problems}", Upshot::NoPass),
+            Self::NoPass(problems) => write!(f, "{}: {problems}", CaseStatus::NoPass),
             Self::Other(text) => f.write_str(text),
         }
     }

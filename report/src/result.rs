@@ -15,7 +15,7 @@ use tribunal_history::verdict::{LeastBound, Unknown};
 
 /// The result for one history and one model.
 #[derive(Clone, Debug)]
-pub struct Outcome {
+pub struct CheckResult {
     /// `PATH` or `PATH#NAME`.
     pub history: String,
     pub model: Model,
@@ -23,7 +23,7 @@ pub struct Outcome {
     pub spec: Option<SpecKind>,
     /// For typed calls: what people call their data type, if `spec` only stands in for it.
     pub type_name: Option<&'static str>,
-    pub answer: Answer,
+    pub status: CheckStatus,
     pub size: Size,
     /// The number of operations that succeeded.
     pub succeeded: Option<usize>,
@@ -66,7 +66,7 @@ pub struct Outcome {
     /// eventual: the settle time, in the history's clock.
     pub settle: i64,
     /// In a profile: the position of this model among the others.
-    pub standing: Option<Standing>,
+    pub standing: Option<ProfileStanding>,
     /// It is part of a profile that does not require its model, so a violation fails nothing.
     pub is_optional: bool,
     /// How the times of the history were written.
@@ -84,19 +84,21 @@ pub struct Outcome {
     pub audience: Audience,
 }
 
-impl Outcome {
+impl CheckResult {
     /// The same result with its messages in the terms of this audience.
     #[must_use]
     pub fn addressed_to(&self, audience: Audience) -> Self {
-        let mut outcome = self.clone();
-        outcome.audience = audience;
-        outcome.notes = self.notes.iter().map(|note| note.addressed_to(audience)).collect();
-        outcome.problems = self.problems.iter().map(|problem| problem.addressed_to(audience)).collect();
+        let mut result = self.clone();
+        result.audience = audience;
+        result.notes = self.notes.iter().map(|note| note.addressed_to(audience)).collect();
+        result.problems = self.problems.iter().map(|problem| problem.addressed_to(audience)).collect();
 
-        if let Answer::Error { message, .. } | Answer::Inapplicable { message, .. } = &mut outcome.answer {
+        if let CheckStatus::Error { message, .. } | CheckStatus::Inapplicable { message, .. } =
+            &mut result.status
+        {
             *message = message.addressed_to(audience);
         }
-        outcome
+        result
     }
 
     /// In a profile: how much its model matters.
@@ -110,32 +112,32 @@ impl Outcome {
     }
 
     /// The verdict, and whether it is vacuous.
-    pub fn verdict(&self) -> (Kind, bool) {
-        (self.answer.kind(), self.vacuous)
+    pub fn verdict(&self) -> (VerdictKind, bool) {
+        (self.status.kind(), self.vacuous)
     }
 
     /// Whether the check covered something that could have been wrong, even if it reached no verdict.
     pub fn is_telling(&self) -> bool {
-        match &self.answer {
-            Answer::Consistent(_) => !self.vacuous,
-            Answer::Violated(_) | Answer::Unknown { .. } => true,
-            Answer::Inapplicable { .. } | Answer::Error { .. } => false,
+        match &self.status {
+            CheckStatus::Consistent(_) => !self.vacuous,
+            CheckStatus::Violated(_) | CheckStatus::Unknown { .. } => true,
+            CheckStatus::Inapplicable { .. } | CheckStatus::Error { .. } => false,
         }
     }
 
     /// The reads that the verdict rests on, if there is one.
     pub fn checked_reads(&self) -> Option<Reads> {
-        self.reads.filter(|_| matches!(self.answer.kind(), Kind::Consistent | Kind::Violated))
+        self.reads.filter(|_| matches!(self.status.kind(), VerdictKind::Consistent | VerdictKind::Violated))
     }
 
-    /// An outcome with an answer and no other facts about the history.
-    pub fn new(history: &str, model: Model, spec: Option<SpecKind>, answer: Answer) -> Self {
+    /// A result with a status and no other facts about the history.
+    pub fn new(history: &str, model: Model, spec: Option<SpecKind>, status: CheckStatus) -> Self {
         Self {
             history: history.to_owned(),
             model,
             spec,
             type_name: None,
-            answer,
+            status,
             size: Size::default(),
             succeeded: None,
             reads: None,
@@ -227,7 +229,7 @@ impl Machines {
 
 /// The verdict, or why there is none.
 #[derive(Clone, Debug)]
-pub enum Answer {
+pub enum CheckStatus {
     Consistent(Witness),
     Violated(Refutation),
     Unknown {
@@ -251,26 +253,26 @@ pub enum Answer {
     },
 }
 
-impl From<Unknown> for Answer {
+impl From<Unknown> for CheckStatus {
     fn from(Unknown { reason, progress }: Unknown) -> Self {
         Self::Unknown { reason: reason.reason(), progress }
     }
 }
 
-impl Answer {
+impl CheckStatus {
     /// Whether it replaces a violation that the verifier has refuted.
     pub fn is_bug(&self) -> bool {
         matches!(self, Self::Unknown { reason, .. } if *reason == Stop::Bug.reason())
     }
 
     /// The `verdict` of a result object.
-    pub fn kind(&self) -> Kind {
+    pub fn kind(&self) -> VerdictKind {
         match self {
-            Self::Consistent(_) => Kind::Consistent,
-            Self::Violated(_) => Kind::Violated,
-            Self::Unknown { .. } => Kind::Unknown,
-            Self::Inapplicable { .. } => Kind::Inapplicable,
-            Self::Error { .. } => Kind::Error,
+            Self::Consistent(_) => VerdictKind::Consistent,
+            Self::Violated(_) => VerdictKind::Violated,
+            Self::Unknown { .. } => VerdictKind::Unknown,
+            Self::Inapplicable { .. } => VerdictKind::Inapplicable,
+            Self::Error { .. } => VerdictKind::Error,
         }
     }
 }
@@ -305,16 +307,16 @@ pub struct Totals {
 
 impl Totals {
     /// The answers for one history, and whether they are vacuous.
-    pub fn of(answers: impl IntoIterator<Item = (Kind, bool)>) -> Self {
+    pub fn of(answers: impl IntoIterator<Item = (VerdictKind, bool)>) -> Self {
         let mut totals = Self { histories: 1, ..Self::default() };
         for (kind, vacuous) in answers {
             match kind {
-                Kind::Consistent if vacuous => totals.vacuous += 1,
-                Kind::Consistent => totals.consistent += 1,
-                Kind::Violated => totals.violated += 1,
-                Kind::Unknown => totals.unknown += 1,
-                Kind::Inapplicable => totals.inapplicable += 1,
-                Kind::Error => totals.errors += 1,
+                VerdictKind::Consistent if vacuous => totals.vacuous += 1,
+                VerdictKind::Consistent => totals.consistent += 1,
+                VerdictKind::Violated => totals.violated += 1,
+                VerdictKind::Unknown => totals.unknown += 1,
+                VerdictKind::Inapplicable => totals.inapplicable += 1,
+                VerdictKind::Error => totals.errors += 1,
             }
         }
         totals
@@ -391,7 +393,7 @@ impl ReportFormat {
 /// The `verdict` of a result.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Debug)]
 #[serde(rename_all = "lowercase")]
-pub enum Kind {
+pub enum VerdictKind {
     Consistent,
     Violated,
     Unknown,
@@ -400,7 +402,7 @@ pub enum Kind {
     Error,
 }
 
-impl Kind {
+impl VerdictKind {
     /// The verdict of several histories is the first of these that one of them has.
     pub const BY_GRAVITY: [Self; 5] =
         [Self::Violated, Self::Error, Self::Unknown, Self::Consistent, Self::Inapplicable];
@@ -424,7 +426,7 @@ impl Kind {
 
 /// Where a model stands among the others.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Standing {
+pub struct ProfileStanding {
     /// The model from whose verdict this verdict follows.
     pub because: Option<Model>,
     /// It holds, and no other one that holds implies it.
