@@ -14,8 +14,6 @@ use tribunal_formats::{Lines, ReadOptions};
 pub struct Host {
     /// Histories in the host's memory. They are the input `-`. If there are none, `-` is standard input.
     pub histories: Vec<Recording>,
-    /// Further histories, whose remedies are values.
-    pub recordings: Vec<Recording>,
     /// Stops the work when it is set. Verdicts that are not decided by then are unknown, because of the interruption.
     pub interrupt: Arc<AtomicBool>,
     /// The text that `histories` were read from, for the ids in reports.
@@ -27,12 +25,12 @@ pub struct Host {
 impl Host {
     #[cfg(feature = "check")]
     pub(crate) fn has_histories(&self) -> bool {
-        !self.histories.is_empty() || !self.recordings.is_empty()
+        !self.histories.is_empty()
     }
 
     /// Takes all its histories out.
     pub(crate) fn take_histories(&mut self) -> Vec<Recording> {
-        self.histories.drain(..).map(Recording::from).chain(self.recordings.drain(..)).collect()
+        std::mem::take(&mut self.histories)
     }
 }
 

@@ -123,7 +123,7 @@ impl Host {
     /// let line = br#"{"process":0,"f":"read","value":7,"start":1,"end":2}"#;
     /// let histories = read_bytes(line, "mine", &ReadOptions::new())?;
     /// let (mut stdout, mut stderr) = (Vec::new(), Vec::new());
-    /// let code = Host::new(histories).run(["tribunal", "check", "-"], &[][..], &mut stdout, &mut stderr);
+    /// let code = Host { histories, ..Host::default() }.run(["tribunal", "check", "-"], &[][..], &mut stdout, &mut stderr);
     /// assert_eq!(code, 1);
     /// assert!(String::from_utf8(stdout).unwrap().starts_with("mine: linearizable: VIOLATED"));
     /// # Ok::<(), tribunal_formats::FormatError>(())

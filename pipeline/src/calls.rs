@@ -276,7 +276,7 @@ impl Typed<'_, '_> {
 
         let wants_witness = task.purpose.wants_witness || recording.replays_witness(task.model);
         let purpose = Purpose { wants_witness, ..task.purpose };
-        let on_history = |limits| Task { purpose, ..*task }.run(limits);
+        let on_history = |limits| Task { purpose, ..*task }.run(limits, None);
         let meter = Meter::start(limits);
         let mut judgement = judge_recording(recording, translation, task.model, limits, &on_history)?;
 

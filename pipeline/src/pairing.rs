@@ -56,7 +56,10 @@ impl Unpaired {
         let verdict = |model: Model, purpose: Purpose| {
             let task = Task { history, model, spec: Some(spec), settle: 0, purpose: purpose.briefly() };
             let limits = Limits { memory: Some(memory), ..meter.rest_of(limits) };
-            allowance_for(history.len()).during(|| task.run(limits)).ok().map(|judgement| judgement.verdict)
+            allowance_for(history.len())
+                .during(|| task.run(limits, None))
+                .ok()
+                .map(|judgement| judgement.verdict)
         };
 
         let alone = verdict(Model::Session(Guarantees::MONOTONIC_READS), Purpose::VERDICT)?;

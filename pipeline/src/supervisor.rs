@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tribunal_checker::engine::{self, CheckError, Judgement, Options};
 use tribunal_checker::history::History;
-use tribunal_checker::limits::{Allowance, Limits, Purpose, Stop};
+use tribunal_checker::limits::{Allowance, Limits, Purpose, SavedSearches, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_report::Severity;
@@ -25,7 +25,7 @@ pub trait Supervisor {
     /// If the model or the data type does not apply.
     fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
         let (limits, _guard) = self.begin();
-        task.run(limits)
+        task.run(limits, None)
     }
 
     /// Runs the verifier, and returns what it finds wrong with a violation.
@@ -77,10 +77,13 @@ impl Task<'_> {
         Options { spec: self.spec, settle: self.settle, limits }
     }
 
+    /// Runs the engine. Long searches continue from their state in `saved`.
+    ///
     /// # Errors
     /// If the model or the data type does not apply.
-    pub fn run(&self, limits: Limits) -> Result<Judgement, CheckError> {
-        engine::check(self.history, self.model, engine::Request::new(&self.options(limits), self.purpose))
+    pub fn run(&self, limits: Limits, saved: Option<&Arc<SavedSearches>>) -> Result<Judgement, CheckError> {
+        let request = engine::Request { options: &self.options(limits), purpose: self.purpose, saved };
+        engine::check(self.history, self.model, request)
     }
 }
 

@@ -133,7 +133,7 @@ fn hosted<'py>(
     files::install();
     let interrupt = Arc::new(AtomicBool::new(false));
     let mut host = Host::default();
-    host.recordings = histories.map_or_else(Vec::new, |histories| histories.get().take());
+    host.histories = histories.map_or_else(Vec::new, |histories| histories.get().take());
     host.interrupt = Arc::clone(&interrupt);
     host.lines = histories.map(|histories| Arc::clone(&histories.get().lines)).unwrap_or_default();
     let line = Arc::<Mutex<String>>::default();

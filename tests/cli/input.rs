@@ -1,6 +1,7 @@
 //! How the program reads files.
 
 mod coarse_clocks;
+mod encodings;
 mod files;
 #[cfg(unix)]
 mod pipes;

@@ -387,7 +387,7 @@ fn a_clock_that_contradicts_the_stream_is_told() {
     let skewed = String::from_iter((0..40).map(event));
     assert_eq!(agreement::agreed(&["--order", "position"], &skewed), 0);
     assert_eq!(agreement::agreed(&[], &skewed), 4, "by its times, it is violated");
-    assert_eq!(monitor(&[], &skewed.replacen('\n', &format!("{}\n", " ".repeat(4 << 20)), 1)).0, 0);
+    assert_eq!(monitor(&[], &skewed.replacen('\n', &format!("{}\n", " ".repeat(4 << 20)), 1)).0, 3);
 
     let stale = logs.replace(":100", ":600").replace(":130", ":700");
     let (code, out, _) = monitor(&[], &padded(&stale));

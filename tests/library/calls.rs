@@ -486,16 +486,6 @@ fn a_vacuous_model_is_not_among_the_strongest() {
     let calls =
         in_turn([("ann", Access::Write { key: 0, value: 1 }, None), ("ann", Access::Read { key: 0 }, None)]);
     let report = Check::profile().calls(&calls, &memory());
-    let history = report.results().find_map(|result| result.history()).unwrap();
-
-    let profile =
-        tribunal_checker::testing::full_profile(history, &[], &tribunal_checker::engine::Options::default())
-            .unwrap();
-    assert!(!profile.strongest.contains(&Model::MONOTONIC_WRITES));
-    assert!(
-        report
-            .results()
-            .filter(|result| result.model() == Model::MONOTONIC_WRITES)
-            .all(|result| !result.is_strongest())
-    );
+    let result = report.results().find(|result| result.model() == Model::MONOTONIC_WRITES).unwrap();
+    assert_eq!((result.verdict(), result.is_strongest()), (Verdict::Vacuous, false));
 }

@@ -6,12 +6,12 @@ pub(crate) mod ties;
 
 use super::risk::Risk;
 use crate::assumption::{Assumption, AssumptionKind, Method};
-use crate::clock::{Timed, Typed, Unit};
+use crate::clock::{DAY, Timed, Typed, Unit};
 use crate::format::ReadOptions;
 use crate::mapping::{Hint, Warning};
 use tribunal_history::advice::{Message, Phrase, Setting, say};
 use tribunal_history::history::orders::{Choice, Disagreement, Doubt, Index, Offsets, Orders};
-use tribunal_history::history::{EventOrder as By, HistoryBuilder, ProcessId};
+use tribunal_history::history::{Clock as Written, EventOrder as By, HistoryBuilder, ProcessId, units};
 use tribunal_history::spec::SpecKind;
 
 /// What an assumption about the order is about.
@@ -93,6 +93,33 @@ fn hint(order: By) -> Hint {
     }
 }
 
+/// What integer times show about their unit.
+pub(crate) struct TimeScale {
+    pub(crate) length: i64,
+    pub(crate) is_since_epoch: bool,
+    pub(crate) has_long_operations: bool,
+}
+
+/// Jepsen's threads read the clock a moment before they append an event, and its lists are right all the same.
+pub(crate) fn is_usual_for_jepsen(times: &Disagreement, scale: impl FnOnce() -> TimeScale) -> bool {
+    /// In nanoseconds.
+    const MILLISECOND: i64 = 1_000_000;
+
+    if times.is_in_pairs || times.step > times.tolerance {
+        return false;
+    }
+    if times.lateness == 0 {
+        return true;
+    }
+
+    // Jepsen counts nanoseconds from the start of a test. Other recorders write the same format with other clocks.
+    let TimeScale { length, is_since_epoch, has_long_operations } = scale();
+    let may_be_milliseconds = length <= DAY / MILLISECOND && !has_long_operations;
+    let is_long_in_milliseconds =
+        times.lateness > By::tolerated_between([0, length], Written::Integers, Some(MILLISECOND));
+    !is_since_epoch && !(may_be_milliseconds && is_long_in_milliseconds)
+}
+
 /// Measures how the times of events disagree with the order in which they come, where a reader keeps no list
 /// of them.
 #[derive(Clone, Default, Debug)]
@@ -106,6 +133,8 @@ pub(crate) struct Clock {
     before: Vec<Option<i64>>,
     /// The greatest amount by which an answer was too old, and its line.
     worst: Option<(i64, u64)>,
+    /// The longest step back of the time.
+    step: i64,
     /// The latest time of a call.
     latest_call: Option<i64>,
     /// An answer was older than a call before it.
@@ -156,6 +185,7 @@ impl Clock {
             }
         }
         let (first, last) = self.span.unwrap_or((time, time));
+        self.step = self.step.max(last.saturating_sub(time));
         self.span = Some((first.min(time), last.max(time)));
     }
 
@@ -177,22 +207,33 @@ impl Clock {
     /// The line that contradicts the order, if one does. `unit` is the one that the recording states.
     pub(crate) fn contradicts(&self, unit: Option<i64>) -> Option<u64> {
         let (_, line) = self.worst?;
-        (self.choice(unit)?.taken == By::Time).then_some(line)
+        (self.orders(unit).choose(None).taken == By::Time).then_some(line)
     }
 
-    /// Whether a check of the whole history would also try the order of the times, and let that overturn this verdict.
-    pub(crate) fn puts_in_doubt(&self, is_violated: bool, unit: Option<i64>) -> bool {
-        match self.choice(unit).and_then(|choice| choice.other) {
-            Some((By::Time, Doubt::Open)) => true,
-            Some((By::Time, Doubt::Slight)) => !is_violated,
-            _ => false,
+    /// How much the order of the times puts a result in question, if the order of the list stands.
+    pub(crate) fn doubt(&self, unit: Option<i64>, is_of_jepsen: bool) -> Option<Doubt> {
+        let (orders, (first, last)) = (self.orders(unit), self.span?);
+        let scale = || TimeScale {
+            length: last.saturating_sub(first),
+            is_since_epoch: units::of_epoch(first, last).is_some(),
+            has_long_operations: false,
+        };
+        if is_of_jepsen
+            && self.unit.clock() == Written::Integers
+            && is_usual_for_jepsen(&orders.times?, scale)
+        {
+            return None;
+        }
+        match orders.choose(None).other {
+            Some((By::Time, doubt)) => Some(doubt),
+            _ => None,
         }
     }
 
-    /// `None` if times cannot order the events.
-    fn choice(&self, unit: Option<i64>) -> Option<Choice> {
-        let (first, last) = self.span.filter(|_| !self.off)?;
+    fn orders(&self, unit: Option<i64>) -> Orders {
+        let Some((first, last)) = self.span.filter(|_| !self.off) else { return Orders::default() };
         let mut times = Disagreement {
+            step: self.step,
             lateness: self.worst.map_or(0, |(late, _)| late),
             tolerance: By::tolerated_between([first, last], self.unit.clock(), unit),
             adds_order: self.adds_order,
@@ -203,7 +244,7 @@ impl Clock {
             offsets.explain(&mut times);
             index = Index::CountsLines;
         }
-        Some(Orders { is_joined: false, index, times: Some(times) }.choose(None))
+        Orders { is_joined: false, index, times: Some(times) }
     }
 
     #[cold]
@@ -214,6 +255,7 @@ impl Clock {
             scale(first);
             scale(last);
         }
+        scale(&mut self.step);
         if let Some((late, _)) = &mut self.worst {
             scale(late);
         }

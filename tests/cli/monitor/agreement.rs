@@ -134,17 +134,22 @@ fn times_that_first_contradict_the_lines_beyond_the_bound_are_no_pass() {
         long(&plain()) + &end.map(|(kind, process, f, value)| event(kind, process, f, value)).join("\n");
     let count = text.lines().count();
 
-    for has_index in [false, true] {
-        for (swaps, codes) in [(false, (0, 0)), (true, (4, 3))] {
-            let stamped = |(index, line): (usize, &str)| {
-                let time = if swaps && index == count - 2 { 10 * index - 15 } else { 10 * index };
-                let index = if has_index { format!(r#","index":{index}"#) } else { String::new() };
-                line.replace('}', &format!(r#","time":{time}{index}}}"#)) + "\n"
-            };
-            let text = String::from_iter(text.lines().enumerate().map(stamped));
-            assert_eq!((ending(&["check"], &[], &text).0, ending(&["monitor"], &[], &text).0), codes);
-            assert_eq!(ending(&["monitor"], &["--order", "position"], &text).0, 0);
-        }
+    // With an index and without a header the lines are Jepsen's, whose clock may step back a little.
+    for (header, has_index, swaps, codes) in [
+        ("", false, false, (0, 0)),
+        ("", false, true, (4, 3)),
+        ("", true, true, (0, 0)),
+        ("{\"tribunal\":1}\n", true, true, (4, 3)),
+    ] {
+        let stamped = |(index, line): (usize, &str)| {
+            let time = if swaps && index == count - 2 { 10 * index - 15 } else { 10 * index };
+            let index = if has_index { format!(r#","index":{index}"#) } else { String::new() };
+            line.replace('}', &format!(r#","time":{time}{index}}}"#)) + "\n"
+        };
+        let text = header.to_owned() + &String::from_iter(text.lines().enumerate().map(stamped));
+        let code = |args: &[&str]| ending(args, &[], &text).0;
+        assert_eq!((code(&["check"]), code(&["monitor"])), codes, "{header} {has_index} {swaps}");
+        assert_eq!(code(&["monitor", "--order", "position"]), 0);
     }
 }
 

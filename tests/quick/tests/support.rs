@@ -6,8 +6,9 @@ use std::env;
 use std::io::Cursor;
 use std::path::Path;
 use std::sync::{Mutex, Once, PoisonError};
+use tribunal_tiers::detach_working_directory;
 
-/// A process has one working directory, so the commands that use it take turns. Other code must use absolute paths.
+/// Where a process has only one working directory, the commands that use it take turns. Other code must use absolute paths.
 static WORKING_DIRECTORY: Mutex<()> = Mutex::new(());
 
 /// Runs the program in `folder`.
@@ -17,7 +18,11 @@ pub(crate) fn run_in(folder: &Path, args: &[&str]) -> Ran {
 
 /// Runs the program in `folder`, with `input` on its standard input.
 pub(crate) fn pipe_in(folder: &Path, args: &[&str], input: &str) -> Ran {
-    let _turn = WORKING_DIRECTORY.lock().unwrap_or_else(PoisonError::into_inner);
+    let _turn = if detach_working_directory() {
+        None
+    } else {
+        Some(WORKING_DIRECTORY.lock().unwrap_or_else(PoisonError::into_inner))
+    };
     reset_environment();
 
     let (mut out, mut err) = (Vec::new(), Vec::new());

@@ -32,6 +32,16 @@ pub fn cases<T: FromStr>(sample: T, full: T) -> T {
     }
 }
 
+/// Gives this thread, and those that it starts, a working directory of their own. Returns false if the system cannot do that.
+#[must_use]
+pub fn detach_working_directory() -> bool {
+    cfg_select! {
+        // SAFETY: the call changes no memory, and no file descriptor.
+        target_os = "linux" => unsafe { libc::unshare(libc::CLONE_FS) == 0 },
+        _ => false,
+    }
+}
+
 /// Lets a child get the signals that a test sends. It would ignore SIGINT if the tests run as a background job of a script.
 pub fn heed_signals(command: &mut Command) -> &mut Command {
     #[cfg(unix)]

@@ -3,10 +3,11 @@
 use super::claim::{is_read_alike, only_history};
 use crate::report::{CheckResult, CheckStatus, Note, VerdictKind, WarningKind, count};
 use tribunal_checker::advice::Message;
+use tribunal_checker::history::orders::Doubt;
 use tribunal_checker::history::{Function, History};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::{AbsentCount, Assumption, AssumptionKind, Follower, Reread};
+use tribunal_formats::{AbsentCount, Assumption, AssumptionKind, Follower, Format, Reread};
 use tribunal_pipeline::read::Reader;
 
 /// This many bytes of each history are always kept.
@@ -20,6 +21,8 @@ const KEPT_IN_DOUBT: usize = 64 << 20;
 pub(super) struct Bound {
     against_pass: Option<String>,
     against_violation: Option<String>,
+    /// What `check` takes the lines for.
+    format: Option<Format>,
 }
 
 impl Bound {
@@ -54,7 +57,8 @@ impl Bound {
             return false;
         }
 
-        *self = Self::of(&history, model, follower.open_field());
+        let format = read.recordings.iter().flatten().next().map(|recording| recording.format);
+        *self = Self { format, ..Self::of(&history, model, follower.open_field()) };
         if follower.transcript().is_some_and(|transcript| transcript.size() > self.size()) {
             follower.forget();
         }
@@ -71,7 +75,7 @@ impl Bound {
 
         let against_pass = against(false).or(open_field);
         let against_violation = against_pass.clone().or_else(|| against(true));
-        Self { against_pass, against_violation }
+        Self { against_pass, against_violation, format: None }
     }
 
     /// The answer that replaces a verdict, if only the forgotten lines could confirm it.
@@ -81,7 +85,12 @@ impl Bound {
             CheckStatus::Violated(_) => (true, &self.against_violation),
             _ => return None,
         };
-        let (doubt, remedy) = if follower.has_other_order(is_violated) {
+        let depends_on_order = match self.format.and_then(|format| follower.doubt_about_order(format)) {
+            Some(Doubt::Open) => true,
+            Some(Doubt::Slight) => !is_violated,
+            Some(Doubt::Remote) | None => false,
+        };
+        let (doubt, remedy) = if depends_on_order {
             ("whether the lines or their times give the order".to_owned(), "pass --order position")
         } else {
             let what = known.clone().or_else(|| follower.novelty(is_violated))?;

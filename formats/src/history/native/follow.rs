@@ -16,6 +16,7 @@ use crate::input::{Line, LineEnd};
 use crate::recording::Source;
 use rustc_hash::FxHashMap;
 use tribunal_history::advice::{Notice, Phrase, Setting};
+use tribunal_history::history::orders::Doubt;
 use tribunal_history::history::{Datum, HistoryBuilder, OpId};
 use whole::Whole;
 
@@ -307,10 +308,10 @@ impl<'s> Follower<'s> {
         Some(error.or(as_they_come()).into())
     }
 
-    /// Whether the times of the events give another order, under which this verdict may not hold.
+    /// How much the times of the events put the order of their lines in question. `format` is the one that `check` finds for them.
     #[must_use]
-    pub fn has_other_order(&self, is_violated: bool) -> bool {
-        self.draft.has_other_order(is_violated)
+    pub fn doubt_about_order(&self, format: Format) -> Option<Doubt> {
+        self.draft.doubt_about_order(Source { format, ..self.source }.is_jepsen())
     }
 
     /// Whether events have times that are not yet checked against the whole history. A later line may still contradict the order.

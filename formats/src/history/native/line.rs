@@ -38,6 +38,7 @@ use crate::recording::{Mode, Source};
 use crate::usage::{Converted, Resolutions, Retries, Usage};
 use rustc_hash::FxHashMap;
 use tribunal_history::advice::{Notice, at_line, say};
+use tribunal_history::history::orders::Doubt;
 use tribunal_history::history::{
     Function, HistoryBuilder, HistoryError, Micro, OpId, Operation, Outcome, Value,
 };
@@ -218,10 +219,9 @@ impl<'s> Draft<'s> {
         self.followed.as_ref()?.contradicts(self.stated_unit(&self.source.options.mapping))
     }
 
-    /// Whether the times of a followed history give another order, under which this verdict may not hold.
-    pub(super) fn has_other_order(&self, is_violated: bool) -> bool {
-        let unit = self.stated_unit(&self.source.options.mapping);
-        self.followed.as_ref().is_some_and(|clock| clock.puts_in_doubt(is_violated, unit))
+    /// How much the times of a followed history put the order of its lines in question.
+    pub(super) fn doubt_about_order(&self, is_of_jepsen: bool) -> Option<Doubt> {
+        self.followed.as_ref()?.doubt(self.stated_unit(&self.source.options.mapping), is_of_jepsen)
     }
 
     /// The history so far.

@@ -60,10 +60,10 @@ const BYTES_PER_STEP: usize = 128;
 /// let meter = Meter::unlimited();
 /// let mut register = Frontier::new(Register { initial: Value::NULL });
 /// register.call(1, RegisterOp::Write(Value::TRUE), Some(RegisterRet::Written));
-/// assert_eq!(register.ok(1, None, &meter)?, Step::Fine);
+/// assert_eq!(register.ok_within(1, None, usize::MAX, &meter)?, Step::Fine);
 /// register.call(2, RegisterOp::Read, None);
 /// assert_eq!(
-///     register.ok(2, Some((RegisterOp::Read, Some(RegisterRet::Value(Value::NULL)))), &meter)?,
+///     register.ok_within(2, Some((RegisterOp::Read, Some(RegisterRet::Value(Value::NULL)))), usize::MAX, &meter)?,
 ///     Step::Violated
 /// );
 /// # Ok::<(), tribunal_checker::limits::Stop>(())

@@ -87,3 +87,18 @@ fn the_searches_of_another_release_resume_without_its_verdicts() {
     assert_eq!(earlier.searches.of("long.jsonl").unwrap().states(), [state]);
     assert_eq!(checkpoint.remark(), None);
 }
+
+#[test]
+fn a_much_later_version_opens_the_stored_file_of_each_release() {
+    let mut later = serde_json::json!(header("a"));
+    (later["version"], later["judged_by"]) = ("3.7.0".into(), "3.7.0".into());
+    let later: Header = serde_json::from_value(later).unwrap();
+
+    let pattern = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released/stored/**/*.checkpoint");
+    let files = Vec::from_iter(glob::glob(pattern).unwrap().map(Result::unwrap));
+    assert!(files.len() > 40);
+    for file in files {
+        let content = form::read(&std::fs::read(&file).unwrap(), &later);
+        assert!(content.is_ok_and(|content| content.is_of_other_release), "{}", file.display());
+    }
+}

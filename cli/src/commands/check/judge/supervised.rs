@@ -87,18 +87,12 @@ impl Supervisor for Supervised<'_> {
 
         let searches = judge.earlier.as_ref().and_then(|earlier| earlier.searches.of(name));
         let mut judgement = judge.procedures.during(procedures.as_ref(), || match &searches {
-            Some(searches) if !task.purpose.is_brief => {
-                let request = engine::Request {
-                    options: &task.options(limits),
-                    purpose: task.purpose,
-                    saved: Some(searches),
-                };
-                engine::check(task.history, task.model, request)
-            }
+            Some(searches) if !task.purpose.is_brief => task.run(limits, Some(searches)),
             None if judge.shows_only_verdicts() => {
-                Task { purpose: Purpose { wants_small_evidence: false, ..task.purpose }, ..*task }.run(limits)
+                Task { purpose: Purpose { wants_small_evidence: false, ..task.purpose }, ..*task }
+                    .run(limits, None)
             }
-            _ => task.run(limits),
+            _ => task.run(limits, None),
         })?;
 
         // The engine sees only a flag, and the watchdog knows why it was raised.

@@ -2,20 +2,17 @@
 
 use super::{Draft, Style};
 use crate::assumption::Method;
-use crate::clock::{DAY, Typed};
+use crate::clock::Typed;
 use crate::error::FormatError;
 use crate::mapping::Warning;
 use crate::names::Member;
 use crate::order::events::SortedBy;
-use crate::order::{self, operations, ties};
+use crate::order::{self, TimeScale, operations, ties};
 use crate::recording::Mode;
 use crate::words;
 use tribunal_history::advice::Setting;
 use tribunal_history::history::orders::{Choice, Doubt, Index, Orders};
 use tribunal_history::history::{Clock, Datum, EventOrder as By, History, HistoryBuilder, OpId};
-
-/// In nanoseconds.
-const MILLISECOND: i64 = 1_000_000;
 
 impl Draft<'_> {
     /// Notes that the events have been sorted before they came here.
@@ -67,27 +64,14 @@ impl Draft<'_> {
         Ok(self.noted(history, choice.taken))
     }
 
-    /// Jepsen's threads read the clock a moment before they append an event, and its lists are right all the
-    /// same.
     fn is_usual_for_jepsen(&self, orders: &Orders, history: &History) -> bool {
         let is_of_jepsen = self.source.is_jepsen() && history.clock() == Clock::Integers;
-        let Some(times) = orders.times.filter(|times| is_of_jepsen && !times.is_in_pairs) else {
-            return false;
+        let scale = || TimeScale {
+            length: history.length(),
+            is_since_epoch: history.epoch_unit().is_some(),
+            has_long_operations: history.has_long_operations(),
         };
-        if times.step > times.tolerance {
-            return false;
-        }
-        if times.lateness == 0 {
-            return true;
-        }
-
-        // Jepsen counts nanoseconds from the start of a test. Other recorders write the same format with
-        // other clocks.
-        let length = history.length();
-        let may_be_milliseconds = length <= DAY / MILLISECOND && !history.has_long_operations();
-        let is_long_in_milliseconds =
-            times.lateness > By::tolerated_between([0, length], Clock::Integers, Some(MILLISECOND));
-        history.epoch_unit().is_none() && !(may_be_milliseconds && is_long_in_milliseconds)
+        is_of_jepsen && orders.times.is_some_and(|times| order::is_usual_for_jepsen(&times, scale))
     }
 
     /// Says which order was taken, unless that goes without saying. Nothing orders the positions in different
