@@ -140,7 +140,7 @@ fn holds_with_guards(history: &History, guards: &[(String, String)]) -> bool {
     let history = &*clocked(&guarded, Model::Entry, 0);
     let task = Task { history, model: Model::Entry, spec: None, settle: 0, purpose: Purpose::VERDICT };
 
-    let judgement = allowance_for(history.len()).during(|| task.run(Limits::default()));
+    let judgement = allowance_for(history.len()).during(|| task.run(Limits::default(), None));
     judgement.is_ok_and(|judgement| matches!(judgement.verdict, Decision::Consistent(_)))
 }
 

@@ -8,7 +8,7 @@ use crate::watchdog::StopHandle;
 use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
-use tribunal_checker::engine::{self, CheckError, Judgement};
+use tribunal_checker::engine::{CheckError, Judgement};
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Limits, Purpose, Stop};
 use tribunal_checker::model::Model;
