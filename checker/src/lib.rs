@@ -1,5 +1,5 @@
 //! The engine of tribunal: a recorded [history](history::History) and a [model](model::Model) go in, a
-//! [verdict](verdict::Verdict) with evidence comes out. This crate knows nothing about files, terminals or formats.
+//! [verdict](verdict::Decision) with evidence comes out. This crate knows nothing about files, terminals or formats.
 //!
 //! # The theory on one page
 //! A consistency model says which *orders* must explain what was recorded: one view of all operations (linearizable), a view for each
@@ -25,7 +25,7 @@
 //! # Why believe it
 //! [`certificate::verify`] checks evidence, and [`naive`] enumerates each definition on tiny histories. Neither trusts the
 //! engine, so each side can expose a bug in the other. If a limit prevents an answer, the result is
-//! [`verdict::Verdict::Unknown`], never a guess.
+//! [`verdict::Decision::Unknown`], never a guess.
 //!
 //! This crate is internal. Only [`engine::check_calls`] and what it needs are stable, and the crate `tribunal` has the rest of the API.
 

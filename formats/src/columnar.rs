@@ -14,26 +14,11 @@ use std::sync::OnceLock;
 /// Reads the history in such a file. The arguments are its bytes, its name, its format and the options.
 pub type Reader = fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError>;
 
-type Installed =
-    dyn Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError> + Send + Sync;
-
-static READER: OnceLock<Box<Installed>> = OnceLock::new();
+static READER: OnceLock<Reader> = OnceLock::new();
 
 /// Installs a reader for this program. Only the first call has an effect.
 pub fn install(reader: Reader) {
-    install_for_readouts(
-        move |input, name, format, options| Ok(reader(input, name, format, options)?.into()),
-    );
-}
-
-/// The same for a reader that keeps its remedies as values.
-pub fn install_for_readouts(
-    reader: impl Fn(&mut dyn Read, &str, Format, &ReadOptions) -> Result<Recording, FormatError>
-    + Send
-    + Sync
-    + 'static,
-) {
-    _ = READER.set(Box::new(reader));
+    _ = READER.set(reader);
 }
 
 /// The error of a reader whose library cannot read a file.
@@ -72,7 +57,7 @@ struct Rest<'i, 'r>(&'i mut Input<'r>);
 impl Read for Rest<'_, '_> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         if self.0.bytes().is_empty() {
-            self.0.more().map_err(|error| io::Error::other(FormatError::from(error)))?;
+            self.0.more().map_err(io::Error::other)?;
         }
         let length = self.0.bytes().len().min(out.len());
         out[..length].copy_from_slice(&self.0.bytes()[..length]);

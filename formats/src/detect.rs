@@ -389,7 +389,6 @@ mod tests {
             ("05:00:01 INFO {\"process\":0,\"f\":\"read\"}\n", "sed "),
         ] {
             let error = detect(&mut Input::new(text.as_bytes(), "a.txt").unwrap(), "a.txt").unwrap_err();
-            let error = crate::FormatError::from(error);
             assert!(error.to_string().contains(says), "{text}: {error}");
         }
     }

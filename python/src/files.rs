@@ -8,5 +8,5 @@ mod pyarrow;
 pub(crate) fn install() {
     tribunal_arrow::install();
     #[cfg(not(feature = "parquet"))]
-    tribunal_formats::columnar::install_for_readouts(pyarrow::read);
+    tribunal_formats::columnar::install(pyarrow::read);
 }

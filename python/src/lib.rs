@@ -132,12 +132,13 @@ fn hosted<'py>(
 ) -> PyResult<Output<'py>> {
     files::install();
     let interrupt = Arc::new(AtomicBool::new(false));
-    let mut host = Host::default();
-    host.histories = histories.map_or_else(Vec::new, |histories| histories.get().take());
-    host.interrupt = Arc::clone(&interrupt);
-    host.lines = histories.map(|histories| Arc::clone(&histories.get().lines)).unwrap_or_default();
     let line = Arc::<Mutex<String>>::default();
-    host.progress = progress.map(|_| Arc::clone(&line));
+    let host = Host {
+        histories: histories.map_or_else(Vec::new, |histories| histories.get().take()),
+        interrupt: Arc::clone(&interrupt),
+        lines: histories.map(|histories| Arc::clone(&histories.get().lines)).unwrap_or_default(),
+        progress: progress.map(|_| Arc::clone(&line)),
+    };
     let mut look = || {
         let line = line.lock().map(|mut line| std::mem::take(&mut *line)).unwrap_or_default();
         progress.filter(|_| !line.is_empty()).map_or(Ok(()), |show| show.call1((line,)).map(drop))

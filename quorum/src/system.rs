@@ -175,7 +175,7 @@ impl QuorumSystem {
         &self.replicas
     }
 
-    /// The replicas, for changing their properties. See [`QuorumSystem::validated`].
+    /// The replicas, for changing their properties.
     pub fn replicas_mut(&mut self) -> &mut [Replica] {
         &mut self.replicas
     }

@@ -2,6 +2,7 @@
 
 #![expect(unused_imports, reason = "importing a name shows that it exists")]
 
+use tribunal::checker::Decision;
 use tribunal::checker::engine::check_calls;
 #[cfg(feature = "formats")]
 use tribunal::formats::{Mapping, read_path};

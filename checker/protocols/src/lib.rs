@@ -6,7 +6,7 @@
 //!
 //! # Examples
 //! ```
-//! use tribunal_protocols::{Action, Event, Log, Options, Promise, Verdict, check};
+//! use tribunal_protocols::{Action, Event, Log, Options, Promise, ProtocolDecision, check};
 //!
 //! let mut log = Log::default();
 //! for (process, action, message) in

@@ -39,7 +39,6 @@ mod values;
 mod window;
 mod written;
 
-pub use linearizable::Frontier;
 pub use status::Unexplained;
 pub use status::{OnlineError, Step, StreamStatus, Token, Violation};
 

@@ -126,13 +126,13 @@ impl<'a> Trial<'a> {
     /// # Examples
     /// ```
     /// use tribunal_transactions::engine::{Limits, Trial, IsolationDecision};
-    /// use tribunal_transactions::history::{Builder, NIL, Outcome};
+    /// use tribunal_transactions::history::{Builder, NIL, TransactionOutcome};
     /// use tribunal_transactions::level::Level;
     ///
     /// // Two transactions read what the other one is about to write.
     /// let mut builder = Builder::new();
     /// for (session, read, written) in [(0, 0, 1), (1, 1, 0)] {
-    ///     builder.begin(session, Outcome::Committed, None);
+    ///     builder.begin(session, TransactionOutcome::Committed, None);
     ///     builder.read(read, NIL);
     ///     builder.write(written, 7);
     /// }

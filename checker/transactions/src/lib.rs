@@ -1,4 +1,4 @@
-//! Checks a recorded history of transactions against an isolation [level](level::Level), and returns a [verdict](engine::Verdict)
+//! Checks a recorded history of transactions against an isolation [level](level::Level), and returns a [verdict](engine::IsolationDecision)
 //! with evidence.
 //!
 //! Every level from read uncommitted to strict serializable is checked exactly: by what each transaction may have seen, not by a

@@ -13,7 +13,7 @@
 //!
 //! # Examples
 //! ```
-//! use tribunal_versions::log::{Anomaly, Builder, Operation, Outcome, Record, judge};
+//! use tribunal_versions::log::{Anomaly, Builder, Operation, LogOutcome, Record, judge};
 //!
 //! let mut builder = Builder::new();
 //! let record = |partition, offset, value| Record { partition, offset: Some(offset), value };

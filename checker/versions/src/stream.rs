@@ -13,7 +13,7 @@
 //!
 //! # Examples
 //! ```
-//! use tribunal_versions::stream::{Action, Append, Builder, Operation, Outcome, Verdict, judge};
+//! use tribunal_versions::stream::{Action, Append, Builder, Operation, StreamOutcome, StreamDecision, judge};
 //!
 //! let mut builder = Builder::new();
 //! let append = Action::Append(Append { records: &[7], ..Append::default() });

@@ -394,7 +394,7 @@ impl<'a> Monitor<'a, '_> {
                 self.seams.add_header();
                 self.reset();
                 if let Err(error) = self.follower.begin() {
-                    self.tell_fault(&error.into())?;
+                    self.tell_fault(&error)?;
                 }
                 Ok(goes_on)
             }
@@ -528,7 +528,7 @@ impl<'a> Monitor<'a, '_> {
         let judge = self.setting.judge;
         let disorder = self.follower.disorder().filter(|_| result.is_telling());
         let mut objection = disorder
-            .map(|error| unreadable(&error.into()))
+            .map(|error| unreadable(&error))
             .or_else(|| self.bound.objection(&mut self.follower, &result));
 
         match bound::absent_results(&self.follower, &result, &judge.pipeline.reader) {

@@ -6,5 +6,5 @@ mod readers;
 /// Lets this program read Parquet and Arrow files wherever it reads histories. Without the feature `parquet` it does nothing.
 pub fn install() {
     #[cfg(feature = "parquet")]
-    tribunal_formats::columnar::install_for_readouts(readers::read);
+    tribunal_formats::columnar::install(readers::read);
 }

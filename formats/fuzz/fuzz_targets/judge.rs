@@ -8,7 +8,7 @@ use tribunal_checker::certificate::Certificate;
 use tribunal_checker::engine::{Options, check};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
-use tribunal_checker::verdict::Verdict;
+use tribunal_checker::verdict::Decision;
 use tribunal_formats::{ReadOptions, read_bytes};
 
 fuzz_target!(|bytes: &[u8]| {
@@ -24,9 +24,9 @@ fuzz_target!(|bytes: &[u8]| {
             let options = Options { limits: limits.clone(), ..Options::default() };
             let Ok(judgement) = check(&history, model, &options) else { continue };
             let certificate = match judgement.verdict {
-                Verdict::Consistent(witness) => Certificate::Witness(witness),
-                Verdict::Violated(refutation) => Certificate::Refutation(refutation),
-                Verdict::Unknown(_) => continue,
+                Decision::Consistent(witness) => Certificate::Witness(witness),
+                Decision::Violated(refutation) => Certificate::Refutation(refutation),
+                Decision::Unknown(_) => continue,
             };
             let verify_options = VerifyOptions { limits: limits.clone(), ..VerifyOptions::default() };
             let verified = verify(&history, model, judgement.spec, &certificate, &verify_options);

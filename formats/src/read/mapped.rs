@@ -43,7 +43,7 @@ pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
     }
     let mut mapping = options.mapping.clone();
     mapping.unconfirmed.retain(|(name, _)| !logs::is_word(name));
-    Ok(options.confirm(&mapping)?)
+    options.confirm(&mapping)
 }
 
 /// Says so if the mapping or `keyed` had no effect on a recording. An option that must be obeyed is an error then, and so is a log

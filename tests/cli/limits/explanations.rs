@@ -97,7 +97,7 @@ impl Supervisor for UsedUp {
     }
 
     fn decide(&self, task: &Task<'_>) -> Result<Judgement, CheckError> {
-        task.run(Limits::default())
+        task.run(Limits::default(), None)
     }
 }
 

@@ -17,12 +17,12 @@ impl Procedures {
     /// use tribunal_checker::history::HistoryBuilder;
     /// use tribunal_checker::limits::Procedures;
     /// use tribunal_checker::model::Model;
-    /// use tribunal_checker::verdict::Verdict;
+    /// use tribunal_checker::verdict::Decision;
     ///
     /// let history = HistoryBuilder::new().finish()?;
     /// let procedures = Procedures::without(vec!["saturation".into()]);
     /// let judgement = procedures.during(|| check(&history, Model::Causal, &Options::default())).unwrap();
-    /// assert!(matches!(judgement.verdict, Verdict::Consistent(_)));
+    /// assert!(matches!(judgement.verdict, Decision::Consistent(_)));
     /// assert!(procedures.asked().iter().all(|asked| asked.name != "saturation"));
     /// # Ok::<(), tribunal_checker::history::HistoryError>(())
     /// ```

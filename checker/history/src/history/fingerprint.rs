@@ -12,6 +12,12 @@ pub struct Mixer(u128);
 /// The prime of the 128-bit FNV-1a hash.
 const PRIME: u128 = (1 << 88) + 0x13b;
 
+impl Default for Mixer {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Mixer {
     pub const fn new() -> Self {
         Self(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d)

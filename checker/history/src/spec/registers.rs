@@ -97,7 +97,7 @@ pub enum TransactionStep<K, V> {
 /// use tribunal_checker::limits::Limits;
 /// use tribunal_checker::model::Model;
 /// use tribunal_checker::spec::{RegisterCall, RegisterCalls, SequentialSpec};
-/// use tribunal_checker::verdict::Verdict;
+/// use tribunal_checker::verdict::Decision;
 ///
 /// #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 /// enum Op {
@@ -142,8 +142,8 @@ pub enum TransactionStep<K, V> {
 /// };
 /// let calls = [call(1, Op::Store(7), 0, 0), call(2, Op::Load, 0, 10), call(2, Op::Load, 7, 20)];
 /// let verdict = |model| check_calls(&Cell, &calls, model, &Limits::default());
-/// assert!(matches!(verdict(Model::Linearizable)?, Verdict::Violated(_)), "the first load is stale");
-/// assert!(matches!(verdict(Model::Causal)?, Verdict::Consistent(_)), "but nothing had told it of the store");
+/// assert!(matches!(verdict(Model::Linearizable)?, Decision::Violated(_)), "the first load is stale");
+/// assert!(matches!(verdict(Model::Causal)?, Decision::Consistent(_)), "but nothing had told it of the store");
 /// # Ok::<(), tribunal_checker::engine::CallError>(())
 /// ```
 ///

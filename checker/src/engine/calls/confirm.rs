@@ -205,13 +205,10 @@ impl<'a> Audit<'_, 'a> {
 
         let replayed = replay(spec, calls, order, &self.parts, &self.meter, &mut |call, has_changed| {
             if wrong_read.is_none() && self.is_declared_read(call) && has_changed() {
-                wrong_read = Some(
-                    format!(
-                        "{READS} says that {} only reads, but its step changes the state",
-                        self.name(call)
-                    )
-                    .into(),
-                );
+                wrong_read = Some(format!(
+                    "{READS} says that {} only reads, but its step changes the state",
+                    self.name(call)
+                ));
             }
         });
         (replayed, wrong_read)

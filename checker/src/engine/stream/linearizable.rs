@@ -19,7 +19,6 @@ mod states;
 mod zones;
 
 pub(super) use budget::{FIRST_STEPS, most_logged};
-pub use frontier::Frontier;
 
 use super::batches::{Batch, Batches, Occasion, Prefixes};
 use super::status::{Found, Moment, Step, Violation};

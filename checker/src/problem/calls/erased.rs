@@ -247,7 +247,7 @@ impl<'a, V: Clone + Eq + Hash + Debug + Send + Sync> SequentialSpec for Erased<'
     type Op = V;
     type Ret = V;
 
-    /// The type no longer says it, so [`Recording`](super::Recording) keeps it.
+    /// The type no longer says it, so [`CallRecording`](super::CallRecording) keeps it.
     fn built_in_type() -> Option<BuiltInType> {
         None
     }

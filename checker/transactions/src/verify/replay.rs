@@ -33,7 +33,7 @@ impl<'a> Replay<'a> {
         for (at, &transaction) in (0..).zip(&witness.commit_order) {
             match place.get_mut(transaction as usize) {
                 Some(slot @ None) if history.outcome(transaction) != TransactionOutcome::Aborted => {
-                    *slot = Some(at)
+                    *slot = Some(at);
                 }
                 _ => return refuted(format!("transaction {transaction} cannot commit here")),
             }

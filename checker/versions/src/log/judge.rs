@@ -11,7 +11,7 @@ use crate::Limits;
 pub struct Survey {
     /// The anomalies, each kind once, the most serious first.
     pub findings: Vec<FirstAnomaly>,
-    /// See [`unseen`].
+    /// The acknowledged records at the ends of partitions that nobody polled. They may be lost.
     pub unseen: usize,
     /// The number of polled records whose order was not checked, because they have no offset and their value was sent repeatedly.
     pub unplaced: usize,
@@ -73,7 +73,7 @@ pub fn judge(log: &Log) -> Vec<FirstAnomaly> {
     survey(log).0
 }
 
-/// The results of [`judge`] and [`unseen`], from one pass over the offsets.
+/// The result of [`judge`] and the number of [unseen](Survey::unseen) records, from one pass over the offsets.
 #[must_use]
 pub fn survey(log: &Log) -> (Vec<FirstAnomaly>, usize) {
     let survey = decide(log, &Limits::default());

@@ -214,7 +214,7 @@ impl<'s> Table<'s> {
 
     /// Rejects the history. Only the first error is kept.
     pub fn reject(&mut self, error: FormatError) {
-        self.draft.reject(error.into());
+        self.draft.reject(error);
     }
 
     /// Reserves memory for this many more rows.
@@ -372,7 +372,7 @@ impl<'s> Table<'s> {
             self.draft.reject(error.kind(ErrorKind::Mapping));
         }
         if let Err(error) = options.confirm(&options.mapping) {
-            self.draft.reject(error.into());
+            self.draft.reject(error);
         }
         // Records show their function by its values, too.
         let known =

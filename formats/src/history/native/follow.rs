@@ -185,7 +185,6 @@ impl<'s> Follower<'s> {
             .kind(ErrorKind::Content)
             .help("what was checked cannot be taken back: check puts a whole history in order")
             .or(as_they_come())
-            .into()
     }
 
     fn take(
@@ -204,14 +203,14 @@ impl<'s> Follower<'s> {
             Ok(Some(row)) => row,
             Ok(None) => return Ok(Followed::Nothing),
             Err(fault) if fault.torn && self.draft.set_aside(&line) => return Ok(Followed::Nothing),
-            Err(fault) => return Err((*fault.error).into()),
+            Err(fault) => return Err(*fault.error),
         };
         if row.has(Field::History) && !row.has(Field::F) {
             let next = name(&row).and_then(|name| match self.names.insert(name.clone(), row.line) {
                 Some(earlier) => Err(duplicate(&row, earlier)),
                 None => Ok(name),
             });
-            self.next = Some(next.map_err(Into::into));
+            self.next = Some(next);
             self.transcribe_for_next(bytes, whole, number);
             return Ok(Followed::History);
         }
@@ -222,7 +221,7 @@ impl<'s> Follower<'s> {
         let is_operation = row.has(Field::F) && !row.has(Field::Type) && !self.source.options.is_mapped;
         if is_operation || row.has(Field::Log) {
             self.whole.met_operation = true;
-            return Err(no_event(&row).into());
+            return Err(no_event(&row));
         }
         let header = row.has(Field::Tribunal);
         if !header && self.transcript().is_some() && self.needs_all_lines() {
@@ -305,7 +304,7 @@ impl<'s> Follower<'s> {
         let error = FormatError::new(self.source.name, line, 0, what, expected)
             .kind(ErrorKind::Content)
             .help("for logs of several clients use check, which puts them in order");
-        Some(error.or(as_they_come()).into())
+        Some(error.or(as_they_come()))
     }
 
     /// How much the times of the events put the order of their lines in question. `format` is the one that `check` finds for them.

@@ -95,7 +95,7 @@ impl Rows {
         Ok(rows)
     }
 
-    /// Like [`of`](Self::of), for one level. Repeatable read does not check what a count missed, so it may miss a row that is
+    /// Like `of`, for one level. Repeatable read does not check what a count missed, so it may miss a row that is
     /// certainly there.
     pub fn at(history: &History, level: Level) -> Result<Self, NotTransactions> {
         let mut rows = Self::of(history)?;

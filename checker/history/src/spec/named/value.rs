@@ -12,7 +12,7 @@ pub(crate) fn same(a: &Datum, b: &Datum) -> bool {
     }
 }
 
-/// One form for all values that are the [`same`].
+/// One form for all values that are the same.
 pub fn normal(value: &Datum) -> Datum {
     match value {
         Datum::List(items) => Datum::List(items.iter().map(normal).collect()),

@@ -49,26 +49,7 @@ const ENTRIES_PER_STEP: usize = 8;
 const BYTES_PER_STEP: usize = 128;
 
 /// The configurations of one object; see the module.
-///
-/// # Examples
-/// ```
-/// use tribunal_checker::engine::stream::{Frontier, Step};
-/// use tribunal_checker::limits::Meter;
-/// use tribunal_checker::history::Value;
-/// use tribunal_checker::spec::{Register, RegisterOp, RegisterRet};
-///
-/// let meter = Meter::unlimited();
-/// let mut register = Frontier::new(Register { initial: Value::NULL });
-/// register.call(1, RegisterOp::Write(Value::TRUE), Some(RegisterRet::Written));
-/// assert_eq!(register.ok_within(1, None, usize::MAX, &meter)?, Step::Fine);
-/// register.call(2, RegisterOp::Read, None);
-/// assert_eq!(
-///     register.ok_within(2, Some((RegisterOp::Read, Some(RegisterRet::Value(Value::NULL)))), usize::MAX, &meter)?,
-///     Step::Violated
-/// );
-/// # Ok::<(), tribunal_checker::limits::Stop>(())
-/// ```
-pub struct Frontier<S: SequentialSpec> {
+pub(super) struct Frontier<S: SequentialSpec> {
     spec: Arc<S>,
     states: States<S::State>,
     configs: Vec<Config>,
@@ -86,7 +67,7 @@ pub struct Frontier<S: SequentialSpec> {
 impl<S: SequentialSpec> Frontier<S> {
     /// An object to which nothing has happened.
     #[must_use]
-    pub fn new(spec: S) -> Self {
+    pub(super) fn new(spec: S) -> Self {
         let mut states = States::default();
         let state = states.number(spec.initial(), |state| spec.state_bytes(state));
         Self {
@@ -111,7 +92,7 @@ impl<S: SequentialSpec> Frontier<S> {
     /// same token.
     ///
     /// More than 65,534 calls in flight at once are a [`Stop`] when one of them returns.
-    pub fn call(&mut self, token: Token, op: S::Op, ret: Option<S::Ret>) {
+    pub(super) fn call(&mut self, token: Token, op: S::Op, ret: Option<S::Ret>) {
         self.clock += 1;
         let observer = self.spec.observes(&op, None);
         let part = self.spec.partition(&op);
@@ -125,7 +106,7 @@ impl<S: SequentialSpec> Frontier<S> {
     }
 
     /// The call took no effect.
-    pub fn fail(&mut self, token: Token) -> Step {
+    pub(super) fn fail(&mut self, token: Token) -> Step {
         let Some((slot, failed)) = self.take(token) else { return Step::Fine };
         let heirs = self.twins(&failed, |twin| twin.since < failed.since);
         self.configs.retain_mut(|config| {
@@ -141,7 +122,7 @@ impl<S: SequentialSpec> Frontier<S> {
     }
 
     /// The outcome of the call will never be known.
-    pub fn info(&mut self, token: Token) {
+    pub(super) fn info(&mut self, token: Token) {
         let Some((slot, call)) = self.take(token) else { return };
         // A call that only observes gives no information.
         if !call.observer {
@@ -151,8 +132,11 @@ impl<S: SequentialSpec> Frontier<S> {
         self.tidy();
     }
 
-    /// Like [`ok`](Self::ok), but it ends with [`Stop::Budget`] after about `most` steps.
-    pub(super) fn ok_within(
+    /// The call returns; `known` is the operation and its result, where they were not known before.
+    ///
+    /// # Errors
+    /// The limit that was reached, or [`Stop::Budget`] after about `most` steps. The frontier cannot be used after that.
+    pub(super) fn ok(
         &mut self,
         token: Token,
         known: Option<(S::Op, Option<S::Ret>)>,
@@ -198,7 +182,7 @@ impl<S: SequentialSpec> Frontier<S> {
 
     /// The number of configurations, and of calls in flight.
     #[must_use]
-    pub fn size(&self) -> (usize, usize) {
+    pub(super) fn size(&self) -> (usize, usize) {
         (self.configs.len(), self.slots.iter().flatten().count())
     }
 

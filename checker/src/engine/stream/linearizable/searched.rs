@@ -128,7 +128,7 @@ impl<S: RecordedSpec> Searched<S> {
         let step = match ending {
             Ending::Ok(..) if is_aside => Err(Stop::Forgotten),
             Ending::Ok(op, _) if frontier.has_assumed_another(turn.token, &op) => Err(Stop::Forgotten),
-            Ending::Ok(op, ret) => frontier.ok_within(turn.token, Some((op, ret)), most, turn.meter),
+            Ending::Ok(op, ret) => frontier.ok(turn.token, Some((op, ret)), most, turn.meter),
             Ending::Fail => Ok(frontier.fail(turn.token)),
             Ending::Info | Ending::Abandoned => {
                 frontier.info(turn.token);

@@ -63,7 +63,7 @@ pub(super) fn simulate(
     for transaction in history.transactions() {
         match history.outcome(transaction) {
             TransactionOutcome::Committed => {
-                sessions[history.session(transaction) as usize].push(transaction)
+                sessions[history.session(transaction) as usize].push(transaction);
             }
             TransactionOutcome::Unknown => unknown.push(transaction),
             TransactionOutcome::Aborted => {}

@@ -245,7 +245,7 @@ impl<'l> Plain<'l> {
                 match step.outcome {
                     LogOutcome::Ok => drop(positions.insert(partition, vec![last])),
                     LogOutcome::Info => {
-                        positions.get_mut(&partition).into_iter().for_each(|all| all.push(last))
+                        positions.get_mut(&partition).into_iter().for_each(|all| all.push(last));
                     }
                     LogOutcome::Fail => {}
                 }

@@ -29,7 +29,7 @@ fn seen_of(mut input: Input<'_>, size: usize) -> Vec<String> {
     let source = Source::new("a.jsonl", Format::Native, &options);
     let mut all = Vec::new();
     let mut sink = |recording: crate::recording::Parsed| {
-        all.push(show(&Recording::from(recording).into()));
+        all.push(show(&Recording::from(recording)));
         ControlFlow::Continue(())
     };
     let done = if size == 0 {

@@ -182,7 +182,7 @@ fn frame(records: &[Record], options: &ReadOptions) -> Recording {
         }
         Ok::<_, ()>((vec![table.finish(&heading)], ()))
     });
-    read.expect("it cannot fail").0.remove(0).into()
+    read.expect("it cannot fail").0.remove(0)
 }
 
 /// All that a history says, without the lines on which it stood.
