@@ -46,8 +46,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::time::Duration;
 use threads::Threads;
 use tribunal_checker::engine::Adapter;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// Tests a concurrent object against a spec.
 ///

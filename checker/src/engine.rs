@@ -34,26 +34,22 @@ mod work;
 
 pub use crate::engine::extensions::protocols::{TimestampFault, timestamp_fault};
 pub use crate::problem::calls::{
-    Adapter, ByParts, CallFeatures, CallRecording, Erased, Lens, RecordedCall, Searched, Translation,
-    require_synchronisation, with_recording,
+    Adapter, Attempt, Attempts, ByParts, Call, CallCrash, CallError, CallFeatures, CallRecording, Erased,
+    Lens, RecordedCall, Searched, Translation, VersionClash, register_kind, require_synchronisation,
+    with_recording,
 };
-pub use crate::problem::calls::{Attempt, Attempts, VersionClash, register_kind};
-pub use crate::problem::calls::{Call, CallCrash, CallError};
 pub use crate::problem::contains::Lattice;
 pub use crate::problem::crashes::{Crashed, crashed};
 pub use crate::problem::{
     held_locks::HeldLocks,
     holds::{HoldEnd, Holds},
 };
-pub use calls::check_calls;
-pub use calls::{check_recording, confirm_by_step, doubt_partition, judge_recording};
+pub use calls::{check_calls, check_recording, confirm_by_step, doubt_partition, judge_recording};
 pub use check::{applies, check};
 pub use dispatch::Request;
 pub use judgement::{CheckError, Judgement, Missing, Options};
 pub use labelling::Labelling;
-pub use procedures::{COLUMNS, RETIRED};
-pub use procedures::{PROCEDURES, Procedure, procedure_named};
-pub use profile::{Entry, Profile, ProfileVerdict, profile};
-pub use profile::{ProfileBudget, is_aside};
+pub use procedures::{COLUMNS, PROCEDURES, Procedure, RETIRED, procedure_named};
+pub use profile::{Entry, Profile, ProfileBudget, ProfileVerdict, is_aside, profile};
 pub use violates::violates;
 pub(crate) use violates::{violates_at_length, violates_briefly, violates_for};

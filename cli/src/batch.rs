@@ -30,8 +30,7 @@ use std::time::{Duration, Instant};
 use tribunal_checker::advice::Notice;
 use tribunal_checker::history::History;
 use tribunal_checker::limits::{Stop, watched};
-use tribunal_formats::ReadOptions;
-use tribunal_formats::{FormatError, Recording};
+use tribunal_formats::{FormatError, ReadOptions, Recording};
 
 /// Reading waits while the histories being checked have more operations than this.
 const OPERATIONS: usize = 8 << 20;

@@ -4,8 +4,7 @@ use super::progress::Meter;
 use std::io::Read;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
-use tribunal_formats::{FormatError, Recording, RecordingSink};
-use tribunal_formats::{Lines, ReadOptions};
+use tribunal_formats::{FormatError, Lines, ReadOptions, Recording, RecordingSink};
 
 /// The data that a host provides when it embeds this program.
 ///

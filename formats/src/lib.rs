@@ -69,10 +69,11 @@ pub use lines::{Ids, Lines};
 pub use mapping::Mapping;
 pub use names::returns_value;
 pub use native::{Followed, Follower, Transcript, columns, native_order};
-pub use read::{Join, Reread, inspect_unknown, is_report};
-pub use read::{RecordingSink, inspect, read_bytes, read_file, read_path, read_slice, read_stream};
+pub use read::{
+    Join, RecordingSink, Reread, inspect, inspect_unknown, is_report, read_bytes, read_file, read_path,
+    read_slice, read_stream,
+};
 pub use recording::Recording;
-pub use survey::Term;
-pub use survey::{ReadAs, Shape};
+pub use survey::{ReadAs, Shape, Term};
 pub use value::parse_value;
 pub use write::write;

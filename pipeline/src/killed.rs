@@ -4,9 +4,9 @@
 //! which would look like a violation. Only the history up to the start of the first missing call is complete, so a violation counts
 //! only if that part shows it.
 
-use crate::conclusion::{self, MARKS_END};
+use crate::conclusion;
 use tribunal_checker::engine::{CheckError, Judgement};
-use tribunal_checker::history::{Datum, History, NEVER, OpId, Outcome, ProcessId};
+use tribunal_checker::history::{Datum, History, MARKS_END, NEVER, OpId, Outcome, ProcessId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::verdict::{Decision, Unknown};
 
@@ -75,7 +75,10 @@ pub(crate) fn without_false_violation(
     check: &dyn Fn(&History) -> Result<Judgement, CheckError>,
 ) -> Judgement {
     let Decision::Violated(refutation) = &found.verdict else { return found };
-    if !history.is_timed() || !was_killed(history) {
+    // Without the promise of an end, the history may be the counterexample of a finished run.
+    let is_killed = setting(history, MARKS_END).is_some() && was_killed(history);
+    // No missing call can explain an impossible response.
+    if !is_killed || !history.is_timed() || history.first_impossible().is_some() {
         return found;
     }
 

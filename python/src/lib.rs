@@ -53,8 +53,8 @@ fn main(py: Python<'_>, args: Vec<OsString>) -> i32 {
 
 /// The text of a file's bytes, as the program decodes it.
 #[pyfunction]
-fn decode_text(bytes: &[u8]) -> PyResult<String> {
-    Ok(tribunal_formats::decode_text(bytes)?)
+fn decode_text(data: &[u8]) -> PyResult<String> {
+    Ok(tribunal_formats::decode_text(data)?)
 }
 
 /// Whether the value of a function is what it returns.

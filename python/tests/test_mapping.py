@@ -18,6 +18,18 @@ ROWS = [
 ]
 
 
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_file_opens_in_each_encoding(tmp_path, encoding):
+    path = tmp_path / "mapping.toml"
+    text = """[read]
+fields = { process = "who", f = "did", value = "what" }
+functions = { STOW = "write", LOOK = "read" }
+ignore = ["code"]
+"""
+    path.write_text(text, encoding=encoding)
+    assert tribunal.check(ROWS, mapping=path).verdict == "violated"
+
+
 def test_dicts_files_and_frames(tmp_path):
     pyarrow = pytest.importorskip("pyarrow")
     path = tmp_path / "run.jsonl"

@@ -12,8 +12,7 @@ use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
 use std::time::Duration;
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::engine::{Call, CallError};
-use tribunal_checker::engine::{CallFeatures, doubt_partition, with_recording};
+use tribunal_checker::engine::{Call, CallError, CallFeatures, doubt_partition, with_recording};
 use tribunal_checker::spec::SequentialSpec;
 use tribunal_checker::verdict::Decision;
 

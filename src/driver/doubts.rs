@@ -1,7 +1,6 @@
 //! The warnings of a whole test. One run is too short to prove much, so a lack counts only if all runs have it.
 
-use tribunal_report::CheckResult;
-use tribunal_report::{Note, WarningKind};
+use tribunal_report::{CheckResult, Note, WarningKind};
 
 #[derive(Default)]
 pub(super) struct Doubts {

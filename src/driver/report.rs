@@ -13,8 +13,7 @@ use crate::spec::{
 use serde_json::Value;
 use std::any::Any;
 use tribunal_checker::engine::Call;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// The variable that holds the seed of a run to repeat.
 pub(super) const SEED: &str = "TRIBUNAL_SEED";

@@ -4,8 +4,7 @@ use super::context::{Annotation, Context};
 use crate::Outcome;
 use std::fmt;
 use tribunal_base::sort::Sort;
-use tribunal_checker::engine::{Call, CallCrash};
-use tribunal_checker::engine::{CallRecording, with_recording};
+use tribunal_checker::engine::{Call, CallCrash, CallRecording, with_recording};
 use tribunal_checker::history::OperationLevel;
 use tribunal_checker::spec::SequentialSpec;
 

@@ -12,15 +12,13 @@ use crate::announce::warn;
 use crate::{Model, SpecKind};
 use tribunal_checker::advice::Audience;
 use tribunal_checker::certificate::Witness;
-use tribunal_checker::engine::CallRecording;
-use tribunal_checker::engine::{CallError, CheckError};
+use tribunal_checker::engine::{CallError, CallRecording, CheckError};
 use tribunal_checker::history::units::Length;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::spec::SequentialSpec;
 use tribunal_checker::verdict::{Decision, Unknown};
 use tribunal_pipeline::{CallFacts, HistoryReport, Pipeline, Question, Unpaired};
-use tribunal_report::{CheckResult, CheckStatus};
-use tribunal_report::{Note, ProblemKind, WarningKind};
+use tribunal_report::{CheckResult, CheckStatus, Note, ProblemKind, WarningKind};
 
 impl Trial {
     /// Checks a history; nothing is written anywhere. Prefer [`Check::calls`](crate::Check::calls), unless

@@ -14,8 +14,7 @@ use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use tribunal_checker::engine::Call;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 use tribunal_explain::text::shell_word;
 
 /// A saved history to check instead of running the system.

@@ -6,8 +6,7 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// A first-in, first-out queue that rejects a value only when it is full, such as a ring buffer. No call waits. For a queue that
 /// blocks, use [`Channel`](super::Channel).

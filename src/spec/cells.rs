@@ -6,8 +6,7 @@ use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::OnceLock;
 use tribunal_checker::limits::Stop;
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{CellMachine, Footprints};
+use tribunal_checker::spec::{CellMachine, Footprints, SequentialSpec};
 
 /// Like [`Plain`](super::Plain), for a state that is a map from `K` to `V`. Each operation says which cells it touches, and
 /// footprints may overlap. Linearizability then costs about two steps for each operation, however many clients run,

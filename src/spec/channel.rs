@@ -6,8 +6,7 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// A first-in, first-out channel with blocking calls and `close`. Messages that were sent before it closed can still be received.
 ///

@@ -9,8 +9,7 @@ use std::collections::VecDeque;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
 
 /// The containers differ in their names, in where a value goes, and in how values are named. Each takes from the front.
 macro_rules! container {

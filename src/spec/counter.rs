@@ -2,8 +2,7 @@
 
 use crate::{Datum, Function, SpecKind};
 use serde::{Deserialize, Serialize};
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
 
 /// A counter that starts at 0. Each operation returns the sum after it, or `None` if it does not report that.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

@@ -2,8 +2,7 @@
 
 use crate::{Datum, Function, SpecKind};
 use serde::{Deserialize, Serialize};
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
 
 /// A lock with an owner. It is not reentrant, and each operation returns whether it succeeded.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

@@ -8,8 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
 
 /// A map whose operations return what the key held before, as those of [`BTreeMap`] do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{BuiltInType, LockDetails};
+use tribunal_checker::spec::{BuiltInType, LockDetails, SequentialSpec};
 
 /// Registers and locks, for [`Model::Release`](crate::Model::Release) and
 /// [`Model::Entry`](crate::Model::Entry). A key that holds nothing reads as `None`.

@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// A key-value store with reads, writes and compare-and-set; a key that holds nothing reads as `None`, and writing `None`
 /// deletes it.

@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// A lock for many readers or one writer. Each operation returns whether it succeeded. With `Write` and `Unlock` alone it is a
 /// blocking mutex; see [`Driver::only`](crate::Driver::only).

@@ -1,8 +1,7 @@
 //! A counting semaphore.
 
 use serde::{Deserialize, Serialize};
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// A counting semaphore. Permits have no owner, so any thread may add one. Each operation returns whether it succeeded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -8,8 +8,7 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::SequentialSpec;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
 
 /// A set whose operations return what those of [`BTreeSet`] do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::BuiltInType;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{BuiltInType, SequentialSpec};
 
 /// A store with transactions: each reads and writes registers, and appends to lists. A key is a register or a list, never both;
 /// at first registers read as `None`, and lists are empty.

@@ -3,8 +3,9 @@
 use crate::simulation::{Shape, simulate};
 use fastrand::Rng;
 use tribunal::record::{Call, Calls, Outcome};
-use tribunal::spec::SequentialSpec;
-use tribunal::spec::{Map, MapOp, Queue, QueueOp, Registers, RegistersOp, RegistersRet, SpecValue};
+use tribunal::spec::{
+    Map, MapOp, Queue, QueueOp, Registers, RegistersOp, RegistersRet, SequentialSpec, SpecValue,
+};
 use tribunal::testing::{Limits, check};
 use tribunal::{Check, Datum, Model};
 use tribunal_checker::verdict::Decision;

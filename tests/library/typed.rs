@@ -4,8 +4,9 @@ use crate::simulation::{Shape, simulate};
 use std::collections::VecDeque;
 use std::time::Duration;
 use tribunal::record::Call;
-use tribunal::spec::SequentialSpec;
-use tribunal::spec::{Counter, Lock, Map, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, Set, Stack};
+use tribunal::spec::{
+    Counter, Lock, Map, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, SequentialSpec, Set, Stack,
+};
 use tribunal::testing::{Failure, Limits, Require, Trial, Workload, check};
 use tribunal::{Calls, Model};
 use tribunal_checker::verdict::Decision;

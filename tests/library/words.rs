@@ -4,8 +4,9 @@ use crate::simulation::{Shape, simulate};
 use fastrand::Rng;
 use regex_lite::Regex;
 use std::collections::{BTreeMap, BTreeSet};
-use tribunal::spec::SequentialSpec;
-use tribunal::spec::{Lock, Map, Memory, MemoryOp, MemoryRet, Plain, PriorityQueue, PriorityQueueOp};
+use tribunal::spec::{
+    Lock, Map, Memory, MemoryOp, MemoryRet, Plain, PriorityQueue, PriorityQueueOp, SequentialSpec,
+};
 use tribunal::testing::Workload;
 use tribunal::{Calls, Check, Model, Report};
 use tribunal_tiers::cases;

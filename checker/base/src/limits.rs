@@ -11,15 +11,12 @@ mod scope;
 
 pub use allowance::Allowance;
 pub use asked::{Premise, applies, ask_for_answer, is_left_out, is_used, search_by, try_ask};
-pub use guard::in_time;
-pub use guard::{GRACE, watched};
+pub use guard::{GRACE, in_time, watched};
 pub use procedures::{Asked, Procedures};
 pub use purpose::Purpose;
-pub use saved::Running;
-pub use saved::SavedSearches;
-pub use scope::apart;
+pub use saved::{Running, SavedSearches};
 pub(crate) use scope::is_alone;
-pub use scope::{Here, ask, ask_at, ask_for, within};
+pub use scope::{Here, apart, ask, ask_at, ask_for, within};
 
 use std::fmt;
 use std::sync::Arc;

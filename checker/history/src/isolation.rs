@@ -12,16 +12,16 @@ mod levels;
 mod prepared;
 mod stamped;
 
-pub use bridge::{Bridge, Choice, Look, Rows, bits, counts_fit, declaring, has_cursors, has_looks};
+pub use bridge::{
+    Bridge, Choice, Look, NotTransactions, Rows, bits, counts_fit, declaring, has_counts, has_cursors,
+    has_key, has_looks, is_count, name_of,
+};
 pub use earlier::Positions;
-pub use evidence::{explains, refutes};
+pub use evidence::{Refuted, Witnessed, explains, refutes};
 pub use levels::{has_lists, has_transactions, level_of, meant_by};
 pub use prepared::Prepared;
 pub use stamped::{Committed, Stamped};
 
-pub use bridge::NotTransactions;
-pub use bridge::{has_counts, has_key, is_count, name_of};
-pub use evidence::{Refuted, Witnessed};
 pub use tribunal_transactions::anomaly::Anomaly;
 pub use tribunal_transactions::certificate::{Because, Proof, ReadFrom, Step, Violation, Why, Witness};
 pub use tribunal_transactions::level::{Isolation, Level, Strength};

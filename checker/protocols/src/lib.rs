@@ -46,10 +46,8 @@ mod words;
 
 pub use check::{applies, check, usual};
 pub use checkpoints::recovery_line;
-pub use log::NONE;
-pub use log::{Action, Event, Log};
-pub use promise::{About, Topic};
-pub use promise::{Promise, Promises};
+pub use log::{Action, Event, Log, NONE};
+pub use promise::{About, Promise, Promises, Topic};
 pub use real_time::{Ranked, inversion};
 pub use roles::Roles;
 pub use verdict::{Options, ProtocolDecision, ProtocolJudgement, Unfit, Violation};

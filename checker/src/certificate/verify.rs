@@ -12,8 +12,9 @@ use crate::spec::SpecKind;
 use crate::verdict::Decision;
 use tribunal_verify::certificate::verify::{SWAPS_OWN_WRITES, Unchecked, verify_as_given};
 
-pub use tribunal_verify::certificate::verify::{Verification, VerifyError, VerifyOptions};
-pub use tribunal_verify::certificate::verify::{after_crashes, sum_bounds};
+pub use tribunal_verify::certificate::verify::{
+    Verification, VerifyError, VerifyOptions, after_crashes, sum_bounds,
+};
 
 /// Checks a certificate of a history and a model. `spec` is the data type that the history was checked as.
 ///

@@ -39,8 +39,7 @@ mod values;
 mod window;
 mod written;
 
-pub use status::Unexplained;
-pub use status::{OnlineError, Step, StreamStatus, Token, Violation};
+pub use status::{OnlineError, Step, StreamStatus, Token, Unexplained, Violation};
 
 use super::Options;
 use crate::history::{HistoryBuilder, OpId};

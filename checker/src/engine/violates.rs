@@ -1,8 +1,7 @@
 //! Whether a history is violated, without evidence: what a shrinker asks again and again.
 
 use super::check::check;
-use super::dispatch::Request;
-use super::dispatch::{Route, route};
+use super::dispatch::{Request, Route, route};
 use super::judgement::Options;
 use super::reads_from;
 use super::related::{buffered, staleness};

@@ -40,7 +40,6 @@ pub use history::{
     Query, Range, Request, Response, Revision, Step, Value, Watch,
 };
 pub use judge::{Doubt, Limits, Verdict, judge};
-pub use refute::facts;
-pub use refute::refute;
+pub use refute::{facts, refute};
 pub use verify::verify;
 pub use violation::{Broken, Fault, Mismatch, Violation};

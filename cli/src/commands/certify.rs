@@ -23,8 +23,7 @@ use tribunal_checker::history::History;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::Recording;
-use tribunal_formats::certificate;
+use tribunal_formats::{Recording, certificate};
 use tribunal_pipeline::{as_checked, clocked};
 
 // The arguments of `certify`.

@@ -13,8 +13,7 @@ use std::io::{self, Write};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::advice::Message;
-use tribunal_formats::Recording;
-use tribunal_formats::{Format, WriteError, write};
+use tribunal_formats::{Format, Recording, WriteError, write};
 
 // The arguments of `convert`.
 #[derive(Args, Debug)]

@@ -17,9 +17,8 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use tribunal_checker::history::{Clock, History, Outcome};
 use tribunal_checker::spec::infer;
-use tribunal_formats::FormatError;
 use tribunal_formats::{
-    Alternative, Assumption, AssumptionKind, ErrorKind, Inspection, ReadOptions, inspect_unknown,
+    Alternative, Assumption, AssumptionKind, ErrorKind, FormatError, Inspection, ReadOptions, inspect_unknown,
 };
 use tribunal_pipeline::{Concurrency, coverage, signs};
 

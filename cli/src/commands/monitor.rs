@@ -42,8 +42,7 @@ use tribunal_checker::engine::stream::Online;
 use tribunal_checker::history::OpId;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::model::Model;
-use tribunal_formats::FormatError;
-use tribunal_formats::{EventOrder, Followed, Follower, Transcript};
+use tribunal_formats::{EventOrder, Followed, Follower, FormatError, Transcript};
 use tribunal_pipeline::{HistoryReport, Pipeline, Question, conclusion, unreadable};
 
 /// How often we look at signals and limits while we wait.

@@ -24,8 +24,7 @@ use tribunal_checker::history::{History, OpId};
 use tribunal_checker::model::Model;
 use tribunal_checker::shrink::Shrunk;
 use tribunal_checker::spec::{SpecKind, infer};
-use tribunal_formats::Recording;
-use tribunal_formats::{Format, ReadOptions, WriteError, read_bytes, write};
+use tribunal_formats::{Format, ReadOptions, Recording, WriteError, read_bytes, write};
 use tribunal_pipeline::{Case, Detail, Pipeline, Question, Supervisor, Violation, clocked};
 use tribunal_report::error_lines;
 

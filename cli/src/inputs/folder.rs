@@ -11,11 +11,8 @@ use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tribunal_checker::advice::Remedy;
-use tribunal_checker::advice::{Setting, say};
-use tribunal_formats::ErrorKind;
-use tribunal_formats::{FormatError, Recording};
-use tribunal_formats::{ReadOptions, returns_value};
+use tribunal_checker::advice::{Remedy, Setting, say};
+use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording, returns_value};
 
 /// A message names at most this many files.
 const SHOWN: usize = 5;

@@ -10,8 +10,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Sender, channel};
 use std::time::Duration;
 use tribunal_checker::limits::Stop;
-use tribunal_formats::ReadOptions;
-use tribunal_formats::{FormatError, Recording};
+use tribunal_formats::{FormatError, ReadOptions, Recording};
 
 /// A history, or the error of an input.
 type Item = Result<Recording, FormatError>;

@@ -8,8 +8,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
 use tribunal_checker::advice::Notice;
-use tribunal_formats::{FormatError, Recording};
-use tribunal_formats::{Join, ReadOptions};
+use tribunal_formats::{FormatError, Join, ReadOptions, Recording};
 
 #[derive(Debug)]
 pub(crate) struct Joined {

@@ -6,8 +6,7 @@ use crate::progress::Meter;
 use std::fs::File;
 use std::ops::ControlFlow;
 use std::path::Path;
-use tribunal_formats::ReadOptions;
-use tribunal_formats::{FormatError, Recording};
+use tribunal_formats::{FormatError, ReadOptions, Recording};
 
 pub(super) type Sink<'a, T> = &'a mut dyn FnMut(T) -> ControlFlow<()>;
 

@@ -7,11 +7,10 @@ use crate::{Rows, strings};
 use arrow_array::RecordBatch;
 use rustc_hash::FxHashMap;
 use std::cell::OnceCell;
-use tribunal_formats::Recording;
 use tribunal_formats::columns::outline::digest_of_bytes;
 use tribunal_formats::columns::strings::{NullUsage, StringColumns, VerbatimStrings};
 use tribunal_formats::columns::{self, Cell, Heading, Pass};
-use tribunal_formats::{FormatError, ReadOptions};
+use tribunal_formats::{FormatError, ReadOptions, Recording};
 
 /// Where a row is in a [`Grid`].
 #[derive(Clone, Copy, Debug)]

@@ -9,9 +9,8 @@ use arrow_data::transform::MutableArrayData;
 use arrow_schema::{ArrowError, Schema, SchemaRef};
 use rustc_hash::FxHashMap;
 use std::sync::Arc;
-use tribunal_formats::Recording;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
-use tribunal_formats::{ErrorKind, FormatError, ReadOptions};
+use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
 /// The histories of a table.
 #[derive(Debug)]

@@ -36,10 +36,9 @@ use arrow_array::{RecordBatch, RecordBatchReader, new_empty_array};
 use arrow_schema::{ArrowError, FieldRef, Schema};
 use cells::Column;
 use std::convert::Infallible;
-use tribunal_formats::Recording;
 use tribunal_formats::columns::strings::VerbatimStrings;
 use tribunal_formats::columns::{self, Cell, Heading, Pass, Table};
-use tribunal_formats::{ErrorKind, FormatError, ReadOptions};
+use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Recording};
 
 /// The number of rows in a part. It limits the memory for columns that must be converted.
 const ROWS: usize = 1 << 16;

@@ -9,9 +9,6 @@ use serde_json::json;
 use tribunal_checker::history::{EventKind, History};
 use tribunal_report::{Problem, ProblemKind};
 
-/// The field of the header's `run` that promises the [`END`].
-pub const MARKS_END: &str = "marks_end";
-
 /// The line by which a run says that it has come to its conclusion.
 pub const END: &str = "{\"event\":\"annotation\",\"end_of_run\":true}\n";
 

@@ -12,8 +12,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use tribunal_checker::limits::{Limits, Meter, Stop};
-use tribunal_formats::{FormatError, Recording, RecordingSink};
-use tribunal_formats::{Join, Lines, ReadOptions};
+use tribunal_formats::{FormatError, Join, Lines, ReadOptions, Recording, RecordingSink};
 
 type Parse<'a> = &'a dyn Fn(&ReadOptions, &Timer, RecordingSink<'_>) -> Result<(), FormatError>;
 

@@ -8,12 +8,10 @@ use crate::settings::{Settings, one_model};
 use pyo3::exceptions::PyValueError;
 use pyo3::prelude::*;
 use tribunal_arrow::grid::{Grid, GridHistory, GridRow};
-use tribunal_checker::history::History;
-use tribunal_checker::history::{Datum, NEVER, OpId};
+use tribunal_checker::history::{Datum, History, NEVER, OpId};
 use tribunal_checker::spec::SpecKind;
-use tribunal_formats::Recording;
 use tribunal_formats::columns::outline::{Outline, RowKind, digest};
-use tribunal_formats::{EventOrder, Format, FormatError, ReadOptions};
+use tribunal_formats::{EventOrder, Format, FormatError, ReadOptions, Recording};
 use tribunal_pipeline::split::{self, Obstacle, PartFacts, Slicer, UniqueName};
 
 /// A whole history, or some keys of one.

@@ -6,8 +6,7 @@ use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 use std::io::Read;
 use std::sync::Arc;
-use tribunal_formats::Recording;
-use tribunal_formats::{Format, FormatError, ReadOptions, columnar};
+use tribunal_formats::{Format, FormatError, ReadOptions, Recording, columnar};
 
 /// Reads the table of a file as one history.
 pub(super) fn read(

@@ -9,8 +9,7 @@ use std::fmt::Debug;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::{self, Arc};
 use tribunal::Driver;
-use tribunal::spec::SequentialSpec;
-use tribunal::spec::{Channel, ChannelRet, Lock, LockOp, Plain, RwLock, RwLockOp, Semaphore};
+use tribunal::spec::{Channel, ChannelRet, Lock, LockOp, Plain, RwLock, RwLockOp, Semaphore, SequentialSpec};
 use tribunal::testing::{Failure, Role, Scenario, Workload};
 use tribunal_tiers::{by_tier, cases};
 

@@ -4,10 +4,9 @@ use std::collections::HashMap;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 use tokio::sync::mpsc::error::{TryRecvError, TrySendError};
-use tribunal::spec::SequentialSpec;
 use tribunal::spec::{
     BoundedQueue, BoundedQueueOp, BoundedQueueRet, Channel, ChannelOp, ChannelRet, RwLock, RwLockOp,
-    Semaphore, SemaphoreOp,
+    Semaphore, SemaphoreOp, SequentialSpec,
 };
 
 const CASES: u64 = 200;

@@ -2,9 +2,9 @@
 
 use tribunal::record::CallError;
 use tribunal::report::WarningKind;
-use tribunal::spec::SequentialSpec;
 use tribunal::spec::{
-    Plain, RegisterCall, Registers, RegistersOp, RegistersRet, Step, Transaction, Transactions,
+    Plain, RegisterCall, Registers, RegistersOp, RegistersRet, SequentialSpec, Step, Transaction,
+    Transactions,
 };
 use tribunal::testing::{Failure, Require, Trial};
 use tribunal::{Calls, Check, Model, Recorder};

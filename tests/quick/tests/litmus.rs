@@ -2,8 +2,7 @@
 //! its reason.
 
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
-use tribunal_checker::engine::profile;
-use tribunal_checker::engine::{Options, ProfileVerdict, check};
+use tribunal_checker::engine::{Options, ProfileVerdict, check, profile};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
 use tribunal_checker::naive::{NaiveError, NaiveOptions, judge};

@@ -13,6 +13,10 @@
 //! | `{{` | `{` |
 
 use super::{Datum, Function, History, MicroOp, OpId, Value};
+use std::sync::Arc;
+
+/// The field of `run` that promises a last annotation, which a killed run lacks.
+pub const MARKS_END: &str = "marks_end";
 
 /// The fields of `run` that reports show, with their labels.
 const FACTS: [(&str, &str); 7] = [
@@ -30,13 +34,27 @@ const FACTS: [(&str, &str); 7] = [
 pub(super) struct Provenance {
     run: Datum,
     facts: Vec<(String, String)>,
+    /// The same without [`MARKS_END`], if it has that.
+    of_parts: Option<Arc<Self>>,
 }
 
 impl Provenance {
     pub(super) fn new(run: Datum) -> Self {
         let fact = |&(name, label): &(&str, &str)| Some((label.to_owned(), plain(field(&run, name)?)));
         let facts = FACTS.iter().filter_map(fact).collect();
-        Self { run, facts }
+        let of_parts = match &run {
+            Datum::Map(fields) if field(&run, MARKS_END).is_some() => {
+                let others = fields.iter().filter(|field| &*field.0 != MARKS_END).cloned().collect();
+                Some(Arc::new(Self::new(Datum::Map(others))))
+            }
+            _ => None,
+        };
+        Self { run, facts, of_parts }
+    }
+
+    /// A part of a history has no annotations, so it must not promise the last one.
+    pub(super) fn of_part(self: &Arc<Self>) -> Arc<Self> {
+        Arc::clone(self.of_parts.as_ref().unwrap_or(self))
     }
 
     pub(super) fn is_of_run(&self) -> bool {

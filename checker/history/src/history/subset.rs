@@ -1,5 +1,6 @@
 //! A part of a history as a history of its own.
 
+use super::provenance::Provenance;
 use super::{
     Crash, Event, EventKind, Function, History, HistoryBuilder, KeyId, LockId, MadeUpTimes, Micro, NEVER,
     OpId, Operation, Outcome, ProcessId, ProgramOrder, Value,
@@ -185,7 +186,7 @@ impl Part<'_> {
     fn header(&mut self) {
         self.builder.set_name(self.whole.name());
         self.builder.share_machines(self.whole);
-        self.builder.provenance.clone_from(&self.whole.provenance);
+        self.builder.provenance = self.whole.provenance.as_ref().map(Provenance::of_part);
         // The versions of the operations that are left out are missing.
         self.builder.let_versions_skip();
         let initial = self.value(self.whole.default_initial());

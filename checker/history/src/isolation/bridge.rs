@@ -12,8 +12,7 @@ mod recorded;
 mod rows;
 mod unchanged;
 
-pub use counts::counts_fit;
-pub use counts::{has_counts, is_count};
+pub use counts::{counts_fit, has_counts, is_count};
 pub use looks::{Look, has_cursors, has_looks};
 pub(crate) use looks::{counted, looked_at};
 pub use rows::{Choice, Rows, bits};

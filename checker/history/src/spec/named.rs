@@ -32,8 +32,7 @@ mod table;
 pub(super) mod types;
 pub mod value;
 
-pub use call::Invocation;
-pub use call::{Call, Parameter};
+pub use call::{Call, Invocation, Parameter};
 pub use definition::{Definition, Example, Misfit};
 pub use recorded::{describe, record_answer, record_call, split_waits, unchecked};
 pub use returns::Returns;

@@ -16,8 +16,7 @@ use tribunal_checker::history::{History, NEVER};
 use tribunal_checker::limits::{Meter, Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::verdict::Decision;
-use tribunal_formats::FormatError;
-use tribunal_formats::{ErrorKind, ReadOptions, Reread, Transcript};
+use tribunal_formats::{ErrorKind, FormatError, ReadOptions, Reread, Transcript};
 use tribunal_pipeline::{HistoryReport, Supervisor, unreadable};
 
 /// A check waits this long for the lines that are already on their way.

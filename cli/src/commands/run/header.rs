@@ -5,9 +5,9 @@
 
 use super::RunArgs;
 use serde_json::{Value, json};
+use tribunal_checker::history::MARKS_END;
 use tribunal_drivers::{Address, Isolation, without_strings};
 use tribunal_explain::text::shell_word;
-use tribunal_pipeline::conclusion::MARKS_END;
 use tribunal_runner::run::Settings;
 
 /// What stands for something that is left out.

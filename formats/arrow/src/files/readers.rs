@@ -6,8 +6,7 @@ use bytes::Bytes;
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use std::fmt::Display;
 use std::io::{Cursor, Read};
-use tribunal_formats::Recording;
-use tribunal_formats::{Format, FormatError, ReadOptions, columnar};
+use tribunal_formats::{Format, FormatError, ReadOptions, Recording, columnar};
 
 /// Rows that are decoded at a time.
 const BATCH: usize = 1 << 16;

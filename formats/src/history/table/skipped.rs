@@ -5,8 +5,7 @@
 //! names a function and a key of the log, and for a match that takes only a part of a key or a value.
 
 use super::Body;
-use crate::error::one_line;
-use crate::error::{ErrorKind, FormatError, found};
+use crate::error::{ErrorKind, FormatError, found, one_line};
 use crate::json::{Cell, Token};
 use crate::language::count;
 use crate::language::error_texts::is_separator;

@@ -225,6 +225,18 @@ fn a_killed_run_is_violated_only_by_calls_that_ended_before_the_missing_ones_beg
 }
 
 #[test]
+fn the_counterexample_of_a_finished_run_is_not_taken_for_a_killed_run() {
+    let header = r#"{"tribunal":1,"run":{"workload":"register","clients":4,"op_timeout":1,"duration":20,"marks_end":true}}"#;
+    let lines = lines_of_a_run(&mut fastrand::Rng::with_seed(1), Some(99)).concat();
+    let folder =
+        folder(&[("run", &format!("{header}\n{lines}{{\"event\":\"annotation\",\"end_of_run\":true}}\n"))]);
+
+    assert_eq!(run(&folder, "shrink run --format jsonl -o part.jsonl").code, 1);
+    assert!(fs::read_to_string(folder.path().join("part.jsonl")).unwrap().contains("op_timeout"));
+    assert_eq!(run(&folder, "check part.jsonl").code, 1);
+}
+
+#[test]
 fn an_entry_need_not_match_a_single_file() {
     let project = project("[[history]]\nname = 'gone*'\nat-most = 'stale=0'\n", &[]);
     assert!(run(&project, "check runs").err.contains("[unmatched-entry]"));
