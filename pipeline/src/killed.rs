@@ -106,7 +106,7 @@ pub(crate) fn without_false_violation(
         }
     }
 
-    let progress = "its last calls show a violation, but the history lacks the calls that were in flight, which may explain it";
+    let progress = "its missing calls may explain the violation at its end";
     let unknown = Unknown { reason: Stop::Killed, progress: progress.into() };
     Judgement::new(found.model, found.spec, Decision::Unknown(unknown), found.method)
 }

@@ -2,6 +2,7 @@ use super::{
     Acks, Cassandra, ConsistencyLevel, Dialect, DialectReport, Elasticsearch, Etcd, Kafka, Level, Mongodb,
     Riak, WriteConcern, Zookeeper, judge,
 };
+use crate::caveats::Caveats;
 use crate::{Limits, Verdict};
 
 fn report(dialect: &Dialect) -> DialectReport {
@@ -107,7 +108,10 @@ fn statements_are_the_products_own() {
         (cassandra(&one_dc, "ALL", "ONE"), "wait for 3 replicas and may fail as soon as one is down"),
         (cassandra(&one_dc, "QUORUM", "ONE"), "wait for 1 replica and are possible with any 2 replicas down"),
     ] {
-        let statements = report(&dialect).statements;
+        let Caveats { assumptions, warnings, .. } = dialect.caveats();
+        let mut statements = report(&dialect).statements;
+        statements.extend(assumptions.iter().map(|assumption| format!("This assumes that {assumption}.")));
+        statements.extend(warnings.iter().map(ToString::to_string));
         assert!(statements.iter().any(|own| own.contains(said)), "{said}: {statements:#?}");
         assert!(!statements.iter().any(|own| own.contains(" 0 ")), "{statements:#?}");
     }

@@ -28,10 +28,15 @@ fn a_file_means_the_same_in_each_encoding_and_malformed_text_is_refused() {
         (
             "own.toml",
             "[read]\nfields = { process = \"wér\" }\n",
-            "check -m fifo --mapping own.toml own.jsonl --strict",
+            "check --mapping own.toml own.jsonl --strict",
             1,
         ),
-        ("ci.toml", "[check]\nrequire-ops = 100\nmodel = \"cache\"\n", "--config ci.toml check run.jsonl", 4),
+        (
+            "ci.toml",
+            "[check]\nrequire-ops = 100\nmodel = \"sequential\"\n",
+            "--config ci.toml check run.jsonl",
+            4,
+        ),
         ("tickets.rhai", SPEC, "check --spec tickets.rhai tickets.jsonl", 1),
         ("quorum.toml", "n = 3\n[quorum]\nr = 1\nw = 1\n", "quorum quorum.toml", 1),
         ("result.jsonl", &result, "certify run.jsonl result.jsonl", 0),

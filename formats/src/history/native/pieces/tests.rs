@@ -2,8 +2,7 @@
 
 use super::{read, read_parts};
 use crate::input::Input;
-use crate::recording::Recording;
-use crate::recording::Source;
+use crate::recording::{Recording, Source};
 use crate::{Format, ReadOptions};
 use proptest::prelude::*;
 use std::io::{Seek, Write as _};
@@ -42,7 +41,10 @@ fn seen_of(mut input: Input<'_>, size: usize) -> Vec<String> {
 }
 
 fn show(recording: &Recording) -> String {
-    let Ok(history) = &recording.history else { return format!("{recording:?}") };
+    let history = match &recording.history {
+        Ok(history) => history,
+        Err(error) => return format!("{error}: {recording:?}"),
+    };
     let mut written = Vec::new();
     super::super::write(history, &mut written).unwrap();
     let ops = (0..history.len()).map(OpId::from_index).map(|op| {
