@@ -1,11 +1,12 @@
 //! A single entry point to the engine. It takes a history, its specification, a model and limits.
 
 use crate::announce::warn;
-use crate::{Calls, History, Model, SpecKind};
+use crate::harness::Calls;
+use crate::{History, Model};
 use tribunal_checker::engine;
 use tribunal_checker::engine::{Call, CallError, CheckError, Options};
 use tribunal_checker::limits::{Limits, Meter};
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{SequentialSpec, SpecKind};
 use tribunal_checker::verdict::Decision;
 use tribunal_pipeline::{verified, verified_calls};
 use tribunal_report::{Warning, WarningKind};

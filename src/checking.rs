@@ -1,8 +1,8 @@
 //! The program's check, as a call.
 
-use crate::harness::{Context, entry};
-use crate::report::WarningKind;
-use crate::{Calls, Datum, History, Model, Report, SpecKind};
+use crate::harness::{Calls, Context, entry};
+use crate::report::{Report, WarningKind};
+use crate::{Datum, History, Model};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use tribunal_base::threads::{in_pool, on_large_stack};
 use tribunal_checker::engine::CallRecording;
 use tribunal_checker::history::units::Length;
 use tribunal_checker::limits::Limits;
-use tribunal_checker::spec::SequentialSpec;
+use tribunal_checker::spec::{SequentialSpec, SpecKind};
 #[cfg(feature = "formats")]
 use tribunal_formats::{Format, Mapping};
 use tribunal_pipeline::read::DataType;

@@ -13,7 +13,6 @@ pub(crate) mod finding;
 mod judging;
 mod line;
 mod log;
-mod macros;
 mod message;
 mod monitor;
 mod recorder;

@@ -40,6 +40,7 @@
 //! version.
 
 mod announce;
+mod assertion;
 mod check;
 mod checking;
 mod driver;

@@ -35,10 +35,12 @@ mod json;
 mod language;
 mod lines;
 mod mapping;
+mod mapping_file;
 mod names;
 mod notes;
 #[cfg(feature = "quorum")]
 pub mod quorum_config;
+mod quote;
 mod read;
 mod recording;
 mod scan;

@@ -4,7 +4,6 @@
 //! it out again. Nothing here reads a history: [`crate::usage`] applies a mapping to records.
 
 mod hint;
-mod parse;
 mod pattern;
 mod print;
 mod skeleton;
@@ -16,9 +15,9 @@ pub(crate) use print::{Questions, inline_key, test as toml_test, value as toml_v
 pub(crate) use skeleton::Fit;
 pub(crate) use units::{DayOrder, Units};
 
-use crate::error::FormatError;
 use crate::names::{self, Member, Verb};
 use std::collections::{BTreeMap, BTreeSet};
+use tribunal_history::advice::{Phrase, Remedy};
 use tribunal_history::history::Datum;
 use tribunal_history::spec::SpecKind;
 use tribunal_history::spec::named::Definition;
@@ -86,8 +85,17 @@ pub struct Mapping {
     pub(crate) guards: BTreeMap<String, String>,
     /// Nothing is inferred.
     pub(crate) is_complete: bool,
-    /// Names that only a data type of the user's could have, with the error if none has them.
-    pub(crate) unconfirmed: Vec<(Box<str>, FormatError)>,
+    pub(crate) unconfirmed: Vec<Unconfirmed>,
+}
+
+/// A name that only a data type of the user's could have, with the parts of the error if none has it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Unconfirmed {
+    pub(crate) name: Box<str>,
+    pub(crate) file: Box<str>,
+    pub(crate) found: String,
+    pub(crate) expected: Phrase,
+    pub(crate) remedies: Vec<Remedy>,
 }
 
 /// Where a standard field is.
@@ -193,7 +201,7 @@ pub(crate) enum Meaning {
 }
 
 impl Meaning {
-    const ALL: [Self; 4] = [Self::Value, Self::Previous, Self::None, Self::Ignored];
+    pub(crate) const ALL: [Self; 4] = [Self::Value, Self::Previous, Self::None, Self::Ignored];
 
     pub(crate) fn name(self) -> &'static str {
         match self {
@@ -225,14 +233,6 @@ impl Test {
 }
 
 impl Mapping {
-    /// Reads a mapping: a TOML document with a `[read]` table, or the entries of that table by themselves. `file` appears in errors.
-    ///
-    /// # Errors
-    /// If the text is not TOML, or not a mapping. The error has the line and the column.
-    pub fn from_toml(text: &str, file: &str) -> Result<Self, FormatError> {
-        parse::mapping(text, file)
-    }
-
     pub(crate) fn of_rules(rules: impl IntoIterator<Item = Rule>) -> Self {
         Self { rules: Vec::from_iter(rules), ..Self::default() }
     }
@@ -385,21 +385,6 @@ impl Mapping {
             || self.quoted_numbers.or(self.expects_version).or(self.zeros).is_some()
             || self.ignore.iter().any(|path| hides(path))
     }
-
-    /// Makes sure that the names which no built-in data type has are known in another way.
-    pub(crate) fn confirm(&self, is_known: impl Fn(&str) -> bool) -> Result<(), FormatError> {
-        match self.unconfirmed.iter().find(|(name, _)| !is_known(name)) {
-            // A report puts the name of the history before the position of an error, so that goes into its text.
-            Some((_, error)) => {
-                let found = format!(
-                    "{} in the mapping at {}:{}:{}",
-                    error.found, error.file, error.line, error.column
-                );
-                Err(FormatError { line: 0, column: 0, found, ..error.clone() })
-            }
-            None => Ok(()),
-        }
-    }
 }
 
 /// Whether a path is this field, or leads into it.
@@ -430,11 +415,11 @@ pub(crate) fn declares(definition: &Definition, name: &str) -> bool {
 }
 
 /// Whether a built-in data type has a function or an argument of this name.
-fn is_built_in(name: &str) -> bool {
+pub(crate) fn is_built_in(name: &str) -> bool {
     SpecKind::NAMED.iter().filter_map(|kind| kind.definition()).any(|definition| declares(definition, name))
 }
 
 /// Whether a built-in data type has a function of this name.
-fn is_function(name: &str) -> bool {
+pub(crate) fn is_function(name: &str) -> bool {
     Verb::called(name).is_some() || MARKERS.contains(&name) || is_built_in(name)
 }

@@ -3,8 +3,7 @@
 //! Whatever makes a result fail without changing its verdict becomes a [`Problem`] of that result. The exit code is then computed
 //! from the results alone, so no format can disagree with it, and `merge` finds it again in stored results.
 
-pub mod conclusion;
-
+use crate::conclusion;
 use crate::pipeline::{Pipeline, Question, WarningPolicy};
 use crate::report::HistoryReport;
 use crate::times::is_figure;

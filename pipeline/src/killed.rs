@@ -4,51 +4,14 @@
 //! which would look like a violation. Only the history up to the start of the first missing call is complete, so a violation counts
 //! only if that part shows it.
 
-use crate::conclusion;
+use crate::conclusion::{number, setting, was_killed};
 use tribunal_checker::engine::{CheckError, Judgement};
-use tribunal_checker::history::{Datum, History, MARKS_END, NEVER, OpId, Outcome, ProcessId};
+use tribunal_checker::history::{History, MARKS_END, NEVER, OpId, Outcome, ProcessId};
 use tribunal_checker::limits::Stop;
 use tribunal_checker::verdict::{Decision, Unknown};
 
 /// The runner abandons a call at its timeout, or soon after. This many timeouts leave room for that.
 const TIMEOUTS: f64 = 2.0;
-
-/// A field of the header's `run`.
-fn setting<'h>(history: &'h History, name: &str) -> Option<&'h Datum> {
-    let Datum::Map(run) = history.run_header()? else { return None };
-    run.iter().find(|field| &*field.0 == name).map(|field| &field.1)
-}
-
-fn number(history: &History, name: &str) -> Option<f64> {
-    match *setting(history, name)? {
-        Datum::Int(number) => Some(number as f64),
-        Datum::Float(number) => Some(number),
-        _ => None,
-    }
-}
-
-/// Whether the history is of a run that stopped without a word about its end.
-pub(crate) fn was_killed(history: &History) -> bool {
-    if !history.is_of_run()
-        || conclusion::annotations(history).any(|line| conclusion::problem(line).is_some())
-    {
-        return false;
-    }
-    if setting(history, MARKS_END).is_some() {
-        return !conclusion::annotations(history).any(conclusion::is_end);
-    }
-
-    // Other histories only state a duration, in which each client is due to begin a call once in each round.
-    let number = |name| number(history, name);
-    let Some((duration, last)) = number("duration").zip(history.recorded_times().max()) else { return false };
-    let round = number("clients").zip(number("rate")).map_or(0.0, |(clients, rate)| clients / rate);
-    let longest_pause = 2.0 * round + number("op_timeout").unwrap_or(0.0);
-
-    // Scenarios, and the tests of Maelstrom's nodes, may end after a number of steps.
-    let lasts_its_duration = setting(history, "workload") != Some(&Datum::text("scenarios"))
-        && setting(history, "latency").is_none();
-    lasts_its_duration && last as f64 / 1e9 + longest_pause < duration
-}
 
 /// A time before which no missing call began.
 ///

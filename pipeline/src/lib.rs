@@ -23,6 +23,7 @@ mod calls;
 mod clock_error;
 mod clocked;
 mod conclude;
+pub mod conclusion;
 mod concurrency;
 mod decide;
 mod explain;
@@ -53,7 +54,7 @@ pub use at_most::Bound;
 pub use bounds::settle_ticks;
 pub use calls::CallFacts;
 pub use clocked::{as_checked, clocked};
-pub use conclude::{Requirements, conclusion, shared_file};
+pub use conclude::{Requirements, shared_file};
 pub use concurrency::{Concurrency, TimedCall};
 #[cfg(feature = "formats")]
 pub use decide::unreadable;

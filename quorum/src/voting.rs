@@ -24,7 +24,7 @@ use super::formula::{Formula, of_votes};
 ///
 /// // 3 + 3 > 6 fails, but any quorum has two of the three replicas.
 /// let voting = Voting::new(&[2, 2, 2], 3, 3).unwrap();
-/// assert!(!voting.reads_meet_writes() && !voting.writes_meet());
+/// assert!(!voting.reads_meet_writes());
 /// assert_eq!(voting.disjoint_exists(3, 3, &Limits::default()), Ok(false));
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,10 +6,11 @@
 use super::executor::{NEVER, Run};
 use super::orders::{self, TooLong};
 use super::scenario::Scenario;
-use crate::{Model, Outcome};
+use crate::Model;
 use std::fmt::Write as _;
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::Call;
+use tribunal_checker::history::Outcome;
 use tribunal_checker::spec::SequentialSpec;
 use tribunal_explain::call_text;
 

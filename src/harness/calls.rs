@@ -1,11 +1,10 @@
 //! Typed calls, as a recorder or a file gives them.
 
 use super::context::{Annotation, Context};
-use crate::Outcome;
 use std::fmt;
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::{Call, CallCrash, CallRecording, with_recording};
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
 /// A call and its version: its position in the order, as the system reports it.

@@ -6,10 +6,9 @@
 //! the slots up to the first empty one. Nothing is ever moved.
 
 use super::clock::Stamp;
-use crate::Outcome;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use tribunal_checker::engine::Call;
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
 /// The sizes of a client's first chunk, and of its largest.

@@ -4,12 +4,11 @@
 //! The line is then in the native format. Any other operation is written as `"f":"call","op":…`. A result that is an object is
 //! added member by member. Any other result is `value`, or `ret` if the operation has a `value`.
 
-use crate::Outcome;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use std::fmt::Write as _;
 use std::io::Write as _;
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 
 /// The reserved names: the other members of a line.
 const TAKEN: &[&str] = &[

@@ -2,9 +2,10 @@
 
 use super::calls::Calls;
 use super::context::{Context, Names};
-use crate::{OpId, Outcome};
+use crate::OpId;
 use std::fmt;
 use tribunal_checker::engine::Call;
+use tribunal_checker::history::Outcome;
 use tribunal_checker::spec::SequentialSpec;
 
 /// Identifies a call in a [`Log`] and in a [report](crate::report::Explanation::operations). Its `index()` is the position of the

@@ -2,9 +2,10 @@
 
 use super::context::Annotation;
 use super::statistics::Census;
-use crate::{History, Model, OpId, Outcome};
+use crate::{History, Model, OpId};
 use std::fmt::Write as _;
 use tribunal_checker::engine::CallRecording;
+use tribunal_checker::history::Outcome;
 use tribunal_checker::limits::Stop;
 use tribunal_checker::verdict::Unknown;
 use tribunal_explain::{Explanation, call_text};

@@ -12,7 +12,6 @@ use super::clock::{Clock, Stamp, Strict};
 use super::context::Annotation;
 use super::saved::Layout;
 use super::stream::{FileSink, Sink};
-use crate::Outcome;
 use serde_json::Value;
 use std::fmt;
 use std::io;
@@ -22,7 +21,7 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use surroundings::Surroundings;
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
 /// Records the calls of one test run. Clones record the same run.

@@ -9,7 +9,6 @@ use super::calls::Calls;
 use super::context::Context;
 use super::finding::Violation;
 use super::line::{self, Answer, Json};
-use crate::Outcome;
 use crate::announce::warn;
 pub(super) use layout::Layout;
 use layout::{LaidOut, TYPED};
@@ -22,6 +21,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use thiserror::Error;
 use tribunal_checker::engine::Call;
+use tribunal_checker::history::Outcome;
 use tribunal_report::{Warning, WarningKind};
 
 /// Why a file of calls cannot be read.

@@ -1,9 +1,9 @@
 //! What a history is made of, and whether it can prove anything.
 
 use super::calls::Calls;
-use crate::Outcome;
 use std::collections::HashSet;
 use tribunal_checker::engine::CallRecording;
+use tribunal_checker::history::Outcome;
 use tribunal_checker::spec::SequentialSpec;
 use tribunal_pipeline::{Concurrency, TimedCall};
 

@@ -8,14 +8,13 @@
 use super::chunk::Lane;
 use super::monitor::{Monitor, Step};
 use super::recorder::{Recorder, Shared};
-use crate::Outcome;
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
 /// How long the watching thread rests.

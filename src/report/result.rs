@@ -1,9 +1,10 @@
 //! The result of one history and one model.
 
 use super::{Problem, WarningKind};
-use crate::{History, Model, OpId, SpecKind};
+use crate::{History, Model, OpId};
 use std::fmt;
 use tribunal_checker::certificate::{Certificate, Witness};
+use tribunal_checker::spec::SpecKind;
 use tribunal_report::{CheckResult, CheckStatus, NOTHING};
 
 /// Whether a history satisfies a model.

@@ -2,14 +2,14 @@
 
 use super::field;
 use super::names::Names;
-use crate::{Function, SpecKind};
+use crate::Function;
 use serde::{Deserialize, Serialize};
 use std::any::type_name;
 use std::collections::VecDeque;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec, SpecKind};
 
 /// The containers differ in their names, in where a value goes, and in how values are named. Each takes from the front.
 macro_rules! container {

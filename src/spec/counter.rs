@@ -1,8 +1,8 @@
 //! A counter that starts at 0.
 
-use crate::{Datum, Function, SpecKind};
+use crate::{Datum, Function};
 use serde::{Deserialize, Serialize};
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec, SpecKind};
 
 /// A counter that starts at 0. Each operation returns the sum after it, or `None` if it does not report that.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

@@ -1,8 +1,8 @@
 //! A lock that starts free.
 
-use crate::{Datum, Function, SpecKind};
+use crate::{Datum, Function};
 use serde::{Deserialize, Serialize};
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec, SpecKind};
 
 /// A lock with an owner. It is not reentrant, and each operation returns whether it succeeded.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]

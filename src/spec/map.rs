@@ -2,13 +2,13 @@
 
 use super::names::Names;
 use super::{field, part};
-use crate::{Datum, Function, SpecKind};
+use crate::{Datum, Function};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec, SpecKind};
 
 /// A map whose operations return what the key held before, as those of [`BTreeMap`] do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

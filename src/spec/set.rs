@@ -2,13 +2,13 @@
 
 use super::names::Names;
 use super::{field, part};
-use crate::{Function, SpecKind};
+use crate::Function;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
-use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec};
+use tribunal_checker::spec::{BuiltInCall, BuiltInCalls, BuiltInType, SequentialSpec, SpecKind};
 
 /// A set whose operations return what those of [`BTreeSet`] do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

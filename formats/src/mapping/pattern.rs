@@ -18,7 +18,7 @@ struct Compiled {
 impl Pattern {
     /// # Errors
     /// What is wrong with the expression, in one line.
-    pub(super) fn new(text: &str) -> Result<Self, String> {
+    pub(crate) fn new(text: &str) -> Result<Self, String> {
         let regex = Regex::new(text).map_err(|error| {
             // The lines before the last one draw the expression.
             let message = error.to_string();

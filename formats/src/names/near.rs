@@ -13,7 +13,7 @@ pub(crate) fn nearly<'a>(member: Member, mut names: impl Iterator<Item = &'a str
         Member::called(&name).is_none() && member.names().iter().any(is_near)
     };
     let found = names.find(near)?;
-    Some(format!("is it \"{}\"? Then call it \"{}\"", crate::error::shorten(found), member.name()))
+    Some(format!("is it \"{}\"? Then call it \"{}\"", crate::quote::shorten(found), member.name()))
 }
 
 #[cfg(test)]

@@ -42,7 +42,7 @@ pub(super) fn confirm(options: &ReadOptions) -> Result<(), FormatError> {
         return Ok(());
     }
     let mut mapping = options.mapping.clone();
-    mapping.unconfirmed.retain(|(name, _)| !logs::is_word(name));
+    mapping.unconfirmed.retain(|one| !logs::is_word(&one.name));
     options.confirm(&mapping)
 }
 

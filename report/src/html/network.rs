@@ -178,13 +178,13 @@ fn latencies(test: &Test) -> Html {
     let top = (DECADES.len() - 1) as f64;
     let y = |decade: f64| 10.0 + HEIGHT * (1.0 - decade.clamp(0.0, top) / top);
 
-    let dots = |result: &str| -> String {
+    let dots = |outcome: &str| -> String {
         let snap = |at: f64| ((at / DOT).round() * DOT) as i64;
         let spot = |&(start, end, _): &(i64, i64, &str)| {
             (snap(x(start)), snap(y(((end - start).max(1) as f64 / 1e4).log10())))
         };
         let spots: BTreeSet<(i64, i64)> =
-            test.operations.iter().filter(|operation| operation.2 == result).map(spot).collect();
+            test.operations.iter().filter(|operation| operation.2 == outcome).map(spot).collect();
         spots.iter().map(|(x, y)| format!("M{x} {y}h0")).collect()
     };
 
@@ -204,8 +204,8 @@ fn latencies(test: &Test) -> Html {
             @for time in (0..=5).map(|part| test.end / 5 * part) {
                 text x=(x(time).round()) y=(HEIGHT + 28.0) text-anchor="middle" { (format!("{:.1} s", time as f64 / 1e9)) }
             }
-            @for result in ["ok", "fail", "info"] {
-                path data-result=(result) d=(dots(result)) stroke={ "var(--" (result) ")" } stroke-width=(DOT) stroke-linecap="round" {}
+            @for outcome in ["ok", "fail", "info"] {
+                path data-outcome=(outcome) d=(dots(outcome)) stroke={ "var(--" (outcome) ")" } stroke-width=(DOT) stroke-linecap="round" {}
             }
         }
     }

@@ -34,6 +34,7 @@ pub fn replay(
 
     let mut replays = Replays {
         database,
+        file,
         checker,
         serial: SerialRuns::new(database, checker),
         report: ScenarioReport { lanes: 1, ..ScenarioReport::default() },
@@ -52,6 +53,8 @@ pub fn replay(
 
 struct Replays<'a> {
     database: &'a Database,
+    /// The name of the script.
+    file: &'a str,
     checker: &'a dyn Checker,
     serial: SerialRuns<'a>,
     report: ScenarioReport,
@@ -86,7 +89,7 @@ impl Replays<'_> {
             };
             if let Some((line, error)) = attempt.errors().find(|(line, error)| script.is_mistake(line, error))
             {
-                return Err(line.error(stage.file, &one_line(&error.to_string())));
+                return Err(line.error(self.file, &one_line(&error.to_string())));
             }
 
             let mut failure = None;
@@ -106,8 +109,9 @@ impl Replays<'_> {
     }
 
     fn check(&mut self, number: u64, attempt: &Attempt, rerun: Rerun<'_>) -> Result<(), String> {
-        let Self { database, checker, serial, report } = self;
-        let mut history = attempt.history(database).map_err(|error| error.to_string())?;
+        let Self { database, file, checker, serial, report } = self;
+        let mut history =
+            attempt.history(database).map_err(|error| format!("{file}:{}: {}", error.line, error.message))?;
         let transcript = attempt.transcript(database);
         report.count(attempt, Some(&history));
 

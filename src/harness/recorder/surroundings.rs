@@ -1,11 +1,11 @@
 //! What a recorder keeps beside its calls, and how that becomes their context.
 
-use crate::Outcome;
 use crate::harness::chunk::Copied;
 use crate::harness::clock::Stamp;
 use crate::harness::context::{Annotation, Context, Names};
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::CallCrash;
+use tribunal_checker::history::Outcome;
 
 #[derive(Default)]
 pub(super) struct Surroundings {

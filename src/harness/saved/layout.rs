@@ -5,10 +5,10 @@
 //! gives them.
 
 use crate::harness::line::Json;
-use crate::{Outcome, SpecKind};
 use serde_json::{Map, Value, json};
 use tribunal_checker::engine::Call;
-use tribunal_checker::spec::BuiltInType;
+use tribunal_checker::history::Outcome;
+use tribunal_checker::spec::{BuiltInType, SpecKind};
 
 /// The field of a header that says so.
 pub(in crate::harness) const TYPED: &str = "typed";

@@ -2,11 +2,11 @@
 
 use super::reader::{self, Typed};
 use super::{Savable, SavedError};
-use crate::Outcome;
 use crate::harness::{Calls, SavedSpec};
 use thiserror::Error;
 use tribunal_base::sort::sorted;
 use tribunal_checker::engine::Call;
+use tribunal_checker::history::Outcome;
 
 /// What a file does not keep. It displays as a clause.
 #[derive(Debug, Error)]

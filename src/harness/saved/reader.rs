@@ -1,7 +1,6 @@
 //! Reads a file of calls. Only [`Typed`] is compiled for each spec.
 
 use super::{Layout, SavedError};
-use crate::Outcome;
 use crate::harness::context::{Annotation, Context, Detail, Names};
 use crate::harness::{Saved, line};
 use serde_json::{Map, Value};
@@ -11,7 +10,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use tribunal_base::sort::Sort;
 use tribunal_checker::engine::{Call, CallCrash};
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 
 /// The number of the first process that has a name. Those of a recorder count from 0.
 const NAMED: u64 = 1 << 62;

@@ -1,10 +1,10 @@
 use super::*;
+use crate::Recorder;
 use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use crate::{Outcome, Recorder};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use tempfile::TempPath;
-use tribunal_checker::history::OperationLevel;
+use tribunal_checker::history::{OperationLevel, Outcome};
 use tribunal_checker::spec::SequentialSpec;
 
 type Store = Registers<String, u64>;

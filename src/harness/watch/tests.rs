@@ -1,7 +1,8 @@
 use super::super::monitor::{Monitor, Step};
 use super::*;
+use crate::Model;
+use crate::harness::Calls;
 use crate::spec::{Plain, Registers, RegistersOp, RegistersRet};
-use crate::{Calls, Model};
 use tribunal_checker::engine::{Call, check_calls};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::verdict::Decision;

@@ -5,12 +5,13 @@
 //! names a function and a key of the log, and for a match that takes only a part of a key or a value.
 
 use super::Body;
-use crate::error::{ErrorKind, FormatError, found, one_line};
+use crate::error::{ErrorKind, FormatError, found};
 use crate::json::{Cell, Token};
 use crate::language::count;
 use crate::language::error_texts::is_separator;
 use crate::mapping::{Fit, Pattern};
 use crate::names::{Member, Verb};
+use crate::quote::one_line;
 use crate::recording::Source;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeSet;

@@ -16,7 +16,7 @@ pub(super) struct Stage<'a> {
     database: &'a Database,
     catalog: &'a Catalog,
     /// The name of the script.
-    pub(super) file: &'a str,
+    file: &'a str,
     player: Player,
     tables: Tables<'a>,
     /// The sessions that the last run may have changed.

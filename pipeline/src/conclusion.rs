@@ -3,10 +3,9 @@
 //! The lines are annotations, which every reader of the format accepts and `convert` keeps. A run that is
 //! killed can add nothing, so the history of a workload promises a [last line](END) in its header.
 
-use crate::killed::was_killed;
 use serde::Deserialize;
 use serde_json::json;
-use tribunal_checker::history::{EventKind, History};
+use tribunal_checker::history::{Datum, EventKind, History, MARKS_END};
 use tribunal_report::{Problem, ProblemKind};
 
 /// The line by which a run says that it has come to its conclusion.
@@ -35,7 +34,7 @@ pub fn problem(annotation: &str) -> Option<Problem> {
 }
 
 /// Whether an annotation is the [`END`].
-pub fn is_end(annotation: &str) -> bool {
+fn is_end(annotation: &str) -> bool {
     serde_json::from_str::<serde_json::Value>(annotation).is_ok_and(|line| line["end_of_run"] == true)
 }
 
@@ -53,9 +52,44 @@ pub fn read(history: &History) -> Vec<Problem> {
     problems
 }
 
-pub(crate) fn annotations(history: &History) -> impl Iterator<Item = &str> {
+fn annotations(history: &History) -> impl Iterator<Item = &str> {
     history.events().iter().filter_map(|event| match &event.kind {
         EventKind::Annotation(annotation) => Some(&**annotation),
         _ => None,
     })
+}
+
+/// A field of the header's `run`.
+pub(crate) fn setting<'h>(history: &'h History, name: &str) -> Option<&'h Datum> {
+    let Datum::Map(run) = history.run_header()? else { return None };
+    run.iter().find(|field| &*field.0 == name).map(|field| &field.1)
+}
+
+pub(crate) fn number(history: &History, name: &str) -> Option<f64> {
+    match *setting(history, name)? {
+        Datum::Int(number) => Some(number as f64),
+        Datum::Float(number) => Some(number),
+        _ => None,
+    }
+}
+
+/// Whether the history is of a run that stopped without a word about its end.
+pub(crate) fn was_killed(history: &History) -> bool {
+    if !history.is_of_run() || annotations(history).any(|line| problem(line).is_some()) {
+        return false;
+    }
+    if setting(history, MARKS_END).is_some() {
+        return !annotations(history).any(is_end);
+    }
+
+    // Other histories only state a duration, in which each client is due to begin a call once in each round.
+    let number = |name| number(history, name);
+    let Some((duration, last)) = number("duration").zip(history.recorded_times().max()) else { return false };
+    let round = number("clients").zip(number("rate")).map_or(0.0, |(clients, rate)| clients / rate);
+    let longest_pause = 2.0 * round + number("op_timeout").unwrap_or(0.0);
+
+    // Scenarios, and the tests of Maelstrom's nodes, may end after a number of steps.
+    let lasts_its_duration = setting(history, "workload") != Some(&Datum::text("scenarios"))
+        && setting(history, "latency").is_none();
+    lasts_its_duration && last as f64 / 1e9 + longest_pause < duration
 }

@@ -1,11 +1,11 @@
 //! Reads a mapping from TOML. Every error has the position of the entry that is wrong.
 
-use super::{
-    DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule, TXN, Test,
-    is_built_in, is_function,
-};
 use crate::error::{ErrorKind, FormatError, shorten};
 use crate::json;
+use crate::mapping::{
+    DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule, TXN, Test,
+    Unconfirmed, is_built_in, is_function,
+};
 use crate::names::Member;
 use std::collections::BTreeSet;
 use toml::Spanned;
@@ -22,7 +22,33 @@ const ROLES: [&str; 6] = [DURATION, TXN, REQUEST, ERROR, "expected_version", "ne
 const KEYS: &str = "fields, functions, ignore, rules, each, columns, pattern, spec, guards, keyed, zeros, absent, truncated, overlap, abandoned, units, quoted_numbers, write_version or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
-pub(super) fn mapping(text: &str, file: &str) -> Result<Mapping, FormatError> {
+impl Mapping {
+    /// Reads a mapping: a TOML document with a `[read]` table, or the entries of that table by themselves. `file` appears in errors.
+    ///
+    /// # Errors
+    /// If the text is not TOML, or not a mapping. The error has the line and the column.
+    pub fn from_toml(text: &str, file: &str) -> Result<Self, FormatError> {
+        parse(text, file)
+    }
+
+    /// Makes sure that the names which no built-in data type has are known in another way.
+    pub(crate) fn confirm(&self, is_known: impl Fn(&str) -> bool) -> Result<(), FormatError> {
+        let Some(unknown) = self.unconfirmed.iter().find(|one| !is_known(&one.name)) else { return Ok(()) };
+        let Unconfirmed { file, found, expected, remedies, .. } = unknown.clone();
+        let error = FormatError::new(&file, 0, 0, "", expected).kind(ErrorKind::Mapping).remedied(remedies);
+        Err(FormatError { found, ..error })
+    }
+}
+
+/// A report puts the name of the history before the position of an error, so that of the mapping goes into its text.
+fn unconfirmed(name: &str, error: FormatError) -> Unconfirmed {
+    let remedies = error.remedies();
+    let FormatError { file, line, column, found, expected, .. } = error;
+    let found = format!("{found} in the mapping at {file}:{line}:{column}");
+    Unconfirmed { name: name.into(), file, found, expected, remedies }
+}
+
+fn parse(text: &str, file: &str) -> Result<Mapping, FormatError> {
     let mut parser = Parser { text, file, mapping: Mapping::default() };
     let document = DeTable::parse(text).map_err(|error| {
         let at = error.span().map_or(0, |span| span.start);
@@ -133,7 +159,7 @@ impl Parser<'_> {
         let name = self.string(item)?;
         if SpecKind::from_name(name).is_none() {
             let error = self.wrong(item, "a data type that `tribunal specs` lists");
-            self.mapping.unconfirmed.push((name.into(), error));
+            self.mapping.unconfirmed.push(unconfirmed(name, error));
         }
         Ok(name.into())
     }
@@ -158,7 +184,7 @@ impl Parser<'_> {
                 format!("a standard field ({}), or an argument of the data type", names.join(", "));
             let error = self.error(at, &format!("`{}`", shorten(role)), &expected);
             let error = error.help("the standard name comes first: process = \"client\"");
-            self.mapping.unconfirmed.push((role.into(), error));
+            self.mapping.unconfirmed.push(unconfirmed(role, error));
         }
 
         let paths = self.paths(item)?;
@@ -173,7 +199,7 @@ impl Parser<'_> {
         if !is_function(name) {
             let error = self.wrong(item, "a function of a data type; see `tribunal specs`");
             let error = error.help("the recorded name comes first: LPUSH = \"enqueue\"");
-            self.mapping.unconfirmed.push((name.into(), error));
+            self.mapping.unconfirmed.push(unconfirmed(name, error));
         }
         Ok(name.into())
     }
@@ -241,7 +267,7 @@ impl Parser<'_> {
         }
         if then.fields.iter().any(|place| *place.role == *REQUEST) {
             let error = self.error(at, "`request` in a rule", "it in the `fields` of all records");
-            self.mapping.unconfirmed.push((REQUEST.into(), error));
+            self.mapping.unconfirmed.push(unconfirmed(REQUEST, error));
         }
         Ok(Rule { when, then })
     }
