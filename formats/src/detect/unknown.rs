@@ -86,11 +86,6 @@ const KNOWN: &[(Test, &str, &str)] = &[
         "unpack it, or pack it with gzip or zstd",
     ),
     (
-        |head| head.starts_with(b"\xff\xfe\0\0") || head.starts_with(b"\0\0\xfe\xff"),
-        "a text in UTF-32",
-        "save it as UTF-8",
-    ),
-    (
         |head| head.starts_with(b"REDIS00"),
         "a snapshot of Redis",
         "record an append-only file that was never rewritten, or set aof-use-rdb-preamble to no",
@@ -104,8 +99,25 @@ const KNOWN: &[(Test, &str, &str)] = &[
     (|head| head.get(257..262) == Some(b"ustar"), "a tar archive", "unpack it"),
 ];
 
+/// Whether it begins with printable characters that have zeros between them.
+fn is_wide_text(head: &[u8]) -> bool {
+    let Some(head) = head.strip_prefix(b"\0\0\xfe\xff").unwrap_or(head).first_chunk::<16>() else {
+        return false;
+    };
+    let is_printable = |byte: &u8| byte.is_ascii_graphic() || byte.is_ascii_whitespace();
+    let has_one_character =
+        |pair: &[u8]| pair.contains(&0) && pair.iter().all(|byte| *byte == 0 || is_printable(byte));
+    head.chunks(2).all(has_one_character) && head.chunks(4).all(|unit| unit.iter().any(is_printable))
+}
+
 /// The error for an input that begins with these bytes and fits no format. `extension` is the extension of its name.
 pub(super) fn error(name: &str, extension: &str, head: &[u8]) -> FormatError {
+    // This has another kind, because a folder's files of no known format may be skipped.
+    if is_wide_text(head) {
+        let expected = "UTF-8, or UTF-16 with a byte order mark";
+        let error = FormatError::new(name, 1, 0, "text in UTF-32, or in UTF-16 without a mark", expected);
+        return error.kind(ErrorKind::Encoding).help("save it as UTF-8");
+    }
     if let Some(error) = wrapped(name, head).filter(|_| !is_packed(head)) {
         return error;
     }

@@ -1,6 +1,6 @@
 //! Every text file opens in each encoding that a history may have.
 
-use crate::support::{VIOLATED, folder, run_in, timeless};
+use crate::support::{CONSISTENT, VIOLATED, folder, run_in, said, timeless};
 
 /// A machine that gives out the tickets 0, 1, 2, …
 const SPEC: &str =
@@ -55,5 +55,22 @@ fn a_file_means_the_same_in_each_encoding_and_malformed_text_is_refused() {
 
         let (code, _, error) = ending(&[b"\n\xe9", text.as_bytes()].concat());
         assert!(code == 2 && error.contains(file) && error.contains("line 2 is not valid UTF-8"), "{error}");
+    }
+}
+
+#[test]
+fn wide_text_that_cannot_be_decoded_is_an_error_also_in_a_folder() {
+    let table = "process,f,key,value\n0,write,x,1\n0,read,x,2\n";
+    let marked = format!("\u{feff}{table}");
+    let utf16 = |bytes: fn(u16) -> [u8; 2]| Vec::from_iter(table.encode_utf16().flat_map(bytes));
+    let utf32 = |bytes: fn(u32) -> [u8; 4]| Vec::from_iter(marked.chars().map(u32::from).flat_map(bytes));
+
+    for bytes in
+        [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes), utf32(u32::to_le_bytes), utf32(u32::to_be_bytes)]
+    {
+        let runs = folder(&[("a.jsonl", CONSISTENT)]);
+        std::fs::write(runs.path().join("b.csv"), bytes).unwrap();
+        let ran = run_in(runs.path(), &["check", "."]);
+        assert!(ran.code == 2 && said(&ran).contains("save it as UTF-8"), "{}", said(&ran));
     }
 }
