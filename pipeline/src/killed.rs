@@ -46,30 +46,39 @@ pub(crate) fn without_false_violation(
     }
 
     let until = complete_until(history);
-    let has_late_result = |&op: &OpId| history.outcome(op) != Outcome::Info && history.end(op) > until;
     let named = refutation.named();
-    if !named.is_empty() && !named.iter().any(has_late_result) {
+    if !named.is_empty() && !named.iter().any(|&op| has_late_result(history, op, until)) {
         return found;
     }
 
+    let verdict = early_decision(history, until, check).unwrap_or_else(|| {
+        let progress = "its missing calls may explain the violation at its end".into();
+        Decision::Unknown(Unknown { reason: Stop::Killed, progress })
+    });
+    Judgement::new(found.model, found.spec, verdict, found.method)
+}
+
+fn has_late_result(history: &History, op: OpId, until: i64) -> bool {
+    history.outcome(op) != Outcome::Info && history.end(op) > until
+}
+
+/// The decision on the history as it was at a time, unless that part is consistent or cannot be checked.
+fn early_decision(
+    history: &History,
+    until: i64,
+    check: &dyn Fn(&History) -> Result<Judgement, CheckError>,
+) -> Option<Decision> {
     // The calls that stand for those of a store or a log cannot be checked by themselves.
-    if !history.is_picture() {
-        let begun = Vec::from_iter(history.ops().filter(|&op| history.start(op) <= until));
-        let is_open = |op: &OpId| has_late_result(op) && history.outcome(*op) == Outcome::Ok;
-        let open = Vec::from_iter(begun.iter().copied().filter(is_open));
-        match check(&history.subset(&begun, &open)).map(|part| part.verdict) {
-            Ok(Decision::Violated(early)) => {
-                let verdict = Decision::Violated(early.renamed(&|op| begun[op.index()]));
-                return Judgement::new(found.model, found.spec, verdict, found.method);
-            }
-            Ok(Decision::Unknown(unknown)) => {
-                return Judgement::new(found.model, found.spec, Decision::Unknown(unknown), found.method);
-            }
-            Ok(Decision::Consistent(_)) | Err(_) => {}
-        }
+    if history.is_picture() {
+        return None;
     }
 
-    let progress = "its missing calls may explain the violation at its end";
-    let unknown = Unknown { reason: Stop::Killed, progress: progress.into() };
-    Judgement::new(found.model, found.spec, Decision::Unknown(unknown), found.method)
+    let begun = Vec::from_iter(history.ops().filter(|&op| history.start(op) <= until));
+    let is_open = |&op: &OpId| has_late_result(history, op, until) && history.outcome(op) == Outcome::Ok;
+    let open = Vec::from_iter(begun.iter().copied().filter(is_open));
+    match check(&history.subset(&begun, &open)).ok()?.verdict {
+        Decision::Violated(early) => Some(Decision::Violated(early.renamed(&|op| begun[op.index()]))),
+        unknown @ Decision::Unknown(_) => Some(unknown),
+        Decision::Consistent(_) => None,
+    }
 }
