@@ -28,6 +28,7 @@ pub mod stream;
 #[cfg(test)]
 pub(crate) mod tests;
 mod total_order;
+mod versioned_registers;
 mod violates;
 mod weaken;
 mod work;
@@ -40,6 +41,7 @@ pub use crate::problem::calls::{
 };
 pub use crate::problem::contains::Lattice;
 pub use crate::problem::crashes::{Crashed, crashed};
+pub use crate::problem::versions::VersionIndex;
 pub use crate::problem::{
     held_locks::HeldLocks,
     holds::{HoldEnd, Holds},
@@ -49,7 +51,8 @@ pub use check::{applies, check};
 pub use dispatch::Request;
 pub use judgement::{CheckError, Judgement, Missing, Options};
 pub use labelling::Labelling;
-pub use procedures::{COLUMNS, PROCEDURES, Procedure, RETIRED, procedure_named};
+pub use procedures::{COLUMNS, PROCEDURES, Procedure, RETIRED, VERSION_REPLAY, procedure_named};
 pub use profile::{Entry, Profile, ProfileBudget, ProfileVerdict, is_aside, profile};
+pub(crate) use versioned_registers::smallest as smallest_with_versions;
 pub use violates::violates;
 pub(crate) use violates::{violates_at_length, violates_briefly, violates_for};

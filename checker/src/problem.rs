@@ -42,6 +42,7 @@ pub(crate) mod parts;
 pub(crate) mod plan;
 pub(crate) mod prefixes;
 pub(crate) mod reads_from;
+pub(crate) mod refusals;
 pub(crate) mod replicated;
 mod total_order;
 pub(crate) mod transitions;

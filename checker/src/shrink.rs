@@ -6,6 +6,7 @@ mod budget;
 mod one_key;
 mod replicated;
 mod transactions;
+mod versioned;
 
 use crate::engine::{Judgement, Options, Request, check};
 use crate::evidence::{OneStep, Refutation};
@@ -175,6 +176,9 @@ fn shrunk(
             judgement: None,
             minimal,
         };
+    }
+    if let Some(shrunk) = versioned::shrink(history, model, spec, refutation, kept, options) {
+        return shrunk;
     }
     if history.is_picture() || matches!(refutation, Refutation::Promise { .. }) {
         // The refutation already names the contradicting answers. There is nothing to leave out, and a part would have other

@@ -12,6 +12,7 @@ mod orders;
 mod path;
 mod proof;
 pub(crate) mod reasons;
+pub(crate) mod recorded;
 pub(crate) mod replicated;
 pub(crate) mod reported;
 pub(crate) mod row;
@@ -121,13 +122,14 @@ pub(crate) fn violation(
     };
 
     let count = used_up::rule(own.history, refutation);
-    let is_counted = count.is_some();
+    let is_whole_proof = count.is_some() || recorded::rule(refutation).is_some();
     let wrong = match (refutation, count) {
         (Refutation::Transactions(refuted), _) => transactions::first(own, refuted, claims),
         (_, Some(rule)) => count::add(own, rule, claims),
+        _ if let Some(rule) = recorded::rule(refutation) => recorded::add(rule, claims),
         _ => objects::find(own, refutation, smallest, claims),
     };
-    if !is_counted && !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {
+    if !is_whole_proof && !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {
         counterexample::complete(own, smallest.part.as_ref(), claims);
     }
 

@@ -1,5 +1,6 @@
 //! The step between the verdict and the report: finds the smallest part of a violated history, with bounded effort.
 
+use crate::find::recorded;
 use crate::subject::Subject;
 use crate::used_up;
 use tribunal_checker::certificate::{OneStep, Refutation};
@@ -98,7 +99,8 @@ pub fn smallest(
     ) {
         return Smallest { numbered: Numbered::of(history, limits), ..nothing };
     }
-    if replicated::applies(model, spec) || used_up::rule(history, refutation).is_some() {
+    let has_rule = used_up::rule(history, refutation).or_else(|| recorded::rule(refutation)).is_some();
+    if replicated::applies(model, spec) || has_rule {
         return nothing;
     }
     let limits = with_bounded_tables(history, limits);

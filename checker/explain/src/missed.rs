@@ -2,7 +2,7 @@
 
 use crate::explanation::in_time;
 use crate::subject::SHOWN;
-use tribunal_checker::certificate::rules::{FROM_READ, OVERWRITTEN, READS_INITIAL};
+use tribunal_checker::certificate::rules::{FROM_READ, OVERWRITTEN, READS_INITIAL, READS_OLDER};
 use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{History, OpId, Outcome};
 use tribunal_claims::{At, Dependency, Evidence};
@@ -19,7 +19,7 @@ impl Missed {
     pub(crate) fn of(edge: &Edge) -> Option<Self> {
         let (read, write) = match &edge.why {
             Why::Derived { rule: OVERWRITTEN, because } => (*because.last()?, edge.from),
-            Why::Derived { rule: FROM_READ | READS_INITIAL, .. } => (edge.from, edge.to),
+            Why::Derived { rule: FROM_READ | READS_INITIAL | READS_OLDER, .. } => (edge.from, edge.to),
             _ => return None,
         };
         Some(Self { read, write })

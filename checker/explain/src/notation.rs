@@ -200,8 +200,23 @@ pub(crate) fn is_delete(history: &History, op: OpId) -> bool {
     history.function(op) == Function::Write && history.micro(op).value == Value::NULL
 }
 
+/// The version of an access to a register.
+fn version(history: &History, op: OpId) -> Option<i64> {
+    let is_access = matches!(history.function(op), Function::Read | Function::Write | Function::Cas);
+    history.recorded_version(op).filter(|_| is_access)
+}
+
+/// ` at version 7`, or nothing.
+pub(crate) fn at_version(history: &History, op: OpId) -> String {
+    version(history, op).map_or_else(String::new, |version| format!(" at version {version}"))
+}
+
 /// An operation in words: `P0's write of 1 to x`, or `P0's eventual read of 1 from x` if its level is weaker than linearizable.
 pub fn words(history: &History, op: OpId) -> String {
+    words_without_version(history, op) + &at_version(history, op)
+}
+
+fn words_without_version(history: &History, op: OpId) -> String {
     let whose = match history.level(op) {
         OperationLevel::Linearizable => format!("{}'s", who(history, op)),
         level => format!("{}'s {level}", who(history, op)),

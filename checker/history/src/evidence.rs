@@ -309,6 +309,10 @@ pub enum OneStep {
     /// A register changed to the value that it found more often than the value was stored. Names the
     /// operations that show the changes, in their order, and then all stores that may have made one.
     UsedUp,
+    /// No write can have the value and the version that it read. Names the write that it should have found, if there is one.
+    WrongVersion,
+    /// A cas was refused, but could only have seen the value that it expected. Names the latest writes that it had to see.
+    Refused,
 }
 
 impl OneStep {
@@ -328,6 +332,8 @@ impl OneStep {
         Self::Torn,
         Self::Impossible,
         Self::UsedUp,
+        Self::WrongVersion,
+        Self::Refused,
     ];
 
     /// The `kind` in the certificate.
@@ -348,6 +354,8 @@ impl OneStep {
             Self::Torn => "torn",
             Self::Impossible => "impossible",
             Self::UsedUp => "used-up",
+            Self::WrongVersion => "wrong-version",
+            Self::Refused => "refused",
         }
     }
 

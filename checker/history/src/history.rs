@@ -97,6 +97,12 @@ impl History {
         self.keys.get(key.index())
     }
 
+    /// A lock's name.
+    #[must_use]
+    pub fn lock_name(&self, lock: LockId) -> Value {
+        self.locks.get(lock.index())
+    }
+
     /// The values that do not fit their handles.
     #[must_use]
     pub fn values(&self) -> &Values {
@@ -140,12 +146,6 @@ impl History {
     #[must_use]
     pub fn replica_count(&self) -> usize {
         self.replicas.len()
-    }
-
-    /// A lock's name.
-    #[must_use]
-    pub fn lock_name(&self, lock: LockId) -> Value {
-        self.locks.get(lock.index())
     }
 
     /// A replica's name.

@@ -7,7 +7,9 @@ mod lattice;
 mod list;
 mod parse;
 mod protocols;
+pub mod refusals;
 pub mod unfit;
+pub mod versions;
 
 pub use guarantees::Guarantees;
 pub use lattice::{Condition, IMPLICATIONS, Implication, implied};

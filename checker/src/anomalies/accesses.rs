@@ -2,7 +2,9 @@
 
 use crate::history::{Function, History, OpId, Outcome, ProcessId};
 use crate::limits::ask_at;
+use crate::model::Model;
 use crate::problem::reads_from::{NONE, UNKNOWN, sources_of_operations};
+use crate::problem::versions::VersionIndex;
 use tribunal_base::sort::Sort;
 use tribunal_base::threads::order_of;
 use tribunal_history::anomalies::{Anomalies, Uncounted};
@@ -46,7 +48,9 @@ pub(super) struct Accesses<'a> {
 impl<'a> Accesses<'a> {
     /// Also notes in `anomalies` how many reads there are, and why some do not count.
     pub(super) fn of(history: &'a History, anomalies: &mut Anomalies) -> Self {
-        let mut sources = sources_of_operations(history);
+        let index =
+            if history.has_any_version() { Some(VersionIndex::new(history, Model::Causal)) } else { None };
+        let mut sources = sources_of_operations(history, index.as_ref());
         let mut roles = vec![Role::Ignored; history.len()];
         let (mut reads, mut writes, mut cas) = (Vec::new(), Vec::new(), Vec::new());
 

@@ -18,7 +18,8 @@ pub(super) mod vector_clocks;
 
 use super::reads_from::Row::{Guess, Known, Turns};
 use super::reads_from::rows::{
-    self, ALL_KEYS, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, THREADS, UNCHECKED, WHOLE,
+    self, ALL_KEYS, CHECKABLE, HARD, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, THREADS, UNCHECKED, VERSIONED,
+    WHOLE,
 };
 use super::reads_from::{Premise, Question, Table};
 use super::scope::{Scope, fits};
@@ -36,6 +37,7 @@ pub(super) const TABLE: Table = Table {
         // It gives up once it has cost as much as the vector clocks would.
         Known("arbitration",     &[PASTS, MANY_COUNTERS],                    arbitration::decide),
         Known("vector-clocks",   &[PASTS],                                   vector_clocks::decide),
+        Guess("latest-version",  &[VERSIONED, REPEATED],                     rows::latest_version),
         Guess("known-reads",     &[LARGE, UNCHECKED],                        rows::known_reads),
         Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD, CHECKABLE],     rows::assume_briefly),

@@ -20,7 +20,7 @@ pub(super) mod session;
 use super::causal::{self, MANY_COUNTERS, arbitration, vector_clocks};
 use super::finding::Finding;
 use super::reads_from::Row::{ByKey, Guess, Known, Turns};
-use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, WHOLE};
+use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, VERSIONED, WHOLE};
 use super::reads_from::{Found, Premise, Question, Table, scanned};
 use super::scope::Scope;
 use crate::model::{Guarantees, Model};
@@ -36,6 +36,7 @@ pub(super) const TABLE: Table = Table {
         Known("vector-clocks",   &[ALL_FOUR],                                vector_clocks::decide),
         Known("all-guarantees",  &[FEWER],                                   by_all_four),
         Known("monotonic-graph", &[FEWER, MONOTONIC],                        by_monotonic),
+        Guess("latest-version",  &[VERSIONED, REPEATED],                     rows::latest_version),
         Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
         Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),

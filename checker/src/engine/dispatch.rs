@@ -1,13 +1,14 @@
 //! Follows a [`Plan`]. One `match` on the model leads to the table of procedures that decides it.
 
 use super::extensions::{isolation, protocols, versioned};
+use super::finding::Finding;
 use super::judgement::{CheckError, Judgement, Options};
 use super::procedures::COLUMNS;
 use super::reads_from::{self, Table};
 use super::related::{self, buffered, convergence, staleness};
 use super::scope::{Scope, fits, locks_fit};
 use super::total_order::Subject;
-use super::{causal, client_centric, linearizable, release, replicated, sequential};
+use super::{causal, client_centric, linearizable, release, replicated, sequential, versioned_registers};
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;
@@ -15,6 +16,7 @@ use crate::limits::{Meter, Purpose, SavedSearches, Stop};
 use crate::model::{Guarantees, Model, clocks};
 use crate::problem::contains::Lattice;
 use crate::problem::plan::{Family, Plan, Task};
+use crate::problem::refusals;
 use crate::spec::{self, SpecKind};
 use crate::verdict::{Decision, Unknown};
 use std::sync::Arc;
@@ -48,6 +50,30 @@ pub(super) fn route(model: Model, spec: SpecKind) -> Route {
         Model::Eventual => Route::Registers(&related::EVENTUAL),
         _ if model.is_stale_view() => Route::Staleness,
         _ => unreachable!("the plan turns {model} into another model, or gives it to an extension"),
+    }
+}
+
+/// The table of a model whose reads [name their sources](Family::NamedSources).
+pub(super) fn table_with_versions(model: Model) -> &'static Table {
+    match route(model, SpecKind::Register) {
+        Route::Registers(table) if !crate::model::versions::is_cas_atomic(model) => table,
+        _ => &versioned_registers::views::TABLE,
+    }
+}
+
+/// A procedure that decides registers by a table.
+type ByTable = fn(&Table, Scope<'_>, &Meter) -> Result<Finding, Stop>;
+
+/// Checks the refused cas calls, and then everything else.
+pub(super) fn with_refusals(
+    decide: ByTable,
+    table: &Table,
+    scope: Scope<'_>,
+    meter: &Meter,
+) -> Result<Finding, Stop> {
+    match refusals::first_wrong(scope.history, scope.model, meter)? {
+        Some(refutation) => Ok(Finding::broken(refutation).by("values")),
+        None => decide(table, scope, meter),
     }
 }
 
@@ -117,7 +143,7 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
                 sequential::decide(subject, Some(causal::refute_sequential), &sequential::BUDGETS)
                     .map(of_verdict)
             }
-            Route::Registers(table) => solve_registers(table, task, options, saving),
+            Route::Registers(table) => solve_registers(reads_from::decide, table, task, options, saving),
             Route::Replicated => replicated::judge(history, model, spec, options, &meter),
             Route::Convergence => convergence::judge(history, spec, options.settle, &meter),
             Route::Staleness => staleness::judge(history, model, spec, options, &meter),
@@ -130,6 +156,9 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
         Family::Stream(stream) => Ok(versioned::judge_stream(stream, history, model, &meter)),
         Family::Buffered => buffered::decide(subject, &linearizable::BUDGETS).map(of_verdict),
         Family::Versioned => versioned::judge_counted(history, model, spec, &meter).map(of_verdict),
+        Family::NamedSources => {
+            solve_registers(versioned_registers::decide, table_with_versions(model), task, options, &meter)
+        }
         Family::Levels => {
             linearizable::decide(Subject { meter: &meter, ..subject }, &linearizable::BUDGETS).map(of_verdict)
         }
@@ -161,6 +190,7 @@ fn is_implied_by_columns(Subject { history, kind, model, meter }: Subject<'_>) -
 }
 
 fn solve_registers(
+    decide: ByTable,
     table: &Table,
     task: &Task<'_>,
     options: &Options,
@@ -179,7 +209,7 @@ fn solve_registers(
     };
     let (decided, mut notes) = join_for(
         history.len(),
-        || reads_from::decide(table, scope, meter),
+        || with_refusals(decide, table, scope, meter),
         || if model.is_synchronised() { release::notes(history, model) } else { Vec::new() },
     );
 

@@ -30,6 +30,9 @@ const fn scan(name: &'static str, decides: &'static str) -> Procedure {
 /// The procedure whose pass shows that a history is linearizable, whichever model was asked for.
 pub const COLUMNS: &str = "columns";
 
+/// The procedure that shows registers with versions to be linearizable.
+pub const VERSION_REPLAY: &str = "version-replay";
+
 const SOURCES: &str = "known sources of all reads";
 
 /// All procedures, in the order in which a check may reach them.
@@ -145,7 +148,31 @@ pub const PROCEDURES: &[Procedure] = &[
         "sequential and weaker models of registers, by an order that rarely switches threads",
         "a sequential history of a few logs without times, one after the other",
     ),
-    procedure("version-order", "sequential consistency, in the order of the versions", "versions, and times"),
+    procedure(
+        VERSION_REPLAY,
+        "linearizability and all weaker models, by replaying the versions",
+        "registers with versions and times",
+    ),
+    procedure(
+        "version-order",
+        "sequential consistency and all weaker models, in the order of the versions",
+        "versions, and times",
+    ),
+    procedure(
+        "version-graph",
+        "sequential, cache and processor consistency, by the orders that versions force",
+        "registers with versions",
+    ),
+    procedure(
+        "latest-version",
+        "the weaker models, if each cas found the latest version of its value",
+        "registers with versions",
+    ),
+    procedure(
+        "supposed-versions",
+        "the weaker models, by guessing which timeout made which version",
+        "registers with versions",
+    ),
     procedure("linearization", "sequential consistency, of what is linearizable", "times"),
     procedure(
         "weaker-model",

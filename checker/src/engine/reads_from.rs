@@ -7,6 +7,7 @@ pub(crate) mod assume;
 pub(crate) mod by_key;
 mod easier;
 pub(crate) mod known_reads;
+mod latest_version;
 pub(crate) mod rows;
 pub(crate) mod saturation;
 mod stronger;
@@ -29,8 +30,16 @@ pub(crate) use table::{Found, Premise, Question, Row, Table};
 /// # Errors
 /// The limit that was reached.
 pub(crate) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
+    with_core(table, scope, find(table, scope, meter)?, meter)
+}
+
+/// The same, but a violation may only name the operations from which it follows.
+///
+/// # Errors
+/// The limit that was reached.
+pub(crate) fn find(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<Finding, Stop> {
     if let Some(finding) = (table.scan)(scope) {
-        return with_core(table, scope, finding, meter);
+        return Ok(finding);
     }
 
     let registers = &scope.registers(meter)?;
@@ -38,7 +47,7 @@ pub(crate) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<F
         Some(&read) => Finding::one_step(OneStep::ThinAir, registers.op(read), Vec::new()).by("values"),
         None => Question { table, scope, registers, meter }.decide(table.rows)?,
     };
-    let mut finding = with_core(table, scope, certain(scope, registers, finding), meter)?;
+    let mut finding = certain(scope, registers, finding);
 
     if let Ok(Witness::Synchronised { sync_order, .. }) = &finding.evidence
         && scope.evidence
@@ -47,8 +56,10 @@ pub(crate) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<F
         finding.labelling = (table.label)(scope, registers, sync_order, meter)?;
     }
 
-    finding.vacuous |= is_vacuous_without_cas(scope.model) && registers.cas == 0 && finding.evidence.is_ok();
-    finding.notes.extend(registers.notes());
+    finding.vacuous |= is_vacuous_without_cas(scope.model)
+        && registers.cas + registers.set_aside == 0
+        && registers.versions.is_empty()
+        && finding.evidence.is_ok();
     Ok(finding)
 }
 
@@ -102,7 +113,8 @@ pub(crate) fn with_core(
     meter: &Meter,
 ) -> Result<Finding, Stop> {
     let Err(Refutation::Core { operations, .. }) = &finding.evidence else { return Ok(finding) };
-    if !finding.suspected || !scope.evidence {
+    // Values alone would close a part of a history with versions far too widely. Its caller makes the core.
+    if !finding.suspected || !scope.evidence || scope.history.are_versions_supposed() {
         return Ok(finding);
     }
     let kept: Vec<OpId> = scope.history.ops().filter(|&op| scope.keeps(op)).collect();

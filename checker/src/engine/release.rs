@@ -15,7 +15,7 @@ mod sync_order;
 
 use super::reads_from::Row::{Guess, Known, Turns};
 use super::reads_from::Table;
-use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, WHOLE};
+use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, VERSIONED, WHOLE};
 
 pub(super) use lock_notes::notes;
 
@@ -25,6 +25,7 @@ pub(super) const TABLE: Table = Table {
         Guess("stronger-model",  &[LONG, REPEATED, WHOLE, MAY_HOLD],         rows::stronger),
         // It passes if no order that it tries explains the reads, although none is ruled out.
         Known("sync-order",      &[],                                        sync_order::decide),
+        Guess("latest-version",  &[VERSIONED, REPEATED],                     rows::latest_version),
         // To order the locks for only some reads can take as long as any search.
         Turns("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
         Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),

@@ -1,7 +1,7 @@
 //! Whether a history is violated, without evidence: what a shrinker asks again and again.
 
 use super::check::check;
-use super::dispatch::{Request, Route, route};
+use super::dispatch::{Request, Route, route, with_refusals};
 use super::judgement::Options;
 use super::reads_from;
 use super::related::{buffered, staleness};
@@ -70,7 +70,9 @@ pub(crate) fn violates_briefly(
             Route::Staleness if spec == SpecKind::Register => (staleness::violates(history, model, meter), 0),
             Route::Registers(table) if spec == SpecKind::Register => {
                 let scope = Scope { settle: options.settle, ..Scope::new(history, model) };
-                let holds = reads_from::verdict(table, scope, meter);
+                let found =
+                    with_refusals(reads_from::decide, table, Scope { evidence: false, ..scope }, meter);
+                let holds = found.map(|finding| finding.evidence.is_ok());
 
                 // Saturation counts its work too, but the shrinker has paid for that by the operation.
                 let searched = meter.worked().saturating_sub(work::SOLVER_STEP * history.len() as u64);

@@ -63,7 +63,7 @@ impl Case<'_> {
         let tells = match history.function(op) {
             // Even without its result, a last read prevents the read before it from being final.
             Function::Read => history.micro(op).value.is_known() || model == Model::Eventual,
-            Function::Cas => model.is_one_view() || model.is_stale_view() || !self.mismatched(op),
+            Function::Cas => model != Model::Eventual && !model.is_one_writer() || !self.mismatched(op),
             _ => true,
         };
         kept(history, spec, op) && tells

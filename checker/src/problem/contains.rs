@@ -7,27 +7,30 @@
 
 use crate::history::{Function, History, OpId, Outcome};
 use crate::isolation::has_looks;
-use crate::model::{Condition, Model, clocks, implied};
+use crate::model::{Condition, Model, clocks, implied, versions};
 use crate::spec::as_registers;
 
 /// Features of a recording, a bit each.
-const LOGS: u8 = 1;
-const VERSIONS: u8 = 1 << 1;
-const INSTALLED: u8 = 1 << 2;
-const LISTINGS: u8 = 1 << 3;
-const LEVELS: u8 = 1 << 4;
-const ODD_CAS: u8 = 1 << 5;
-const CLOCKS: u8 = 1 << 6;
+const LOGS: u16 = 1;
+const VERSIONS: u16 = 1 << 1;
+const INSTALLED: u16 = 1 << 2;
+const LISTINGS: u16 = 1 << 3;
+const LEVELS: u16 = 1 << 4;
+const ODD_CAS: u16 = 1 << 5;
+const CLOCKS: u16 = 1 << 6;
+/// Versions name the sources of reads, and order the writes of a key.
+const SOURCES: u16 = 1 << 7;
+const WRITE_ORDER: u16 = 1 << 8;
 
 /// How a model treats the features that a history has.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Fingerprint {
     /// Features that are checked instead of the operations' own order.
-    instead: u8,
+    instead: u16,
     /// Features that forbid orders that the model would allow.
-    forbids: u8,
+    forbids: u16,
     /// Features that allow orders that the model would forbid.
-    allows: u8,
+    allows: u16,
 }
 
 /// The implications that hold for a history.
@@ -35,13 +38,15 @@ pub(crate) struct Fingerprint {
 pub struct Lattice {
     conditions: Vec<Condition>,
     /// The features that the history has.
-    features: u8,
+    features: u16,
     /// A crash may take back what was done.
     loses: bool,
     /// Some transactions look at all rows that match a condition.
     looks: bool,
     /// Vector clocks count for these models. Any set of session guarantees is like all of them.
     clocked: Vec<Model>,
+    /// Versions name the sources of reads for these models.
+    versioned: Vec<Model>,
     /// The clocks only order the lanes of clients, and exact times do that too.
     times_order_lanes: bool,
 }
@@ -61,6 +66,7 @@ impl Lattice {
         let features = [
             (LOGS, !history.logs().is_empty()),
             (VERSIONS | INSTALLED, history.has_versions()),
+            (SOURCES | WRITE_ORDER, history.has_any_version()),
             (LISTINGS, history.has(Function::Keys)),
             (LEVELS, history.has_levels()),
             (ODD_CAS, history.has(Function::Cas) && history.ops().any(|op| is_odd(&op))),
@@ -81,6 +87,11 @@ impl Lattice {
             features: features.into_iter().filter(|feature| feature.1).fold(0, |all, (bit, _)| all | bit),
             loses: Model::BufferedDurableLinearizable.may_lose(history),
             looks: has_looks(history),
+            versioned: Model::NAMED
+                .iter()
+                .copied()
+                .filter(|&model| versions::name_sources(history, model))
+                .collect(),
             clocked: Model::NAMED.iter().copied().filter(is_clocked).collect(),
         }
     }
@@ -92,19 +103,28 @@ impl Lattice {
             Model::Session(_) => (LOGS, 0, 0),
             // Transactions' own order of versions; a cas is one that read what it expected, or nothing.
             Model::Isolation(_) => (0, INSTALLED | LISTINGS, ODD_CAS),
-            _ if in_time => (0, VERSIONS, LEVELS),
+            _ if in_time => (0, VERSIONS | SOURCES | WRITE_ORDER, LEVELS),
             _ => (0, 0, 0),
         };
         let like =
             if let Model::Session(_) = model { Model::Session(crate::model::Guarantees::ALL) } else { model };
         let clocks = if self.clocked.contains(&like) { CLOCKS } else { 0 };
-        let has = |feature: u8| feature & self.features;
-        Fingerprint { instead: has(instead), forbids: has(forbids) | clocks, allows: has(allows) }
+        let by_versions = match (self.versioned.contains(&like), versions::order_writes(model)) {
+            (false, _) => 0,
+            (true, false) => SOURCES,
+            (true, true) => SOURCES | WRITE_ORDER,
+        };
+        let has = |feature: u16| feature & self.features;
+        Fingerprint {
+            instead: has(instead),
+            forbids: has(forbids) | clocks | by_versions,
+            allows: has(allows),
+        }
     }
 
     /// Whether a model looks at the versions that the history has.
     pub(crate) fn takes_versions(&self, model: Model) -> bool {
-        self.fingerprint(model).forbids & (VERSIONS | INSTALLED) != 0
+        self.fingerprint(model).forbids & (VERSIONS | INSTALLED | SOURCES) != 0
     }
 
     /// Whether a model holds operations to the levels that the history has.

@@ -23,7 +23,7 @@ pub(crate) fn count(history: &History, model: Model, spec: SpecKind) -> usize {
 
 /// Notes about the `count` operations that the data type skips, about levels, and about versions.
 pub(crate) fn notes(history: &History, model: Model, spec: SpecKind, count: usize) -> Vec<Message> {
-    let lattice = (history.has_levels() || history.has_versions()).then(|| Lattice::of(history));
+    let lattice = (history.has_levels() || history.has_any_version()).then(|| Lattice::of(history));
     let of = lattice
         .into_iter()
         .flat_map(|lattice| [levels(history, model, &lattice), versions(history, model, &lattice)]);
@@ -90,6 +90,7 @@ fn levels(history: &History, model: Model, lattice: &Lattice) -> Option<String> 
 /// Whether versions were recorded as evidence that the model does not look at.
 fn versions(history: &History, model: Model, lattice: &Lattice) -> Option<String> {
     let looks = lattice.takes_versions(model) || level_of(history, model).is_some();
-    let passes_over = !looks && history.has_versions() && !history.is_picture();
-    passes_over.then(|| format!("{model} ignores versions: only linearizable looks at them"))
+    let passes_over = !looks && history.has_any_version() && !history.is_picture();
+    passes_over
+        .then(|| format!("{model} ignores the versions of this history, which linearizable would check"))
 }

@@ -52,6 +52,8 @@ pub(crate) enum Family<'h> {
     Buffered,
     /// One order that agrees with recorded versions or expiries.
     Versioned,
+    /// Registers whose versions name the sources of reads, under a model without real time.
+    NamedSources,
     /// One order, in which some operations asked for less than linearizable.
     Levels,
     /// An isolation level of transactions.
@@ -97,11 +99,11 @@ impl<'h> Task<'h> {
     /// If the model asks when a crash came, and that was not recorded.
     pub(crate) fn new(history: &'h History, model: Model, spec: SpecKind) -> Result<Self, CheckError> {
         if let Some(operations) = replicated::as_operations(history, model) {
-            let family = family(&operations, model);
+            let family = family(&operations, model, spec);
             return Ok(Self { history: Cow::Owned(operations), model, spec, family, notes: Vec::new() });
         }
         if !model.is_recovery() {
-            let family = recorded_family(history, model).unwrap_or_else(|| family(history, model));
+            let family = recorded_family(history, model).unwrap_or_else(|| family(history, model, spec));
             let is_level = matches!(family, Family::Isolation(_));
             let history = if is_level { declaring(history, spec) } else { Cow::Borrowed(history) };
             return Ok(Self { history, model, spec, family, notes: Vec::new() });
@@ -115,7 +117,7 @@ impl<'h> Task<'h> {
         }
 
         let model = Model::Linearizable;
-        let family = family(&history, model);
+        let family = family(&history, model, spec);
         Ok(Self { history, model, spec, family, notes })
     }
 
@@ -128,7 +130,9 @@ impl<'h> Task<'h> {
 
 /// Whether a model asks for one order of a history's operations, and for nothing else.
 pub(crate) fn is_one_order(history: &History, model: Model) -> bool {
-    model.is_one_view() && !lacks_times(history, model) && matches!(family(history, model), Family::Plain)
+    model.is_one_view()
+        && !lacks_times(history, model)
+        && matches!(family(history, model, SpecKind::Register), Family::Plain)
 }
 
 /// The family of a recording that is no list of clients' operations, or of a model that is about such recordings.
@@ -141,9 +145,11 @@ fn recorded_family(history: &History, model: Model) -> Option<Family<'_>> {
 }
 
 /// The family of clients' operations, under a model that is not about crashes.
-fn family(history: &History, model: Model) -> Family<'static> {
+fn family(history: &History, model: Model, spec: SpecKind) -> Family<'static> {
     if versions::are_judged(history, model) {
         Family::Versioned
+    } else if versions::name_sources(history, model, spec) {
+        Family::NamedSources
     } else if levels::count(history, model) {
         Family::Levels
     } else if let Some(level) = level_of(history, model) {

@@ -18,6 +18,7 @@ mod runs;
 mod sources;
 mod timeline;
 mod walk;
+mod write_order;
 
 pub(crate) use chains::Chains;
 pub(crate) use clocks::{Halt, Seen, sweep};
@@ -34,3 +35,4 @@ pub(crate) use runs::Runs;
 pub(crate) use sources::{INITIAL, NONE, Sources, UNKNOWN, sources_of_operations};
 pub(crate) use timeline::{Step, Timeline};
 pub(crate) use walk::{Stuck, walk};
+pub(crate) use write_order::are_few_pairs;

@@ -6,6 +6,8 @@
 pub mod certificate;
 pub mod locks;
 pub mod naive;
+mod refusals;
+mod versions;
 
 use tribunal_base::{bits, limits};
 #[cfg(test)]

@@ -34,6 +34,7 @@ mod registers;
 mod relation;
 mod replicas;
 mod replicated;
+mod sequence;
 mod session;
 mod slow;
 mod stale;
@@ -44,6 +45,7 @@ use crate::evidence::Witness;
 use crate::history::{History, OpId, Outcome};
 use crate::isolation::{NotTransactions, level_of};
 use crate::limits::{Limits, Meter, Stop};
+use crate::model::versions::name_sources;
 use crate::model::{Model, unfit};
 use crate::spec::replicated::{Events, Unfit, applies as is_replicated, as_operations};
 use crate::spec::{
@@ -221,7 +223,14 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
         Unfit::Spec(error) => error.into(),
         _ => NaiveError::NotRegisters { model, spec },
     };
+    let are_registers = spec == SpecKind::Register;
+    if are_registers && crate::refusals::first_wrong(history, model).is_some() {
+        return Ok(NaiveVerdict::Violated);
+    }
     let witness = match model {
+        Model::Sequential if are_registers && name_sources(history, model) => {
+            judge_registers(history, model, options, &meter)?
+        }
         Model::BufferedDurableLinearizable => buffered::judge(history, spec, options, &meter)?,
         Model::Strict => one_view::judge(history, spec, &strict::before, options, &meter)?,
         Model::Linearizable if history.has_levels() => {
@@ -251,9 +260,9 @@ pub fn judge(history: &History, model: Model, options: &NaiveOptions) -> Result<
         Model::KAtomic(bound) => k_atomic::judge(history, bound, options, &meter)?,
         Model::DeltaAtomicAsWritten { .. } => return judge(history, model.on(history), options),
         Model::DeltaAtomic(bound) => delta_atomic::judge(history, bound, options, &meter)?,
-        Model::Weak => judge_synchronised(history, weak::before, options, &meter)?,
-        Model::Release => judge_synchronised(history, release::before, options, &meter)?,
-        Model::Entry => judge_synchronised(history, entry::before, options, &meter)?,
+        Model::Weak => judge_synchronised(history, model, weak::before, options, &meter)?,
+        Model::Release => judge_synchronised(history, model, release::before, options, &meter)?,
+        Model::Entry => judge_synchronised(history, model, entry::before, options, &meter)?,
         _ => judge_registers(history, model, options, &meter)?,
     };
     Ok(witness.map_or(NaiveVerdict::Violated, NaiveVerdict::Consistent))
@@ -269,7 +278,11 @@ fn judge_registers(
     if model.is_one_writer() {
         one_writer(history)?;
     }
-    let ops = registers::operations(history)?;
+    let ops = if model.is_one_view() {
+        registers::all_operations(history)?
+    } else {
+        registers::operations(history)?
+    };
     fits(ops.len(), options)?;
     if let Model::Session(set) = model
         && !history.logs().is_empty()
@@ -277,20 +290,23 @@ fn judge_registers(
         return Ok(replicas::hold(history, &ops, set)?.then_some(Witness::Logs));
     }
     for world in registers::worlds(history, &ops) {
-        let witness = match model {
-            Model::Fifo => fifo::holds(&world, meter)?,
-            Model::Processor => processor::holds(&world, meter)?,
-            Model::Cache => cache::holds(&world, meter)?,
-            Model::Slow => slow::holds(&world, meter)?,
-            Model::Causal => causal::holds(&world, meter)?,
-            Model::CausalWeak => causal::weak::holds(&world, meter)?,
-            Model::CausalConvergent => causal::convergent::holds(&world, meter)?,
-            Model::Session(set) => session::holds(&world, set, meter)?,
-            Model::Eventual => eventual::holds(&world, options.settle),
-            Model::Regular => regular::holds(&world),
-            Model::Safe => safe::holds(&world),
-            _ => unreachable!("checked elsewhere"),
-        };
+        let witness = world.with_versions(model, meter, &|world| {
+            Ok(match model {
+                Model::Sequential => sequence::holds(world, meter)?,
+                Model::Fifo => fifo::holds(world, meter)?,
+                Model::Processor => processor::holds(world, meter)?,
+                Model::Cache => cache::holds(world, meter)?,
+                Model::Slow => slow::holds(world, meter)?,
+                Model::Causal => causal::holds(world, meter)?,
+                Model::CausalWeak => causal::weak::holds(world, meter)?,
+                Model::CausalConvergent => causal::convergent::holds(world, meter)?,
+                Model::Session(set) => session::holds(world, set, meter)?,
+                Model::Eventual => eventual::holds(world, options.settle),
+                Model::Regular => regular::holds(world),
+                Model::Safe => safe::holds(world),
+                _ => unreachable!("checked elsewhere"),
+            })
+        })?;
         if witness.is_some() {
             return Ok(witness);
         }
@@ -301,6 +317,7 @@ fn judge_registers(
 /// The models that build their happens-before from synchronisation.
 fn judge_synchronised(
     history: &History,
+    model: Model,
     directly: HappensBefore,
     options: &NaiveOptions,
     meter: &Meter,
@@ -308,7 +325,7 @@ fn judge_synchronised(
     let (ops, syncs) = (registers::operations(history)?, synchronised::operations(history));
     fits(ops.len() + syncs.len(), options)?;
     for scene in synchronised::scenes(history, &ops, &syncs) {
-        if let Some(witness) = synchronised::holds(&scene, directly, meter)? {
+        if let Some(witness) = synchronised::holds(&scene, model, directly, meter)? {
             return Ok(Some(witness));
         }
     }
@@ -343,7 +360,7 @@ pub fn properly_labelled(
     };
     let mut ops = registers::operations(history)?;
     ops.retain(|op| happened(&op.id));
-    let scene = Scene { world: World { history, ops }, syncs: sync_order.to_vec() };
+    let scene = Scene { world: World::new(history, ops), syncs: sync_order.to_vec() };
     let order: Vec<usize> = (0..sync_order.len()).collect();
     Ok(synchronised::properly_labelled(&scene, directly, &order))
 }

@@ -105,5 +105,6 @@ fn source(history: &History, read: usize) -> Option<Option<usize>> {
         |&at: &usize| at != read && history.ops[at].key == op.key && written(&history.ops[at]) == Some(value);
     let mut writers = Vec::from_iter((0..history.ops.len()).filter(writes_it).map(Some));
     writers.extend((*value == history.initial(&op.key)).then_some(None));
+    writers.retain(|&source| crate::registers::version_allows(history, read, source));
     (writers.len() == 1).then(|| writers[0])
 }

@@ -11,6 +11,7 @@ mod random;
 mod replicas;
 mod times;
 mod transactions;
+mod versioned;
 
 pub use locks::{Locking, locked};
 pub use machines::{critical_sections, pipelined, session, skewed};
@@ -21,6 +22,7 @@ pub use random::Random;
 pub use replicas::Replicas;
 pub use times::one_by_one;
 pub use transactions::{Run, WORKLOADS, simulated, transactions};
+pub use versioned::versioned;
 
 use crate::objects::{State, steps};
 use crate::record::{History, Op};

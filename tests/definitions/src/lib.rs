@@ -34,7 +34,12 @@ use record::History;
 /// ```
 #[must_use]
 pub fn satisfies(history: &History, model: &str) -> Option<bool> {
+    let names_sources = history.spec == "register"
+        && history.versions != record::Versions::None
+        && history.ops.iter().chain(&history.failed).any(|op| op.version.is_some())
+        && history.ops.iter().all(|op| op.until.is_none());
     match model {
+        "sequential" if names_sources => registers::explains(history, model),
         "strict"
         | "linearizable"
         | "sequential"

@@ -4,8 +4,10 @@
 
 mod clock;
 mod locks;
+mod refusals;
+mod versions;
 
-use crate::record::{History, Op, Outcome};
+use crate::record::{History, Op, Outcome, Versions};
 use crate::replicated::GUARANTEES;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -19,6 +21,10 @@ struct Access {
     key: String,
     read: Option<Value>,
     write: Option<Value>,
+    /// What it expected, if it was refused.
+    refused: Option<Value>,
+    version: Option<i64>,
+    is_certain: bool,
     /// Its start, its end, and its line.
     place: (i64, i64, usize),
     /// The operations of its process before it.
@@ -26,9 +32,13 @@ struct Access {
 }
 
 /// The operations that happened, including the chosen ones of unknown outcome.
+#[derive(Clone)]
 struct Run {
     accesses: Vec<Access>,
     initial: Vec<Value>,
+    /// For each operation: its source, if its version names it, and the writes that versions put before it.
+    named: Vec<Option<Option<usize>>>,
+    older: Vec<Set>,
 }
 
 /// Whether a history of registers satisfies a model; `None` for models that have no definition here.
@@ -37,6 +47,7 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
     let are_guarantees = model.split('+').all(|part| GUARANTEES.contains(&part));
     let holds: fn(&Run) -> bool = match model {
         "fifo" => |run| run.processes().iter().all(|process| run.fifo(process, &run.program_order())),
+        "sequential" => |run| run.view(run.set(|_| true), &run.with_older(&run.program_order()), None),
         "processor" => Run::processor,
         "cache" => |run| run.keys().iter().all(|key| run.cache(key)),
         "slow" => {
@@ -56,6 +67,10 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
         return None;
     }
     let history = &with_ends(history);
+    let takes_details = !["eventual", "regular", "safe"].contains(&model);
+    if takes_details && !refusals::are_possible(history, model) {
+        return Some(false);
+    }
     let unknown: Vec<usize> = (0..history.ops.len())
         .filter(|&op| history.ops[op].outcome == Outcome::Info && access(&history.ops[op]).1.is_some())
         .collect();
@@ -64,16 +79,31 @@ pub fn explains(history: &History, model: &str) -> Option<bool> {
             Some(at) => choice >> at & 1 == 1,
             None => history.ops[op].outcome == Outcome::Ok,
         };
-        let run = Run::new(history, &happened);
-        match model {
+        let run = Run::new(history, &happened, model == "sequential");
+        let is_right = |run: &Run| match model {
             "eventual" => run.eventual(history),
-            "weak" | "release" | "entry" => locks::explain(history, &run, model),
+            "weak" | "release" | "entry" => locks::explain(history, run, model),
             _ if are_guarantees => {
                 run.sources(&|run, from| run.session(from, GUARANTEES.map(|name| model.contains(name))))
             }
-            _ => holds(&run),
+            _ => holds(run),
+        };
+        if takes_details && history.versions != Versions::None {
+            run.with_versions(orders_versions(model), &is_right)
+        } else {
+            is_right(&run)
         }
     }))
+}
+
+/// Whether the version of a read allows that it returned a write of its value, or else the initial value.
+pub(crate) fn version_allows(history: &History, read: usize, source: Option<usize>) -> bool {
+    refusals::Scene { history, model: "causal" }.allows(read, source)
+}
+
+/// Whether all processes share one order of the writes to a key, which must then follow their versions.
+fn orders_versions(model: &str) -> bool {
+    !["causal", "causal-weak", "fifo", "slow"].contains(&model)
 }
 
 /// A value that may expire is removed by an extra operation that finds it.
@@ -87,6 +117,7 @@ fn with_ends(history: &History) -> History {
             f: "cas".into(),
             value: Some(json!([op.value, null])),
             outcome: Outcome::Info,
+            version: None,
             ..op.clone()
         });
     }
@@ -108,9 +139,10 @@ fn access(op: &Op) -> (Option<Value>, Option<Value>) {
 }
 
 impl Run {
-    fn new(history: &History, happened: &dyn Fn(usize) -> bool) -> Self {
+    fn new(history: &History, happened: &dyn Fn(usize) -> bool, with_refusals: bool) -> Self {
+        let refused = |op: usize| refusals::expected(&history.ops[op]).filter(|_| with_refusals);
         let ops: Vec<usize> = (0..history.ops.len())
-            .filter(|&op| happened(op) && access(&history.ops[op]) != (None, None))
+            .filter(|&op| happened(op) && (access(&history.ops[op]) != (None, None) || refused(op).is_some()))
             .collect();
         let is_before = |a: usize, b: usize| {
             let (x, y) = (&history.ops[a], &history.ops[b]);
@@ -121,16 +153,31 @@ impl Run {
         };
         let accesses = ops.iter().map(|&op| {
             let (read, write) = access(&history.ops[op]);
-            let Op { process, key, .. } = history.ops[op].clone();
+            let Op { process, key, version, outcome, .. } = history.ops[op].clone();
             let before = (0..ops.len())
                 .filter(|&other| is_before(ops[other], op))
                 .fold(0, |set, other| set | 1 << other);
             let place = (history.ops[op].start, history.ops[op].end, op);
-            Access { process, key, read, write, place, before }
+            Access {
+                process,
+                key,
+                read,
+                write,
+                refused: refused(op),
+                version,
+                is_certain: outcome == Outcome::Ok,
+                place,
+                before,
+            }
         });
         let accesses: Vec<Access> = accesses.collect();
         let initial = accesses.iter().map(|access| history.initial(&access.key)).collect();
-        Self { accesses, initial }
+        Self { named: vec![None; accesses.len()], older: vec![0; accesses.len()], accesses, initial }
+    }
+
+    /// A relation together with the order that versions give the writes.
+    fn with_older(&self, before: &[Set]) -> Vec<Set> {
+        before.iter().zip(&self.older).map(|(before, older)| before | older).collect()
     }
 
     fn all(&self) -> impl Iterator<Item = usize> + Clone + use<> {
@@ -178,7 +225,8 @@ impl Run {
             let held = last[op].map_or(Some(&self.initial[op]), |write| self.accesses[write].write.as_ref());
             let is_legal = access.read.is_none()
                 || access.read.as_ref() == held && from.is_none_or(|from| from[op] == last[op]);
-            if !is_legal {
+            let is_other_write = self.named[op].is_some_and(|named| named != last[op]);
+            if !is_legal || is_other_write || access.refused.as_ref() == held {
                 return false;
             }
             let mut after = last.to_vec();
@@ -204,7 +252,7 @@ impl Run {
         });
         let orders: Vec<Vec<Vec<usize>>> = orders.collect();
         choices(&orders.iter().map(Vec::len).collect::<Vec<_>>()).any(|chosen| {
-            let mut before = self.program_order();
+            let mut before = self.with_older(&self.program_order());
             for (orders, at) in orders.iter().zip(chosen) {
                 for pair in orders[at].windows(2) {
                     before[pair[1]] |= 1 << pair[0];
@@ -216,7 +264,7 @@ impl Run {
     }
 
     fn cache(&self, key: &str) -> bool {
-        self.view(self.set(|access| access.key == key), &self.program_order(), None)
+        self.view(self.set(|access| access.key == key), &self.with_older(&self.program_order()), None)
     }
 
     fn slow(&self, process: &str, key: &str) -> bool {
@@ -229,7 +277,9 @@ impl Run {
     fn sources(&self, right: &dyn Fn(&Self, &[Option<usize>]) -> bool) -> bool {
         let candidates = self.all().map(|op| {
             let access = &self.accesses[op];
-            let Some(read) = &access.read else { return vec![None] };
+            let (Some(read), None) = (&access.read, self.named[op]) else {
+                return vec![self.named[op].flatten()];
+            };
             let wrote = |&other: &usize| {
                 other != op
                     && self.accesses[other].key == access.key
@@ -287,10 +337,9 @@ impl Run {
     fn arbitrated(&self, before: &[Set], sees: &[Set], from: &[Option<usize>]) -> bool {
         let writes: Vec<usize> = self.all().filter(|&op| self.accesses[op].write.is_some()).collect();
         permutations(&writes).into_iter().any(|order| {
-            let extends = order
-                .iter()
-                .enumerate()
-                .all(|(at, &op)| order[at..].iter().all(|&later| before[op] >> later & 1 == 0));
+            let extends = order.iter().enumerate().all(|(at, &op)| {
+                order[at..].iter().all(|&later| (before[op] | self.older[op]) >> later & 1 == 0)
+            });
             extends
                 && self.all().filter(|&op| self.accesses[op].read.is_some()).all(|op| {
                     let mut seen = order.iter().rev().filter(|&&write| {

@@ -19,6 +19,7 @@ pub(crate) fn had_done(history: &History, write: OpId) -> String {
 }
 
 fn with_outcome(history: &History, op: OpId, mut what: String) -> String {
+    what += &super::at_version(history, op);
     what.extend(lease(history, op).map(|lease| format!(", with a lease of {lease}")));
     match history.outcome(op) {
         Outcome::Info if history.function(op) != Function::Expire => format!("{what} (no answer)"),

@@ -38,6 +38,7 @@ pub fn label(history: &History, op: OpId, longest: usize, names_object: bool) ->
     if !returned.is_empty() && !matches!(function, Function::Read | Function::Cas | Function::Txn) {
         words.push(format!("→ {returned}"));
     }
+    words.extend(super::version(history, op).map(|version| format!("@{version}")));
     words.extend(lease(history, op).map(|lease| format!("for {lease}")));
     let asks = matches!(function, Function::Contains | Function::Add | Function::Remove);
     words.push(String::from(match (history.outcome(op), history.answer(op)) {

@@ -82,6 +82,8 @@ impl Subject<'_> {
                     format!("should not see {} here", found(history, history.micro(read).value)).into(),
                 );
             }
+            OneStep::Refused => return Some("should succeed".into()),
+            OneStep::WrongVersion => return Some("its version has another value".into()),
             OneStep::StaleRead => *with.get(1)?,
             OneStep::StaleInitial | OneStep::Lost | OneStep::Returned | OneStep::Outdated => *with.first()?,
             _ => return None,
@@ -152,6 +154,19 @@ impl Subject<'_> {
             OneStep::Lost => format!("{} was lost: {}, but in the end {saw}", element(), fact(0)),
             OneStep::Returned => format!("{} came back: {}, but in the end {saw}", element(), fact(0)),
             OneStep::Repeated => format!("{saw}, which has {} twice", repeated(history, read)),
+            OneStep::WrongVersion if with.is_empty() => {
+                format!("{saw}, but no write of that value has so low a version")
+            }
+            OneStep::WrongVersion if history.recorded_version(with[0]) == history.recorded_version(read) => {
+                format!("{saw}, but {}", fact(0))
+            }
+            OneStep::WrongVersion => {
+                format!("{saw}, but {}, and no write of the value that it found comes between", fact(0))
+            }
+            OneStep::Refused => {
+                let seen = if with.is_empty() { String::new() } else { format!(": {}", fact(0)) };
+                format!("{saw}, but could not have seen any other value{seen}")
+            }
             OneStep::Torn => format!("{what} contradicts itself"),
             OneStep::WrongSum => format!("In the end {saw}, but the increments do not add up to that"),
             _ => format!("{what} breaks the rule {}", kind.name()),

@@ -6,7 +6,7 @@
 //! |---|---|
 //! | program-order | one process's operations, in their order; nothing comes after an `info` operation |
 //! | real-time | linearizable: it ended before the other started; strict: an `ok` operation started before the other did; weak, release, entry: among synchronisation operations, it ended before the other started |
-//! | reads-from | the read (or cas) returns a value that this write alone can have written: no other operation that did not fail writes it to the key, and it is not the initial value; or a case assumes this source |
+//! | reads-from | the read (or cas) returns a value that this write alone can have written: no other operation that did not fail writes it to the key, and it is not the initial value; or the version of the read allows no other; or a case assumes this source |
 //! | sync | weak: two synchronisation operations in their total order; release: a release and an acquire of its lock, or two syncs |
 //!
 //! Others are **derived** by a rule: `because` lists operations, and is mostly a **way**: `[c1, …, ck]` is a way from `a`
@@ -21,6 +21,8 @@
 //! | [`EXCLUSION`] | the release that ends a hold, and an acquire that the hold excludes | a way from the hold's acquire to that acquire, both named | weak, release, entry |
 //! | [`UNRELEASED`] | an acquire, and one that it excludes whose hold never ends | empty | weak, release, entry |
 //! | [`GUARDED`] | two operations on a key | a release after the first and an acquire before the second, of the key's guard, in this order | entry |
+//! | [`LOWER_VERSION`] | two writes to one key, the first with the lower version | empty | those that order writes by versions |
+//! | [`READS_OLDER`] | a read, and a write to its key with a greater version; it counts like [`READS_INITIAL`] | empty | the same |
 //! | [`ASSUMED`] | the operations of an [`Order`](super::Assumption::Order) that the case assumes | empty | those that order them |
 //!
 //! # What an order means, model by model
@@ -96,6 +98,12 @@ pub const LIST_ORDER: &str = "list-order";
 /// A read that saw an update, but not its effect, also saw the update that undid it.
 pub const UNDONE: &str = "undone";
 
+/// The writes to a key are in the order of their versions.
+pub const LOWER_VERSION: &str = "lower-version";
+
+/// A read is before every write to its key that has a greater version.
+pub const READS_OLDER: &str = "reads-older";
+
 /// All rules.
 pub const ALL: &[&str] = &[
     OVERWRITTEN,
@@ -109,4 +117,6 @@ pub const ALL: &[&str] = &[
     MISSED,
     LIST_ORDER,
     UNDONE,
+    LOWER_VERSION,
+    READS_OLDER,
 ];

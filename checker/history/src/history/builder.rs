@@ -65,7 +65,7 @@ pub struct HistoryBuilder {
     pub(super) until_of: FxHashMap<OpId, i64>,
     open: Open,
     pub(super) level_of: FxHashMap<OpId, OperationLevel>,
-    pub(super) version_of: FxHashMap<OpId, i64>,
+    pub(super) version_of: super::versions::VersionColumn,
     pub(super) versions_skip: bool,
     pub(super) written: Clock,
     pub(super) initial: Value,
@@ -325,7 +325,7 @@ impl HistoryBuilder {
     /// Records the system's position for an operation among the operations on its object. A write made this version, and a read
     /// saw everything up to it. Unlike a hint, a version is evidence.
     pub fn set_version(&mut self, op: OpId, version: i64) {
-        self.version_of.insert(op, version);
+        self.version_of.set(op, version);
     }
 
     /// Allows gaps between versions, because the system counts more than these operations.
@@ -335,7 +335,7 @@ impl HistoryBuilder {
 
     /// Forgets all versions and returns how many there were. For inputs in which the field of that name meant something else.
     pub fn forget_versions(&mut self) -> usize {
-        std::mem::take(&mut self.version_of).len()
+        std::mem::take(&mut self.version_of).iter().count()
     }
 
     /// Moves all events so far to instant 0, because a list follows whose positions are its times.

@@ -276,6 +276,14 @@ impl History {
         function.is_in(&self.columns.function)
     }
 
+    /// Whether the function of every operation passes a test.
+    #[inline]
+    pub(crate) fn has_only(&self, is_wanted: impl Fn(Function) -> bool) -> bool {
+        // The loop never ends early within a block, so many entries are compared at once.
+        let passes = |block: &[Function]| block.iter().fold(true, |all, &function| all & is_wanted(function));
+        self.columns.function.chunks(1 << 12).all(passes)
+    }
+
     /// Whether the value of some step was not recorded.
     pub fn has_absent_values(&self) -> bool {
         self.columns.micro_value.contains(&Value::ABSENT)
@@ -318,11 +326,11 @@ impl History {
     /// The columns, if they describe the history completely.
     pub fn singles(&self) -> Option<Singles<'_>> {
         let columns = &self.columns;
-        let besides =
-            [self.returned_of.len(), self.until_of.len(), self.level_of.len(), self.version_of.len()];
+        let besides = [self.returned_of.len(), self.until_of.len(), self.level_of.len()];
         let is_plain = columns.first.is_empty()
             && self.is_apart()
-            && besides == [0; 4]
+            && besides == [0; 3]
+            && self.version_of.is_empty()
             && self.deletes.is_empty()
             && !self.is_picture()
             && self.custom.is_none();

@@ -8,6 +8,7 @@ use super::lines::Lines;
 use super::machines::Machines;
 use super::names::Names;
 use super::provenance::Provenance;
+use super::versions::VersionColumn;
 use super::{
     Clock, Drain, Event, History, KeyId, LockId, LogLine, OpId, OperationLevel, ReplicaId, Value, Values,
 };
@@ -38,7 +39,11 @@ pub struct Recorded {
     pub(super) until_of: FxHashMap<OpId, i64>,
     /// The operations with a level below linearizable.
     pub(super) level_of: FxHashMap<OpId, OperationLevel>,
-    pub(super) version_of: FxHashMap<OpId, i64>,
+    pub(super) version_of: VersionColumn,
+    /// The versions that have settled its times, and are no evidence any more.
+    pub(super) settled_versions: VersionColumn,
+    /// Each write with a version has happened, and no read with a version returned any other write.
+    pub(super) are_versions_supposed: bool,
     pub(super) versions_skip: bool,
     pub(super) initial: Value,
     pub(super) initial_of: FxHashMap<KeyId, Value>,

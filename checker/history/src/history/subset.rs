@@ -31,6 +31,17 @@ impl History {
     /// O(m log m) for m operations, and the length of the logs, of the events and of the header.
     #[must_use]
     pub fn subset(&self, operations: &[OpId], pending: &[OpId]) -> Self {
+        self.subset_with_stand_ins(operations, pending, &[])
+    }
+
+    /// A [subset](Self::subset) that ends with further writes of unknown outcome, each in a process of its own.
+    #[must_use]
+    pub fn subset_with_stand_ins(
+        &self,
+        operations: &[OpId],
+        pending: &[OpId],
+        writes: &[(KeyId, Value)],
+    ) -> Self {
         let mut ids = operations.to_vec();
         ids.sort_by_rank();
         ids.dedup();
@@ -55,6 +66,8 @@ impl History {
         }
         part.logs(ids.last().copied(), None);
         part.crashes();
+        let processes = part.builder.process_count();
+        writes.iter().for_each(|&(key, value)| part.stand_in(key, value));
         let mut history = part.builder.finish().expect("a part of a history is one");
         if self.counts_events || self.has_clock() {
             history.machines.made_up_times = Some(MadeUpTimes::Positions);
@@ -64,8 +77,8 @@ impl History {
         }
         // A pending operation ends later than it did, but keeps its place among the operations of its process.
         history.apart = false;
-        let processes = history.process_count();
-        let mut all = ProgramOrder::as_they_stand(&history.columns.process, processes);
+        history.are_versions_supposed = self.are_versions_supposed;
+        let mut all = ProgramOrder::as_they_stand(&history.columns.process, history.process_count());
         for process in 0..processes {
             let order = all.of_mut(ProcessId::from_index(process));
             sort::by_key(order, |op| self.end(ids[op.index()]));
@@ -75,7 +88,7 @@ impl History {
                 let [first, second] = [ids[pair[0].index()], ids[pair[1].index()]];
                 self.end(second) == NEVER && self.start(first) == self.start(second)
             };
-            if self.is_timed() && order.windows(2).any(is_tied_timeout) {
+            if self.is_widened() || self.is_timed() && order.windows(2).any(is_tied_timeout) {
                 order.sort_by_cached_key(|op| self.program_rank(ids[op.index()]));
             }
         }
@@ -253,6 +266,15 @@ impl Part<'_> {
         if let Some(version) = whole.version(op).filter(|_| !pending) {
             self.builder.set_version(copy, version);
         }
+    }
+
+    fn stand_in(&mut self, key: KeyId, value: Value) {
+        let process = self.builder.process_text(&format!("\0stand-in {}", self.builder.process_count()));
+        let write = [Micro::new(Function::Write, self.key_with_header(key), self.value(value))];
+        let start = self.ids.first().filter(|_| self.whole.is_timed()).map(|&op| self.whole.start(op));
+        let operation =
+            Operation { outcome: Outcome::Info, start, ..Operation::new(process, Function::Write, &write) };
+        self.builder.push(&operation).expect("a write in a new process fits any history");
     }
 
     fn micro(&mut self, micro: super::MicroOp) -> Micro {

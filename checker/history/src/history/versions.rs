@@ -14,7 +14,7 @@
 //! And any order that does both is an order of the new history.
 //!
 //! An operation of unknown outcome has no version. It begins after the last instant of the operations on its object that ended
-//! before it began.
+//! before it began. So does a read without a version, which also ends before those that began after it.
 //!
 //! Each write makes one version. So a version that no answer claims was made by a write of unknown outcome, which began before
 //! any operation with a later version ended. There must be one such write for each such version. Versions count the writes of one
@@ -22,8 +22,10 @@
 //!
 //! O(n log n).
 
+mod column;
 mod words;
 
+pub(super) use column::VersionColumn;
 pub use words::name;
 
 use super::{Function, History, KeyId, MicroOp, NEVER, OpId, OperationLevel, Outcome};
@@ -183,8 +185,43 @@ fn intervals(points: &[(i64, Claim)], unplaced: &[Unplaced]) -> Vec<Interval> {
 impl History {
     /// The recorded version of an operation: the system's position for it among the operations on its object.
     #[must_use]
+    #[inline]
     pub fn version(&self, op: OpId) -> Option<i64> {
-        self.version_of.get(&op).copied()
+        self.version_of.get(op)
+    }
+
+    /// The same, also in a history that the versions have [settled](Self::settled).
+    #[must_use]
+    pub fn recorded_version(&self, op: OpId) -> Option<i64> {
+        self.version(op).or_else(|| self.settled_versions.get(op))
+    }
+
+    /// Whether some operation has a version, with or without times.
+    #[must_use]
+    pub fn has_any_version(&self) -> bool {
+        !self.version_of.is_empty()
+    }
+
+    /// The history in which these further writes have versions, and these writes of unknown outcome did not happen. All other
+    /// writes with a version did, and no read with a version returned a write without one.
+    #[must_use]
+    pub fn supposing_versions(
+        &self,
+        versions: impl IntoIterator<Item = (OpId, i64)>,
+        missed: &[OpId],
+    ) -> Self {
+        let mut copy = self.clone();
+        copy.version_of.extend(versions);
+        copy.are_versions_supposed = true;
+        missed.iter().for_each(|&op| copy.set_outcome(op, Outcome::Fail));
+        copy
+    }
+
+    /// Whether this history, or the one that it is a part of, was made by [`supposing_versions`](Self::supposing_versions).
+    #[must_use]
+    #[inline]
+    pub fn are_versions_supposed(&self) -> bool {
+        self.are_versions_supposed
     }
 
     /// Whether versions may leave numbers out, as the header says.
@@ -193,7 +230,7 @@ impl History {
         self.versions_skip
     }
 
-    /// Whether operations have versions, which are evidence.
+    /// Whether operations have versions and times.
     #[must_use]
     pub fn has_versions(&self) -> bool {
         !self.version_of.is_empty() && self.is_timed()
@@ -247,7 +284,7 @@ impl History {
     }
 
     /// The history in which the versions have settled the order of the operations, or `None` if they do not settle it. Each
-    /// successful operation must have a version, and must show whether it made that version.
+    /// successful update must have a version, and must show whether it made that version.
     ///
     /// # Errors
     /// If versions contradict each other, or the times.
@@ -255,7 +292,11 @@ impl History {
         if self.version_of.is_empty() || !self.is_timed() {
             return None;
         }
-        let ok = || self.ops().filter(|&op| self.outcome(op) == Outcome::Ok);
+        let is_unversioned_read = |op: OpId| {
+            let is_read = self.outcome(op) == Outcome::Ok && self.changed_nothing(op);
+            is_read && self.version(op).is_none() && self.level_of.is_empty()
+        };
+        let ok = || self.ops().filter(|&op| self.outcome(op) == Outcome::Ok && !is_unversioned_read(op));
         if !ok().all(|op| self.version(op).is_some() && !self.may_have_changed(op)) {
             return None;
         }
@@ -269,7 +310,7 @@ impl History {
             op,
             end: self.end(op),
         };
-        let others = self.ops().filter(|&op| self.outcome(op) != Outcome::Ok);
+        let others = self.ops().filter(|&op| self.outcome(op) != Outcome::Ok || is_unversioned_read(op));
         let unplaced: Vec<Unplaced> = others
             .map(|op| Unplaced {
                 object: self.object(op, joint),
@@ -279,7 +320,41 @@ impl History {
             })
             .collect();
         let settled = settle(ok().map(claim).collect(), &unplaced, self.versions_skip);
-        Some(settled.map(|intervals| self.retimed(&intervals)))
+        Some(settled.map(|mut intervals| {
+            let (placed, others) = intervals.split_at_mut(ok().count());
+            let reads = others.iter_mut().filter(|interval| is_unversioned_read(interval.op));
+            self.end_reads(reads, placed, |op| (self.object(op, joint), self.start(op)));
+            let mut settled = self.retimed(&intervals);
+            // The intervals of such reads may overlap, although their process orders them.
+            settled.machines.is_widened |= self.ops().any(is_unversioned_read);
+            settled
+        }))
+    }
+
+    /// Ends reads without a version before the first instant of the operations on their objects that began after them.
+    fn end_reads<'a>(
+        &self,
+        reads: impl Iterator<Item = &'a mut Interval>,
+        placed: &[Interval],
+        beginning: impl Fn(OpId) -> (u64, i64),
+    ) {
+        let mut reads = reads.peekable();
+        if reads.peek().is_none() {
+            return;
+        }
+        let mut later = sort::sorted(placed.iter().map(|one| (beginning(one.op), one.start)), |one| one.0);
+        for at in (1..later.len()).rev() {
+            if later[at - 1].0.0 == later[at].0.0 {
+                later[at - 1].1 = later[at - 1].1.min(later[at].1);
+            }
+        }
+
+        let last = placed.last().map_or(0, |one| one.start);
+        for read in reads {
+            let object = beginning(read.op).0;
+            let next = later.get(later.partition_point(|one| one.0 <= (object, self.end(read.op))));
+            read.end = next.filter(|one| one.0.0 == object).map_or(last + 1, |one| one.1 - 1).max(read.start);
+        }
     }
 
     /// Whether an operation works on several objects. If so, versions count all objects together.
@@ -295,7 +370,7 @@ impl History {
     fn retimed(&self, intervals: &[Interval]) -> Self {
         let mut copy = self.clone();
         let settled = &mut *copy;
-        settled.version_of.clear();
+        settled.settled_versions = std::mem::take(&mut settled.version_of);
         settled.level_of.clear();
         settled.latest.clear();
         settled.apart = false;

@@ -216,6 +216,9 @@ impl Plan {
                 micros.push(Micro::new(micro.function, new, copy(&mut builder, micro.value)));
             }
             push(&mut builder, place, of.function(op), &micros, (of.outcome(op), of.answer(op)));
+            if let Some(version) = of.version(op) {
+                builder.set_version(op, version);
+            }
         }
         for &(place, function, number, value) in &self.messages {
             let micro = Micro::new(function, key(&mut builder, number), value);

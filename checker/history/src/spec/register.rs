@@ -100,7 +100,8 @@ impl RecordedSpec for Register {
                 let (Some(old), Some(new)) = (values.next(), values.next()) else {
                     return Err(decoder.bad_value(op, Value::ABSENT, "[old, new]"));
                 };
-                let known = history.outcome(op) == Outcome::Ok;
+                // A cas that writes what it expects shows no change, yet makes a version. If it did not match, it can be left out.
+                let known = history.outcome(op) == Outcome::Ok || old == new && history.has_versions();
                 let swapped = known.then(|| RegisterRet::Swapped(history.answer(op).unwrap_or(true)));
                 Ok((RegisterOp::Cas(old, new), swapped))
             }

@@ -38,11 +38,18 @@ pub(crate) fn decide(asked: Question<'_>) -> Found {
         Err(stop) => return Err(stop),
     };
 
-    let path = |(from, to)| explain::path(registers, timeline.step(from).node, timeline.step(to).node);
+    let path = |(from, to)| {
+        let [from, to] = [from, to].map(|place| timeline.step(place).node);
+        if from == to { vec![from] } else { explain::path(registers, from, to) }
+    };
     let nodes = registers.with_their_sources(conflict.into_iter().flat_map(path).collect());
     let part = Parts::new(registers, registers.sources.all()).take(&nodes);
 
     let found = vector_clocks::decide(Question { registers: &part, ..asked })?;
+    // A part may leave ties open that the whole had to order.
+    if !registers.versions.is_empty() {
+        return Ok(found.filter(|found| found.evidence.is_err()));
+    }
     assert!(
         found.as_ref().is_some_and(|found| found.evidence.is_err()),
         "the paths of a conflict are violated by themselves"

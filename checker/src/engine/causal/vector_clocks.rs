@@ -111,7 +111,7 @@ fn arbitrate(
     runs: &mut Runs,
     meter: &Meter,
 ) -> Result<Result<Vec<OpId>, Failure>, Stop> {
-    let edges = match conflicts(registers, runs, meter) {
+    let mut edges = match conflicts(registers, runs, meter) {
         Ok(edges) => edges,
         Err(End::Halt(Halt::Stop(stop))) => return Err(stop),
         Err(End::Halt(Halt::Stuck)) => {
@@ -121,6 +121,7 @@ fn arbitrate(
         Err(End::Finding(finding)) => return Ok(Err(Failure::Found(finding))),
     };
     meter.check()?;
+    edges.extend(registers.version_order());
     let incoming = Csr::incoming(registers.len(), &edges);
     let mut arbitration = Vec::new();
     let outcome: Result<(), Stuck> = walk(

@@ -103,6 +103,7 @@ impl<'a> Orders<'a> {
         let mut edges = visibility(registers, set);
         let visibility = Csr::incoming(3 * registers.len(), &edges);
 
+        edges.extend(registers.version_order());
         let mut replacement = vec![NONE; registers.len()];
         for (node, replaced) in registers.nodes().zip(registers.replaced_writes()) {
             if replaced != NONE {

@@ -6,7 +6,7 @@
 //! Algorithm: for these sets of guarantees everything that ar must contain is a linear number of edges; it exists iff
 //! they have no cycle. The edges lead:
 //!
-//! - always: from each write of a process to its next write to that key.
+//! - always: from each write of a process to its next write to that key, and from each version to the next.
 //! - monotonic-reads: to the source of a read, from the source of the process's previous read of that key.
 //! - read-your-writes: to the source of a read, from the process's last write to that key.
 //! - monotonic-writes: from each write of a process to its next.
@@ -110,11 +110,12 @@ struct Last {
 impl<'a> Build<'a> {
     pub(crate) fn new(registers: &'a Registers, set: Guarantees) -> Self {
         let empty = Last { chain: NONE, read: NONE, write: NONE };
+        let edges = registers.version_order();
         Self {
             registers,
             set,
-            edges: Vec::new(),
-            because: Vec::new(),
+            because: vec![NONE; edges.len()],
+            edges,
             last: vec![empty; registers.keys],
             previous: registers.replaced_writes(),
         }

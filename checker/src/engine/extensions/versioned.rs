@@ -4,11 +4,14 @@
 mod search;
 
 use crate::engine::judgement::{CheckError, Judgement};
-use crate::engine::total_order;
+use crate::engine::scope::fits;
+use crate::engine::versioned_registers::one_order::linearization;
+use crate::engine::{VERSION_REPLAY, total_order};
 use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId};
-use crate::limits::{Meter, Stop};
+use crate::limits::{Meter, Stop, ask_for_answer};
 use crate::model::Model;
+use crate::problem::transitions::counted::Numbering;
 use crate::problem::versions;
 use crate::spec::SpecKind;
 use crate::verdict::{Decision, Unknown};
@@ -118,11 +121,28 @@ pub(crate) fn judge_counted(
     meter: &Meter,
 ) -> Result<(Decision, &'static str), CheckError> {
     let is_counted = versions::count(history, model);
+    let are_registers = is_counted && spec == SpecKind::Register;
+    if are_registers {
+        fits(history)?;
+        let linearize = |&count| {
+            let numbering = Numbering::of(history, count);
+            linearization(history, numbering, meter.purpose().wants_witness)
+        };
+        let found =
+            ask_for_answer(VERSION_REPLAY, || versions::counts(history, model).iter().find_map(linearize));
+        if let Some(witness) = found {
+            return Ok((Decision::Consistent(witness), search::METHOD));
+        }
+    }
+
     let settled = match versions::settled(history).filter(|_| is_counted) {
         Some(Err(refutation)) => return Ok((Decision::Violated(refutation), search::METHOD)),
         Some(Ok(settled)) => Some(settled),
         None => None,
     };
+    if are_registers && let Some(refutation) = versions::two_values(history) {
+        return Ok((Decision::Violated(refutation), search::METHOD));
+    }
     Ok(match search::decide(history, settled.as_ref(), (model, spec), meter)? {
         Versioned::Told(verdict, method) => (verdict, method),
         Versioned::Unfit { stuck: Some(op), .. } if is_counted => {

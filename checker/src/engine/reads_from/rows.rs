@@ -9,11 +9,17 @@ use crate::model::Model;
 
 pub(crate) use super::easier::refute as easier;
 pub(crate) use super::known_reads::refute as known_reads;
+pub(crate) use super::latest_version::holds as latest_version;
 pub(crate) use super::stronger::{by_runs, holds as stronger, sequential};
 
 pub(crate) const REPEATED: Premise = Premise {
     holds: |asked| !asked.registers.sources.open.is_empty(),
     otherwise: "each read names its write",
+};
+
+pub(crate) const VERSIONED: Premise = Premise {
+    holds: |asked| asked.scope.history.are_versions_supposed(),
+    otherwise: "there are no versions",
 };
 
 pub(crate) const LONG: Premise = Premise {

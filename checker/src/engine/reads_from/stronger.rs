@@ -53,7 +53,7 @@ pub(crate) fn sequential(asked: Question<'_>) -> Found {
 /// # Errors
 /// The limit that was reached.
 pub(crate) fn by_runs(Question { scope, registers, meter, .. }: Question<'_>) -> Found {
-    if !LockCalls::new(scope.history, registers).is_plain {
+    if scope.history.are_versions_supposed() || !LockCalls::new(scope.history, registers).is_plain {
         return Ok(None);
     }
     let order = runs::order(scope.history, registers, meter)?;
@@ -62,6 +62,10 @@ pub(crate) fn by_runs(Question { scope, registers, meter, .. }: Question<'_>) ->
 
 fn implied_by(model: Model, Question { scope, meter, .. }: Question<'_>) -> Found {
     let history = scope.history;
+    // These procedures know only values.
+    if history.are_versions_supposed() {
+        return Ok(None);
+    }
     if !Lattice::of(history).implies(model, scope.model) || model.needs_times() && !history.is_timed() {
         return Ok(None);
     }

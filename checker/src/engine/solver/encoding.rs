@@ -41,7 +41,7 @@ impl Problem<'_> {
     pub(super) fn is_optional(&self, node: u32) -> bool {
         match self.registers.kind(node) {
             Kind::Sync => self.registers.is_unanswered(node),
-            Kind::Write if self.has_process_views() => false,
+            Kind::Write if self.has_process_views() && self.registers.write_rank(node).is_none() => false,
             _ => self.registers.is_optional(node),
         }
     }
@@ -55,7 +55,7 @@ impl Problem<'_> {
         let (registers, chains) = (self.registers, &self.registers.chains);
         let reads = |&chain: &usize| chains.range(chain).any(|node| registers.kind(node) == Kind::Read);
         let mut viewers: Vec<usize> = (0..chains.len()).filter(reads).collect();
-        if viewers.is_empty() && registers.cas > 0 {
+        if viewers.is_empty() && (registers.cas > 0 || registers.versions.iter().any(Option::is_some)) {
             viewers.push(0);
         }
 
@@ -155,6 +155,11 @@ impl<'a> Encoding<'a> {
             _ if model.is_synchronised() => encoding.synchronised(),
             _ => encoding.views(graphs),
         }?;
+
+        let has_arbitration =
+            model == Model::CausalConvergent || matches!(model, Model::Session(_)) || model.is_synchronised();
+        let orders = if has_arbitration { 1..2 } else { 0..graphs as u32 };
+        encoding.follow_versions(orders)?;
         Ok(encoding)
     }
 
@@ -292,6 +297,24 @@ impl<'a> Encoding<'a> {
                 self.sources_before(&sources, order, order + node);
             }
             self.readings.push(Reading { node, vertex: node, sees: 0, order, sources });
+        }
+        Ok(())
+    }
+
+    /// In each of these graphs, the writes that happened are in the order of their versions.
+    fn follow_versions(&mut self, graphs: std::ops::Range<u32>) -> Result<(), Stop> {
+        let pairs = self.problem.registers.version_order();
+        for graph in graphs.map(|number| number * self.size) {
+            for &(first, second) in &pairs {
+                let happened = [first, second].map(|node| self.happened[node as usize]);
+                if happened == [self.formula.truth; 2] {
+                    self.formula.edge(graph + first, graph + second);
+                } else {
+                    let is_before = self.formula.before(graph + first, graph + second);
+                    self.formula.add(&[!happened[0], !happened[1], is_before]);
+                }
+            }
+            self.formula.account(pairs.len())?;
         }
         Ok(())
     }

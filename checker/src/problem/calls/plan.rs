@@ -94,6 +94,7 @@ impl<'a> CallRecording<'a> {
         } else if !model.is_one_view()
             || model == Model::BufferedDurableLinearizable && !crashes.is_empty()
             || model.is_in_real_time() && !levels.is_empty()
+            || model == Model::Sequential && self.has_versioned_registers()
         {
             CallPlan::History
         } else if self.spec.built_in(&[]).is_some() {
@@ -109,6 +110,13 @@ impl<'a> CallRecording<'a> {
         } else {
             CallPlan::Both
         }
+    }
+
+    /// Whether the calls are reads and writes with versions, which name the sources of the reads.
+    fn has_versioned_registers(&self) -> bool {
+        !self.features.versions.is_empty()
+            && self.spec.built_in(&[]).is_none()
+            && self.spec.registers(&[]).is_some()
     }
 
     /// Whether registers only stand in for the data type, as for a map or a lock. They mean the same only in one order of all calls.

@@ -70,6 +70,10 @@ impl<'a> Parts<'a> {
             key: nodes.iter().map(|&node| registers.key(node)).collect(),
             sources: registers.sources.part(sources, open, optional, number),
             unanswered: nodes.iter().map(|&node| registers.is_unanswered(node)).collect(),
+            versions: nodes
+                .iter()
+                .filter_map(|&node| registers.versions.get(node as usize).copied())
+                .collect(),
             keys: registers.keys,
             set_aside: 0,
             holds: Arc::clone(&registers.holds),
@@ -120,6 +124,7 @@ impl Registers {
             key: self.key.clone(),
             unanswered: self.unanswered.clone(),
             sources: Sources::known(sources),
+            versions: self.versions.clone(),
             holds: Arc::clone(&self.holds),
             ..*self
         }

@@ -10,7 +10,9 @@ use super::{Chains, NONE, Sources, UNKNOWN};
 use crate::history::{History, OpId, ProcessId, Value};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
+use crate::model::versions::order_writes;
 use crate::problem::holds::Holds;
+use crate::problem::versions::VersionIndex;
 use bitvec::vec::BitVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::Arc;
@@ -33,6 +35,8 @@ pub(crate) struct Registers {
     pub(crate) unanswered: BitVec,
     /// What each node reads from.
     pub(crate) sources: Sources,
+    /// The version of each write, if the model orders writes by their versions. Otherwise it is empty.
+    pub(crate) versions: Vec<Option<i64>>,
     /// The number of keys of the history.
     pub(crate) keys: usize,
     /// Mismatched cas that were set aside.
@@ -65,9 +69,22 @@ impl Registers {
             Some(row)
         });
         let holds = || if with_syncs { Holds::new(history, &keep) } else { Holds::default() };
+        // Recorded versions leave choices open, which the caller must make first.
+        let index = if history.are_versions_supposed() {
+            Some(VersionIndex::of_part(history, model, &keep))
+        } else {
+            None
+        };
         let (registers, holds) =
-            threads::join_for(history.len(), || Self::of_draft(history, draft, meter), holds);
-        Ok(Self { set_aside: set_aside.into_inner(), holds: Arc::new(holds), ..registers? })
+            threads::join_for(history.len(), || Self::of_draft(history, draft, index.as_ref(), meter), holds);
+
+        let mut registers = Self { set_aside: set_aside.into_inner(), holds: Arc::new(holds), ..registers? };
+        if index.is_some() && order_writes(model) {
+            let version =
+                |node: usize| history.version(registers.op[node]).filter(|_| registers.kind[node].writes());
+            registers.versions = threads::tabulate(registers.len(), version);
+        }
+        Ok(registers)
     }
 
     /// All operations on registers, where a mismatched cas may read any write to its key. The caller must compare the values. To list
@@ -80,11 +97,16 @@ impl Registers {
             let row = Row::of(history, OpId::from_index(at), false)?;
             Some(if row.is_mismatch { Row { value: Value::ABSENT, ..row } } else { row })
         });
-        Self::of_draft(history, draft, meter)
+        Self::of_draft(history, draft, None, meter)
     }
 
-    fn of_draft(history: &History, mut draft: Vec<Option<Row>>, meter: &Meter) -> Result<Self, Stop> {
-        let sources = sources::resolve(history, &mut draft);
+    fn of_draft(
+        history: &History,
+        mut draft: Vec<Option<Row>>,
+        index: Option<&VersionIndex<'_>>,
+        meter: &Meter,
+    ) -> Result<Self, Stop> {
+        let sources = sources::resolve(history, &mut draft, index);
         meter.check()?;
 
         let (op, chains, unanswered) = number(history, &draft);
@@ -104,6 +126,7 @@ impl Registers {
             key,
             unanswered,
             sources,
+            versions: Vec::new(),
             keys: history.key_count(),
             set_aside: 0,
             cas,
@@ -235,17 +258,6 @@ impl Registers {
     #[expect(clippy::cast_possible_truncation, reason = "a history has fewer than 2^32 operations")]
     pub(crate) fn nodes(&self) -> std::ops::Range<u32> {
         0..self.len() as u32
-    }
-
-    /// What the report says about operations that were set aside.
-    pub(crate) fn notes(&self) -> Vec<String> {
-        match self.set_aside {
-            0 => Vec::new(),
-            1 => vec!["1 mismatched cas was ignored: models below sequential do not check it".into()],
-            some => {
-                vec![format!("{some} mismatched cas were ignored: models below sequential do not check them")]
-            }
-        }
     }
 }
 

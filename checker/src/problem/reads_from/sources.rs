@@ -1,4 +1,4 @@
-//! Reads-from, as far as the values determine it.
+//! Reads-from, as far as the values and versions determine it.
 //!
 //! A value of a key has *writers*: the writes and cas of that value, and the initial value if it is equal. A read whose value has
 //! exactly one writer reads from it. A read with no writer is a thin-air read. A read with several writers is open, and the
@@ -10,6 +10,7 @@ pub(super) use resolve::resolve;
 
 use super::draft::Row;
 use crate::history::{History, OpId};
+use crate::problem::versions::VersionIndex;
 use tribunal_base::sort::Sort;
 use tribunal_base::threads;
 
@@ -21,9 +22,9 @@ pub(crate) const INITIAL: u32 = u32::MAX - 1;
 pub(crate) const UNKNOWN: u32 = u32::MAX - 2;
 
 /// The source of each operation, as the number of an operation. A mismatched cas has none.
-pub(crate) fn sources_of_operations(history: &History) -> Vec<u32> {
+pub(crate) fn sources_of_operations(history: &History, index: Option<&VersionIndex<'_>>) -> Vec<u32> {
     let row = |at| Row::of(history, OpId::from_index(at), false).filter(|row| !row.is_mismatch);
-    resolve(history, &mut threads::tabulate(history.len(), row)).of
+    resolve(history, &mut threads::tabulate(history.len(), row), index).of
 }
 
 /// What each node reads from.

@@ -8,6 +8,7 @@
 
 use super::{INITIAL, Kind, NONE, Registers, UNKNOWN};
 use crate::history::OpId;
+use tribunal_base::csr::Csr;
 use tribunal_base::threads;
 
 /// An operation on a timeline.
@@ -44,6 +45,8 @@ pub(crate) struct Timeline {
     next_write: Vec<u32>,
     /// By place: the next reader of the same version.
     next_reader: Vec<u32>,
+    /// By place: the writes that its recorded version puts just before it.
+    older_versions: Option<Csr>,
 }
 
 impl Timeline {
@@ -60,15 +63,16 @@ impl Timeline {
         };
 
         let steps = steps(registers, &places, order.len(), link);
-        Self { is_acyclic, ..Self::of_steps(steps, places, registers.keys) }
+        Self { is_acyclic, ..Self::of_steps(steps, places, registers) }
     }
 
     /// The timeline of another order. Each link has a node and the places of its two predecessors, which come before it.
     pub(crate) fn linked(registers: &Registers, places: Vec<u32>, links: &[(u32, u32, u32)]) -> Self {
-        Self::of_steps(steps(registers, &places, links.len(), |at| links[at]), places, registers.keys)
+        Self::of_steps(steps(registers, &places, links.len(), |at| links[at]), places, registers)
     }
 
-    fn of_steps(steps: Vec<Step>, places: Vec<u32>, keys: usize) -> Self {
+    fn of_steps(steps: Vec<Step>, places: Vec<u32>, registers: &Registers) -> Self {
+        let keys = registers.keys;
         let backwards = || (0..steps.len() as u32).zip(&steps).rev();
         let readers = || {
             let mut first = vec![NONE; steps.len() + keys];
@@ -87,7 +91,10 @@ impl Timeline {
         };
 
         let ((first_reader, next_reader), next_write) = threads::join_for(steps.len(), readers, writes);
-        Self { steps, places, is_acyclic: true, first_reader, next_write, next_reader }
+        let mut pairs = registers.version_order();
+        pairs.iter_mut().for_each(|pair| *pair = (places[pair.0 as usize], places[pair.1 as usize]));
+        let older_versions = if pairs.is_empty() { None } else { Some(Csr::incoming(steps.len(), &pairs)) };
+        Self { steps, places, is_acyclic: true, first_reader, next_write, next_reader, older_versions }
     }
 
     /// The number of places.
@@ -116,6 +123,12 @@ impl Timeline {
     #[inline]
     pub(crate) fn next_write(&self, version: u32) -> u32 {
         self.next_write[version as usize]
+    }
+
+    /// The writes that must be arbitrated just before this one, because the store has given them lower versions.
+    #[inline]
+    pub(crate) fn older_versions(&self, place: u32) -> &[u32] {
+        self.older_versions.as_ref().map_or(&[], |older| older.of(place))
     }
 
     /// The first reader of a version, or [`NONE`].

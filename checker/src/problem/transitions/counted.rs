@@ -31,6 +31,21 @@ pub(crate) enum Count {
     Nothing,
 }
 
+/// How a store numbers its changes.
+#[derive(Clone, Copy)]
+pub(crate) struct Numbering {
+    pub(crate) count: Count,
+    /// It may leave numbers out.
+    pub(crate) skips: bool,
+}
+
+impl Numbering {
+    /// The numbering that a history declares, if its versions count this.
+    pub(crate) fn of(history: &History, count: Count) -> Self {
+        Self { count, skips: history.versions_skip() }
+    }
+}
+
 /// Whether an operation makes a version.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Makes {
@@ -146,8 +161,8 @@ fn makes(history: &History, op: OpId) -> Makes {
     }
     let is_answered = history.outcome(op) == Outcome::Ok;
     match history.function(op) {
-        // An `ok` cas without a recorded answer has matched.
-        Function::Cas => says(is_answered),
+        // An `ok` cas without a recorded answer has matched. So has one that writes what it expects, if it is in the order.
+        Function::Cas => says(is_answered || history.effect(op).found == history.effect(op).left),
         Function::Add | Function::Remove => says(is_answered && history.answer(op).is_some()),
         Function::Dequeue | Function::Pop | Function::Poll => {
             says(is_answered && history.micro(op).value != Value::ABSENT)
@@ -260,7 +275,7 @@ pub(crate) fn keeps_leases(history: &History, order: &[OpId]) -> bool {
 }
 
 /// Whether the versions of operations agree with an order of them.
-pub(crate) fn agrees(history: &History, order: &[OpId], count: Count) -> bool {
+pub(crate) fn agrees(history: &History, order: &[OpId], Numbering { count, skips }: Numbering) -> bool {
     if count == Count::Nothing {
         return true;
     }
@@ -270,7 +285,7 @@ pub(crate) fn agrees(history: &History, order: &[OpId], count: Count) -> bool {
         let counted = counts.entry(if count == Count::Together { None } else { key }).or_default();
         let after = match makes(history, op) {
             Makes::Perhaps => None,
-            makes => next(*counted, history.version(op), makes == Makes::Yes, history.versions_skip()),
+            makes => next(*counted, history.version(op), makes == Makes::Yes, skips),
         };
         after.is_some_and(|after| {
             *counted = after;

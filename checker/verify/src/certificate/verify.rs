@@ -27,6 +27,7 @@ mod finals;
 mod impossible;
 mod levels;
 mod logs;
+mod named_sources;
 mod one_step;
 mod one_view;
 mod one_writer;
@@ -45,10 +46,12 @@ pub use replicated::sum_bounds;
 
 use super::earlier::translations;
 use super::{Certificate, Refutation, Witness};
+use crate::evidence::OneStep;
 use crate::history::History;
 use crate::isolation::{declaring, explains, meant_by, refutes};
 use crate::limits::{self, Allowance, Limits, Stop};
 use crate::model::Model;
+use crate::model::versions::name_sources;
 use crate::spec::replicated::{applies as is_replicated, as_operations};
 use crate::spec::{SpecKind, as_register, converges, infer, judged_as, one_writer as check_one_writer};
 use facts::orders::Orders;
@@ -251,6 +254,10 @@ fn with_versions(
     certificate: &Certificate,
     options: &VerifyOptions,
 ) -> Result<Verification, Unchecked> {
+    if let Certificate::Refutation(Refutation::OneStep { kind: OneStep::WrongVersion, .. }) = certificate {
+        let orders = Orders::new(history);
+        return Case { history, model: Model::Linearizable, spec, orders, options }.verify(certificate);
+    }
     let plain = verified(&history.without_versions(), Model::Linearizable, spec, certificate, options);
     let settled = history.settled();
     match certificate {
@@ -287,7 +294,9 @@ impl<'a> Case<'a> {
     fn verify(&self, certificate: &Certificate) -> Result<Verification, Unchecked> {
         let checked = match certificate {
             _ if is_replicated(self.model, self.spec) => replicated::check(self, certificate),
-            Certificate::Witness(witness) => self.witness(witness),
+            Certificate::Witness(witness) => {
+                self.witness(witness).and_then(|()| self.recorded_details(witness))
+            }
             Certificate::Refutation(refutation) => self.refutation(refutation),
         };
         match checked {
@@ -331,6 +340,22 @@ impl<'a> Case<'a> {
             }
             Model::Regular | Model::Safe => one_writer::check(self, witness),
             _ => fault::refuted("a level of transactions needs their commit order"),
+        }
+    }
+
+    /// Checks what the witnesses of the weaker models do not show: that versions agree with them, and that refusals are possible.
+    fn recorded_details(&self, witness: &Witness) -> Result<(), Fault> {
+        if self.spec != SpecKind::Register {
+            return Ok(());
+        }
+        if name_sources(self.history, self.model) {
+            named_sources::check_witness(self, witness)?;
+        }
+        match crate::refusals::first_wrong(self.history, self.model) {
+            Some(refusal) => {
+                fault::refuted(format!("operation {refusal} could only have seen the value that it expected"))
+            }
+            None => Ok(()),
         }
     }
 

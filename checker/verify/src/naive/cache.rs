@@ -10,7 +10,7 @@ pub(super) fn holds(world: &World<'_>, meter: &Meter) -> Result<Option<Witness>,
     let mut views = Vec::new();
     for key in world.keys() {
         let members = world.those(|op| op.key == key);
-        let respected = |a, b| world.program(a, b);
+        let respected = |a, b| world.program(a, b) || world.is_older(a, b);
         let Some(order) = view::first(&ByValue(world), &members, &respected, meter)? else { return Ok(None) };
         views.push(View { process: None, key: Some(key), order: world.ids(&order) });
     }

@@ -30,7 +30,7 @@ fn agree(
     visit: &mut Visit<'_>,
 ) -> Result<bool, Stop> {
     let Some((&key, rest)) = keys.split_first() else { return visit(agreed) };
-    let respected = |a, b| world.program(a, b);
+    let respected = |a, b| world.program(a, b) || world.is_older(a, b);
     view::each(&Free, &world.writes_to(key), &respected, meter, &mut |order| {
         agreed.push(order.to_vec());
         let done = agree(world, rest, agreed, meter, visit)?;

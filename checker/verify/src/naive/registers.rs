@@ -1,15 +1,18 @@
 //! Histories of registers: reads, writes, which of them happened, and what each read read from.
 //!
 //! A `cas` that succeeded is a read and a write in one operation. One that answered "mismatch" is set aside: only the
-//! one-view models use it. A read whose value was not recorded gives no information and is dropped, like an `info` read.
+//! one-view models order it. A read whose value was not recorded gives no information and is dropped, like an `info` read.
 
 use super::one_view::subsets;
 use super::orders;
 use super::view::Replay;
-use crate::evidence;
+use crate::evidence::{self, Witness};
 use crate::history::{Function, History, KeyId, OpId, Outcome, ProcessId, Value};
 use crate::limits::{Meter, Stop};
+use crate::model::Model;
+use crate::model::versions::{name_sources, order_writes};
 use crate::spec::{Decoder, RecordedSpec, Register, SpecError, SpecKind, kept};
+use crate::versions::{WriteVersions, check_sources, of_read};
 
 /// An operation on a register.
 #[derive(Clone, Copy)]
@@ -19,10 +22,19 @@ pub(super) struct Op {
     pub(super) key: KeyId,
     pub(super) reads: Option<Value>,
     pub(super) writes: Option<Value>,
+    /// What a mismatched cas expected.
+    pub(super) refuses: Option<Value>,
 }
 
 /// The operations on registers that take part.
 pub(super) fn operations(history: &History) -> Result<Vec<Op>, SpecError> {
+    let mut ops = all_operations(history)?;
+    ops.retain(|op| op.reads.is_some() || op.writes.is_some());
+    Ok(ops)
+}
+
+/// The same with those that only one view of everything has.
+pub(super) fn all_operations(history: &History) -> Result<Vec<Op>, SpecError> {
     let mut decoder = Decoder::new(history);
     let mut ops = Vec::new();
     for id in history.ops().filter(|&op| kept(history, SpecKind::Register, op)) {
@@ -35,10 +47,9 @@ pub(super) fn operations(history: &History) -> Result<Vec<Op>, SpecError> {
             Function::Cas if !mismatch => (values.next(), values.next()),
             _ => (None, None),
         };
-        if reads.is_some() || writes.is_some() {
-            let key = history.micro(id).key().expect("a register has a key");
-            ops.push(Op { id, process: history.process(id), key, reads, writes });
-        }
+        let refuses = Some(history.micro(id).value).filter(|_| mismatch);
+        let key = history.micro(id).key().expect("a register has a key");
+        ops.push(Op { id, process: history.process(id), key, reads, writes, refuses });
     }
     Ok(ops)
 }
@@ -47,16 +58,19 @@ pub(super) fn operations(history: &History) -> Result<Vec<Op>, SpecError> {
 pub(super) struct World<'a> {
     pub(super) history: &'a History,
     pub(super) ops: Vec<Op>,
+    /// Where versions count: the source of each read that has one, and the version of each write if the model orders them.
+    named: Vec<Option<Source>>,
+    versions: WriteVersions,
 }
 
 /// Every choice of which `info` operations happened, the smaller ones first.
 pub(super) fn worlds<'a>(history: &'a History, ops: &'a [Op]) -> impl Iterator<Item = World<'a>> {
     subsets(ops, |op: Op| history.outcome(op.id) == Outcome::Info)
-        .map(move |happened| World { history, ops: happened.into_iter().map(|op| ops[op]).collect() })
+        .map(move |happened| World::new(history, happened.into_iter().map(|op| ops[op]).collect()))
 }
 
 /// What a read reads from.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Source {
     /// It does not read.
     None,
@@ -66,7 +80,51 @@ pub(super) enum Source {
     Write(usize),
 }
 
-impl World<'_> {
+impl<'a> World<'a> {
+    pub(super) fn new(history: &'a History, ops: Vec<Op>) -> Self {
+        Self { history, ops, named: Vec::new(), versions: WriteVersions::default() }
+    }
+
+    /// The first witness that `holds` finds for some choice of the sources that [versions](crate::versions) allow.
+    pub(super) fn with_versions(
+        self,
+        model: Model,
+        meter: &Meter,
+        holds: &dyn Fn(&World<'a>) -> Result<Option<Witness>, Stop>,
+    ) -> Result<Option<Witness>, Stop> {
+        let history = self.history;
+        if !name_sources(history, model) {
+            return holds(&self);
+        }
+        let is_named = |op: usize| of_read(history, self.ops[op].id).is_some();
+        let choices =
+            (0..self.ops.len()).map(|op| if is_named(op) { self.sources(op) } else { vec![Source::None] });
+
+        let mut found = None;
+        choose(&choices.collect::<Vec<_>>(), &mut Vec::new(), meter, &mut |chosen| {
+            if let Ok(versions) = check_sources(history, &self.ids(&self.writes()), &self.evidence(chosen)) {
+                let named = chosen
+                    .iter()
+                    .map(|&source| Some(source).filter(|&source| source != Source::None))
+                    .collect();
+                let versions = if order_writes(model) { versions } else { WriteVersions::default() };
+                found = holds(&World { history, ops: self.ops.clone(), named, versions })?;
+            }
+            Ok(found.is_some())
+        })?;
+        Ok(found)
+    }
+
+    /// Whether versions put one write before another.
+    pub(super) fn is_older(&self, a: usize, b: usize) -> bool {
+        let [first, second] = [a, b].map(|op| self.versions.get(&self.ops[op].id));
+        self.ops[a].key == self.ops[b].key && first.is_some() && first < second
+    }
+
+    fn named_source(&self, op: usize) -> Option<Source> {
+        self.named.get(op).copied().flatten()
+    }
+
     /// The positions of the operations for which `holds` is true.
     pub(super) fn those(&self, holds: impl Fn(&Op) -> bool) -> Vec<usize> {
         (0..self.ops.len()).filter(|&op| holds(&self.ops[op])).collect()
@@ -101,6 +159,9 @@ impl World<'_> {
     /// one, the initial state too.
     pub(super) fn sources(&self, op: usize) -> Vec<Source> {
         let Op { key, reads: Some(value), .. } = self.ops[op] else { return vec![Source::None] };
+        if let Some(source) = self.named_source(op) {
+            return vec![source];
+        }
         let initial = (value == self.history.initial(key)).then_some(Source::Initial);
         let writes = self.those(|other| other.key == key && other.writes == Some(value));
         initial
@@ -157,21 +218,24 @@ fn choose(
 pub(super) struct ByValue<'a>(pub(super) &'a World<'a>);
 
 impl Replay for ByValue<'_> {
-    /// The value of each key.
-    type State = Vec<Value>;
+    /// The value of each key, and its writer if some read names one.
+    type State = Vec<(Value, Source)>;
 
     fn initial(&self) -> Self::State {
-        self.0.keys().map(|key| self.0.history.initial(key)).collect()
+        self.0.keys().map(|key| (self.0.history.initial(key), Source::Initial)).collect()
     }
 
     fn step(&self, state: &Self::State, op: usize) -> Option<Self::State> {
-        let Op { key, reads, writes, .. } = self.0.ops[op];
-        if reads.is_some_and(|value| value != state[key.index()]) {
+        let Op { key, reads, writes, refuses, .. } = self.0.ops[op];
+        let (held, writer) = state[key.index()];
+        let is_other_write = self.0.named_source(op).is_some_and(|source| source != writer);
+        if reads.is_some_and(|value| value != held) || refuses == Some(held) || is_other_write {
             return None;
         }
         let mut state = state.clone();
         if let Some(value) = writes {
-            state[key.index()] = value;
+            state[key.index()] =
+                (value, if self.0.named.is_empty() { Source::None } else { Source::Write(op) });
         }
         Some(state)
     }

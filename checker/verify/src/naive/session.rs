@@ -65,6 +65,7 @@ fn least(world: &World<'_>, set: Guarantees, reads_from: &[Source]) -> Option<Re
         let are_writes = world.ops[a].writes.is_some() && world.ops[b].writes.is_some();
         are_writes && world.program(a, b) && world.ops[a].key == world.ops[b].key
             || reads_from[b] == Source::Write(a) && world.ops[b].writes.is_some()
+            || world.is_older(a, b)
             || must_precede(world, set, &seen, a, b)
             || (0..n).any(overwritten)
     }))

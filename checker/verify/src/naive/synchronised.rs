@@ -23,6 +23,7 @@ use crate::evidence::Witness;
 use crate::history::{Function, History, LockId, OpId, Outcome};
 use crate::limits::{Meter, Stop};
 use crate::locks::{LockRules, Locks, deadline, is_call};
+use crate::model::Model;
 
 /// The operations that happened, those on keys and those that synchronise.
 pub(super) struct Scene<'a> {
@@ -51,7 +52,7 @@ pub(super) fn scenes<'a>(
     let all: Vec<OpId> = ops.iter().map(|op| op.id).chain(syncs.iter().copied()).collect();
     let happened: Vec<_> = subsets(&all, |id| history.outcome(id) == Outcome::Info).collect();
     happened.into_iter().map(move |happened| Scene {
-        world: World { history, ops: happened.iter().filter_map(|&thing| ops.get(thing).copied()).collect() },
+        world: World::new(history, happened.iter().filter_map(|&thing| ops.get(thing).copied()).collect()),
         syncs: happened.iter().filter_map(|&thing| Some(syncs[thing.checked_sub(ops.len())?])).collect(),
     })
 }
@@ -97,6 +98,7 @@ impl Scene<'_> {
 /// The orders and the reads-from, if they exist.
 pub(super) fn holds(
     scene: &Scene<'_>,
+    model: Model,
     directly: HappensBefore,
     meter: &Meter,
 ) -> Result<Option<Witness>, Stop> {
@@ -113,7 +115,8 @@ pub(super) fn holds(
         let before = Relation::new(scene.len(), |a, b| directly(scene, &effective, a, b)).closed();
         if !before.has_cycle() {
             let sync_order: Vec<OpId> = order.iter().map(|&sync| scene.syncs[sync]).collect();
-            found = agrees(&scene.world, &before, &sync_order, meter)?;
+            let world = World::new(history, scene.world.ops.clone());
+            found = world.with_versions(model, meter, &|world| agrees(world, &before, &sync_order, meter))?;
         }
         Ok(found.is_some())
     })?;
@@ -178,7 +181,10 @@ fn agrees(
         // (1), the cas rule, and (3): a write that comes before a read from b is before b.
         let arbitrated = |a: usize, b: usize| {
             let overwritten = |read: usize| a != b && reads_from[read] == Source::Write(b) && before(a, read);
-            before(a, b) || reads_from[b] == Source::Write(a) || (0..world.ops.len()).any(overwritten)
+            before(a, b)
+                || world.is_older(a, b)
+                || reads_from[b] == Source::Write(a)
+                || (0..world.ops.len()).any(overwritten)
         };
         let mut arbitration = Vec::new();
         for key in world.keys() {

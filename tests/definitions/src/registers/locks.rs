@@ -125,8 +125,10 @@ impl Order<'_> {
                 let reads = || run.all().filter(|&op| on(op, key) && run.accesses[op].read.is_some());
                 permutations(&writes(key)).iter().any(|order| {
                     let place = |write: usize| order.iter().position(|&other| other == write);
-                    let keeps =
-                        |a: usize, b: usize| !(before(a, b) || from[b] == Some(a)) || place(a) < place(b);
+                    let keeps = |a: usize, b: usize| {
+                        !(before(a, b) || from[b] == Some(a) || run.older[b] >> a & 1 == 1)
+                            || place(a) < place(b)
+                    };
                     let skips = |read: usize, write: usize| {
                         write != read && before(write, read) && place(write) > from[read].and_then(place)
                     };

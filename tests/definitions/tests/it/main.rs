@@ -17,3 +17,4 @@ mod procedures;
 mod reductions;
 mod replicated;
 mod sessions;
+mod versions;

@@ -335,6 +335,19 @@ fn each_procedure_can_be_left_out() {
         json!({ "process": 1, "f": "read", "value": 0, "version": 0, "start": 3, "end": 4 }),
     ];
     let versions = (stale.map(|line| format!("{line}\n")).concat(), "sequential");
+    // The readers disagree about the order of two keys, a timeout made a version, and the cas has two sources.
+    let open = [
+        json!({ "tribunal": 1, "versions": "sparse", "initial": 0 }),
+        json!({ "process": 0, "f": "write", "key": "x", "value": 1, "version": 1 }),
+        json!({ "process": 0, "f": "read", "key": "y", "value": 0, "version": 0 }),
+        json!({ "process": 1, "f": "write", "key": "y", "value": 1, "version": 1 }),
+        json!({ "process": 1, "f": "read", "key": "x", "value": 0, "version": 0 }),
+        json!({ "process": 2, "f": "write", "key": "x", "value": 1, "outcome": "info" }),
+        json!({ "process": 3, "f": "write", "key": "x", "value": 2, "outcome": "info" }),
+        json!({ "process": 4, "f": "cas", "key": "x", "value": [1, 3], "version": 3 }),
+        json!({ "process": 4, "f": "read", "key": "x", "value": 2, "version": 4 }),
+    ];
+    let open = (open.map(|line| format!("{line}\n")).concat(), "processor");
     let applied = [
         json!({ "process": 0, "f": "write", "value": 1, "replica": "A" }),
         json!({ "replica": "A", "log": [0] }),
@@ -346,7 +359,7 @@ fn each_procedure_can_be_left_out() {
     let spent = super::faults::timeouts_and_reads(2, 3).iter().map(|line| format!("{line}\n")).collect();
 
     let histories = LONG.par_iter().chain(KNOWN_SOURCES).map(generated);
-    histories.chain(named).chain([sums, versions, logs, threads, (spent, "linearizable")]).for_each(
+    histories.chain(named).chain([sums, versions, open, logs, threads, (spent, "linearizable")]).for_each(
         |(text, model)| {
             let (verdict, asked) = judged(&text, model, &[]);
             assert!(["consistent", "violated"].contains(&verdict.as_str()), "{model} {verdict}\n{text}");

@@ -4,13 +4,16 @@ use crate::find::orders::{given, is_mismatch, taken};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use tribunal_checker::certificate::Assumption;
-use tribunal_checker::engine::{HoldEnd, Holds};
+use tribunal_checker::engine::{HoldEnd, Holds, VersionIndex};
 use tribunal_checker::history::{Function, History, KeyId, LockId, OpId, Outcome, ProcessId, Value};
 use tribunal_checker::model::Model;
+use tribunal_checker::model::versions::{name_sources, order_writes};
 
 /// The most operations of a scene.
 const LARGEST: usize = 2_048;
 
+/// The most sources of a read with a version that are told apart.
+const MOST_TIMEOUTS: usize = 8;
 /// The steps of one search. A step compares two operations, or visits a word of a matrix.
 const STEPS: usize = 200_000_000;
 
@@ -42,6 +45,8 @@ pub(super) struct Scene<'a> {
     /// Each acquire with the release that ends its hold, if one does. Holds whose end is uncertain are left out.
     pub(super) holds: Vec<(Node, Option<Node>)>,
     locks: Holds,
+    /// Versions order the writes of a key.
+    pub(super) is_versioned: bool,
     /// The possible sources of each read. `None` is the initial value.
     candidates: BTreeMap<Node, Vec<Option<Node>>>,
     /// The writes to each key, ascending.
@@ -67,7 +72,7 @@ impl<'a> Scene<'a> {
         let mut ops: BTreeSet<OpId> = about.iter().copied().filter(takes_part).take(LARGEST + 1).collect();
 
         // A cas that is only here as a source is treated as a plain write.
-        let candidates = possible_sources(history, &ops)?;
+        let candidates = possible_sources(history, model, &ops)?;
         ops.extend(candidates.values().flatten().flatten());
         if ops.len() > LARGEST {
             return None;
@@ -89,6 +94,7 @@ impl<'a> Scene<'a> {
             members: members(history, &ops),
             holds: Vec::new(),
             locks,
+            is_versioned: order_writes(model) && name_sources(history, model),
             candidates: BTreeMap::new(),
             writes: BTreeMap::new(),
             steps_left: Cell::new(STEPS.min(STEPS_EACH * ops.len())),
@@ -141,6 +147,12 @@ impl<'a> Scene<'a> {
             || self.locks.publishes(self.history, self.op(call), self.op(later))
     }
 
+    /// Whether the model puts an operation before a write to its key, because that has a greater version.
+    pub(super) fn is_older(&self, first: Node, write: Node) -> bool {
+        let [lower, greater] = [first, write].map(|node| self.history.version(self.op(node)));
+        self.is_versioned && lower.is_some() && lower < greater
+    }
+
     pub(super) fn share_key(&self, a: Node, b: Node) -> bool {
         self.members[a].key.is_some() && self.members[a].key == self.members[b].key
     }
@@ -156,11 +168,20 @@ impl<'a> Scene<'a> {
 
 /// The writes that each read among `ops` may have seen, after the initial value as `None`. A cas that mismatched saw any other value
 /// than the one that it compared with. Returns `None` if a read has too many.
-fn possible_sources(history: &History, ops: &BTreeSet<OpId>) -> Option<BTreeMap<OpId, Vec<Option<OpId>>>> {
+fn possible_sources(
+    history: &History,
+    model: Model,
+    ops: &BTreeSet<OpId>,
+) -> Option<BTreeMap<OpId, Vec<Option<OpId>>>> {
     let mut readers: BTreeMap<(KeyId, Value), Vec<OpId>> = BTreeMap::new();
     let mut mismatches: BTreeMap<KeyId, Vec<OpId>> = BTreeMap::new();
+    let mut sources: BTreeMap<OpId, Vec<Option<OpId>>> = BTreeMap::new();
+    let index = if name_sources(history, model) { Some(VersionIndex::new(history, model)) } else { None };
     for &op in ops {
-        if let Some(cell) = read_of(history, op) {
+        if let Some(named) = index.as_ref().and_then(|index| index.sources(op)) {
+            // A proof that tried each of many timeouts would say nothing.
+            sources.extend(Some((op, named)).filter(|(_, named)| (1..=MOST_TIMEOUTS).contains(&named.len())));
+        } else if let Some(cell) = read_of(history, op) {
             readers.entry(cell).or_default().push(op);
         } else if is_mismatch(history, op) {
             mismatches.entry(history.micro(op).key()?).or_default().push(op);
@@ -171,7 +192,6 @@ fn possible_sources(history: &History, ops: &BTreeSet<OpId>) -> Option<BTreeMap<
     let initial = keys.into_iter().map(|key| (None, (key, history.initial(key))));
     let written = history.ops().filter_map(|op| Some((Some(op), write_of(history, op)?)));
 
-    let mut sources: BTreeMap<OpId, Vec<Option<OpId>>> = BTreeMap::new();
     for (source, (key, value)) in initial.chain(written) {
         let refused =
             mismatches.get(&key).into_iter().flatten().filter(|&&cas| history.micro(cas).value != value);

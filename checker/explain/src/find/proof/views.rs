@@ -10,7 +10,9 @@ use super::scene::{Node, Scene, Sources};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use tribunal_checker::certificate::Why;
-use tribunal_checker::certificate::rules::{FROM_READ, OVERWRITTEN, READS_INITIAL};
+use tribunal_checker::certificate::rules::{
+    FROM_READ, LOWER_VERSION, OVERWRITTEN, READS_INITIAL, READS_OLDER,
+};
 use tribunal_checker::model::{Guarantees, Model};
 
 /// Derives all orders, unless they form a cycle. Returns the pairs of writes that the model must order, and that stay open.
@@ -19,6 +21,9 @@ pub(super) fn saturate<'a>(
     ground: &Ground<'a>,
     sources: &Sources,
 ) -> Result<Vec<(Node, Node)>, Cycle> {
+    if scene.is_versioned {
+        check_versions(scene, ground, sources)?;
+    }
     let views = audiences(scene, sources).into_iter().map(|reads| View::new(scene, ground, sources, reads));
     let mut views: Vec<View<'_, '_>> = views.collect::<Result<_, _>>()?;
 
@@ -34,6 +39,31 @@ pub(super) fn saturate<'a>(
     }
 
     Ok(unordered(scene, sources, &views))
+}
+
+/// Checks that no read had to see a write with a greater version than its own, which needs no source of the read. Also
+/// checks that the writes alone can follow their versions.
+fn check_versions<'a>(scene: &'a Scene<'a>, ground: &Ground<'a>, sources: &Sources) -> Result<(), Cycle> {
+    let is_plain_read =
+        |&node: &Node| scene.members[node].reads.is_some() && scene.members[node].writes.is_none();
+    let reads_beside =
+        |read: Node| sources.of.keys().copied().filter(|&other| agrees(scene, read, other)).collect();
+    let mut cycles = Vec::new();
+    for read in scene.nodes().filter(is_plain_read).take_while(|_| !scene.is_spent()) {
+        let view = View::unversioned(scene, ground, sources, reads_beside(read))?;
+        let visible = view.visibility().before(read);
+        let newer = sources
+            .writes_beside(scene, read)
+            .filter(|&write| visible.has(write) && scene.is_older(read, write));
+        cycles.extend(newer.min_by_key(|&write| visible.length(write)).map(|write| {
+            let fact = Fact::derived(scene, (read, write), READS_OLDER, &[], Vec::new());
+            Cycle::new(fact, view.visibility().facts(&visible.path(write)))
+        }));
+    }
+    if let Some(cycle) = cycles.into_iter().min_by_key(|cycle| cycle.branch().named().len()) {
+        return Err(cycle);
+    }
+    View::new(scene, ground, sources, Vec::new()).map(drop)
 }
 
 /// The pairs of writes to one key on whose order the views must agree, and do not yet.
@@ -62,16 +92,19 @@ fn unordered(scene: &Scene<'_>, sources: &Sources, views: &[View<'_, '_>]) -> Ve
 
 /// The groups of reads that must agree with each other.
 fn audiences(scene: &Scene<'_>, sources: &Sources) -> BTreeSet<Vec<Node>> {
-    let agrees = |read: Node, other: Node| match scene.model {
+    let reads = || sources.of.keys().copied();
+    reads().map(|read| reads().filter(|&other| agrees(scene, read, other)).collect()).collect()
+}
+
+/// Whether the view of a read also has another one.
+fn agrees(scene: &Scene<'_>, read: Node, other: Node) -> bool {
+    match scene.model {
         Model::Fifo | Model::Slow | Model::Processor | Model::Causal => {
             let is_cas = scene.members[other].writes.is_some();
             is_cas || scene.members[read].process == scene.members[other].process
         }
         model => !model.is_synchronised() || scene.share_key(read, other),
-    };
-
-    let reads = || sources.of.keys().copied();
-    reads().map(|read| reads().filter(|&other| agrees(read, other)).collect()).collect()
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -119,6 +152,23 @@ struct View<'a, 'b> {
 
 impl<'a, 'b> View<'a, 'b> {
     fn new(
+        scene: &'a Scene<'a>,
+        ground: &Ground<'a>,
+        sources: &'b Sources,
+        reads: Vec<Node>,
+    ) -> Result<Self, Cycle> {
+        let mut view = Self::unversioned(scene, ground, sources, reads)?;
+        for first in sources.writes(scene).filter(|_| scene.is_versioned) {
+            let newer = sources.writes_beside(scene, first).filter(|&second| scene.is_older(first, second));
+            for second in newer.take_while(|_| !scene.is_spent()) {
+                view.order.try_add(Fact::derived(scene, (first, second), LOWER_VERSION, &[], Vec::new()))?;
+            }
+        }
+        Ok(view)
+    }
+
+    /// The view without the orders that versions give the writes.
+    fn unversioned(
         scene: &'a Scene<'a>,
         ground: &Ground<'a>,
         sources: &'b Sources,

@@ -2,11 +2,11 @@
 
 use super::phrases::{listed, name, story, written};
 use crate::missed::Missed;
-use crate::notation::{did, found, had_done, is_delete, object, predicate, who};
+use crate::notation::{at_version, did, found, had_done, is_delete, object, predicate, who};
 use crate::paths::{Conflict, Cycle, Precedence, is_inferred, is_overwritten};
 use crate::subject::Subject;
 use crate::wording::is_running;
-use tribunal_checker::certificate::rules::{EXCLUSION, UNRELEASED};
+use tribunal_checker::certificate::rules::{EXCLUSION, LOWER_VERSION, UNRELEASED};
 use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{Function, History, OpId, Outcome};
 use tribunal_checker::model::Model;
@@ -34,6 +34,7 @@ fn in_words(Subject { history, model, .. }: Subject<'_>, conflict: &Conflict) ->
         &Conflict::Overlap { acquire, holder, is_released } => {
             ("", overlap(history, acquire, holder, is_released))
         }
+        Conflict::Circle(steps) if let Some(sentence) = version_went_back(history, steps) => ("", sentence),
         Conflict::Circle(steps) => ("The", format!(" orders form a cycle: {}", story(history, steps))),
         Conflict::Orders { missed, orders } => {
             let is_one_view = matches!(model, Model::Fifo | Model::Slow | Model::Causal)
@@ -72,7 +73,11 @@ fn stale(history: &History, Missed { read, write }: Missed, path: &[Edge], is_in
         }
         _ if is_seen_directly(history, path) => {
             let newer = if is_initial { "" } else { "the newer " };
-            format!("{saw} after it had read {newer}{}", found(history, written(history, write)))
+            format!(
+                "{saw} after it had read {newer}{}{}",
+                found(history, written(history, write)),
+                at_version(history, write)
+            )
         }
         _ => format!("{saw}, but {}", journey(history, Missed { read, write }, path)),
     }
@@ -128,6 +133,20 @@ fn future(history: &History, read: OpId, path: &[Edge]) -> String {
             format!("{}, but that write comes after the read ({})", did(history, read), story(history, path))
         }
     }
+}
+
+/// A process whose later write has the lower version, as after a rollback.
+fn version_went_back(history: &History, cycle: &[Edge]) -> Option<String> {
+    let [one, other] = cycle else { return None };
+    let (own, back) = if one.why == Why::ProgramOrder { (one, other) } else { (other, one) };
+    if own.why != Why::ProgramOrder || !matches!(back.why, Why::Derived { rule: LOWER_VERSION, .. }) {
+        return None;
+    }
+    Some(format!(
+        "{} after it {}, which is a later version",
+        did(history, own.to),
+        had_done(history, own.from)
+    ))
 }
 
 fn overlap(history: &History, acquire: OpId, holder: OpId, is_released: bool) -> String {
@@ -289,6 +308,8 @@ fn is_newer(history: &History, path: &[Edge]) -> Option<String> {
     Some(match path {
         // It gets a sentence of its own.
         [only] if is_inferred(only) => return None,
+        // The versions stand beside both writes.
+        [Edge { why: Why::Derived { rule: LOWER_VERSION, .. }, .. }] => return None,
         [only] if only.why == Why::ProgramOrder => {
             format!("{} before it {}", did(history, old), predicate(history, new))
         }

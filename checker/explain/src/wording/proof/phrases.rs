@@ -2,6 +2,7 @@
 
 use crate::notation::{count, did, predicate, who, words};
 use std::fmt::Display;
+use tribunal_checker::certificate::rules::LOWER_VERSION;
 use tribunal_checker::certificate::{Edge, Why};
 use tribunal_checker::history::{History, OpId, Value};
 
@@ -18,7 +19,10 @@ pub(super) fn name(history: &History, op: OpId) -> String {
     let steps =
         |op: OpId| history.micros(op).map(|step| (step.function, step.key(), step.lock(), step.value));
     let own = history.program_order(history.process(op)).iter().copied();
-    let alike: Vec<OpId> = own.filter(|&other| steps(other).eq(steps(op))).collect();
+    let is_alike = |&other: &OpId| {
+        steps(other).eq(steps(op)) && history.recorded_version(other) == history.recorded_version(op)
+    };
+    let alike: Vec<OpId> = own.filter(is_alike).collect();
 
     let (owner, words) = (format!("{}'s", who(history, op)), words(history, op));
     match (alike.iter().position(|&other| other == op), words.strip_prefix(&owner)) {
@@ -48,6 +52,9 @@ pub(super) fn story(history: &History, path: &[Edge]) -> String {
     let next = |step: &Edge| match step.why {
         Why::ProgramOrder => format!(", then {}", predicate(history, step.to)),
         Why::ReadsFrom => format!("; {}", did(history, step.to)),
+        Why::Derived { rule: LOWER_VERSION, .. } => {
+            format!("; {}, which is a later version", did(history, step.to))
+        }
         Why::Derived { .. } => format!(", which must have been before {}", did(history, step.to)),
         _ => format!("; after that {}", did(history, step.to)),
     };

@@ -142,7 +142,7 @@ impl HistoryBuilder {
         self.level_of.extend(other.level_of.iter().map(|(&op, &level)| (moved(op), level)));
         self.impossible.extend(other.impossible.drain(..).map(|(op, reason)| (moved(op), reason)));
         self.versions_skip |= other.versions_skip;
-        self.version_of.extend(other.version_of.iter().map(|(&op, &version)| (moved(op), version)));
+        self.version_of.extend(other.version_of.iter().map(|(op, version)| (moved(op), version)));
         self.deletes.extend(other.deletes.iter().map(|&op| moved(op)));
         self.lines.absorb(base, lines, &other.lines);
         if self.in_flight.calls().is_empty() {

@@ -48,6 +48,8 @@ impl HistoryBuilder {
             until_of: self.until_of,
             level_of: self.level_of,
             version_of: self.version_of,
+            settled_versions: Default::default(),
+            are_versions_supposed: false,
             versions_skip: self.versions_skip,
             written: self.written,
             initial: self.initial,

@@ -7,7 +7,7 @@
 //!
 //! # Algorithm
 //! 1. The versions [settle](History::settled) the order of the operations that have one. If the history is consistent with its
-//!    operations at those instants, there is an order, which is then checked to [fit](fits). If it is not, and the object has
+//!    operations at those instants, there is an order, which is then checked to [fit](is_in_time). If it is not, and the object has
 //!    nothing but versions and times, there is no order.
 //! 2. A history that is violated without this extra information is violated. Otherwise its order may happen to agree with that
 //!    information.
@@ -23,14 +23,15 @@ use crate::engine::sequential;
 use crate::engine::total_order::answer::{Answer, DeadEnd};
 use crate::engine::total_order::part::{Ask, Part};
 use crate::engine::total_order::{SEARCH, Subject};
+use crate::engine::versioned_registers::one_order::{is_in_time, without_unseen_timeouts};
 use crate::evidence::Witness;
-use crate::history::{History, NEVER, OpId, Outcome as Effect, ProcessId};
+use crate::history::{History, NEVER, OpId, Outcome as Effect};
 use crate::limits::{Meter, Stop};
 use crate::model::Model;
 use crate::problem::groups::Groups;
-use crate::problem::levels::{earliest, is_in_time};
+use crate::problem::levels::{self, earliest};
 use crate::problem::parts::{Parts, merge, split};
-use crate::problem::transitions::counted::{Count, agrees, keeps_leases};
+use crate::problem::transitions::counted::{Count, Numbering, agrees, keeps_leases};
 use crate::problem::versions::counts;
 use crate::spec::{Decoder, SpecKind, kept};
 use crate::sync;
@@ -117,7 +118,8 @@ pub(crate) fn decide(
 
 /// Whether an order agrees with the constraints that only this module checks.
 fn says_the_same(history: &History, order: &[OpId], counts: &[Count]) -> bool {
-    keeps_leases(history, order) && counts.iter().any(|&count| agrees(history, order, count))
+    keeps_leases(history, order)
+        && counts.iter().any(|&count| agrees(history, order, Numbering::of(history, count)))
 }
 
 /// The complete search.
@@ -202,8 +204,11 @@ fn at_instants(
             None => is_open = true,
         }
     }
-    let order = merge(&views, |op| settled.start(op));
-    let is_order = !is_open && fits(history, &order) && says_the_same(history, &order, counts);
+    let mut order = merge(&views, |op| settled.start(op));
+    if kind == SpecKind::Register && counts.iter().all(|&count| Numbering::of(history, count).skips) {
+        order = without_unseen_timeouts(history, order);
+    }
+    let is_order = !is_open && is_in_time(history, &order) && says_the_same(history, &order, counts);
     Ok(is_order.then_some(Decision::Consistent(Witness::View(order))))
 }
 
@@ -218,25 +223,8 @@ fn is_plain(history: &History, parts: &Parts, ops: &[OpId]) -> bool {
     first.is_some()
         && ops.iter().all(|&op| {
             object(op) == first
-                && is_in_time(history, op)
+                && levels::is_in_time(history, op)
                 && history.latest(op).is_none()
                 && !parts.after.contains_key(&op)
         })
-}
-
-/// Whether an order respects time and program order. An order that uses the freedom of weaker levels is not accepted.
-fn fits(history: &History, order: &[OpId]) -> bool {
-    let mut rank = vec![0_u32; history.len()];
-    for process in (0..history.process_count()).map(ProcessId::from_index) {
-        (0..).zip(history.program_order(process)).for_each(|(place, op)| rank[op.index()] = place);
-    }
-    let mut begun = i64::MIN;
-    let mut last: FxHashMap<ProcessId, u32> = FxHashMap::default();
-    order.iter().all(|&op| {
-        begun = begun.max(history.start(op));
-        let last = last.entry(history.process(op)).or_default();
-        let is_behind = history.outcome(op) != Effect::Ok || *last <= rank[op.index()];
-        *last = (*last).max(rank[op.index()]);
-        is_behind && history.last_instant(op) >= begun
-    })
 }

@@ -26,7 +26,8 @@ use std::ops::Range;
 /// The versions that one thread takes at a time.
 const BLOCK: u32 = 1 << 13;
 
-/// `from` comes before the version `to`, because it is in the past of `seen_by`: a reader of `to`, or `to` itself.
+/// `from` comes before the version `to`, because it is in the past of `seen_by`: a reader of `to`, or `to` itself. That is
+/// [`NONE`] if their recorded versions order them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Edge {
     pub(crate) from: u32,
@@ -34,7 +35,8 @@ pub(crate) struct Edge {
     pub(crate) seen_by: u32,
 }
 
-/// Pairs of places, each first one in the past of the second, that no arbitration allows together.
+/// Pairs of places, each first one in the past of the second, that no arbitration allows together. A pair of one place names
+/// a write whose version counts.
 pub(crate) type Conflict = Vec<(u32, u32)>;
 
 /// Which writes one arbitration orders.
@@ -114,7 +116,8 @@ impl<'a> Arbiter<'a> {
             }
 
             let is_early_cas = step.source < timeline.len() && step.source > goal && step.kind.writes();
-            if moved == 0 && !is_early_cas {
+            let is_early_version = timeline.older_versions(goal).iter().any(|&older| older > goal);
+            if moved == 0 && !is_early_cas && !is_early_version {
                 sorting.place(goal);
             } else if sorting.conflicts.len() < most {
                 sorting.pull(goal, most, self.meter)?;
@@ -267,6 +270,7 @@ impl Sorting<'_> {
         let previous = if self.extent == Extent::AllKeys { step.previous } else { NONE };
         let direct = [previous, step.source].into_iter().filter(|&from| from < timeline.len());
         self.edges.extend(direct.map(|from| Edge { from, to, seen_by: to }));
+        self.edges.extend(timeline.older_versions(to).iter().map(|&from| Edge { from, to, seen_by: NONE }));
 
         self.states[to as usize] = State::Waiting;
         self.path.push(Waiting { place: to, first, current: self.edges.len() });
@@ -275,17 +279,20 @@ impl Sorting<'_> {
     /// Reports the cycle from the end of the path back to `start`.
     fn report_cycle(&mut self, start: u32) {
         let mut conflict = Conflict::new();
-        let mut may_extend = false;
+        let (mut may_extend, mut is_after_version) = (false, false);
         for waiting in self.path.iter().rev() {
             let Edge { from, to, seen_by } = self.edges[waiting.current];
             // That a cas follows its source does not put the source into its past.
             let is_past =
                 seen_by == to && (self.extent == Extent::AllKeys || self.timeline.step(to).source != from);
             match conflict.last_mut() {
+                // Only the ends of a stretch of versions matter.
+                Some(last) if seen_by == NONE && is_after_version => *last = (to, to),
+                _ if seen_by == NONE => conflict.extend([(from, from), (to, to)]),
                 Some(last) if may_extend && is_past => last.1 = to,
                 _ => conflict.push((from, seen_by)),
             }
-            may_extend = is_past;
+            (may_extend, is_after_version) = (is_past, seen_by == NONE);
 
             self.states[to as usize] = State::Reported;
             if to == start {

@@ -32,7 +32,9 @@ impl From<Halt> for Early {
 
 /// Turns a cycle of program order, reads-from and conflict edges into a refutation.
 pub(crate) fn causal(registers: &Registers, hops: &[Hop], meter: &Meter) -> Result<Finding, Stop> {
-    let is_conflict = |hop: &&Hop| !hop.program_order && registers.source(hop.to) != hop.from;
+    let is_conflict = |hop: &&Hop| {
+        !hop.program_order && registers.source(hop.to) != hop.from && !registers.is_older(hop.from, hop.to)
+    };
     let pairs: Vec<_> = hops.iter().filter(is_conflict).map(|hop| (hop.from, hop.to)).collect();
     let readers = readers(registers, &pairs, meter)?;
     let mut edges = Vec::new();
@@ -42,6 +44,8 @@ pub(crate) fn causal(registers: &Registers, hops: &[Hop], meter: &Meter) -> Resu
         } else if let Some(&read) = readers.get(&(hop.from, hop.to)) {
             let because = registers.ops(&path(registers, hop.from, read)[1..]);
             Why::Derived { rule: rules::OVERWRITTEN, because }
+        } else if registers.source(hop.to) != hop.from {
+            Why::Derived { rule: rules::LOWER_VERSION, because: Vec::new() }
         } else {
             Why::ReadsFrom
         };

@@ -48,7 +48,7 @@ impl Arbitration {
         meter: &Meter,
     ) -> Result<Result<Self, Conflict>, Stop> {
         let runs = Runs::new(registers);
-        let mut edges = Vec::new();
+        let mut edges = registers.version_order();
         let mut keys: Vec<_> = (0..registers.keys).map(|_| None).collect();
         for (at, &node) in before.order.iter().enumerate() {
             if at % 4096 == 0 {

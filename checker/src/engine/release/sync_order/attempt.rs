@@ -49,6 +49,8 @@ pub(super) fn attempt(
         Err(more) => conflicts.extend(more),
     }
 
+    // No other order of the locks changes a version.
+    conflicts.iter_mut().for_each(|conflict| conflict.retain(|pair| pair.0 != pair.1));
     for pair in conflicts.iter_mut().flatten() {
         *pair = (timeline.step(pair.0).node, timeline.step(pair.1).node);
     }

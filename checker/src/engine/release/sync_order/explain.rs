@@ -232,7 +232,7 @@ impl Inquiry<'_> {
         self.met.extend([from, to]);
         if before.holds(chains, from, to) {
             self.happens(then, from, to);
-        } else if registers.source(to) != from {
+        } else if registers.source(to) != from && !registers.is_older(from, to) {
             let read = readers.of(to).iter().find(|&&read| read != from && before.holds(chains, from, read));
             read.into_iter().for_each(|&read| self.happens(then, from, read));
         }

@@ -3,6 +3,7 @@
 use super::{INITIAL, NONE, Sources, UNKNOWN};
 use crate::history::{History, KeyId, OpId, Value};
 use crate::problem::reads_from::draft::{Draft, Kind, Row};
+use crate::problem::versions::index::{Candidates, VersionIndex};
 use hashbrown::HashTable;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use std::hash::BuildHasher;
@@ -12,10 +13,32 @@ use tribunal_base::threads;
 const BLOCK: usize = 1 << 14;
 
 /// The source of every row that reads. Removes the `info` writes that nothing may have read.
-pub(in crate::problem::reads_from) fn resolve(history: &History, draft: &mut Draft) -> Sources {
-    let writers = Writers::new(history, draft);
-    let of = threads::tabulate(draft.len(), |at| {
-        draft[at].filter(|row| row.kind.reads()).map_or(NONE, |row| writers.only(at as u32, row))
+pub(in crate::problem::reads_from) fn resolve(
+    history: &History,
+    draft: &mut Draft,
+    index: Option<&VersionIndex<'_>>,
+) -> Sources {
+    let by_version =
+        |at: u32| index?.candidates(OpId(at)).filter(|candidates| is_narrow(history, at, candidates));
+    let rows = &*draft;
+    let needs_values =
+        |at: usize| rows[at].is_some_and(|row| row.kind.reads()) && by_version(at as u32).is_none();
+    let mut of = match index {
+        Some(_) => threads::tabulate(draft.len(), |at| {
+            by_version(at as u32).map_or(NONE, |found| only(at as u32, &found))
+        }),
+        None => Vec::new(),
+    };
+    let are_all_named = index.is_some() && (0..draft.len()).all(|at| of[at] != NONE || !needs_values(at));
+    let writers =
+        if are_all_named { Writers::unindexed(history, draft) } else { Writers::new(history, draft) };
+    of = threads::tabulate(draft.len(), |at| match draft[at].filter(|row| row.kind.reads()) {
+        None => NONE,
+        Some(row) => of
+            .get(at)
+            .copied()
+            .filter(|&source| source != NONE)
+            .unwrap_or_else(|| writers.only(at as u32, row)),
     });
 
     let is_special = |at: usize| of[at] == UNKNOWN || draft[at].is_some_and(|row| row.is_unanswered);
@@ -23,11 +46,26 @@ pub(in crate::problem::reads_from) fn resolve(history: &History, draft: &mut Dra
         draft[at].filter(|_| is_special(at)).map(|row| (at as u32, row))
     });
     let mut sources = Sources::known(of);
-    sources.classify(&writers, &special);
+    sources.classify(&writers, &special, &by_version);
 
     let unanswered = special.iter().filter(|(_, row)| row.is_unanswered && row.kind.writes());
     sources.drop_unread(draft, &unanswered.map(|&(at, _)| at).collect::<Vec<u32>>());
     sources
+}
+
+/// Whether the version of an operation leaves it few sources. A cas may have found any write of its value that has no version.
+fn is_narrow(history: &History, at: u32, candidates: &Candidates<'_>) -> bool {
+    candidates.unversioned.is_empty() || history.effect(OpId(at)).left.is_none()
+}
+
+/// The source that a version names, or [`UNKNOWN`] unless there is exactly one.
+#[inline]
+fn only(at: u32, candidates: &Candidates<'_>) -> u32 {
+    let mut others = candidates.all().filter(|&source| source != Some(OpId(at)));
+    match (others.next(), others.next()) {
+        (Some(source), None) => source.map_or(INITIAL, |write| write.0),
+        _ => UNKNOWN,
+    }
 }
 
 /// The first row that writes each value.
@@ -41,8 +79,13 @@ struct Writers<'a> {
 }
 
 impl<'a> Writers<'a> {
+    /// It knows what each row writes, but cannot look up a value.
+    fn unindexed(history: &'a History, draft: &'a Draft) -> Self {
+        Self { history, draft, by_number: None, tables: Vec::new() }
+    }
+
     fn new(history: &'a History, draft: &'a Draft) -> Self {
-        let mut writers = Self { history, draft, by_number: None, tables: Vec::new() };
+        let mut writers = Self::unindexed(history, draft);
         writers.by_number = writers.by_number();
         if writers.by_number.is_some() {
             return writers;
@@ -152,12 +195,22 @@ fn widen(hash: u32) -> u64 {
 
 impl Sources {
     /// Lists the writers for those of the rows whose source is [`UNKNOWN`]. Some turn out to have one source, or none.
-    fn classify(&mut self, writers: &Writers<'_>, rows: &[(u32, Row)]) {
+    fn classify<'a>(
+        &mut self,
+        writers: &Writers<'_>,
+        rows: &[(u32, Row)],
+        by_version: &impl Fn(u32) -> Option<Candidates<'a>>,
+    ) {
         let mut numbers = FxHashMap::default();
         let mut classes: Vec<(Row, Vec<u32>)> = Vec::new();
         let mut mismatches: FxHashMap<u32, Vec<usize>> = FxHashMap::default();
         let mut reads = Vec::new();
+        let mut versioned = Vec::new();
         for &(at, row) in rows.iter().filter(|(at, _)| self.of(*at) == UNKNOWN) {
+            if let Some(candidates) = by_version(at) {
+                versioned.push((at, candidates));
+                continue;
+            }
             let class = *numbers.entry((row.key, row.value, row.is_mismatch)).or_insert_with(|| {
                 if row.is_mismatch {
                     mismatches.entry(row.key).or_default().push(classes.len());
@@ -167,7 +220,7 @@ impl Sources {
             });
             reads.push((at, class as u32));
         }
-        if reads.is_empty() {
+        if reads.is_empty() && versioned.is_empty() {
             return;
         }
 
@@ -189,6 +242,19 @@ impl Sources {
                 .extend(members.into_iter().chain((is_initial != row.is_mismatch).then_some(INITIAL)));
             self.class_start.push(self.writers.len() as u32);
         }
+
+        let mut known = FxHashMap::default();
+        for (at, candidates) in versioned {
+            let class = *known.entry(candidates.identity()).or_insert_with(|| {
+                let first = self.writers.len();
+                self.writers.extend(candidates.all().map(|source| source.map_or(INITIAL, |write| write.0)));
+                self.writers[first..].sort_unstable();
+                self.class_start.push(self.writers.len() as u32);
+                self.class_start.len() as u32 - 2
+            });
+            reads.push((at, class));
+        }
+        reads.sort_unstable();
 
         for (at, class) in reads {
             let mut others = self.class(class).iter().copied().filter(|&writer| writer != at);

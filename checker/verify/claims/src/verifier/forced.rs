@@ -20,7 +20,8 @@ impl Verifier<'_> {
         let kind = rule.kind().ok_or_else(|| refuted("there is no such rule"))?;
 
         // These say that nobody did something, which a part of the history cannot show.
-        let is_about_all = matches!(kind, OneStep::ThinAir | OneStep::FutureRead);
+        let is_about_all =
+            matches!(kind, OneStep::ThinAir | OneStep::FutureRead | OneStep::WrongVersion | OneStep::Refused);
         self.refutes(
             Refutation::OneStep { kind, read: rule.operation, with: rule.with.clone() },
             !is_about_all,

@@ -57,8 +57,10 @@ use super::registers::{mismatched, read_of, write_of};
 use crate::history::{Function, KeyId, MicroOp, OpId, Outcome, Value};
 use crate::locks::{LockRules, is_call};
 use crate::model::Model;
+use crate::model::versions::name_sources;
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
 use crate::spec::{SpecKind, kept, object_of};
+use crate::versions::SourceRule;
 use left_out::LeftOut;
 use rustc_hash::FxHashSet;
 
@@ -92,7 +94,8 @@ pub(super) fn confirm(
         }
     };
 
-    if !search::takes(case.model) {
+    // The search knows only values.
+    if !search::takes(case.model) || name_sources(case.history, case.model) {
         return Err(Fault::Unverified(why));
     }
     search::check(case, stuck.or(operations.last().copied())).map_err(|fault| match fault {
@@ -124,6 +127,10 @@ fn by_itself(case: &Case<'_>, operations: &[OpId], pending: &[OpId]) -> Result<(
     }
 
     let core = Core::new(case, operations, pending)?;
+    if let Some(rule) = SourceRule::new(case.history, case.model).filter(|_| case.spec == SpecKind::Register)
+    {
+        return core.check_with_versions(&rule, operations);
+    }
     let Err(open) = core.is_closed() else { return is_violated(case, operations, pending) };
 
     // A core need not list the removals of unknown result if it is violated whatever they took.
@@ -215,6 +222,22 @@ impl<'a> Core<'a> {
         Ok(core)
     }
 
+    /// Checks a core whose sources outside are replaced by [stand-ins](super::named_sources).
+    fn check_with_versions(&self, rule: &SourceRule<'_>, operations: &[OpId]) -> Result<(), Fault> {
+        let Case { history, model, spec, options, .. } = *self.case;
+        if let Some(op) = self.needs_of_locks().into_iter().filter(|op| !self.members.contains(op)).min() {
+            return refuted(format!("the core leaves out operation {op}, which could explain the rest"));
+        }
+        let stand_ins = super::named_sources::stand_ins(self.case, rule, operations)?;
+        let most = NaiveOptions::default().operations + stand_ins.len();
+        let options =
+            NaiveOptions { spec: Some(spec), limits: options.limits.clone(), operations: most, settle: 0 };
+        match judge(&history.subset_with_stand_ins(operations, self.pending, &stand_ins), model, &options)? {
+            NaiveVerdict::Violated => Ok(()),
+            NaiveVerdict::Consistent(_) => refuted(format!("the core by itself is consistent with {model}")),
+        }
+    }
+
     /// Checks that no operation left out could have repaired the core.
     fn is_closed(&self) -> Result<(), Fault> {
         let history = self.case.history;
@@ -234,7 +257,9 @@ impl<'a> Core<'a> {
             }
             _ => {
                 let of_locks = self.needs_of_locks();
-                outside.into_iter().find(|&op| self.explains(op) || of_locks.contains(&op))
+                outside
+                    .into_iter()
+                    .find(|&op| self.explains(op) || self.disturbs(op) || of_locks.contains(&op))
             }
         };
         match mending {

@@ -17,11 +17,12 @@ mod views;
 use super::Case;
 use super::fault::{Fault, refuted};
 use super::registers::mismatched;
-use crate::evidence::{Assumption, Edge, Why};
+use crate::evidence::{Assumption, Edge, Why, rules};
 use crate::history::{Function, OpId, Outcome};
 use crate::locks::{LockRules, is_call};
 use crate::model::Model;
 use crate::spec::{SpecKind, kept};
+use crate::versions::{is_older, of_read};
 use sources::Sources;
 
 /// Checks that the cycle proves a violation.
@@ -166,6 +167,22 @@ impl Facts<'_> {
         let &read = way.last()?;
         let apart = from != to && from != read;
         (apart && self.writes(from) && self.same_key(from, to) && self.reads_from(to, read)).then_some(read)
+    }
+
+    /// Two writes to one key that their versions order.
+    fn lower_version(&self, from: OpId, to: OpId, way: &[OpId]) -> bool {
+        way.is_empty() && self.writes(from) && is_older(self.case.history, self.case.model, from, to)
+    }
+
+    /// A read, and a write that the rule says it cannot have seen.
+    fn cannot_see(&self, rule: &str, from: OpId, to: OpId, way: &[OpId]) -> bool {
+        let Case { history, model, .. } = *self.case;
+        match rule {
+            rules::READS_OLDER => {
+                way.is_empty() && of_read(history, from).is_some() && is_older(history, model, from, to)
+            }
+            _ => self.initial(from, to, way),
+        }
     }
 
     /// A read of the initial state, and a write to its key that is another operation.

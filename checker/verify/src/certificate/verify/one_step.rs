@@ -25,6 +25,11 @@ pub(super) fn check(case: &Case<'_>, kind: OneStep, read: OpId, with: &[OpId]) -
         OneStep::FutureRead => outdated::future(case, read, with),
         OneStep::Outdated => outdated::outdated(case, read, with),
         OneStep::UsedUp => used_up::check(case, read, with),
+        OneStep::WrongVersion | OneStep::Refused if case.spec != SpecKind::Register => {
+            refuted(format!("{} is a rule of registers", kind.name()))
+        }
+        OneStep::WrongVersion => super::named_sources::wrong_version(case, read, with),
+        OneStep::Refused => refused(case, read, with),
         OneStep::Torn => torn(case, read),
         OneStep::Impossible => refuted("an impossible response is looked up before all else"),
         OneStep::Lost | OneStep::Returned | OneStep::Repeated | OneStep::WrongSum => {
@@ -67,6 +72,20 @@ fn thin_air(case: &Case<'_>, read: OpId) -> Result<(), Fault> {
     Ok(())
 }
 
+/// The refused cas could only have seen the value that it expected. `with` names writes that it had to see.
+fn refused(case: &Case<'_>, refusal: OpId, with: &[OpId]) -> Result<(), Fault> {
+    let history = case.history;
+    let refusals = crate::refusals::Refusals::new(history, case.model);
+    let is_on_key = |&write: &OpId| {
+        write_of(history, write).is_some_and(|(key, _)| Some(key) == history.micro(refusal).key())
+    };
+    if refusals.is_some_and(|all| all.is_wrong(refusal)) && with.iter().all(is_on_key) {
+        Ok(())
+    } else {
+        refuted(format!("operation {refusal} may have seen another value than it expected"))
+    }
+}
+
 /// The transaction is one step, and took effect, but a key that it accesses changed within it.
 fn torn(case: &Case<'_>, read: OpId) -> Result<(), Fault> {
     let history = case.history;
@@ -100,7 +119,8 @@ fn stale_initial(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(), Fault
     if value != case.history.initial(key) {
         return refuted(format!("operation {read} does not read the initial value"));
     }
-    if let Some(write) = case.writers(key, value).find(|&write| write != read) {
+    let may_see = case.source_rule(read);
+    if let Some(write) = case.writers(key, value).find(|&write| write != read && may_see(Some(write))) {
         return refuted(format!("operation {read} may read from {write}"));
     }
     sees(case, key, write, read)
@@ -110,7 +130,9 @@ fn stale_initial(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(), Fault
 fn stale_read(case: &Case<'_>, read: OpId, with: &[OpId]) -> Result<(), Fault> {
     let (key, value) = certain_read(case, read)?;
     let &[source, later] = with else { return refuted("stale-read names two writes") };
-    if value == case.history.initial(key) || !case.writers(key, value).filter(|&w| w != read).eq([source]) {
+    let may_see = case.source_rule(read);
+    let sources = case.writers(key, value).filter(|&w| w != read && may_see(Some(w)));
+    if value == case.history.initial(key) && may_see(None) || !sources.eq([source]) {
         return refuted(format!("operation {read} need not read from {source}"));
     }
     if source == later || !overwrites(case, source, later) {

@@ -26,7 +26,7 @@ pub(crate) fn holds(world: &World<'_>, meter: &Meter) -> Result<Option<Witness>,
             let says = |(&read, past): (&usize, &Vec<usize>)| {
                 a != b && reads_from[read] == Source::Write(b) && past.contains(&a)
             };
-            causal.has(a, b) || reads.iter().zip(&pasts).any(says)
+            causal.has(a, b) || world.is_older(a, b) || reads.iter().zip(&pasts).any(says)
         };
         let order = view::first(&Free, &world.writes(), &before, meter)?;
         Ok(order.map(|order| Witness::Arbitrated {

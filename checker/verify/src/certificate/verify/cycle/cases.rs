@@ -73,7 +73,12 @@ fn alternatives(facts: &Facts<'_>, assumption: Assumption) -> Result<FxHashSet<A
                 |&write: &OpId| write != read && write_of(history, write).is_some_and(|cell| fits(cell.1));
             let writes = facts.case.writes_to(key).filter(supplies).map(Some);
             let initial = fits(history.initial(key)).then_some(None);
-            Ok(writes.chain(initial).map(|write| Assumption::Source { read, write }).collect())
+            let may_see = facts.case.source_rule(read);
+            Ok(writes
+                .chain(initial)
+                .filter(|&write| may_see(write))
+                .map(|write| Assumption::Source { read, write })
+                .collect())
         }
         Assumption::Order { first, second } => {
             facts.all_happened(&[first, second])?;

@@ -64,7 +64,14 @@ impl Pasts<'_> {
             {
                 Ok(Order::Overwritten)
             }
-            Why::Derived { rule: rules::READS_INITIAL, because } if facts.initial(from, to, because) => {
+            Why::Derived { rule: rules::LOWER_VERSION, because }
+                if facts.lower_version(from, to, because) =>
+            {
+                Ok(Order::Overwritten)
+            }
+            Why::Derived { rule: rule @ (rules::READS_INITIAL | rules::READS_OLDER), because }
+                if facts.cannot_see(rule, from, to, because) =>
+            {
                 Ok(Order::Initial)
             }
             _ => unjustified(edge),

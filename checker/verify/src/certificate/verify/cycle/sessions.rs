@@ -35,7 +35,8 @@ pub(super) fn check(
     let rotations = (0..edges.len()).map(|first| [&edges[first..], &edges[..first]].concat());
     for rotation in rotations {
         let (first, rest) = rotation.split_first().expect("a cycle has an edge");
-        let initial = matches!(first.why, Why::Derived { rule: rules::READS_INITIAL, .. });
+        let initial =
+            matches!(first.why, Why::Derived { rule: rules::READS_INITIAL | rules::READS_OLDER, .. });
         if initial && session.walk(first.to, rest, false).is_some_and(|at| at.read) {
             return Ok(());
         }
@@ -70,7 +71,10 @@ impl Session<'_> {
             Why::Derived { rule: rules::OVERWRITTEN, because } => {
                 facts.overwriting(from, to, because).is_some() && self.sees(from, because)
             }
-            Why::Derived { rule: rules::READS_INITIAL, because } => facts.initial(from, to, because),
+            Why::Derived { rule: rule @ (rules::READS_INITIAL | rules::READS_OLDER), because } => {
+                facts.cannot_see(rule, from, to, because)
+            }
+            Why::Derived { rule: rules::LOWER_VERSION, because } => facts.lower_version(from, to, because),
             _ => false,
         };
         if holds { Ok(()) } else { unjustified(edge) }
@@ -94,7 +98,7 @@ impl Session<'_> {
             debug_assert!(place > 0 || edge.from == write);
             at = match edge.why {
                 Why::ProgramOrder | Why::ReadsFrom => self.step(at, edge.from, edge.to, arbitration),
-                Why::Derived { rule: rules::OVERWRITTEN, .. } if arbitration => {
+                Why::Derived { rule: rules::OVERWRITTEN | rules::LOWER_VERSION, .. } if arbitration => {
                     At { write: at.write, read: false }
                 }
                 _ => return None,

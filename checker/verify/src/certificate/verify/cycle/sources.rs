@@ -4,6 +4,7 @@ use crate::certificate::verify::Case;
 use crate::certificate::verify::registers::{read_of, write_of};
 use crate::evidence::Assumption;
 use crate::history::{History, KeyId, OpId, Outcome, Value};
+use crate::versions::SourceRule;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 /// The named operations, and a reader for each `info` one that may have been read from. The reader is an `ok` operation if there
@@ -45,19 +46,24 @@ impl Sources {
         let history = case.history;
         let named = with_readers(case, named);
         let reads = || named.iter().filter_map(|&op| Some((op, read_of(history, op)?)));
-        // The first three writers are enough to see whether only one is left besides the reader itself.
+        let rule = SourceRule::new(history, case.model);
+        // Without versions, the first three writers are enough to see whether only one is left besides the reader itself.
         let mut writers: FxHashMap<(KeyId, Value), Vec<OpId>> =
             reads().map(|(_, read)| (read, Vec::new())).collect();
         for op in history.ops().filter(|&op| history.outcome(op) != Outcome::Fail) {
             let found = write_of(history, op).and_then(|write| writers.get_mut(&write));
-            if let Some(found) = found.filter(|found| found.len() < 3) {
+            if let Some(found) = found.filter(|found| found.len() < 3 || rule.is_some()) {
                 found.push(op);
             }
         }
         let mut only = FxHashMap::default();
         for (op, (key, value)) in reads() {
-            let mut others = writers[&(key, value)].iter().copied().filter(|&writer| writer != op);
-            let initial = value == history.initial(key);
+            let may_see = |source| rule.as_ref().is_none_or(|rule| rule.allows(op, source));
+            let mut others = writers[&(key, value)]
+                .iter()
+                .copied()
+                .filter(|&writer| writer != op && may_see(Some(writer)));
+            let initial = value == history.initial(key) && may_see(None);
             match (others.next(), others.next()) {
                 (None, _) if initial => drop(only.insert(op, None)),
                 (Some(writer), None) if !initial => drop(only.insert(op, Some(writer))),

@@ -90,7 +90,8 @@ impl Scene<'_> {
         let facts = self.facts;
         match rule {
             rules::OVERWRITTEN => facts.overwriting(from, to, because).is_some() && self.way(from, because),
-            rules::READS_INITIAL => facts.initial(from, to, because),
+            rules::READS_INITIAL | rules::READS_OLDER => facts.cannot_see(rule, from, to, because),
+            rules::LOWER_VERSION => facts.lower_version(from, to, because),
             rules::TRANSITIVE => self.order_way(from, &[because, &[to]].concat()),
             rules::EXCLUSION => match because.split_first() {
                 Some((&acquire, way)) => {
@@ -221,7 +222,10 @@ impl Scene<'_> {
     /// step of program order.
     fn contradicts_read(&self, edges: &[Edge]) -> bool {
         let (first, rest) = edges.split_first().expect("a cycle has an edge");
-        let reads = matches!(first.why, Why::ReadsFrom | Why::Derived { rule: rules::READS_INITIAL, .. });
+        let reads = matches!(
+            first.why,
+            Why::ReadsFrom | Why::Derived { rule: rules::READS_INITIAL | rules::READS_OLDER, .. }
+        );
         let one_step = matches!(rest, [edge] if edge.why == Why::ProgramOrder);
         reads && !rest.is_empty() && (one_step || rest.iter().all(|edge| self.steps(edge)))
     }
@@ -237,9 +241,9 @@ impl Scene<'_> {
         let (mut arbitrated, mut behind) = (facts.writes(first), false);
         for edge in edges {
             let stated = match edge.why {
-                Why::ProgramOrder | Why::ReadsFrom | Why::Derived { rule: rules::OVERWRITTEN, .. } => {
-                    on_key(edge.to)
-                }
+                Why::ProgramOrder
+                | Why::ReadsFrom
+                | Why::Derived { rule: rules::OVERWRITTEN | rules::LOWER_VERSION, .. } => on_key(edge.to),
                 _ => false,
             };
             let reaches = (arbitrated || behind) && self.steps(edge);

@@ -112,7 +112,10 @@ impl Views<'_> {
                 Some(read) => self.way(from, because).and(self.views_of(read)),
                 None => Scope::nowhere(),
             },
-            rules::READS_INITIAL if facts.initial(from, to, because) => self.views_of(from),
+            rules::READS_INITIAL | rules::READS_OLDER if facts.cannot_see(rule, from, to, because) => {
+                self.views_of(from)
+            }
+            rules::LOWER_VERSION => self.everywhere_if(facts.lower_version(from, to, because)),
             rules::FROM_READ => match because.split_first() {
                 Some((&source, way)) if self.overtaken(from, to, source) => {
                     self.way(source, &[way, &[to]].concat()).and(self.views_of(from))

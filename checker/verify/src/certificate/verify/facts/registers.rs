@@ -2,6 +2,7 @@
 
 use crate::certificate::verify::Case;
 use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
+use crate::versions::SourceRule;
 
 /// The key and value that a read, or a `cas` that did not answer "mismatch", reads; `None` where it is not known.
 pub(in crate::certificate::verify) fn read_of(history: &History, op: OpId) -> Option<(KeyId, Value)> {
@@ -32,6 +33,12 @@ pub(in crate::certificate::verify) fn mismatched(history: &History, op: OpId) ->
 }
 
 impl Case<'_> {
+    /// Whether the version of a read allows a source, if the model uses it. O(n log n) once.
+    pub(in crate::certificate::verify) fn source_rule(&self, read: OpId) -> impl Fn(Option<OpId>) -> bool {
+        let rule = SourceRule::new(self.history, self.model).filter(|_| !mismatched(self.history, read));
+        move |source| rule.as_ref().is_none_or(|rule| rule.allows(read, source))
+    }
+
     /// All operations that may have written to the key. O(n).
     pub(in crate::certificate::verify) fn writes_to(&self, key: KeyId) -> impl Iterator<Item = OpId> {
         self.history.ops().filter(move |&op| {
