@@ -6,7 +6,7 @@
 use serde::Deserialize;
 use serde_json::json;
 use tribunal_checker::history::{Datum, EventKind, History, MARKS_END};
-use tribunal_report::{Problem, ProblemKind};
+use tribunal_report::{Problem, ProblemKind, is_end_of_run};
 
 /// The line by which a run says that it has come to its conclusion.
 pub const END: &str = "{\"event\":\"annotation\",\"end_of_run\":true}\n";
@@ -31,11 +31,6 @@ pub fn lines(problems: &[Problem]) -> String {
 pub fn problem(annotation: &str) -> Option<Problem> {
     let Line { problem, text } = serde_json::from_str(annotation).ok()?;
     Some(Problem::new(problem, text))
-}
-
-/// Whether an annotation is the [`END`].
-fn is_end(annotation: &str) -> bool {
-    serde_json::from_str::<serde_json::Value>(annotation).is_ok_and(|line| line["end_of_run"] == true)
 }
 
 /// The problems of the run that recorded a history.
@@ -79,7 +74,7 @@ pub(crate) fn was_killed(history: &History) -> bool {
         return false;
     }
     if setting(history, MARKS_END).is_some() {
-        return !annotations(history).any(is_end);
+        return !annotations(history).any(is_end_of_run);
     }
 
     // Other histories only state a duration, in which each client is due to begin a call once in each round.

@@ -61,7 +61,7 @@ pub use {
     notation::{count, short, who},
     note::{Mistake, Note},
     piece::{Abridgeable, Piece, Renderer},
-    problem::{Problem, ProblemKind},
+    problem::{Problem, ProblemKind, is_end_of_run},
     profile::ProfileView,
     record::{Carried, Record, VerdictKind},
     relevance::{CORE, ProfileFeatures, Relevance},

@@ -96,3 +96,9 @@ impl ProblemKind {
         }
     }
 }
+
+/// Whether an annotation is the one by which a run says that it has come to its conclusion.
+#[must_use]
+pub fn is_end_of_run(annotation: &str) -> bool {
+    serde_json::from_str::<serde_json::Value>(annotation).is_ok_and(|line| line["end_of_run"] == true)
+}

@@ -6,6 +6,7 @@
 use super::rows::Axis;
 use crate::crashes::crash_text;
 use crate::notation::clip;
+use crate::problem::is_end_of_run;
 use serde_json::Value;
 use tribunal_history::history::{Clock, EventKind, History, OpId};
 
@@ -32,7 +33,7 @@ pub(super) fn of(history: &History, axis: &Axis) -> Vec<(i64, i64, String)> {
         };
         let object: Value = serde_json::from_str(&line).unwrap_or_default();
         // The conclusion of a run is no fault.
-        if history.is_of_run() && (object["problem"].is_string() || object["end_of_run"] == true) {
+        if history.is_of_run() && (object["problem"].is_string() || is_end_of_run(&line)) {
             continue;
         }
         let function = || line.split(":f :").nth(1)?.split([',', ' ', '}']).next();
