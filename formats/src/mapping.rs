@@ -65,6 +65,8 @@ pub struct Mapping {
     pub(crate) keeps_floats: bool,
     /// The version on a write is the one that it expects, not the one that it makes.
     pub(crate) expects_version: Option<bool>,
+    /// The field `version` is evidence, as if the header said so.
+    pub(crate) versions: Option<Versions>,
     /// The path of a list whose items are the records.
     pub(crate) each: Option<Box<str>>,
     /// The names of the columns of a table without a header.
@@ -128,6 +130,15 @@ impl Place {
     pub(crate) fn new(role: &str, path: &str) -> Self {
         Self { role: role.into(), member: Member::from_name(role), paths: vec![path.into()] }
     }
+}
+
+/// How a store numbers its changes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Versions {
+    /// Each write takes the next number.
+    Consecutive,
+    /// Numbers may be left out.
+    Sparse,
 }
 
 /// What records with certain values mean.
@@ -255,6 +266,7 @@ impl Mapping {
             each: hint.each.or(self.each),
             keyed: hint.keyed.or(self.keyed),
             expects_version: hint.expects_version.or(self.expects_version),
+            versions: hint.versions.or(self.versions),
             quoted_numbers: hint.quoted_numbers.or(self.quoted_numbers),
             zeros: hint.zeros.or(self.zeros),
             truncated: hint.truncated.or(self.truncated),

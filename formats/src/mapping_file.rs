@@ -4,7 +4,7 @@ use crate::error::{ErrorKind, FormatError, shorten};
 use crate::json;
 use crate::mapping::{
     DURATION, DayOrder, ERROR, Effect, Mapping, Meaning, Pattern, Place, REQUEST, Rule, TXN, Test,
-    Unconfirmed, is_built_in, is_function,
+    Unconfirmed, Versions, is_built_in, is_function,
 };
 use crate::names::Member;
 use std::collections::BTreeSet;
@@ -19,7 +19,7 @@ type Item<'a> = Spanned<DeValue<'a>>;
 /// The roles of fields that are not stored with an operation under their own name.
 const ROLES: [&str; 6] = [DURATION, TXN, REQUEST, ERROR, "expected_version", "new_version"];
 
-const KEYS: &str = "fields, functions, ignore, rules, each, columns, pattern, spec, guards, keyed, zeros, absent, truncated, overlap, abandoned, units, quoted_numbers, write_version or infer";
+const KEYS: &str = "fields, functions, ignore, rules, each, columns, pattern, spec, guards, keyed, zeros, absent, truncated, overlap, abandoned, units, quoted_numbers, write_version, versions or infer";
 const EFFECTS: &str = "outcome, ok, result, take, f, type, fields, each, spec or drop";
 
 impl Mapping {
@@ -72,6 +72,10 @@ fn parse(text: &str, file: &str) -> Result<Mapping, FormatError> {
     for (key, item) in table {
         parser.entry(key.get_ref(), key.span().start, item)?;
     }
+    // Not every format has a member of that name.
+    if parser.mapping.versions.is_some() && parser.mapping.paths(Member::Version).is_empty() {
+        parser.mapping.add_field(Member::Version.name(), Member::Version.name());
+    }
     Ok(parser.mapping)
 }
 
@@ -123,6 +127,13 @@ impl Parser<'_> {
             "quoted_numbers" => self.mapping.quoted_numbers = Some(self.bool(item)?),
             "write_version" => {
                 self.mapping.expects_version = Some(self.word(item, &["expected", "new"])? == "expected");
+            }
+            "versions" => {
+                self.mapping.versions = Some(match (item.get_ref().as_bool(), item.get_ref().as_str()) {
+                    (Some(true), _) => Versions::Consecutive,
+                    (_, Some("sparse")) => Versions::Sparse,
+                    _ => return Err(self.wrong(item, "true, or \"sparse\" where numbers are left out")),
+                });
             }
             "infer" => self.mapping.is_complete = !self.bool(item)?,
             _ => return Err(self.error(at, &format!("`{}`", shorten(key)), KEYS)),

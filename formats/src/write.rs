@@ -45,6 +45,9 @@ fn write_as(history: &History, format: Format, out: &mut dyn Write) -> Result<()
             let why = "only jsonl holds the outcome `impossible`".into();
             Err(WriteError::Inexpressible { format: format.name(), why })
         }
+        Format::Notation | Format::JepsenEdn if history.has_any_version() => {
+            Err(WriteError::Inexpressible { format: format.name(), why: "only jsonl holds versions".into() })
+        }
         Format::Notation | Format::JepsenEdn if history.lacks_clients() => Err(WriteError::Inexpressible {
             format: format.name(),
             why: "its operations have no clients".into(),

@@ -70,6 +70,8 @@ pub(crate) enum Method {
     NoEffect(Vec<OpId>),
     /// These operations get other outcomes, and that of each other failed update is unknown.
     Timeouts(Vec<Change>),
+    /// These operations have these versions, which may skip numbers.
+    Versions(Arc<[(OpId, i64)]>),
     /// All operations are linearizable.
     NoLevels,
     /// Values may expire.
@@ -231,6 +233,7 @@ impl Alternative {
             Method::Outcomes(_)
                 | Method::Refused(_)
                 | Method::NoEffect(_)
+                | Method::Versions(_)
                 | Method::NoLevels
                 | Method::Nothing { .. }
                 | Method::ByClock

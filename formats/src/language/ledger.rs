@@ -21,6 +21,7 @@ mod hidden;
 mod refusals;
 mod retries;
 mod variety;
+mod versions;
 
 pub(crate) use advice::{Question, event_rules, question};
 pub(crate) use errors::{ErrorReport, Stated};

@@ -1,6 +1,6 @@
 //! Writes a mapping as TOML, which [`parse`](super::parse) reads back as the same mapping.
 
-use super::{DURATION, Effect, Hint, Mapping, Pattern, Place, Rule, Test, Units};
+use super::{DURATION, Effect, Hint, Mapping, Pattern, Place, Rule, Test, Units, Versions};
 use std::fmt::{self, Write as _};
 use tribunal_history::history::{Datum, units};
 
@@ -96,6 +96,12 @@ impl Mapping {
             ("keyed", self.keyed.map(|keyed| keyed.to_string())),
             ("quoted_numbers", self.quoted_numbers.map(|quoted| quoted.to_string())),
             ("write_version", write_version.map(string)),
+            (
+                "versions",
+                self.versions.map(|versions| {
+                    if versions == Versions::Sparse { string("sparse") } else { "true".into() }
+                }),
+            ),
             ("units", self.units_table()),
             ("ignore", (!self.ignore.is_empty()).then(|| list(self.ignore.iter().map(|path| string(path))))),
         ];

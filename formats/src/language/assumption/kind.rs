@@ -109,6 +109,10 @@ kinds! {
         "an unused field that [may be a result or a refusal](#fields-that-are-not-used)",
         "it does not matter",
         "it is that result, or the update was refused";
+    UnusedVersion:
+        "an unused `version` or `revision` whose integers change with the updates",
+        "it does not matter",
+        "it holds [the versions that the store reported](advanced/versions.md#versions-on-any-operation)";
     UnusedField:
         "any other field",
         "it does not matter",

@@ -137,6 +137,7 @@ impl Ledger {
             proposals.hidden.extend(Hidden::as_data(&versions, context));
             columns.push(Arc::new(versions));
         }
+        proposals.hidden.extend(columns.iter().filter_map(|column| super::versions::unused(column, context)));
 
         for (at, entry) in self.entries.iter_mut().enumerate() {
             let own =

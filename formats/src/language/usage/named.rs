@@ -111,7 +111,10 @@ pub(super) fn settle(
         || !own.is_empty()
         || !functions::have_a_type(&words, spec) && !ops.iter().any(|op| heard::has_steps(&rows[op.call]));
     let may_be_versioned = kinds.iter().any(Type::has_versions)
-        && (is_new || !header.is_some_and(|header| header.versions) && versions::occur(rows));
+        && (is_new
+            || !header.is_some_and(|header| header.versions)
+                && meanings.mapping().versions.is_none()
+                && versions::occur(rows));
     if kinds.is_empty() || !is_new && !may_be_versioned {
         return Ok(None);
     }

@@ -114,7 +114,7 @@ fn a_spooled_pipe_reads_like_a_slice() {
 fn without_inference_only_the_defaults_of_the_format_are_assumed() {
     use AssumptionKind::{
         AbsentResult, Error, Failure, Order, TimeUnit, Truncated, TwoLines, UnusedField, UnusedRefusal,
-        UnusedResult,
+        UnusedResult, UnusedVersion,
     };
     let defaults = BTreeSet::from([
         AbsentResult,
@@ -127,6 +127,7 @@ fn without_inference_only_the_defaults_of_the_format_are_assumed() {
         UnusedField,
         UnusedRefusal,
         UnusedResult,
+        UnusedVersion,
     ]);
     let options = ReadOptions::new().mapping(Mapping::from_toml("infer = false", "").unwrap());
 

@@ -42,14 +42,14 @@ impl Draft<'_> {
         if let Some(hint) = row.int(Field::Hint)? {
             self.builder.set_hint(op, hint);
         }
-        // The header decides whether it is used, because older histories could have any member of this name.
+        // The header or the mapping decides whether it is used, because older histories could have any member of this name.
         if let Token::Int(version) = row.get(Field::Version) {
-            if self.followed.is_some() && self.header.as_ref().is_some_and(|header| header.versions) {
+            if self.followed.is_some() && self.has_versions() {
                 let error = row.wrong(Field::Version, "no versions in a history that is checked as it comes");
                 return Err(error.help("`tribunal check` takes them when the history is whole"));
             }
             self.builder.set_version(op, version);
-            if self.followed.is_none() && self.header.as_ref().is_none_or(|header| !header.versions) {
+            if self.followed.is_none() && !self.has_versions() {
                 self.ledger.unclaimed_version(op, version);
             }
         }
@@ -66,11 +66,18 @@ impl Draft<'_> {
         Ok(())
     }
 
+    /// Whether the header or the user's mapping says that versions are evidence.
+    pub(super) fn has_versions(&self) -> bool {
+        self.source.options.mapping.versions.is_some()
+            || self.header.as_ref().is_some_and(|header| header.versions)
+    }
+
     /// Whether the version of an operation may be the version that it expects.
     fn may_be_conditional(&self, op: OpId) -> bool {
         matches!(self.builder.function(op), Function::Write | Function::Put)
             && self.source.options.spec.is_none()
-            && self.header.as_ref().is_none_or(|header| !header.versions && header.spec.is_none())
+            && !self.has_versions()
+            && self.header.as_ref().is_none_or(|header| header.spec.is_none())
     }
 
     /// Whether a call that the data type declares may have an argument or an answer in another place than tribunal's.

@@ -7,7 +7,7 @@ use crate::error::{ErrorKind, FormatError};
 use crate::format::NilRead;
 use crate::input::Line;
 use crate::language::{hints, inserts};
-use crate::mapping::{Mapping, Warning};
+use crate::mapping::{Mapping, Versions, Warning};
 use crate::recording::{Mode, OrderNeeds, Parsed};
 use tribunal_history::advice::{Message, Setting, say};
 
@@ -61,7 +61,10 @@ impl Draft<'_> {
                 if let Some(header) = &self.header {
                     header.apply(&mut self.builder);
                 }
-                if !self.header.as_ref().is_some_and(|header| header.versions) {
+                if self.source.options.mapping.versions == Some(Versions::Sparse) {
+                    self.builder.let_versions_skip();
+                }
+                if !self.has_versions() {
                     self.notes.extend(unclaimed(self.builder.forget_versions()));
                 }
                 self.build(mapping)
@@ -291,8 +294,8 @@ fn unclaimed(versions: usize) -> Option<Message> {
         _ => format!("{versions} lines have"),
     };
     let note = Message::new(format!(
-        "{lines} a `version`, which is evidence only where the header says so: \
-         {{\"tribunal\":1,\"versions\":true}}"
+        "{lines} a `version`, which is evidence only with \"versions\":true in the header, or \
+         versions = true in a mapping"
     ));
     let versioned = Setting::spec_named("versioned-register");
     Some(note.help(say("if writes name the version that they expect, use ") + versioned))

@@ -34,6 +34,10 @@ pub(super) fn apply(mut run: Run, rng: &mut Rng) -> Run {
         after_another_run(&mut run, rng);
         return run;
     }
+    if alone == 3 {
+        unused_versions(&mut run);
+        return run;
+    }
 
     for group in GROUPS {
         if rng.u8(..3) == 0 {
@@ -315,5 +319,13 @@ fn store_revisions(run: &mut Run) {
             latest = revision(&record.fields["value"]);
         }
         record.fields["version"] = latest.clone();
+    }
+}
+
+/// Each response has the version of its value, which nothing declares. A value is its own version.
+fn unused_versions(run: &mut Run) {
+    for record in run.records.iter_mut().filter(|record| record.fields["ok"] != false) {
+        let value = &record.fields[if record.function == "cas" { "new" } else { "value" }];
+        record.fields["revision"] = json!(value.as_i64().unwrap_or(0));
     }
 }
