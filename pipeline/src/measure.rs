@@ -8,6 +8,7 @@ use tribunal_checker::advice::{Message, Remedy, Setting, say};
 use tribunal_checker::anomalies::{self, Request};
 use tribunal_checker::engine::{COLUMNS, Options};
 use tribunal_checker::history::{Function, History, OpId};
+use tribunal_checker::model::versions::name_sources;
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_explain::notation::{who, words};
 use tribunal_report::{Anomalies, AnomalyKind, CheckResult, Note, Severity, VerdictKind, WarningKind, rates};
@@ -137,7 +138,9 @@ impl Pipeline {
             _ if is_of_sessions && !history.logs().is_empty() => false,
             VerdictKind::Violated => self.detail != Detail::Verdicts && !self.ends_at_violation,
             // That procedure has shown that the history is linearizable.
-            VerdictKind::Consistent => is_of_sessions && result.method != Some(COLUMNS),
+            VerdictKind::Consistent => {
+                is_of_sessions && result.method != Some(COLUMNS) && !are_writes_ordered(history, result.model)
+            }
             _ => false,
         };
         if is_shown { kinds_of(result.model) } else { Vec::new() }
@@ -168,6 +171,13 @@ impl Pipeline {
         }
         Some(anomalies)
     }
+}
+
+/// Whether a pass has kept the store's own order of the successful writes, so that it cannot have reordered any.
+fn are_writes_ordered(history: &History, model: Model) -> bool {
+    let lacks_version =
+        |op| history.effect(op).certain && history.effect(op).left.is_some() && history.version(op).is_none();
+    name_sources(history, model) && !history.ops().any(lacks_version)
 }
 
 /// Keeps the lengths of time from people. Programs still get the staleness.
@@ -207,7 +217,9 @@ fn warning(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> O
         + "; the model allows that, but "
         + Setting::AT_MOST
         + format!(" can forbid it; the first is {} ({place})", words(history, first));
-    let message = Message::new(cause).with(set_up_advice(anomalies, kinds, history));
+    let message = Message::new(cause)
+        .with(set_up_advice(anomalies, kinds, history))
+        .help("recorded versions would show whether the store reordered these writes or lost one");
     Some(Note::AllowedAnomalies(message))
 }
 

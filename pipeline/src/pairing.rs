@@ -80,9 +80,7 @@ impl Pipeline {
         };
         let pair = unpaired.pair();
 
-        // The logs of replicas show each guarantee by itself.
-        let has_logs = spec == SpecKind::Register && !case.history.logs().is_empty();
-        if has_logs || self.asks_for(case.name, pair) {
+        if has_logs(case.history, spec) || self.asks_for(case.name, pair) {
             return;
         }
 
@@ -90,18 +88,7 @@ impl Pipeline {
         let at = if result.vacuous { 0 } else { result.notes.len() };
         result.notes.insert(at, Note::info(unpaired.advice()));
 
-        let (mut limits, _guard) = case.supervisor.begin();
-        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(result.elapsed));
-        let history = &*clocked(case.history, pair, 0);
-        let Ok(Some(refutation)) = caught(|| unpaired.refutation(history, spec, &limits)) else { return };
-
-        let found = Violation { history, model: pair, spec, settle: 0, refutation: &refutation };
-        if !self.trusts_engine
-            && let Some(bug) = objection(&found, case.supervisor)
-        {
-            return result.notes.push(Note::info(format!("{pair} is unknown: {}", bug.progress)));
-        }
-
+        let Some(refutation) = self.refute_pair(unpaired, spec, result, case) else { return };
         let mut violation = CheckResult {
             status: CheckStatus::Violated(refutation),
             spec: Some(spec),
@@ -113,6 +100,57 @@ impl Pipeline {
         message.extend(violation.explanation.map(|explanation| counterexample(case.history, &explanation)));
         result.problems.push(Problem::new(ProblemKind::ViolatedPair, message));
     }
+
+    /// Marks the guarantees of a profile that hold alone, although their pairs are violated.
+    pub(crate) fn mark_pairs(&self, results: &mut [CheckResult], case: Case<'_>) {
+        let is = |set, kind| {
+            results.iter().any(|result| result.model == Model::Session(set) && result.status.kind() == kind)
+        };
+        // Otherwise each pair holds, or is violated for a reason that the profile shows already.
+        if is(Guarantees::ALL, VerdictKind::Consistent)
+            || !is(Guarantees::MONOTONIC_READS, VerdictKind::Consistent)
+        {
+            return;
+        }
+        for result in results.iter_mut().filter(|result| result.status.kind() == VerdictKind::Consistent) {
+            if let Some((unpaired, spec)) = Unpaired::of(result.model).zip(result.spec)
+                && !has_logs(case.history, spec)
+            {
+                result.violated_pair =
+                    result.problems.iter().any(|problem| problem.kind == ProblemKind::ViolatedPair)
+                        || self.refute_pair(unpaired, spec, result, case).is_some();
+            }
+        }
+    }
+
+    /// The refutation of the pair of a pass, unless the verifier objects to it. Then the pass gets a note.
+    fn refute_pair(
+        &self,
+        unpaired: Unpaired,
+        spec: SpecKind,
+        result: &mut CheckResult,
+        case: Case<'_>,
+    ) -> Option<Refutation> {
+        let (mut limits, _guard) = case.supervisor.begin();
+        limits.timeout = limits.timeout.map(|timeout| timeout.saturating_sub(result.elapsed));
+        let pair = unpaired.pair();
+        let history = &*clocked(case.history, pair, 0);
+        let refutation = caught(|| unpaired.refutation(history, spec, &limits)).ok()??;
+
+        let found = Violation { history, model: pair, spec, settle: 0, refutation: &refutation };
+        if !self.trusts_engine
+            && let Some(bug) = objection(&found, case.supervisor)
+        {
+            result.notes.push(Note::info(format!("{pair} is unknown: {}", bug.progress)));
+            return None;
+        }
+        Some(refutation)
+    }
+}
+
+/// The logs of replicas show each guarantee by itself.
+fn has_logs(history: &History, spec: SpecKind) -> bool {
+    spec == SpecKind::Register && !history.logs().is_empty()
 }
 
 /// The lines that a problem quotes: what is wrong, and the operations that show it.

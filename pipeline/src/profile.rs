@@ -163,6 +163,7 @@ impl Pipeline {
         for result in results.iter_mut().filter(|result| required.contains(&result.model)) {
             self.check_pair(result, case);
         }
+        self.mark_pairs(&mut results, case);
         remarks::add(&mut results, case.history, required);
 
         #[cfg(feature = "formats")]

@@ -4,6 +4,7 @@ pub(crate) mod ambiguous_reads;
 #[cfg(feature = "formats")]
 pub(crate) mod assumptions;
 pub mod coverage;
+pub(crate) mod early_reads;
 pub(crate) mod guards;
 pub(crate) mod lost_order;
 pub(crate) mod races;

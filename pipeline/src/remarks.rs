@@ -4,10 +4,12 @@ use crate::explain::{signs, unsupported};
 use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::tested::{self, Obligations};
 use crate::qualify::written_values::WrittenValues;
-use crate::qualify::{coverage, guards, races, reads};
+use crate::qualify::{coverage, early_reads, guards, races, reads};
 use crate::{caught, clock_error};
+use tribunal_checker::engine::{COLUMNS, VERSION_REPLAY};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
+use tribunal_checker::spec::SpecKind;
 use tribunal_report::{CheckResult, CheckStatus, Mistake, Note, VerdictKind};
 
 /// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
@@ -15,6 +17,8 @@ pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Mo
     if !history.is_protocol() {
         let (reads, succeeded) = reads::of(history);
         for result in &mut *results {
+            let mut reads = reads;
+            reads.checked -= reads::ignored(history, result.model, result.spec);
             (result.reads, result.succeeded) = (Some(reads), Some(succeeded));
         }
     }
@@ -35,6 +39,7 @@ pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Mo
         }
     }
 
+    warn_of_early_reads(results, history, required);
     warn_of_few_values(results, history, required);
     mark_untested(results, history, required);
     point_to_logs(results, history);
@@ -78,6 +83,19 @@ pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Mo
         let is_needed = |sign: &Note| excuse.is_none() || !matches!(sign, Note::Mistake(Mistake::Clocks, _));
         result.notes.extend(sign.filter(is_needed));
         result.notes.extend(excuse.map(Note::info));
+    }
+}
+
+/// Warns of the passes that let a read see a write from its future.
+fn warn_of_early_reads(results: &mut [CheckResult], history: &History, required: &[Model]) {
+    let mut warning = None;
+    for result in results.iter_mut().filter(|result| is_pass(result, required)) {
+        // These procedures have shown that the history is linearizable.
+        let is_in_time =
+            result.model.needs_times() || matches!(result.method, Some(COLUMNS | VERSION_REPLAY));
+        if !is_in_time && result.spec == Some(SpecKind::Register) {
+            result.notes.extend(warning.get_or_insert_with(|| early_reads::warning(history)).clone());
+        }
     }
 }
 

@@ -117,6 +117,10 @@ fn objects(history: &History, spec: SpecKind) -> Result<Vec<u32>, &'static str> 
         return Err("vector clocks and the logs of replicas order the operations of all keys");
     }
 
+    if history.has_any_version() && !history.versions_skip() {
+        return Err("versions that are not sparse may count the writes of all keys together");
+    }
+
     let keys = history.key_count() as u32;
     let only_object = |op| {
         let mut used = history.micros(op).map(|step| match step.key() {

@@ -302,7 +302,8 @@ impl Case {
 /// How a result ends as a test, if it has no problem.
 fn ending(record: &Record, unknown_passes: bool) -> (Status, CaseStatus) {
     match Mark::of(record) {
-        Mark::Holds | Mark::HardlyTested => (Status::Passed, CaseStatus::Consistent),
+        Mark::ViolatedPair if record.vacuous => (Status::Skipped, CaseStatus::Vacuous),
+        Mark::Holds | Mark::HardlyTested | Mark::ViolatedPair => (Status::Passed, CaseStatus::Consistent),
         Mark::Measured => (Status::Passed, CaseStatus::Measured),
         Mark::Vacuous => (Status::Skipped, CaseStatus::Vacuous),
         Mark::Violated if record.known.is_some() => (Status::Skipped, CaseStatus::Known),

@@ -54,6 +54,8 @@ pub(crate) enum Mark {
     Holds,
     HardlyTested,
     Vacuous,
+    /// A guarantee about writes holds alone, but is violated together with monotonic reads.
+    ViolatedPair,
     Violated,
     Unknown,
     /// `k-atomic` and `delta-atomic` without a bound hold however stale the reads are.
@@ -71,6 +73,7 @@ struct Facts {
     unasked: Option<Model>,
     is_vacuous: bool,
     is_hardly_tested: bool,
+    has_violated_pair: bool,
     /// It is among the weakest violations, and the user does not expect it.
     is_news: bool,
 }
@@ -82,6 +85,7 @@ impl Mark {
             unasked: record.model.parse().ok().filter(|_| record.is_optional),
             is_vacuous: record.vacuous,
             is_hardly_tested: record.hardly_tested,
+            has_violated_pair: record.violated_pair,
             is_news: record.weakest && record.known.is_none(),
         })
     }
@@ -90,6 +94,7 @@ impl Mark {
         let is_unbounded = matches!(facts.unasked, Some(Model::KAtomic(None) | Model::DeltaAtomic(None)));
 
         match facts.verdict {
+            VerdictKind::Consistent if facts.has_violated_pair => Self::ViolatedPair,
             VerdictKind::Consistent if facts.is_vacuous => Self::Vacuous,
             VerdictKind::Consistent if is_unbounded => Self::Measured,
             VerdictKind::Consistent if facts.is_hardly_tested => Self::HardlyTested,
@@ -109,6 +114,7 @@ impl Mark {
             Self::Holds => look.pick('✓', 'o'),
             Self::HardlyTested => look.pick('△', '^'),
             Self::Vacuous => look.pick('○', '-'),
+            Self::ViolatedPair => look.pick('◐', '%'),
             Self::Violated => look.pick('✗', 'x'),
             Self::Unknown => '?',
             Self::Measured => '=',
@@ -122,7 +128,7 @@ impl Mark {
         match self {
             Self::Holds => Role::Good,
             Self::Violated | Self::Error => Role::Bad,
-            Self::HardlyTested | Self::Vacuous | Self::Unknown => Role::Doubt,
+            Self::HardlyTested | Self::Vacuous | Self::ViolatedPair | Self::Unknown => Role::Doubt,
             Self::Measured | Self::Incidental | Self::Inapplicable => Role::Faint,
         }
     }
@@ -132,6 +138,7 @@ impl Mark {
             Self::Holds => "holds",
             Self::HardlyTested => "holds, but hardly tested",
             Self::Vacuous => "vacuous",
+            Self::ViolatedPair => "violated with monotonic-reads",
             Self::Violated => "violated",
             Self::Unknown => "unknown",
             Self::Measured => "measured",
@@ -159,6 +166,7 @@ impl CheckResult {
             unasked: self.is_optional.then_some(self.model),
             is_vacuous: self.vacuous,
             is_hardly_tested: self.hardly_tested,
+            has_violated_pair: self.violated_pair,
             is_news: self.standing.is_some_and(|standing| standing.weakest) && self.known.is_none(),
         })
     }

@@ -104,6 +104,9 @@ pub struct Record {
     /// It is consistent, but no read tested the model, or few operations succeeded.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hardly_tested: bool,
+    /// In a profile: the guarantee holds alone, but is violated together with monotonic reads.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) violated_pair: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) properly_labelled: Option<bool>,
     /// Two operations that conflict and are not ordered.
@@ -442,6 +445,7 @@ impl Record {
             summary: summary(result),
             vacuous: result.vacuous,
             hardly_tested: result.hardly_tested,
+            violated_pair: result.violated_pair,
             properly_labelled: result.labelling.map(|labelling| labelling == Labelling::Proper),
             race: match result.labelling {
                 Some(Labelling::Race(a, b) | Labelling::Unpublished(a, b)) => Some([a.0, b.0]),

@@ -38,6 +38,8 @@ pub struct CheckResult {
     pub vacuous: bool,
     /// The model holds, but no read tested it, or few operations succeeded.
     pub hardly_tested: bool,
+    /// The guarantee holds alone, but is violated together with monotonic reads.
+    pub violated_pair: bool,
     /// What a violation is about.
     pub explanation: Option<Explanation>,
     /// Why it passes, if that was asked.
@@ -147,6 +149,7 @@ impl CheckResult {
             elapsed: Duration::ZERO,
             vacuous: false,
             hardly_tested: false,
+            violated_pair: false,
             explanation: None,
             justification: None,
             examples: Vec::new(),

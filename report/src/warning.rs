@@ -86,7 +86,7 @@ kinds! {
             "A bound is kept, but the model of its kind is violated or undecided.",
             "Record times or versions, or check that model too.";
         SkewedClocks = "skewed-clocks",
-            "Reads end before their writes begin, so a bound rests on wrong times.",
+            "Reads end before their writes begin, so the times are wrong or the values are from an earlier run.",
             "Take all times from one clock, or set `--clock-error`.";
         Untested = "untested",
             "No read had to see an update, all writes of a key have one value, or the clock error is longer \
@@ -134,7 +134,7 @@ kinds! {
             "Use the key only under its lock, or allow the warning if the race is intended.";
         AllowedAnomalies = "allowed-anomalies",
             "Session guarantees hold only by ordering writes against real time.",
-            "Look at the read that the warning names.";
+            "Look at the read that the warning names, or record versions.";
         UncountedReads = "uncounted-reads",
             "Some reads could not be counted for a bound.",
             "Write each value only once.";

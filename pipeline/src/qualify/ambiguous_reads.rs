@@ -14,6 +14,7 @@ use std::ops::AddAssign;
 use tribunal_checker::history::{Function, History, KeyId, OpId, Outcome, Value};
 use tribunal_checker::isolation::level_of;
 use tribunal_checker::model::Model;
+use tribunal_checker::model::versions::name_sources;
 use tribunal_report::{Note, WarningKind};
 
 /// A history with fewer such reads is an example, whose author sees what it tests.
@@ -30,7 +31,7 @@ const OPERATIONS_OF_STREAM: usize = 1 << 16;
 pub(crate) struct AmbiguousReads {
     /// The reads that found a value. Deletes cannot be made unique, so those that found none do not count.
     all: usize,
-    /// Those whose value was written to their key more than once.
+    /// Those whose value was written to their key more than once, and that have no version.
     ambiguous: usize,
 }
 
@@ -51,10 +52,13 @@ impl AmbiguousReads {
     pub(crate) fn of(history: &History) -> Self {
         let stretch = history.len().div_ceil(STRETCHES).max(1);
         let mut counter = AccessCounter::default();
+        let (has_versions, mut named) = (name_sources(history, Model::Causal), 0);
         for first in (0..history.len()).step_by(stretch) {
             let mut ops = (first..history.len()).take(stretch).map(OpId::from_index);
-            if let Some(op) = ops.find(|&op| reads(history, op).next().is_some()) {
-                counter.add_reads(history, op, stretch);
+            match ops.find(|&op| reads(history, op).next().is_some()) {
+                Some(op) if has_versions && history.version(op).is_some() => named += stretch,
+                Some(op) => counter.add_reads(history, op, stretch),
+                None => {}
             }
         }
 
@@ -64,7 +68,8 @@ impl AmbiguousReads {
                 accesses.writes += 1;
             }
         }
-        counter.counts()
+        let counts = counter.counts();
+        Self { all: counts.all + named, ..counts }
     }
 
     /// The warning for a pass, unless the one about its written `values` says more.
@@ -74,7 +79,7 @@ impl AmbiguousReads {
             return None;
         }
         let message = "most reads could have seen any of several writes of the same value, so a stale read \
-                       would probably pass; unique values would test more";
+                       would probably pass; unique values or recorded versions would test more";
         Some(Note::warn(WarningKind::FewValues, message))
     }
 }

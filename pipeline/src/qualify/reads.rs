@@ -4,6 +4,9 @@
 //! returned something that depends on the state.
 
 use tribunal_checker::history::{Function, History, HistoryBuilder, OpId, Outcome, Value};
+use tribunal_checker::model::Model;
+use tribunal_checker::model::refusals::Duties;
+use tribunal_checker::spec::SpecKind;
 use tribunal_report::Reads;
 
 /// The reads of a history, and the number of its operations that succeeded.
@@ -28,6 +31,15 @@ pub(crate) fn of(history: &History) -> (Reads, usize) {
         reads.total += asked.max(checked);
     }
     (reads, succeeded)
+}
+
+/// How many of the reads with a result a model does not look at. Those are refused cas calls.
+pub(crate) fn ignored(history: &History, model: Model, spec: Option<SpecKind>) -> usize {
+    let orders_them = model.is_one_view() || model.is_stale_view() || matches!(model, Model::Isolation(_));
+    if orders_them || spec.is_none() || !history.has(Function::Cas) || Duties::of(history, model).is_some() {
+        return 0;
+    }
+    history.ops().filter(|&op| history.effect(op).mismatched).count()
 }
 
 /// Adds the invocation or the response that a stream has just got.

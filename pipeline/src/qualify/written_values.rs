@@ -14,12 +14,16 @@ use tribunal_report::{Note, WarningKind};
 pub(crate) struct WrittenValues {
     /// The writes that repeat the first value of their key.
     pub repeated: usize,
-    /// The updates that give a key another value. Counting stops at the first.
+    /// The updates that give a key another value, or a version that reads report. Counting stops at the first.
     pub varied: usize,
 }
 
 impl WrittenValues {
     pub(crate) fn of(history: &History) -> Self {
+        let has_versioned_read = |op| history.function(op) == Function::Read && history.version(op).is_some();
+        if history.has_any_version() && history.ops().any(has_versioned_read) {
+            return Self { repeated: 0, varied: 1 };
+        }
         let mut counter = ValueCounter::default();
         if !history.is_picture() && !history.is_protocol() && !crate::times::is_figure(history) {
             history.ops().any(|op| counter.add(history, op));

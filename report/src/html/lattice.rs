@@ -101,7 +101,7 @@ pub(super) fn draw(results: &[CheckResult], history: &History, inapplicable: &[M
             p .legend {
                 " " span .key.good { "✓ holds" } " " span .key.bad { "✗ violated" } " " span .key.doubt { "? no verdict" }
                 @if results.iter().any(|result| result.vacuous) { " " span .key.open { "○ no result could have been wrong" } }
-                @for mark in [Mark::HardlyTested, Mark::Measured, Mark::Incidental] {
+                @for mark in [Mark::HardlyTested, Mark::ViolatedPair, Mark::Measured, Mark::Incidental] {
                     @if results.iter().any(|result| result.mark() == mark) { " " span .key.open { (mark.key(&LOOK)) } }
                 }
                 " " span .key.follows { "pale: follows from another verdict" } " " span .key.open { "– does not apply; grey: not checked" }
@@ -285,6 +285,7 @@ fn look(state: State) -> (&'static str, &'static str, [&'static str; 2]) {
         State::Judged(Mark::Inapplicable) => ("model open", "– ", [PANEL, FAINT]),
         State::Judged(Mark::Measured) => ("model open", "= ", [PANEL, FAINT]),
         State::Judged(Mark::Incidental) => ("model open", "~ ", [PANEL, FAINT]),
+        State::Judged(Mark::ViolatedPair) => ("model doubt", "◐ ", [DOUBT_SOFT, DOUBT]),
         State::Judged(Mark::Vacuous) => ("model open", "○ ", [PANEL, FAINT]),
         State::Follows(true) => ("model good pale", "✓ ", [PAPER, GOOD]),
         State::Follows(false) => ("model bad pale", "✗ ", [PAPER, BAD]),

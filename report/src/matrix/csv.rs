@@ -33,12 +33,12 @@ fn cells(row: &Row, models: &[&str]) -> Vec<String> {
     cells
 }
 
-/// The verdict as JSON has it, except that a vacuous one is told apart.
+/// The verdict as JSON has it, except that a vacuous one and a violated pair are told apart.
 fn verdict(mark: Mark) -> &'static str {
     match mark {
         Mark::Holds | Mark::HardlyTested | Mark::Measured => "consistent",
         Mark::Violated | Mark::Incidental => "violated",
-        Mark::Vacuous | Mark::Unknown | Mark::Error => mark.meaning(),
+        Mark::Vacuous | Mark::ViolatedPair | Mark::Unknown | Mark::Error => mark.meaning(),
         Mark::Inapplicable => "",
     }
 }
