@@ -72,7 +72,7 @@ func Check(t TB, history io.WriterTo, options ...string) {
 // tells the program that its values are meant as they are.
 func write(w io.Writer, history io.WriterTo, options []string) (err error) {
 	if recorder, ok := history.(*Recorder); ok {
-		_, err = recorder.write(w, `{"tribunal":1}`+"\n", namesOtherType(options))
+		_, err = recorder.write(w, recorder.Versions.header(), namesOtherType(options))
 	} else {
 		_, err = history.WriteTo(w)
 	}

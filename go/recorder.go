@@ -16,11 +16,39 @@ var epoch = time.Now()
 
 func now() int64 { return int64(time.Since(epoch)) }
 
+// Versions says how a system numbers its changes.
+type Versions int
+
+const (
+	// NoVersions leaves versions unchecked.
+	NoVersions Versions = iota
+	// ConsecutiveVersions says that each write takes the next number.
+	ConsecutiveVersions
+	// SparseVersions says that numbers may be left out, as with timestamps.
+	SparseVersions
+)
+
+// header returns the first line of a history with such versions.
+func (v Versions) header() string {
+	switch v {
+	case ConsecutiveVersions:
+		return `{"tribunal":1,"versions":true}` + "\n"
+	case SparseVersions:
+		return `{"tribunal":1,"versions":"sparse"}` + "\n"
+	default:
+		return `{"tribunal":1}` + "\n"
+	}
+}
+
 // A Recorder records what the clients of a system ask and what they get. Its zero value is ready for use, by many goroutines.
 type Recorder struct {
 	// Fails reports whether an error proves that a call had no effect, as a refused connection does. After all other errors
 	// nobody knows whether the call took effect. If Fails is nil, every error leaves the outcome unknown.
 	Fails func(error) bool
+
+	// Versions says that the member "version" of a call is evidence, and how the system counts: see Members.
+	// Set it before the first call.
+	Versions Versions
 
 	// Stream gets a line of JSON for each call and for each answer, at the moment when it happens. If the test is killed, the
 	// lines are still a history. It may be nil.
@@ -70,9 +98,17 @@ func (r *Recorder) Session(name string) *Client {
 	return session
 }
 
-// WriteTo writes the history in JSON Lines: one operation a line, without a header. A call that has not ended
+// WriteTo writes the history in JSON Lines: one operation a line, with a header only for Versions. A call that has not ended
 // is of unknown outcome. Annotations at the end tell the program of such calls, and of a shared client.
-func (r *Recorder) WriteTo(w io.Writer) (int64, error) { return r.write(w, "", false) }
+func (r *Recorder) WriteTo(w io.Writer) (int64, error) { return r.write(w, r.neededHeader(), false) }
+
+// neededHeader returns the header, if the operations would be misread without it.
+func (r *Recorder) neededHeader() string {
+	if r.Versions == NoVersions {
+		return ""
+	}
+	return r.Versions.header()
+}
 
 // write writes the history under a header. For a data type that the user has chosen, it renames no function.
 func (r *Recorder) write(w io.Writer, header string, hasChosenType bool) (int64, error) {
@@ -207,6 +243,10 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 
 	call := &Call{client: c, function: f, process: c.nextProcess(), members: asked.text}
 	c.last = call
+	if header := r.neededHeader(); len(r.calls) == 0 && r.Stream != nil && header != "" {
+		_, err := io.WriteString(r.Stream, header)
+		r.keep(err)
+	}
 	r.calls = append(r.calls, call)
 	r.stream("invoke", call, now())
 	// Take the time as late as possible, because the work above is not part of the call.

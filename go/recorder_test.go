@@ -369,6 +369,24 @@ func TestMembers(t *testing.T) {
 	}
 }
 
+func TestVersions(t *testing.T) {
+	needProgram(t)
+	for version, want := range map[int]string{10: "violated", 20: "consistent"} {
+		var stream bytes.Buffer
+		recorder := tribunal.Recorder{Stream: &stream, Versions: tribunal.SparseVersions}
+		ann := recorder.Session("ann")
+		ann.Call("write", "x", 1).Returns(tribunal.Members{"version": 10}, nil)
+		ann.Call("write", "x", 1).Returns(tribunal.Members{"version": 20}, nil)
+		ann.Call("read", "x").Returns(tribunal.Members{"result": 1, "version": version}, nil)
+
+		for _, history := range []io.WriterTo{&recorder, bytes.NewReader(stream.Bytes())} {
+			if verdict := verdicts(t, history, "--model=client-centric"); verdict != want {
+				t.Errorf("version %d: %s\n%s", version, verdict, text(t, &recorder))
+			}
+		}
+	}
+}
+
 func TestLocks(t *testing.T) {
 	needProgram(t)
 	for how, want := range map[string]string{"lease": "consistent", "crash": "consistent", "long lease": "violated", "old fence": "violated"} {

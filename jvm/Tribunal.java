@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -279,6 +280,7 @@ public final class Tribunal {
         private final Queue<String> crashes;
         private final AtomicInteger processes;
         private final Map<String, Client> sessions;
+        private final AtomicReference<String> header;
         private final Class<?>[] fails;
         private final Supplier<Client> client;
 
@@ -292,6 +294,7 @@ public final class Tribunal {
             this.crashes = new ConcurrentLinkedQueue<>();
             this.processes = new AtomicInteger();
             this.sessions = new ConcurrentHashMap<>();
+            this.header = new AtomicReference<>("{\"tribunal\":1}\n");
             this.fails = fails.clone();
             this.client = ThreadLocal.withInitial(() -> new Client(null))::get;
         }
@@ -301,8 +304,21 @@ public final class Tribunal {
             this.crashes = whole.crashes;
             this.processes = whole.processes;
             this.sessions = whole.sessions;
+            this.header = whole.header;
             this.fails = whole.fails;
             this.client = () -> client;
+        }
+
+        /** Makes the member {@code "version"} of each call evidence, where each write takes the next number. */
+        public Recorder withVersions() {
+            header.set("{\"tribunal\":1,\"versions\":true}\n");
+            return this;
+        }
+
+        /** The same where numbers may be left out, as with timestamps. */
+        public Recorder withSparseVersions() {
+            header.set("{\"tribunal\":1,\"versions\":\"sparse\"}\n");
+            return this;
         }
 
         /**
@@ -388,7 +404,7 @@ public final class Tribunal {
          */
         public void save(Path file) throws IOException {
             try (Writer out = Files.newBufferedWriter(file)) {
-                out.write("{\"tribunal\":1}\n");
+                out.write(header.get());
 
                 int openCalls = 0;
                 for (Call call : calls) {

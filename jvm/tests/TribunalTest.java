@@ -52,6 +52,7 @@ class TribunalTest {
         tests.put("a name is one process", TribunalTest::sessionNames);
         tests.put("a refused call had no effect", TribunalTest::refused);
         tests.put("a lock may be refused, and end with its lease or its holder", TribunalTest::locks);
+        tests.put("a version says which write a read saw", TribunalTest::versions);
         tests.put("a pass prints its warnings", TribunalTest::warnings);
         tests.put("a call may end in another thread", TribunalTest::asynchronous);
         tests.put("a client does one thing at a time", TribunalTest::oneThing);
@@ -102,6 +103,21 @@ class TribunalTest {
         bob.start("acquire", null, "L").with("fence", fence).ok();
         bob.call("read", "x", () -> null);
         return Tribunal.result(recorder, "--model", "release").verdict();
+    }
+
+    static void versions() throws Exception {
+        equal(Verdict.CONSISTENT, readAt(new Recorder().withSparseVersions(), 20, "client-centric"));
+        equal(Verdict.VIOLATED, readAt(new Recorder().withSparseVersions(), 10, "client-centric"));
+        equal(Verdict.VIOLATED, readAt(new Recorder().withVersions(), 20, "linearizable"));
+    }
+
+    /** Ann writes one value at the versions 10 and 20, and reads it. */
+    static Verdict readAt(Recorder recorder, int version, String model) {
+        Recorder ann = recorder.session("ann");
+        ann.start("write", "x", 1).with("version", 10).ok();
+        ann.start("write", "x", 1).with("version", 20).ok();
+        ann.start("read", "x").with("version", version).ok(1);
+        return Tribunal.result(recorder, "--model", model).verdict();
     }
 
     static void warnings() throws Exception {

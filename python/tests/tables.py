@@ -48,6 +48,7 @@ FEATURES = {
     "no clients": 0.05,
     "cas and deletes": 0.25,
     "error texts": 0.15,
+    "versions": 0.15,
 }
 
 
@@ -112,6 +113,8 @@ def drawn(seed):
         names = {"key": "cell", "process": "who"}
         rows = [{names.get(name, name): cell for name, cell in row.items()} for row in rows]
         options["mapping"] = {"fields": names}
+    if {"versions", "register"} <= features:
+        options.setdefault("mapping", {}).update(draw.choice([{"versions": True}, {"versions": "sparse"}, {}]))
     return Drawn(seed, rows, model, ["run"] if "runs" in features else [], options, features)
 
 
@@ -145,6 +148,8 @@ def _operations(draw, kind, features):
             row.update(_cas_or_delete(state, value))
         else:
             row.update(_step(kind, state, is_update, value, row))
+        if {"versions", "register"} <= features and "outcome" not in row:
+            row["version"] = len(state)
 
     if "store buffers" in features and kind == "register":
         operations += _store_buffers(draw, max(free) + 20, [offset + 8, offset + 9] if offset else "pq")

@@ -382,3 +382,17 @@ def test_a_lock_may_be_refused_and_end_with_its_lease_or_its_holder(until, crash
         call.returns(None)
 
     assert recorder.check("release").verdict == verdict
+
+
+@pytest.mark.parametrize(("version", "verdict"), [(1, "violated"), (2, "consistent")])
+def test_a_version_says_which_write_a_read_saw(version, verdict, tmp_path):
+    recorder = tribunal.Recorder(versions=True, stream=tmp_path / "stream.jsonl")
+    for made in [1, 2]:
+        with recorder.call("write", "x", 7) as call:
+            call.at_version(made)
+    with recorder.call("read", "x") as call:
+        call.returns(7)
+        call.at_version(version)
+    recorder.close()
+    for history in [recorder, tmp_path / "stream.jsonl"]:
+        assert tribunal.check(history, "client-centric").verdict == verdict

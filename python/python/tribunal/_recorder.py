@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import operator
 import threading
 import time
 import warnings
@@ -76,7 +77,7 @@ class Recorder(HistorySource):
         clock: Callable[[], int] = time.monotonic_ns,
         **header: Any,
     ) -> None:
-        """Start to record. ``header`` describes the whole history: ``spec``, ``initial``."""
+        """Start to record. ``header`` describes the whole history: ``spec``, ``initial``, ``versions``."""
         self._fails = fails
         self._clock = clock
         self._header = header
@@ -256,6 +257,10 @@ class Call:
         """Record whether a ``cas`` matched, an element was there or a lock was granted, and return that answer."""
         self._operation["ok"] = yes
         return yes
+
+    def at_version(self, version: int) -> None:
+        """Record the version that the call made, or up to which it read. It is evidence if the recorder has ``versions``."""
+        self._operation["version"] = operator.index(version)
 
     def fail(self) -> None:
         """Record that the call certainly had no effect, however its block ends."""
