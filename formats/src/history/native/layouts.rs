@@ -90,6 +90,7 @@ pub(super) struct Plain<'a> {
     pub(super) unit: Unit,
     pub(super) result: Option<Simple<'a>>,
     pub(super) answer: Option<bool>,
+    pub(super) version: Option<i64>,
 }
 
 /// The values of a line, as they are read one after the other.
@@ -123,7 +124,7 @@ impl Layout {
                     Slot::Extra
                 }
             };
-            if is_call && matches!(slot, Slot::Extra | Slot::Field(Field::Ok)) {
+            if is_call && matches!(slot, Slot::Extra | Slot::Field(Field::Ok | Field::Version)) {
                 return None;
             }
 
@@ -195,7 +196,7 @@ fn is_plain(field: Field, is_event: bool) -> bool {
     match field {
         Field::Process | Field::F | Field::Key | Field::Value => true,
         Field::Type | Field::Time | Field::Index => is_event,
-        Field::Start | Field::End | Field::Outcome | Field::Result | Field::Ok => !is_event,
+        Field::Start | Field::End | Field::Outcome | Field::Result | Field::Ok | Field::Version => !is_event,
         _ => false,
     }
 }
@@ -218,6 +219,7 @@ impl<'a> Members<'a> for Plain<'a> {
         unit: Unit::Unknown,
         result: None,
         answer: None,
+        version: None,
     };
 
     // Plain histories are read a tenth faster with this in the loop, where the values stay in registers.
@@ -246,6 +248,7 @@ impl<'a> Members<'a> for Plain<'a> {
             Field::End => self.end = Some(self.time(glance)?),
             Field::Index => self.end = Some(glance.clock().filter(|&index| index < i64::MAX)?),
             Field::Outcome if next == b'"' => self.set_outcome(text(glance)?)?,
+            Field::Version => self.version = Some(glance.clock()?),
             Field::Result => self.result = Some(simple(glance)?),
             Field::Ok if matches!(next, b't' | b'f') => {
                 self.answer = simple(glance).map(|_| Some(next == b't'))?;

@@ -57,6 +57,13 @@ pub(super) struct Scratch {
     form: Form,
 }
 
+/// The part of a header that the pieces of a history need.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct LineRules {
+    spec: Option<String>,
+    versions: bool,
+}
+
 impl Scratch {
     pub(super) fn new(source: &Source<'_>) -> Self {
         let mut scratch = Self::default();
@@ -449,9 +456,16 @@ impl<'s> Draft<'s> {
         self.header.as_ref()?.spec.as_deref()
     }
 
-    /// The same draft as a piece of a history whose header names this type.
-    pub(super) fn of_type(self, spec: Option<String>) -> Self {
-        Self { header: spec.map(|spec| Header { spec: Some(spec), ..Header::default() }), ..self }
+    /// What its header says about the meaning of a line.
+    pub(super) fn line_rules(&self) -> LineRules {
+        let versions = self.header.as_ref().is_some_and(|header| header.versions);
+        LineRules { spec: self.declared().map(Into::into), versions }
+    }
+
+    /// The same draft as a piece of a history with these rules.
+    pub(super) fn with_rules(self, LineRules { spec, versions }: LineRules) -> Self {
+        let has_rules = spec.is_some() || versions;
+        Self { header: Some(Header { spec, versions, ..Header::default() }).filter(|_| has_rules), ..self }
     }
 
     /// Its data type, if its calls are identified by name and are declared.

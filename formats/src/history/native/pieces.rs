@@ -22,7 +22,7 @@
 //! Memory is needed for the history itself, and for the parts in flight (at most [`AHEAD`] per thread) and their pieces. The
 //! memory of merged pieces is reused, because fresh memory costs as much as parsing a tenth of its content.
 
-use super::line::{Draft, Scratch};
+use super::line::{Draft, LineRules, Scratch};
 use super::row::Field;
 use super::{Reader, scan};
 use crate::error::FormatError;
@@ -126,8 +126,8 @@ struct Work<'s, 'r> {
     changed: Condvar,
     /// The history up to the next part to merge. Only one thread at a time needs it.
     history: Mutex<Draft<'s>>,
-    /// The data type that the header of that history names.
-    spec: Mutex<Option<String>>,
+    /// What the header of that history says.
+    rules: Mutex<LineRules>,
 }
 
 impl<'s, 'r> Work<'s, 'r> {
@@ -139,8 +139,8 @@ impl<'s, 'r> Work<'s, 'r> {
         self.history.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn spec(&self) -> MutexGuard<'_, Option<String>> {
-        self.spec.lock().unwrap_or_else(PoisonError::into_inner)
+    fn rules(&self) -> MutexGuard<'_, LineRules> {
+        self.rules.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The work of the helper threads.
@@ -170,7 +170,7 @@ impl<'s, 'r> Work<'s, 'r> {
     ) -> HistoryBuilder {
         // A panic is caught, because the reading thread could otherwise wait forever.
         let work = AssertUnwindSafe(|| {
-            let piece = Draft::within(*self.source, "", room).of_type(self.spec().clone());
+            let piece = Draft::within(*self.source, "", room).with_rules(self.rules().clone());
             let parsed = part.read(self.source.name, 1, |input| parse(input, piece, self.source, scratch));
             let mut queue = self.queue();
             queue.early.insert(number, (part, parsed));
@@ -235,10 +235,10 @@ fn in_pieces<'s>(
         panic: None,
     };
     let history = std::mem::replace(&mut reader.draft, Draft::new(*source, ""));
-    let spec = Mutex::new(history.declared().map(Into::into));
+    let rules = Mutex::new(history.line_rules());
     let work = Work {
         source,
-        spec,
+        rules,
         queue: Mutex::new(queue),
         changed: Condvar::new(),
         history: Mutex::new(history),
@@ -284,7 +284,7 @@ fn feed<'s, 'r>(
             let read = part.read(reader.source.name, line, |part| {
                 reader.lines(part).map(|flow| (flow, part.place().line))
             });
-            *work.spec() = reader.draft.declared().map(Into::into);
+            *work.rules() = reader.draft.line_rules();
             std::mem::swap(&mut reader.draft, &mut *work.history());
             let (flow, line) = read?;
             if flow.is_break() {

@@ -111,7 +111,8 @@ impl Draft<'_> {
             Function::Put if self.puts_write() => Function::Write,
             function => function,
         };
-        if !plain.fits(function) || !self.is_placed(plain) {
+        if !plain.fits(function) || !self.is_placed(plain) || plain.version.is_some() && !self.has_versions()
+        {
             return None;
         }
         let answer = match (function, plain.answer) {
@@ -137,6 +138,9 @@ impl Draft<'_> {
             line,
         };
         let op = builder.push(&operation).ok()?;
+        if let Some(version) = plain.version {
+            builder.set_version(op, version);
+        }
         if plain.answer != answer {
             self.count_yes(op);
         }

@@ -67,7 +67,7 @@ impl Draft<'_> {
     }
 
     /// Whether the header or the user's mapping says that versions are evidence.
-    pub(super) fn has_versions(&self) -> bool {
+    pub(in crate::history::native) fn has_versions(&self) -> bool {
         self.source.options.mapping.versions.is_some()
             || self.header.as_ref().is_some_and(|header| header.versions)
     }

@@ -247,7 +247,7 @@ impl Draft<'_> {
         }
         let fits = piece.style.is_none_or(|style| self.style.is_none_or(|ours| ours == style));
         // The type decides what a line means, so a piece counts only if it was read as the same type.
-        let fits = fits && self.declared() == piece.declared() && piece.records.is_none();
+        let fits = fits && self.line_rules() == piece.line_rules() && piece.records.is_none();
         if !fits || !self.ids.is_disjoint(&piece.ids) || !self.same_unit(&mut piece) {
             return None;
         }

@@ -127,6 +127,14 @@ fn pieces_are_read_as_the_type_of_their_history() {
 }
 
 #[test]
+fn pieces_know_whether_versions_are_evidence() {
+    let line = |at| format!("{{\"process\":0,\"f\":\"write\",\"value\":1,\"version\":{at}}}\n");
+    let (header, lines) = ("{\"tribunal\":1,\"versions\":true}\n", (0..20).map(line).collect::<String>());
+    let text = format!("{header}{lines}{{\"history\":\"b\"}}\n{lines}{{\"history\":\"c\"}}\n{header}{lines}");
+    assert_eq!(seen(text.as_bytes(), 150), seen(text.as_bytes(), 0));
+}
+
+#[test]
 fn most_operations_are_read_in_pieces() {
     use std::fmt::Write;
     let mut text = String::from("{\"tribunal\":1}\n");

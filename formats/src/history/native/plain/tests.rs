@@ -121,6 +121,24 @@ fn what_is_plain_is_read_so() {
 }
 
 #[test]
+fn versions_are_read_alike() {
+    for versions in ["true", "\"sparse\"", "false"] {
+        for odd in ["7", "-7", "7.5", "null", "\"7\""] {
+            let line = |at: usize| {
+                let version = if at == 5 { odd.to_owned() } else { at.to_string() };
+                let f = ["write", "read"][at % 2];
+                format!("{{\"process\":0,\"f\":\"{f}\",\"value\":1,\"version\":{version}}}\n")
+            };
+            let text = format!(
+                "{{\"tribunal\":1,\"versions\":{versions}}}\n{}",
+                (0..9).map(line).collect::<String>()
+            );
+            assert_eq!(read(&text, Format::Native, false), read(&text, Format::Native, true), "{text}");
+        }
+    }
+}
+
+#[test]
 fn plain_events_are_read_so() {
     let options = ReadOptions::new();
     let source = Source::new("a", Format::Native, &options);
