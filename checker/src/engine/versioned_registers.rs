@@ -118,7 +118,7 @@ impl<'a> Search<'a> {
 
     /// Guesses the write of each slot, and repairs the guess while there is a choice that has not failed.
     fn guess(&self, slots: &Slots<'_>) -> Result<Option<Finding>, Stop> {
-        let mut last = None;
+        let (mut last, mut has_tried_named_reads) = (None, false);
         for &(style, is_repaired) in Style::plan(self.scope.model, slots) {
             let mut matching = Matching::new(slots, style);
             while let Some(supposed) = matching.choices().and_then(|choices| slots.supposing(choices)) {
@@ -130,6 +130,15 @@ impl<'a> Search<'a> {
                 if self.is_violated(&suspects)? {
                     return Ok(Some(self.violation(suspects)));
                 }
+                // Most violations need no slot, and would otherwise wait for all the repairs before them.
+                if !std::mem::replace(&mut has_tried_named_reads, true) {
+                    let open: Vec<OpId> = supposed.ops().filter(|&op| slots.of_read(op).is_some()).collect();
+                    if let Some(finding) =
+                        self.look_elsewhere(&matching, supposed.clone().with_failed(&open))?
+                    {
+                        return Ok(Some(finding));
+                    }
+                }
                 if !is_repaired || !matching.avoid(&suspects) {
                     last = Some((matching, supposed));
                     break;
@@ -139,7 +148,7 @@ impl<'a> Search<'a> {
         last.map_or(Ok(None), |(matching, supposed)| self.look_elsewhere(&matching, supposed))
     }
 
-    /// A guess that cannot be repaired at one place may still show a certain violation at another.
+    /// Looks for a violation that holds with any choice, and leaves out the reads of each one that does not.
     fn look_elsewhere(&self, matching: &Matching<'_>, mut rest: History) -> Result<Option<Finding>, Stop> {
         let scope = Scope { witness: false, ..self.scope };
         while let Err(mut suspects) = self.check(&rest, scope, self.meter)? {

@@ -1,6 +1,7 @@
 //! The polynomial algorithms, the search and the definitions must agree.
 
 use super::small::{self, table};
+use crate::engine::dispatch::with_refusals;
 use crate::engine::reads_from::{Question, decide, rows, with_core};
 use crate::engine::scope::Scope;
 use crate::engine::solver;
@@ -334,7 +335,7 @@ fn agrees(history: &History, model: Model) -> Option<bool> {
     assert_eq!(naive.is_consistent(), consistent, "{model}: {certificate:?}\n{}", show(history));
 
     let scope = small::scope(history, model);
-    let small = decide(&table(model), scope, &Meter::unlimited()).expect("no limits").evidence;
+    let small = with_refusals(decide, &table(model), scope, &Meter::unlimited()).expect("no limits").evidence;
     assert_eq!(small.is_ok(), consistent, "{model} with small budgets\n{}", show(history));
     let small = small.map_or_else(Certificate::Refutation, Certificate::Witness);
     let verified = verify(history, model, SpecKind::Register, &small, &VerifyOptions::default());

@@ -268,7 +268,7 @@ fn versions_give_the_order_of_a_store_whose_reads_lag() {
         *line = json!({"process": line["process"], "f": "write", "key": line["key"], "value": line["value"], "start": line["start"], "outcome": "info"});
     }
     lines.insert(0, json!({"tribunal": 1, "initial": 0, "versions": true}));
-    assert!(holds("replicas", &history(&lines), "sequential", "version-order"));
+    assert!(holds("replicas", &history(&lines), "sequential", "version-graph"));
 }
 
 /// The threads try several guesses side by side.

@@ -36,7 +36,8 @@ fn a_cas_must_succeed_in_every_view() {
     // R has no reads of its own, but it still has a view. Q's cas must find P's 1 there.
     expect("P: W(x)1 W(x)3\nQ: C(x)1>2 R(x)3\nR: W(x)9", "fifo yes");
     expect("P: C(x)1!2\nQ: R(x)NIL", "fifo yes, causal yes");
-    expect("P: C(x)NIL!2", "sequential no, fifo yes, cache yes, weak yes, client-centric yes");
+    // Nobody has written anything else that it could have found.
+    expect("P: C(x)NIL!2", "sequential no, fifo no, cache no, weak no, client-centric no");
 }
 
 #[test]
