@@ -217,9 +217,11 @@ fn warning(anomalies: &Anomalies, kinds: &[AnomalyKind], history: &History) -> O
         + "; the model allows that, but "
         + Setting::AT_MOST
         + format!(" can forbid it; the first is {} ({place})", words(history, first));
-    let message = Message::new(cause)
-        .with(set_up_advice(anomalies, kinds, history))
-        .help("recorded versions would show whether the store reordered these writes or lost one");
+    let mut message = Message::new(cause).with(set_up_advice(anomalies, kinds, history));
+    if !times::is_figure(history) {
+        message =
+            message.help("recorded versions would show whether the store reordered these writes or lost one");
+    }
     Some(Note::AllowedAnomalies(message))
 }
 

@@ -86,7 +86,8 @@ kinds! {
             "A bound is kept, but the model of its kind is violated or undecided.",
             "Record times or versions, or check that model too.";
         SkewedClocks = "skewed-clocks",
-            "Reads end before their writes begin, so the times are wrong or the values are from an earlier run.",
+            "Reads end before their writes begin, so the times are wrong or the values are from an \
+             earlier run.",
             "Take all times from one clock, or set `--clock-error`.";
         Untested = "untested",
             "No read had to see an update, all writes of a key have one value, or the clock error is longer \
@@ -111,7 +112,7 @@ kinds! {
         FewValues = "few-values",
             "The model ignores real time, and most reads returned a value that several writes of their key \
              have.",
-            "Write unique values.";
+            "Write unique values, or record versions.";
         UnreadWrites = "unread-writes",
             "Many writes began after the last read.",
             "End the run with a read of everything.";

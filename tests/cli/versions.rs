@@ -70,10 +70,20 @@ fn a_mapping_turns_versions_on_in_any_format() {
     }
 }
 
+fn as_events(operation: &str) -> String {
+    let mut response: serde_json::Value = serde_json::from_str(operation).expect("it is JSON");
+    response["type"] = json!("ok");
+    let value = if response["f"] == "read" { json!(null) } else { response["value"].clone() };
+    let invocation =
+        json!({ "type": "invoke", "process": 0, "f": response["f"], "key": "x", "value": value });
+    format!("{invocation}\n{response}\n")
+}
+
 #[test]
 fn the_monitor_gives_the_answer_of_check() {
     for version in [1, 3] {
-        let [(name, lines), ..] = in_each_format(version);
+        let [(name, operations), ..] = in_each_format(version);
+        let lines: String = operations.lines().map(as_events).collect();
         for text in [format!("{HEADER}{lines}"), lines] {
             for model in ["sequential", "causal", "fifo", "client-centric"] {
                 let [checked, monitored] = ["check", "monitor"]
@@ -106,7 +116,7 @@ fn versions_are_the_remedy_for_few_values() {
 #[test]
 fn a_format_without_versions_does_not_drop_them() {
     let [(name, lines), ..] = in_each_format(1);
-    let (code, report) = said(&[(name, &format!("{HEADER}{lines}"))], "convert --to edn a.jsonl");
+    let (code, report) = said(&[(name, &format!("{HEADER}{lines}"))], "convert --format edn a.jsonl");
     assert!(code == 2 && report.contains("only jsonl holds versions"), "{report}");
 }
 
@@ -139,7 +149,7 @@ fn a_read_before_its_write_gets_a_warning() {
 fn a_table_of_profiles_shows_a_violated_pair() {
     let text = "history: second-write\nAnn: W(x)1  W(y)2\nBob:               R(y)2  R(x)NIL\n\n\
                 history: fine\nAnn: W(x)1  W(y)2\nBob:               R(y)2  R(x)1\n";
-    let (_, report) = said(&[("a.hist", text)], "profile a.hist");
+    let (_, report) = said(&[("a.hist", text)], "profile --require monotonic-writes a.hist");
     assert_eq!(report.matches('◐').count(), 2, "one cell and the legend: {report}");
     assert!(report.contains("◐ violated with monotonic-reads"), "{report}");
 }

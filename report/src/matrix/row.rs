@@ -46,7 +46,8 @@ impl Row {
         // Each problem gets a line of its own, so a case that fails only by problems needs none.
         let failing = cases.iter().zip(records).filter(|(case, _)| case.fails_run());
         let failures = failing.filter(|(case, _)| case.verdict != CaseStatus::NoPass).map(failure);
-        let problems = records.iter().flat_map(|record| &record.problems).map(|one| one.message.clone());
+        let problems = records.iter().flat_map(|record| &record.problems);
+        let problems = problems.map(|one| one.message.lines().next().unwrap_or_default().to_owned());
 
         // Nearly every profile has some vacuous verdict.
         let is_telling = records.iter().any(Record::is_telling);

@@ -20,7 +20,10 @@ fn passes(model: &str, options: &str) -> impl Iterator<Item = Pass> {
 
     (0..by_tier(4, 60)).map(move |seed| {
         let history = run(format!("generate -m {model} -n 24 -p 3 -k 2 --seed {seed} {options}"), "");
-        let report = run(format!("check --explain -m {model} --allow unchecked-locks -"), &history);
+        let report = run(
+            format!("check --explain -m {model} --allow unchecked-locks --allow skewed-clocks -"),
+            &history,
+        );
         println!("{history}{report}");
 
         let lists = report.split("\n\n").filter_map(|block| block.trim().split_once(":\n    "));
