@@ -114,7 +114,9 @@ def drawn(seed):
         rows = [{names.get(name, name): cell for name, cell in row.items()} for row in rows]
         options["mapping"] = {"fields": names}
     if {"versions", "register"} <= features:
-        options.setdefault("mapping", {}).update(draw.choice([{"versions": True}, {"versions": "sparse"}, {}]))
+        options.setdefault("mapping", {}).update(
+            draw.choice([{"versions": True}, {"versions": "sparse"}, {}])
+        )
     return Drawn(seed, rows, model, ["run"] if "runs" in features else [], options, features)
 
 
