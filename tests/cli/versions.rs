@@ -150,6 +150,6 @@ fn a_table_of_profiles_shows_a_violated_pair() {
     let text = "history: second-write\nAnn: W(x)1  W(y)2\nBob:               R(y)2  R(x)NIL\n\n\
                 history: fine\nAnn: W(x)1  W(y)2\nBob:               R(y)2  R(x)1\n";
     let (_, report) = said(&[("a.hist", text)], "profile --require monotonic-writes a.hist");
-    assert_eq!(report.matches('◐').count(), 2, "one cell and the legend: {report}");
+    assert!(report.contains("a.hist#second-write ✗ ✗ ✗ ✗ ✗ ◐ a.hist#fine ✓ ✓ ✓ ✓ ✓ ○"), "{report}");
     assert!(report.contains("◐ violated with monotonic-reads"), "{report}");
 }

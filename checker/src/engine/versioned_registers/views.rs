@@ -259,14 +259,19 @@ impl Graph<'_> {
     /// The nodes that a cycle needs. It may pass through a long stretch of one process, or of the writes to one key.
     fn needed(&self, cycle: &[u32]) -> Vec<u32> {
         let registers = self.registers;
-        let is_passed = |at: usize| {
-            let [before, node, after] =
-                [cycle.len() - 1, 0, 1].map(|offset| cycle[(at + offset) % cycle.len()]);
-            let both = |holds: &dyn Fn(u32, u32) -> bool| holds(before, node) && holds(node, after);
-            both(&|a, b| registers.chains.ordered(a, b)) || both(&|a, b| registers.is_older(a, b))
-        };
-        let nodes = (0..cycle.len()).filter(|&at| !is_passed(at)).map(|at| cycle[at]);
+        let mut nodes: Vec<u32> = Vec::new();
+        for (&node, &after) in cycle.iter().zip(cycle.iter().cycle().skip(1)) {
+            // The step from the last node that stays must be of the same kind as the next one.
+            let is_passed = |holds: &dyn Fn(u32, u32) -> bool| {
+                nodes.last().is_some_and(|&before| holds(before, node)) && holds(node, after)
+            };
+            if !is_passed(&|a, b| registers.chains.ordered(a, b))
+                && !is_passed(&|a, b| registers.is_older(a, b))
+            {
+                nodes.push(node);
+            }
+        }
         let sources = |node: u32| [node, registers.source(node)].into_iter().filter(|&node| node < UNKNOWN);
-        nodes.flat_map(sources).collect()
+        nodes.into_iter().flat_map(sources).collect()
     }
 }

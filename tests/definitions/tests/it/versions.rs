@@ -1,8 +1,10 @@
 //! Compares the program with the definitions on registers with versions and refusals.
 
 use crate::agree::{compare, other_doors};
+use crate::hard::holds;
 use crate::procedures::judged;
 use rayon::prelude::*;
+use serde_json::json;
 use tribunal::Model;
 use tribunal_checker::certificate::Certificate;
 use tribunal_checker::certificate::verify::{Verification, VerifyOptions, verify};
@@ -64,9 +66,9 @@ fn the_shortcuts_change_no_verdict() {
         let text = versioned(&mut Random(seed << 8 | 3));
         let without = &shortcuts[..2 + seed as usize % 4];
         for model in models(&text) {
-            let Some(holds) = satisfies(&History::read(&text), model) else { continue };
+            let Some(is_satisfied) = satisfies(&History::read(&text), model) else { continue };
             let (said, _) = judged(&text, model, without);
-            if said != if holds { "consistent" } else { "violated" } {
+            if said != if is_satisfied { "consistent" } else { "violated" } {
                 differences.add(format!("{model} without {without:?}: {said}"), &text);
             }
         }
@@ -128,4 +130,27 @@ fn the_verifier_confirms_every_verdict() {
         }
     });
     differences.tell(|_, text| text.to_owned());
+}
+
+/// A cycle through a long history is cut down to the operations at which it changes from one order to another.
+#[test]
+fn the_evidence_of_a_long_history_is_verified() {
+    for seed in 0..cases(5, 40) {
+        let mut random = Random(seed << 8 | 4);
+        let writers: Vec<i64> = (0..600).map(|_| random.below(3)).collect();
+        let line = |process: i64, f: &str, version: i64| {
+            format!("{}\n", json!({ "process": process, "f": f, "value": version % 5, "version": version }))
+        };
+        let writes: String =
+            (1..).zip(writers).map(|(version, process)| line(process, "write", version)).collect();
+        let text = format!(
+            "{{\"tribunal\":1,\"versions\":true}}\n{writes}{}",
+            line(0, "read", 1 + random.below(500))
+        );
+        let history =
+            read_bytes(text.as_bytes(), "case", &ReadOptions::new()).unwrap().remove(0).history.unwrap();
+        for model in ["sequential", "processor", "cache"] {
+            assert!(!holds("a stale read", &history, model, "version-graph"), "seed {seed}");
+        }
+    }
 }
