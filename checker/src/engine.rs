@@ -49,10 +49,10 @@ pub use crate::problem::{
 pub use calls::{check_calls, check_recording, confirm_by_step, doubt_partition, judge_recording};
 pub use check::{applies, check};
 pub use dispatch::Request;
+pub(crate) use dispatch::smallest_with_versions;
 pub use judgement::{CheckError, Judgement, Missing, Options};
 pub use labelling::Labelling;
 pub use procedures::{COLUMNS, PROCEDURES, Procedure, RETIRED, VERSION_REPLAY, procedure_named};
 pub use profile::{Entry, Profile, ProfileBudget, ProfileVerdict, is_aside, profile};
-pub(crate) use versioned_registers::smallest as smallest_with_versions;
 pub use violates::violates;
 pub(crate) use violates::{violates_at_length, violates_briefly, violates_for};

@@ -13,7 +13,9 @@ use tribunal_checker::spec::SpecKind;
 use tribunal_report::{CheckResult, CheckStatus, Mistake, Note, VerdictKind};
 
 /// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
-pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Model]) {
+///
+/// `measures_reads` is false where registers only stand in for another data type.
+pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Model], measures_reads: bool) {
     if !history.is_protocol() {
         let (reads, succeeded) = reads::of(history);
         for result in &mut *results {
@@ -39,7 +41,9 @@ pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Mo
         }
     }
 
-    warn_of_early_reads(results, history, required);
+    if measures_reads {
+        warn_of_early_reads(results, history, required);
+    }
     warn_of_few_values(results, history, required);
     mark_untested(results, history, required);
     point_to_logs(results, history);

@@ -82,7 +82,7 @@ impl Pipeline {
         {
             note_fault(&mut result, &fault);
         }
-        remarks::add(std::slice::from_mut(&mut result), case.history, &[]);
+        remarks::add(std::slice::from_mut(&mut result), case.history, &[], self.counts_anomalies);
         self.name_bound(&mut result, model, case.history);
         result
     }

@@ -4,6 +4,7 @@ use crate::simulation::{Shape, simulate};
 use std::collections::VecDeque;
 use std::time::Duration;
 use tribunal::record::Call;
+use tribunal::report::WarningKind;
 use tribunal::spec::{
     Counter, Lock, Map, Plain, PriorityQueue, PriorityQueueOp, Queue, QueueOp, SequentialSpec, Set, Stack,
 };
@@ -28,8 +29,9 @@ where
         for model in [Model::Linearizable, Model::Sequential] {
             let holds = |verdict| matches!(verdict, Ok(Decision::Consistent(_)));
             let expected = holds(check(&calls[..], &steps, model, &Limits::default()));
-            let found =
-                Trial::new().require(Require::nothing()).check(&Calls::new(calls.clone()), &spec, model);
+            // A wrong result may be a value that is written later.
+            let trial = Trial::new().require(Require::nothing()).allow(WarningKind::SkewedClocks);
+            let found = trial.check(&Calls::new(calls.clone()), &spec, model);
             assert!(
                 matches!((&found, expected), (Ok(_), true) | (Err(Failure::Violated { .. }), false)),
                 "{found:?}\n{calls:?}"

@@ -12,7 +12,7 @@ mod orders;
 mod path;
 mod proof;
 pub(crate) mod reasons;
-pub(crate) mod recorded;
+mod recorded;
 pub(crate) mod replicated;
 pub(crate) mod reported;
 pub(crate) mod row;
@@ -21,6 +21,7 @@ pub(crate) mod transactions;
 mod transfers;
 
 use crate::minimise::Smallest;
+use crate::one_step;
 use crate::self_check::assert_not_refuted;
 use crate::subject::Subject;
 use crate::used_up;
@@ -122,11 +123,11 @@ pub(crate) fn violation(
     };
 
     let count = used_up::rule(own.history, refutation);
-    let is_whole_proof = count.is_some() || recorded::rule(refutation).is_some();
+    let is_whole_proof = count.is_some() || one_step::rule(refutation).is_some();
     let wrong = match (refutation, count) {
         (Refutation::Transactions(refuted), _) => transactions::first(own, refuted, claims),
         (_, Some(rule)) => count::add(own, rule, claims),
-        _ if let Some(rule) = recorded::rule(refutation) => recorded::add(rule, claims),
+        _ if let Some(rule) = one_step::rule(refutation) => recorded::add(rule, claims),
         _ => objects::find(own, refutation, smallest, claims),
     };
     if !is_whole_proof && !matches!(refutation, Refutation::Transactions(_) | Refutation::Clocked { .. }) {

@@ -20,6 +20,7 @@ mod justify;
 mod minimise;
 mod missed;
 pub mod notation;
+mod one_step;
 mod overview;
 mod paths;
 mod replicas;

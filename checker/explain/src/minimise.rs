@@ -1,6 +1,6 @@
 //! The step between the verdict and the report: finds the smallest part of a violated history, with bounded effort.
 
-use crate::find::recorded;
+use crate::one_step;
 use crate::subject::Subject;
 use crate::used_up;
 use tribunal_checker::certificate::{OneStep, Refutation};
@@ -99,7 +99,7 @@ pub fn smallest(
     ) {
         return Smallest { numbered: Numbered::of(history, limits), ..nothing };
     }
-    let has_rule = used_up::rule(history, refutation).or_else(|| recorded::rule(refutation)).is_some();
+    let has_rule = used_up::rule(history, refutation).or_else(|| one_step::rule(refutation)).is_some();
     if replicated::applies(model, spec) || has_rule {
         return nothing;
     }

@@ -54,11 +54,28 @@ pub(super) fn route(model: Model, spec: SpecKind) -> Route {
 }
 
 /// The table of a model whose reads [name their sources](Family::NamedSources).
-pub(super) fn table_with_versions(model: Model) -> &'static Table {
+fn table_with_versions(model: Model) -> &'static Table {
     match route(model, SpecKind::Register) {
         Route::Registers(table) if !crate::model::versions::is_cas_atomic(model) => table,
         _ => &versioned_registers::views::TABLE,
     }
+}
+
+/// A [smallest violated part](versioned_registers::smallest) of registers with versions.
+pub(crate) fn smallest_with_versions(
+    history: &History,
+    model: Model,
+    operations: Vec<OpId>,
+    kept: &[OpId],
+    meter: &Meter,
+) -> Option<Vec<OpId>> {
+    versioned_registers::smallest(
+        table_with_versions(model),
+        Scope::new(history, model),
+        operations,
+        kept,
+        meter,
+    )
 }
 
 /// A procedure that decides registers by a table.

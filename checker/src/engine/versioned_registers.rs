@@ -78,16 +78,15 @@ pub(super) fn decide(table: &Table, scope: Scope<'_>, meter: &Meter) -> Result<F
 
 /// A smallest part of some operations that is violated whatever the others did, and has the ascending operations `kept`.
 /// `None` if that cannot be shown for these operations.
-pub(crate) fn smallest(
-    history: &History,
-    model: Model,
+pub(super) fn smallest(
+    table: &Table,
+    scope: Scope<'_>,
     operations: Vec<OpId>,
     kept: &[OpId],
     meter: &Meter,
 ) -> Option<Vec<OpId>> {
-    let index = &VersionIndex::new(history, model);
-    let search =
-        Search::new(super::dispatch::table_with_versions(model), Scope::new(history, model), index, meter);
+    let index = &VersionIndex::new(scope.history, scope.model);
+    let search = Search::new(table, scope, index, meter);
     let part = search.closed(operations);
     Some(search.smallest(part.clone(), kept)).filter(|_| search.is_violated(&part) == Ok(true))
 }

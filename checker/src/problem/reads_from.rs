@@ -35,4 +35,3 @@ pub(crate) use runs::Runs;
 pub(crate) use sources::{INITIAL, NONE, Sources, UNKNOWN, sources_of_operations};
 pub(crate) use timeline::{Step, Timeline};
 pub(crate) use walk::{Stuck, walk};
-pub(crate) use write_order::are_few_pairs;

@@ -13,7 +13,6 @@ pub(crate) mod slots;
 pub use index::VersionIndex;
 
 use super::leases::end_by_themselves;
-use super::reads_from::are_few_pairs;
 use super::transitions::counted::Count;
 use crate::evidence::{OneStep, Refutation};
 use crate::history::{Function, History, KeyId, OpId};
@@ -144,4 +143,10 @@ pub(crate) fn has_crowded_ties(history: &History, index: &VersionIndex<'_>) -> b
         *sizes.entry(tie).or_default() += 1;
     }
     !are_few_pairs(sizes.into_values())
+}
+
+/// Whether the pairs of writes in neighbouring ties can be listed, if the ties have these sizes.
+pub(crate) fn are_few_pairs(ties: impl Iterator<Item = usize>) -> bool {
+    const MOST: usize = 1 << 23;
+    ties.filter(|&size| size > 1).map(|size| size.saturating_mul(size)).fold(0, usize::saturating_add) <= MOST
 }

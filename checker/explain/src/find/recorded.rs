@@ -2,19 +2,8 @@
 
 use super::Claims;
 use crate::subject::FEW;
-use tribunal_checker::certificate::{OneStep, Refutation};
 use tribunal_checker::history::OpId;
 use tribunal_claims::{At, Claim, Rule};
-
-/// The rule of such a refutation. It is the whole proof, because it is about all writes of a key.
-pub(crate) fn rule(refutation: &Refutation) -> Option<Rule> {
-    match refutation {
-        Refutation::OneStep { kind: kind @ (OneStep::WrongVersion | OneStep::Refused), read, with } => {
-            Some(Rule { rule: kind.name().into(), operation: *read, with: with.clone() })
-        }
-        _ => None,
-    }
-}
 
 /// Claims the rule, shows its operations, and returns the one that it blames.
 pub(super) fn add(rule: Rule, claims: &mut Claims<'_>) -> Option<OpId> {

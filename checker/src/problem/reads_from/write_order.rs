@@ -1,14 +1,9 @@
 //! The order that versions give the writes of each key.
 
 use super::Registers;
+use crate::problem::versions::are_few_pairs;
 use crate::sort;
 use tribunal_base::csr::Csr;
-
-/// Whether the pairs of writes in neighbouring ties can be listed, if the ties have these sizes.
-pub(crate) fn are_few_pairs(ties: impl Iterator<Item = usize>) -> bool {
-    const MOST: usize = 1 << 23;
-    ties.filter(|&size| size > 1).map(|size| size.saturating_mul(size)).fold(0, usize::saturating_add) <= MOST
-}
 
 impl Registers {
     /// The version of a write, if the model orders writes by their versions.
