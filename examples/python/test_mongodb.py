@@ -186,7 +186,7 @@ def test_majority_writes_survive(members: list[Member]) -> None:
         result = recorder.check(model)
         print(result)
         assert result.verdict == "consistent"
-        assert not result.warnings
+        assert not result.get("warnings")
 
 
 def test_other_writes_are_rolled_back(members: list[Member]) -> None:

@@ -66,11 +66,16 @@ def test_random_tables(monkeypatch, tmp_path):
 
 #: For each reason of a refusal, the features of which a table must have one.
 REFUSALS = {
+    "versions that are not sparse": {"versions"},
     "clock error": {"clock error"},
     "weaker level": {"levels"},
     "the clock does not show": {"coarse clock", "store buffers", "overlap"},
     "in one notation|written in different ways": {"other times"},
-    "different data types|different meanings|a part of it has an error": {*tables.TYPES, "unused column"}
+    "different data types|different meanings|a part of it has an error": {
+        *tables.TYPES,
+        "unused column",
+        "versions",
+    }
     - {"register"},
     "a length of time|show their order|one index": {"events"},
 }
