@@ -169,7 +169,10 @@ proptest! {
     ) {
         prop_assume!(operations(&history).expect("registers").len() <= 5);
         for set in Guarantees::sets() {
-            prop_assert_eq!(holds(&history, Model::Session(set)), by_enumeration(&history, set), "{}", set);
+            // Refusals have a rule of their own, which does not look at visible sets.
+            let is_refused_rightly = crate::refusals::first_wrong(&history, Model::Session(set)).is_none();
+            let expected = is_refused_rightly && by_enumeration(&history, set);
+            prop_assert_eq!(holds(&history, Model::Session(set)), expected, "{}", set);
         }
     }
 

@@ -45,7 +45,7 @@ fn settings(spec: &str, records: &[Record]) -> Vec<Use> {
     let mut cut = all.clone();
     cut.remove(all.iter().position(|event| event["process"] != all[0]["process"]).unwrap());
     let unanswered = [&all[..1], &all[..2]].concat();
-    vec![
+    let mut uses = vec![
         with(records, "fields = { process = \"zq\" }", move_process),
         with(records, "ignore = [\"start\", \"end\"]", |_| {}),
         with(&records[..1], &format!("functions = {{ zq = {first} }}"), |record| {
@@ -61,7 +61,12 @@ fn settings(spec: &str, records: &[Record]) -> Vec<Use> {
         with(&all, "rules = [{ when = { type = \"ok\" }, type = \"info\" }]", |_| {}),
         with(&unanswered, "abandoned = true", |_| {}),
         with(&cut, "truncated = false", |_| {}),
-    ]
+    ];
+    // For these types a version is part of the result, and is checked anyway.
+    if !["versioned-register", "tagged-register"].contains(&spec) {
+        uses.push(with(&records[..1], "versions = true", |record| set(record, "version", json!(1))));
+    }
+    uses
 }
 
 /// The entries for one successful operation, except those that only repeat what it says.
