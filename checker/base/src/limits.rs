@@ -16,7 +16,7 @@ pub use procedures::{Asked, Procedures};
 pub use purpose::Purpose;
 pub use saved::{Running, SavedSearches};
 pub(crate) use scope::is_alone;
-pub use scope::{Here, apart, ask, ask_at, ask_for, within};
+pub use scope::{Here, apart, ask, ask_at, ask_for, notebook, with_notebook, within};
 
 use std::fmt;
 use std::sync::Arc;

@@ -19,7 +19,7 @@ pub trait Sort<T> {
     /// Sorts in ascending order.
     ///
     /// # Complexity
-    /// O(n log n), and up to 16 temporary bytes per item.
+    /// O(n log n), and up to 24 temporary bytes per item.
     fn sort_by_rank(&mut self)
     where
         T: Key;
@@ -174,8 +174,21 @@ fn narrow(ranks: &mut [u64]) -> bool {
     shared(ranks)
 }
 
+/// Ranks that lie close together, as times do, are sorted in half the width.
 fn wide(ranks: &mut [u128]) -> bool {
-    shared(ranks)
+    if ranks.len() <= FEW || ranks.is_sorted() {
+        return shared(ranks);
+    }
+    let (least, most) =
+        ranks.iter().fold((u128::MAX, 0), |(least, most), &rank| (rank.min(least), rank.max(most)));
+    if u64::try_from(most - least).is_err() {
+        return shared(ranks);
+    }
+
+    let mut offsets = Vec::from_iter(ranks.iter().map(|&rank| (rank - least) as u64));
+    narrow(&mut offsets);
+    ranks.iter_mut().zip(offsets).for_each(|(rank, offset)| *rank = least + u128::from(offset));
+    true
 }
 
 /// Returns false if the ranks were already in order.

@@ -32,6 +32,21 @@ pub fn join<A: Send, B: Send>(a: impl FnOnce() -> A + Send, b: impl FnOnce() -> 
     apart(|| rayon::join(|| here.during(a), || here.during(b)))
 }
 
+/// Does `own` work on this thread, and lets another thread do a `job` meanwhile.
+pub fn beside<A, B: Send>(own: impl FnOnce() -> A, job: impl FnOnce() -> B + Send) -> (A, B) {
+    if count() == 1 {
+        return (own(), job());
+    }
+    let (here, mut done) = (Here::new(), None);
+    let own = apart(|| {
+        rayon::in_place_scope(|scope| {
+            scope.spawn(|_| done = Some(here.during(job)));
+            here.during(own)
+        })
+    });
+    (own, done.expect("a scope waits for its jobs"))
+}
+
 /// Runs `work` in a pool of this many threads. Uses the current pool if there is no number, or if the system cannot create threads.
 pub fn in_pool<T: Send>(threads: Option<usize>, work: impl FnOnce() -> T + Send) -> T {
     let mut work = Some(work);

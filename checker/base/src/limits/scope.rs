@@ -9,6 +9,7 @@
 //! A program that is built to abort on a panic cannot be stopped this way. There, only the meters of the searches are checked.
 
 use super::{Allowance, Limits, Procedures, Stop, Watch};
+use std::any::Any;
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
@@ -19,7 +20,7 @@ const LATER: Duration = Duration::from_millis(250);
 
 thread_local! {
     static HERE: RefCell<Here> = const {
-        RefCell::new(Here { scope: None, procedures: None, allowance: None })
+        RefCell::new(Here { scope: None, procedures: None, allowance: None, notebook: None })
     };
 }
 
@@ -50,6 +51,7 @@ pub struct Here {
     scope: Option<Arc<Scope>>,
     procedures: Option<Arc<Procedures>>,
     allowance: Option<Allowance>,
+    notebook: Option<Arc<dyn Any + Send + Sync>>,
 }
 
 /// Restores the previous context of a thread.
@@ -100,6 +102,16 @@ impl Allowance {
 /// The allowance of this thread, if it has one.
 pub(super) fn allowance() -> Option<Allowance> {
     HERE.with_borrow(|here| here.allowance.clone())
+}
+
+/// Runs work whose threads can leave notes in a [`notebook`], which outlasts the work however that ends.
+pub fn with_notebook<T>(notebook: Arc<dyn Any + Send + Sync>, work: impl FnOnce() -> T) -> T {
+    Here { notebook: Some(notebook), ..Here::new() }.during(work)
+}
+
+/// The notebook of this thread, if it has one of this type.
+pub fn notebook<T: Any + Send + Sync>() -> Option<Arc<T>> {
+    HERE.with_borrow(|here| here.notebook.clone())?.downcast().ok()
 }
 
 /// Whether the work of this thread must [stay on it](Allowance::alone).
