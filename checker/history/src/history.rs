@@ -11,6 +11,7 @@
 
 mod altered;
 mod answers;
+mod beside;
 mod builder;
 mod columns;
 mod crashes;

@@ -39,7 +39,9 @@ pub use built_in::{BuiltInCall, BuiltInCalls, BuiltInType, Literal};
 pub use cells::bounded_queue::places;
 pub use cells::mv_register::shown as values_shown;
 pub use cells::{Cells, CellsOp, CellsRet};
-pub use concern::{Concern, concerns, converges, has_result, judged_as, kept, not_of_type, object_of};
+pub use concern::{
+    Concern, concerns, converges, has_result, judged_as, kept, not_of_type, object_of, on_object_of,
+};
 pub use counter::{Counter, CounterOp, CounterRet};
 pub use custom::{Custom, CustomOp, as_register, only as only_cells};
 pub use decode::{Decoder, Element, Object, SpecError};

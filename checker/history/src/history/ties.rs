@@ -4,13 +4,18 @@
 //! and writes alternate at random, so both passes work without a branch on the function.
 //!
 //! # Complexity
-//! Two passes over the columns, and up to two bytes for each operation.
+//! Two passes over the columns, and up to two bytes for each operation and thread.
 
 use super::columns::{Columns, answer, is_shared, outcome};
 use super::{Function, History, NEVER, OpId, Outcome};
 use std::hint::select_unpredictable;
+use tribunal_base::threads;
 
 const BITS_PER_OPERATION: usize = 8;
+
+/// Each thread takes at least so many operations, and has a filter of its own.
+const LEAST_SHARD: usize = 1 << 16;
+const MOST_SHARDS: usize = 4;
 
 /// The number of values that the flags of an operation can have.
 const FLAGS: usize = 32;
@@ -24,30 +29,44 @@ impl History {
             return None;
         }
         let bits = (self.len() * BITS_PER_OPERATION).next_power_of_two().max(u64::BITS as usize);
-        let mut filter = vec![0_u64; bits / 64];
-        // The last one takes the ends of all other operations.
-        let keys = self.key_count();
-        let mut first_ends = vec![NEVER; keys + 1];
-        let accesses = KeyUseTable::of(self);
+        let (keys, accesses) = (self.key_count(), &KeyUseTable::of(self));
+        let shards = threads::count().min(self.len().div_ceil(LEAST_SHARD)).clamp(1, MOST_SHARDS);
+        let shard = |number: usize| {
+            let length = self.columns.start.len().div_ceil(shards);
+            (number * length..self.columns.start.len()).take(length)
+        };
 
-        for (op, &end) in self.columns.end.iter().enumerate() {
-            let (key, KeyUse { is_update, .. }) = accesses.get(op);
-            let bit = place(key, end, bits);
-            filter[bit / 64] |= u64::from(is_update) << (bit % 64);
-            let first = &mut first_ends[select_unpredictable(is_update, key, keys)];
-            *first = end.min(*first);
-        }
+        let of_updates = |number: usize| {
+            // The last entry takes the ends of all other operations.
+            let (mut filter, mut first_ends) = (vec![0_u64; bits / 64], vec![NEVER; keys + 1]);
+            for op in shard(number) {
+                let ((key, KeyUse { is_update, .. }), end) = (accesses.get(op), self.columns.end[op]);
+                let bit = place(key, end, bits);
+                filter[bit / 64] |= u64::from(is_update) << (bit % 64);
+                let first = &mut first_ends[select_unpredictable(is_update, key, keys)];
+                *first = end.min(*first);
+            }
+            (filter, first_ends)
+        };
+        let (filter, first_ends) =
+            threads::map_numbers(shards, of_updates).into_iter().reduce(|mut all, own| {
+                all.0.iter_mut().zip(own.0).for_each(|(all, own)| *all |= own);
+                all.1.iter_mut().zip(own.1).for_each(|(all, own)| *all = own.min(*all));
+                all
+            })?;
 
-        let mut tied = 0;
-        let mut reads = 0;
-        for (op, &start) in self.columns.start.iter().enumerate() {
-            let (key, KeyUse { is_read, .. }) = accesses.get(op);
-            let bit = place(key, start, bits);
-            let first = first_ends[key.min(keys)];
-            tied += usize::from(is_read & (filter[bit / 64] >> (bit % 64) & 1 == 1));
-            reads += usize::from(is_read & (first <= start) & (first != NEVER));
-        }
-        Some((tied, reads))
+        let of_reads = |number: usize| {
+            let (mut tied, mut reads) = (0, 0);
+            for op in shard(number) {
+                let ((key, KeyUse { is_read, .. }), start) = (accesses.get(op), self.columns.start[op]);
+                let bit = place(key, start, bits);
+                let first = first_ends[key.min(keys)];
+                tied += usize::from(is_read & (filter[bit / 64] >> (bit % 64) & 1 == 1));
+                reads += usize::from(is_read & (first <= start) & (first != NEVER));
+            }
+            (tied, reads)
+        };
+        threads::map_numbers(shards, of_reads).into_iter().reduce(|all, own| (all.0 + own.0, all.1 + own.1))
     }
 }
 

@@ -18,7 +18,7 @@ impl Prepared {
     /// # Errors
     /// If it is not a history of transactions.
     pub fn of(history: &History) -> Result<Arc<Self>, NotTransactions> {
-        let prepared = history.kept.get_or_find(|| {
+        let prepared = history.fact(|| {
             let bridge = Bridge::new(history)?;
             let known = match Trial::new(&bridge.transactions) {
                 Ok(trial) => trial.known(),

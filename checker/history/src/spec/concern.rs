@@ -3,6 +3,7 @@
 use super::{Object, Scope, SpecKind};
 use crate::history::{Function, History, OpId, Outcome};
 use crate::model::Model;
+use tribunal_base::threads;
 
 /// How a data type treats a function.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -123,6 +124,19 @@ pub fn object_of(history: &History, kind: SpecKind, op: OpId) -> Option<Object> 
         Scope::Key => history.micros(op).next()?.key().map(Object::Key),
         Scope::Lock => history.micros(op).next()?.lock().map(Object::Lock),
     }
+}
+
+/// The operations that take part in a check and work on the same object as this one, ascending.
+#[must_use]
+pub fn on_object_of(history: &History, kind: SpecKind, op: OpId) -> Vec<OpId> {
+    let object = object_of(history, kind, op);
+    let candidates = match object {
+        Some(Object::Key(_) | Object::Lock(_)) => history.ops_beside(&[op]),
+        _ => history.ops().collect(),
+    };
+    threads::filter(&candidates, |other| {
+        kept(history, kind, other) && object_of(history, kind, other) == object
+    })
 }
 
 /// True for operations that change nothing, whatever they answer.
