@@ -30,7 +30,7 @@ mod windows;
 
 use super::heuristic::Stretches;
 use super::judgement::CheckError;
-use super::monitors;
+use super::monitors::SuspectKeys;
 use super::total_order::answer::Answer;
 use super::total_order::part::Ask;
 use super::total_order::{DIRECT, Pace, Subject};
@@ -237,7 +237,7 @@ pub(crate) fn holds_by_columns(
     Ok(model == Model::Linearizable
         && named.is_none_or(|kind| kind == SpecKind::Register)
         && problem::fit::data_type(history, model.on(history), named)? == SpecKind::Register
-        && ask_for_answer("columns", || monitors::accepts(history, meter).then_some(())).is_some())
+        && ask_for_answer("columns", || SuspectKeys::of(history, meter).filter(Vec::is_empty)).is_some())
 }
 
 /// The verdict, and its method for the report.

@@ -35,7 +35,7 @@ use crate::limits::Meter;
 use crate::model::Model;
 use crate::problem::leases::is_given;
 use crate::spec::{Decoder, SpecKind};
-pub(crate) use register::{Clusters, accepts};
+pub(crate) use register::{Clusters, SuspectKeys};
 use rustc_hash::FxHashMap;
 pub(crate) use timeline::{NONE, Timeline};
 use tribunal_base::sort::Sort;

@@ -7,12 +7,12 @@ use super::{Budgets, oracle, refutation, timed_chains};
 use crate::engine::easier::{self, Reduction};
 use crate::engine::heuristic::Sweep;
 use crate::engine::judgement::CheckError;
-use crate::engine::monitors;
 use crate::engine::total_order::answer::{Answer, Clue, of_search};
 use crate::engine::total_order::interval_search::portfolio::Searched;
 use crate::engine::total_order::part::{Ask, Part, keeps_order};
 use crate::engine::total_order::{self, known_reads_from, plain_search};
 use crate::engine::work::{self, Budget, HEURISTIC_STEP, PROCESS_STEP, STEP};
+use crate::engine::{leads, monitors};
 use crate::evidence::Refutation;
 use crate::history::{History, OpId};
 use crate::limits::{Meter, Stop, ask_for_answer, try_ask};
@@ -22,6 +22,7 @@ use crate::problem::prefixes::{Prefix, prefix, prefixes, up_to_return};
 use crate::spec::{Decoder, SpecKind};
 use std::cell::Cell;
 use tribunal_base::sort::Sort;
+use tribunal_base::threads::Mutex;
 
 /// What an operation takes where reads-from is known, in steps of the other searches.
 const KNOWN: u64 = 16;
@@ -58,7 +59,9 @@ pub(super) fn direct_for_a_turn(asked: &mut Question<'_, '_>, _: u64) -> Passes 
 
 fn direct_within(asked: &mut Question<'_, '_>, work: u64) -> Passes {
     let Part { kind, model, ops, after, .. } = *asked.part;
-    Ok(confirmed(asked, work, |decoder, meter| monitors::decide(decoder, model, kind, ops, after, meter)))
+    let answer =
+        confirmed(asked, work, |decoder, meter| monitors::decide(decoder, model, kind, ops, after, meter));
+    if kind == SpecKind::Register { with_prefixes(asked, answer) } else { Ok(answer) }
 }
 
 /// The answer of a direct procedure, if the memory allows to ask it and what it has assumed holds.
@@ -107,7 +110,9 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
         _ => (ops.len() / 16).min(1 << 14),
     };
     let problem = &|ops: &[OpId]| Part { ops, ..*part }.problem(&mut |_| Ok(0)).ok();
+    let dead_ends = Mutex::new(Vec::new());
     let refutes = &|stuck, steps| {
+        dead_ends.lock().push((steps, stuck));
         (ask.wants_evidence() && ops.len() > LONG).then_some(())?;
         let prefix = up_to_return(history, model, ops, stuck);
         // A value that nobody wrote is missing among the last operations too, and they are quick to look at.
@@ -120,7 +125,13 @@ pub(super) fn sweep(asked: &mut Question<'_, '_>, _: u64) -> Passes {
     };
 
     let sweep = Sweep { history, model, ops, problem, refutes, widest, stretches: budgets.stretches, meter };
-    Ok(sweep.run().and_then(|found| match found {
+    let found = sweep.run();
+    if found.is_none()
+        && let Some(&(_, hardest)) = dead_ends.lock().iter().max()
+    {
+        leads::stuck_at(history, model, hardest);
+    }
+    Ok(found.and_then(|found| match found {
         Ok(view) => (after.is_empty() || keeps_order(&view, after)).then_some(Answer::Order(view)),
         Err(refutation) => Some(Answer::shown(refutation)),
     }))
@@ -196,7 +207,13 @@ pub(super) fn windows(asked: &mut Question<'_, '_>, _: u64) -> Passes {
 }
 
 pub(super) fn reads_from_in_time(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
-    let mut answer = known_reads_from::by_time(asked.part, budget).map(of_search);
+    let answer = known_reads_from::by_time(asked.part, budget).map(of_search);
+    asked.steps += answer.as_ref().map_or(0, |_| KNOWN * asked.part.ops.len() as u64);
+    with_prefixes(asked, answer)
+}
+
+/// Adds the prefixes up to the operation that is stuck, in which the search for a small core begins.
+fn with_prefixes(asked: &mut Question<'_, '_>, mut answer: Option<Answer>) -> Passes {
     if let Some(Answer::Conflict(Clue::Stuck { op: stuck, prefixes: called, .. })) = &mut answer
         && asked.shape.ask.wants_evidence()
     {
@@ -205,7 +222,6 @@ pub(super) fn reads_from_in_time(asked: &mut Question<'_, '_>, budget: u64) -> P
         let item = stuck.and_then(|stuck| problem.op.iter().position(|&op| op == stuck));
         *called = prefixes(problem, item.map_or(last, |item| problem.deadline[item].min(last)));
     }
-    asked.steps += answer.as_ref().map_or(0, |_| KNOWN * asked.part.ops.len() as u64);
     Ok(answer)
 }
 
@@ -243,6 +259,7 @@ pub(super) fn search(asked: &mut Question<'_, '_>, budget: u64) -> Passes {
     let refute_early = |event: u32, effort: u64| {
         let problem = &compiled.problem;
         let stuck = problem.op[problem.event(event as usize).0 as usize];
+        leads::stuck_at(part.history, part.model, stuck);
         let found = refute_before(part, prefix(problem, event).0, stuck, effort, violates);
         let is_right = found.is_some();
         refutation.set(found);

@@ -23,7 +23,7 @@ use crate::engine::judgement::CheckError;
 use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Part, Subject};
 use crate::engine::total_order::{DIRECT, SEARCH, plain_search, thin_air};
-use crate::engine::work;
+use crate::engine::{leads, work};
 use crate::evidence::Refutation;
 use crate::history::{Function, History, KeyId, MicroOp, OpId, Outcome};
 use crate::limits::{Meter, Stop};
@@ -152,7 +152,10 @@ fn decide(
 ) -> Result<Judged, CheckError> {
     let decided = table::take_turn(part, decoder, turn, budgets)?;
     let answer = match decided.answer {
-        Answer::Order(view) => Answer::Order(view),
+        Answer::Order(view) => {
+            leads::clear(part.history, part.model, part.ops);
+            Answer::Order(view)
+        }
         Answer::Conflict(clue) => Answer::Conflict(refutation::refute(part, budgets, decoder, clue)?),
         Answer::Open(stop, progress) => {
             Answer::Open(stop, format!("in a part of {} operations: {progress}", part.ops.len()))

@@ -35,7 +35,7 @@
 //! `s`, it takes the moment directly after that zone, which is before `f` by 4 and in no other zone by 3. So moments ascend in
 //! the order of the lower ends, and the blocks in this order are the view.
 //!
-//! A `cas` that answered "mismatch" orders itself against all writes at once and is not covered.
+//! A `cas` that was refused changes nothing, so it is left out at first. [`refusals`] then looks for a view that has room for it.
 //!
 //! # Complexity
 //! O(n log n) to rank calls and returns and to sort the zones; all else is linear.
@@ -48,33 +48,51 @@ mod accepted;
 mod clusters;
 mod conflict;
 mod order;
+mod refusals;
 
 use super::timeline::Timeline;
 use crate::engine::total_order::answer::{Answer, Clue};
 use crate::history::{Function, History, OpId};
 use crate::spec::Decoder;
-pub(crate) use accepted::accepts;
+pub(crate) use accepted::SuspectKeys;
 pub(super) use clusters::Cluster;
 pub(crate) use clusters::Clusters;
 pub(super) use conflict::involved;
+use order::Blocks;
 pub(super) use order::view;
 
 /// Whether two of a few operations write the same value.
 pub(super) fn repeats(history: &History, ops: &[OpId]) -> bool {
     let mut written = Vec::with_capacity(ops.len());
-    ops.iter().filter(|&&op| matches!(history.function(op), Function::Write | Function::Cas)).any(|&op| {
+    let writes = |&&op: &&OpId| {
+        matches!(history.function(op), Function::Write | Function::Cas) && !history.was_refused(op)
+    };
+    ops.iter().filter(writes).any(|&op| {
         let value = history.micros(op).last().map(|micro| micro.value);
         written.contains(&value) || (written.push(value), false).1
     })
 }
 
-/// Decides a register; `None` where values repeat or a `cas` answered "mismatch".
+/// Decides a register; `None` where values repeat, or where the refusals need a search.
 pub(super) fn decide(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Answer> {
-    let clusters = Clusters::new(decoder, line)?;
-    Some(match view(&clusters, line) {
-        Ok(view) => Answer::Order(line.ops(&line.with_free(view, &clusters.free))),
+    let clusters = &Clusters::new(decoder, line)?;
+    let blocks = &match Blocks::new(clusters, line) {
+        Ok(blocks) => blocks,
         Err(conflict) => {
-            Answer::Conflict(Clue::Core(conflict::refutation(decoder.history(), &clusters, line, &conflict)))
+            let refutation = conflict::refutation(decoder.history(), clusters, line, &conflict);
+            return Some(Answer::Conflict(Clue::Core(refutation)));
+        }
+    };
+
+    if clusters.refusals.is_empty() {
+        let view = line.with_free(order::write_down(clusters, line, blocks), &clusters.free);
+        return Some(Answer::Order(line.ops(&view)));
+    }
+    Some(match refusals::place(clusters, line, blocks)? {
+        Ok(view) => Answer::Order(line.ops(&view)),
+        Err(stuck) => {
+            let op = stuck.map(|item| line.op[item as usize]);
+            Answer::Conflict(Clue::Stuck { op, prefixes: Vec::new(), longest: Vec::new() })
         }
     })
 }

@@ -6,8 +6,8 @@
 //! # Algorithm
 //! Each number has a place in a table, and a long string counts as its number among the interned values.
 //! One pass gathers the zone of each written value there, with the recorded times and without
-//! ranks. If the zones can [follow each other](order), the answer is yes. All other cases are left to the full procedures, which also
-//! find the evidence.
+//! ranks. If the zones of a key can [follow each other](order), that key is linearizable. The other keys are *suspects*. They are left to
+//! the full procedures, which also find the evidence.
 //!
 //! ```text
 //! W(7)  ├───┤            value   7: called ├, least return ┤ of all three, greatest call
@@ -57,28 +57,38 @@ enum Unsaid {
     Unusual,
 }
 
-/// True if a quick check shows that the history is linearizable as registers. False proves nothing.
-pub(crate) fn accepts(history: &History, meter: &Meter) -> bool {
-    accepts_with(history, SIZES, meter)
+/// The keys that may not be linearizable, if the pass applies. They are found once for a history.
+pub(crate) struct SuspectKeys(Option<Vec<KeyId>>);
+
+impl SuspectKeys {
+    /// The keys, ascending. All others are linearizable as registers.
+    pub(crate) fn of(history: &History, meter: &Meter) -> Option<Vec<KeyId>> {
+        history.singles()?;
+        let room = history.len() * 2 * size_of::<Zone>();
+        let has_room = meter.charge(room).and_then(|()| meter.check()).is_ok();
+        meter.refund(room);
+        if has_room { history.fact(|| Self(suspects(history, SIZES))).0.clone() } else { None }
+    }
+
+    /// The same, if some check has looked for them.
+    pub(crate) fn known(history: &History) -> Option<Vec<KeyId>> {
+        history.known_fact::<Self>()?.0.clone()
+    }
 }
 
-fn accepts_with(history: &History, sizes: Sizes, meter: &Meter) -> bool {
-    let Some(ops) = history.singles() else { return false };
+fn suspects(history: &History, sizes: Sizes) -> Option<Vec<KeyId>> {
+    let ops = history.singles()?;
     let initial: Vec<Value> =
         (0..history.key_count()).map(|key| history.initial(KeyId::from_index(key))).collect();
     // The loop never ends early within a block, so many entries are compared at once.
     let reads_and_writes = |block: &[Function]| {
         block.iter().fold(true, |all, function| all & matches!(function, Function::Read | Function::Write))
     };
-    if !ops.function.chunks(1 << 12).all(reads_and_writes) {
-        return false;
-    }
-    let room = ops.len() * 2 * size_of::<Zone>();
-    let has_room = meter.charge(room).and_then(|()| meter.check()).is_ok();
-    meter.refund(room);
     // Where nothing happened there is nothing to accept.
-    if !has_room || (0..ops.len()).all(|op| ops.outcome(op) == Outcome::Fail) {
-        return false;
+    if !ops.function.chunks(1 << 12).all(reads_and_writes)
+        || (0..ops.len()).all(|op| ops.outcome(op) == Outcome::Fail)
+    {
+        return None;
     }
     let team = Team::new(ops.len() < sizes.many);
     let first_write = ops.function.iter().position(|&function| function == Function::Write);
@@ -87,8 +97,8 @@ fn accepts_with(history: &History, sizes: Sizes, meter: &Meter) -> bool {
         |from: &[u64]| Table { ops: &ops, initial: &initial, from, are_interned, sizes }.judge(&team);
     let mut from = vec![0_u64; initial.len()];
     match judged(&from) {
-        Ok(()) => true,
-        Err(Unsaid::Unusual) => false,
+        Ok(keys) => Some(keys),
+        Err(Unsaid::Unusual) => None,
         // Then each key has places of its own.
         Err(Unsaid::Shared) => {
             for (&key, value) in ops.key.iter().zip(ops.value) {
@@ -101,7 +111,7 @@ fn accepts_with(history: &History, sizes: Sizes, meter: &Meter) -> bool {
                 let width = std::mem::replace(from, all);
                 all = all.saturating_add(width);
             }
-            all <= 2 * ops.len() as u64 && judged(&from).is_ok()
+            if all <= 2 * ops.len() as u64 { judged(&from).ok() } else { None }
         }
     }
 }
@@ -136,14 +146,14 @@ fn of_all<T>(found: &[Found<T>]) -> Result<Vec<&T>, Unsaid> {
 /// The zones of the places that one thread looks at.
 struct Stretch {
     zones: Sorted,
-    /// For each key, the last call of a read that returned the initial value, if that value has its place here.
+    /// For each key, the last call of a read that returned the initial value, if that value has its place here. [`NEVER`] if
+    /// a zone is not valid.
     untouched: Vec<i64>,
 }
 
 impl Table<'_> {
-    /// Succeeds if each zone is valid by itself, and conflicts neither with another zone of its key nor with the reads of the initial
-    /// value.
-    fn judge(&self, team: &Team) -> Result<(), Unsaid> {
+    /// The keys with a zone that is not valid by itself, or that conflicts with another zone or with the reads of the initial value.
+    fn judge(&self, team: &Team) -> Result<Vec<KeyId>, Unsaid> {
         let periods = Periods::new(self.ops.start, self.sizes.period);
         let (blocks, stretches, runs) = (team.places(), team.places(), team.places());
         let reach = |member| {
@@ -169,7 +179,7 @@ impl Table<'_> {
         let run = |member| {
             let zones: Vec<&Sorted> =
                 of_all(&stretches)?.into_iter().map(|own: &Stretch| &own.zones).collect();
-            order::run(&zones, team.share(member, periods.len()), self.initial.len()).ok_or(Unsaid::Unusual)
+            Ok(order::run(&zones, team.share(member, periods.len()), self.initial.len()))
         };
         team.run(&[
             &|member| _ = blocks[member].set(reach(member)),
@@ -179,9 +189,10 @@ impl Table<'_> {
         let (stretches, runs) = (of_all(&stretches)?, of_all(&runs)?);
         let follows = |key: usize| {
             let untouched = stretches.iter().map(|own| own.untouched[key]).max().unwrap_or(i64::MIN);
-            runs.iter().try_fold(untouched, |latest, run| run[key].after(latest)).is_some()
+            untouched != NEVER
+                && runs.iter().try_fold(untouched, |latest, run| run[key].after(latest)).is_some()
         };
-        (0..self.initial.len()).all(follows).then_some(()).ok_or(Unsaid::Unusual)
+        Ok((0..self.initial.len()).filter(|&key| !follows(key)).map(KeyId::from_index).collect())
     }
 
     fn block(&self, block: usize) -> Range<usize> {
@@ -242,10 +253,13 @@ impl Table<'_> {
             let (first, last) = (ops.end(op).min(zone.first), ops.start[op].max(zone.last));
             *zone = Zone { key, tag: write.min(zone.tag), first, last };
         }
-        // A value that occurs was written, and no read of it ended before that.
-        let is_right =
-            |zone: &Zone| zone.key == NONE || zone.tag != NONE && zone.first >= ops.start[zone.tag as usize];
-        Ok(Stretch { zones: periods.sort(zones, is_right).ok_or(Unsaid::Unusual)?, untouched })
+        // A value that occurs must have been written, and no read of it may end before that.
+        let zones = periods.sort(zones, |zone| {
+            if zone.key != NONE && (zone.tag == NONE || zone.first < ops.start[zone.tag as usize]) {
+                untouched[zone.key as usize] = NEVER;
+            }
+        });
+        Ok(Stretch { zones, untouched })
     }
 }
 
@@ -306,7 +320,16 @@ mod tests {
             let history = history(&drafts);
             let judged = judge(&history, Model::Linearizable, &NaiveOptions::default()).unwrap();
             prop_assert!(judged.is_consistent() || !yes(&history));
-            prop_assert_eq!(threads.install(|| yes(&history)), one.install(|| yes(&history)));
+            let found = one.install(|| in_small_pieces(&history));
+            prop_assert_eq!(&threads.install(|| in_small_pieces(&history)), &found);
+            for (keys, key) in found
+                .iter()
+                .flat_map(|keys| (0..history.key_count()).map(move |key| (keys, KeyId::from_index(key))))
+            {
+                let alone = history.subset(&history.ops_on_keys([key]), &[]);
+                let judged = judge(&alone, Model::Linearizable, &NaiveOptions::default()).unwrap();
+                prop_assert_eq!(judged.is_consistent(), !keys.contains(&key));
+            }
             consistent.set(consistent.get() + u32::from(judged.is_consistent()));
             accepted.set(accepted.get() + u32::from(yes(&history)));
             Ok(())
@@ -318,8 +341,12 @@ mod tests {
     }
 
     /// Divides even a short history among threads, blocks and periods.
+    fn in_small_pieces(history: &History) -> Option<Vec<KeyId>> {
+        suspects(history, Sizes { many: 4, block: 2, period: 2 })
+    }
+
     fn yes(history: &History) -> bool {
-        accepts_with(history, Sizes { many: 4, block: 2, period: 2 }, &Meter::unlimited())
+        in_small_pieces(history).is_some_and(|keys| keys.is_empty())
     }
 
     #[test]

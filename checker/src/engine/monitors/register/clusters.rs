@@ -34,14 +34,16 @@ pub(crate) struct Clusters {
     /// The cluster of each item. A read has the cluster that it reads, and a write or `cas` has its own. A read of a value that
     /// nothing wrote has [`NOWHERE`], and a read whose value was not recorded has [`NONE`].
     pub of: Vec<u32>,
-    /// The reads whose value was not recorded.
+    /// The reads whose value was not recorded, and the refused `cas` calls that expect a value that nothing wrote.
     pub free: Vec<u32>,
+    /// The other refused `cas` calls, each after the cluster that it expects. Their entries in `of` are [`NONE`].
+    pub refusals: Vec<(u32, u32)>,
     /// Pending writes that must have happened, by cluster, each with an item that read its value.
     pub observed: FxHashMap<u32, u32>,
 }
 
 impl Clusters {
-    /// Finds the clusters; `None` where values repeat or a `cas` answered "mismatch" (or where operations do not fit).
+    /// Finds the clusters; `None` where values repeat, or where operations do not fit.
     pub(crate) fn new(decoder: &mut Decoder<'_>, line: &Timeline) -> Option<Self> {
         let history = decoder.history();
         let object = line.op.first().and_then(|&op| object_of(history, Register::KIND, op));
@@ -53,7 +55,7 @@ impl Clusters {
             let (new, from) = match Register::decode(decoder, op).ok()? {
                 (RegisterOp::Read, _) => continue,
                 (RegisterOp::Write(new), _) => (new, NONE),
-                (RegisterOp::Cas(..), Some(RegisterRet::Swapped(false))) => return None,
+                (RegisterOp::Cas(old, _), Some(RegisterRet::Swapped(false))) if old.is_known() => continue,
                 (RegisterOp::Cas(old, new), _) if old.is_known() => (new, NOWHERE),
                 (RegisterOp::Cas(..), _) => return None,
             };
@@ -65,7 +67,8 @@ impl Clusters {
             values.push((new, cluster));
             clusters.push(Cluster { from, ..Cluster::of(item) });
         }
-        let mut all = Self { clusters, of, free: Vec::new(), observed: FxHashMap::default() };
+        let mut all =
+            Self { clusters, of, free: Vec::new(), refusals: Vec::new(), observed: FxHashMap::default() };
         all.resolve(decoder, line, &Numbering::new(values)?)?;
         all.find_observed(line);
         Some(all)
@@ -73,7 +76,7 @@ impl Clusters {
 
     /// Clusters whose reads-from relation is already known.
     pub(crate) fn of_known(clusters: Vec<Cluster>, of: Vec<u32>, free: Vec<u32>, line: &Timeline) -> Self {
-        let mut all = Self { clusters, of, free, observed: FxHashMap::default() };
+        let mut all = Self { clusters, of, free, refusals: Vec::new(), observed: FxHashMap::default() };
         all.find_observed(line);
         all
     }
@@ -82,6 +85,10 @@ impl Clusters {
     fn resolve(&mut self, decoder: &mut Decoder<'_>, line: &Timeline, numbering: &Numbering) -> Option<()> {
         for (item, &op) in (0_u32..).zip(&line.op) {
             match Register::decode(decoder, op).ok()? {
+                (RegisterOp::Cas(old, _), Some(RegisterRet::Swapped(false))) => match numbering.get(old) {
+                    NONE => self.free.push(item),
+                    expected => self.refusals.push((expected, item)),
+                },
                 (RegisterOp::Cas(old, _), _) => {
                     let from = numbering.get(old);
                     let cluster = &mut self.clusters[self.of[item as usize] as usize];

@@ -6,11 +6,11 @@ use crate::engine::monitors::timeline::{NONE, Timeline};
 
 /// From the least return to the greatest call of a block.
 #[derive(Clone, Copy, Debug)]
-struct Zone {
-    first_return: u32,
-    last_call: u32,
+pub(super) struct Zone {
+    pub(super) first_return: u32,
+    pub(super) last_call: u32,
     /// The first cluster of the block.
-    root: u32,
+    pub(super) root: u32,
 }
 
 impl Zone {
@@ -23,12 +23,38 @@ impl Zone {
     }
 }
 
+/// Blocks that leave each other room.
+pub(super) struct Blocks {
+    /// As [`chain`] returns it.
+    next: Vec<u32>,
+    /// By their lower ends.
+    pub(super) zones: Vec<Zone>,
+}
+
+impl Blocks {
+    /// # Errors
+    /// Operations that conflict.
+    pub(super) fn new(clusters: &Clusters, line: &Timeline) -> Result<Self, Conflict> {
+        let next = chain(clusters, line)?;
+        let zones = in_order(&zones(clusters, line, &next)?, line.end);
+        fit(&zones)?;
+        Ok(Self { next, zones })
+    }
+
+    /// The cluster of the `cas` that replaced a value.
+    pub(super) fn after(&self, cluster: u32) -> Option<u32> {
+        self.next.get(cluster as usize).copied().filter(|&next| next != NONE)
+    }
+
+    /// The clusters of a block, in order.
+    pub(super) fn chain(&self, root: u32) -> impl Iterator<Item = u32> {
+        std::iter::successors(Some(root), |&cluster| self.after(cluster))
+    }
+}
+
 /// The view, as items; or operations that conflict.
 pub(in crate::engine::monitors) fn view(clusters: &Clusters, line: &Timeline) -> Result<Vec<u32>, Conflict> {
-    let next = chain(clusters, line)?;
-    let zones = in_order(&zones(clusters, line, &next)?, line.end);
-    fit(&zones)?;
-    Ok(write_down(clusters, line, &next, &zones))
+    Ok(write_down(clusters, line, &Blocks::new(clusters, line)?))
 }
 
 /// The cluster that directly follows each cluster. Empty if no `cas` happened.
@@ -174,16 +200,12 @@ fn overlap(a: &Zone, b: &Zone) -> Conflict {
 }
 
 /// The blocks in the order of their zones; each cluster's write, then its reads in the order of their calls.
-fn write_down(clusters: &Clusters, line: &Timeline, next: &[u32], zones: &[Zone]) -> Vec<u32> {
+pub(super) fn write_down(clusters: &Clusters, line: &Timeline, blocks: &Blocks) -> Vec<u32> {
     let mut place = vec![NONE; clusters.clusters.len()];
     let mut length = 0;
-    for zone in zones {
-        let mut cluster = zone.root;
-        while cluster != NONE {
-            place[cluster as usize] = length;
-            length += clusters.clusters[cluster as usize].reads + u32::from(cluster != 0);
-            cluster = next.get(cluster as usize).copied().unwrap_or(NONE);
-        }
+    for cluster in blocks.zones.iter().flat_map(|zone| blocks.chain(zone.root)) {
+        place[cluster as usize] = length;
+        length += clusters.clusters[cluster as usize].reads + u32::from(cluster != 0);
     }
     let mut view = vec![NONE; length as usize];
     // The place of a write is the first of its cluster; the reads, met in the order of their calls, follow it.

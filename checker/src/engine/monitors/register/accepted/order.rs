@@ -48,13 +48,13 @@ impl Periods {
         self.0.len() + 1
     }
 
-    /// Puts the zones into their periods; `None` if one is not right. Zones without a return conflict with none, and are left out.
-    pub(super) fn sort(&self, mut zones: Vec<Zone>, is_right: impl Fn(&Zone) -> bool) -> Option<Sorted> {
+    /// Looks at each zone, and puts it into its period. Zones without a return conflict with none, and are left out.
+    pub(super) fn sort(&self, mut zones: Vec<Zone>, mut look: impl FnMut(&Zone)) -> Sorted {
         let has_return = |zone: &Zone| zone.first != NEVER;
         let mut begins = vec![0; self.len() + 1];
         let (mut period, mut within) = (0, 0..0);
         for zone in &mut zones {
-            is_right(zone).then_some(())?;
+            look(zone);
             if !has_return(zone) {
                 continue;
             }
@@ -77,7 +77,7 @@ impl Periods {
             *begin -= 1;
             indices[*begin as usize] = index as u32;
         }
-        Some(Sorted { zones, indices, begins })
+        Sorted { zones, indices, begins }
     }
 }
 
@@ -86,18 +86,19 @@ impl Periods {
 pub(super) struct Run {
     first: i64,
     last: i64,
+    has_conflict: bool,
 }
 
 impl Run {
     /// The greatest call so far, if these zones may come after a call at `latest`.
     pub(super) fn after(self, latest: i64) -> Option<i64> {
-        (self.first >= latest).then(|| self.last.max(latest))
+        if self.has_conflict || self.first < latest { None } else { Some(self.last.max(latest)) }
     }
 }
 
-/// For each key, the run of its zones in some periods. `None` if they cannot follow each other.
-pub(super) fn run(all: &[&Sorted], periods: Range<usize>, keys: usize) -> Option<Vec<Run>> {
-    let mut runs = vec![Run { first: NEVER, last: i64::MIN }; keys];
+/// For each key, the run of its zones in some periods.
+pub(super) fn run(all: &[&Sorted], periods: Range<usize>, keys: usize) -> Vec<Run> {
+    let mut runs = vec![Run { first: NEVER, last: i64::MIN, has_conflict: false }; keys];
     let mut order: Vec<(i64, &Zone)> = Vec::new();
     for period in periods {
         for Sorted { zones, indices, begins } in all {
@@ -108,10 +109,11 @@ pub(super) fn run(all: &[&Sorted], periods: Range<usize>, keys: usize) -> Option
         order.sort_by_rank_of(|&(middle, _)| middle);
         for (_, &Zone { key, first, last, .. }) in order.drain(..) {
             let run = &mut runs[key as usize];
-            *run = Run { first: first.min(run.first), last: Run { first, last }.after(run.last)? };
+            let has_conflict = run.has_conflict | (first < run.last);
+            *run = Run { first: first.min(run.first), last: last.max(run.last), has_conflict };
         }
     }
-    Some(runs)
+    runs
 }
 
 #[cfg(test)]
@@ -132,11 +134,11 @@ mod tests {
             let expected = (0..all.len()).all(|at| !all[..at].iter().any(|other| conflict(other, &all[at])));
 
             let periods = Periods::new(&calls, 2);
-            let sort = |list: &Vec<_>| periods.sort(list.iter().map(zone).collect(), |_| true).unwrap();
+            let sort = |list: &Vec<_>| periods.sort(list.iter().map(zone).collect(), |_| {});
             let sorted: Vec<Sorted> = lists.iter().map(sort).collect();
             let (sorted, cut) = (sorted.iter().collect::<Vec<_>>(), cut.index(periods.len()));
-            let halves = run(&sorted, 0..cut, 2).zip(run(&sorted, cut..periods.len(), 2));
-            let follow = halves.is_some_and(|(early, late)| (0..2).all(|key| late[key].after(early[key].last).is_some()));
+            let (early, late) = (run(&sorted, 0..cut, 2), run(&sorted, cut..periods.len(), 2));
+            let follow = (0..2).all(|key| early[key].after(i64::MIN).and_then(|last| late[key].after(last)).is_some());
             prop_assert_eq!(follow, expected);
         }
     }
