@@ -18,7 +18,7 @@ use super::zones::{BEGINNING, Cluster, Zones};
 use crate::engine::stream::status::{Step, Token};
 use crate::history::{Function, KeyId, MicroOp, ProcessId, Value};
 use crate::limits::Stop;
-use crate::spec::{Register, RegisterOp, RegisterRet};
+use crate::spec::{Object, Register, RegisterOp, RegisterRet};
 use tribunal_base::sort::Sort;
 
 /// A search goes on for at least this many operations, so that the switches do not take most of the time.
@@ -152,6 +152,11 @@ fn replay(zones: &mut Zones, turn: &mut Turn<'_>) -> Result<Searched<Register>, 
         let end = Some(BEGINNING);
         calls.push(Replayed { process: None, function: Function::Write, value, start: BEGINNING, end });
     }
+    // A write of the initial value would repeat it, and the batches could not tell the reads' sources.
+    let key = turn.history.micros(turn.op).next().and_then(MicroOp::key).expect("a register has a key");
+    let initial = Object::Key(key).initial(turn.history);
+    calls.retain(|call| call.start != BEGINNING || call.value != initial);
+
     calls.extend(zones.reads.iter().map(|(start, token)| Replayed {
         process: Some(token as u32),
         function: Function::Read,
@@ -170,8 +175,7 @@ fn replay(zones: &mut Zones, turn: &mut Turn<'_>) -> Result<Searched<Register>, 
     }
     events.sort_by_rank();
 
-    let key = turn.history.micros(turn.op).next().and_then(MicroOp::key).expect("a register has a key");
-    let mut searched = Searched::new(Register { initial: Value::nameless(0) });
+    let mut searched = Searched::new(Register { initial });
     for (now, is_end, at) in events {
         let call = &calls[at];
         let token = call.process.map_or(STAND_IN + at as Token, Token::from);
