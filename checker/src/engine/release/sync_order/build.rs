@@ -30,6 +30,9 @@ use queue::{AT_ONCE, Queue};
 use std::collections::VecDeque;
 use timetable::{Agenda, Timetable};
 
+/// Only so many entries of a list are looked at.
+const NEARBY: usize = 64;
+
 /// The calls that wait for each other, and the acquires that they depend on.
 #[derive(Debug)]
 pub(super) struct Deadlock(pub(super) Vec<u32>);
@@ -57,6 +60,7 @@ pub(super) fn order(
         stages: vec![Stage::Ahead; calls.nodes.len()],
         locks: vec![OpenCalls::default(); scope.history.lock_count()],
         spare_releases: vec![VecDeque::new(); if calls.is_plain { 0 } else { calls.users }],
+        spare_acquires: vec![Vec::new(); if calls.is_plain { 0 } else { calls.users }],
         by_deadline: times.by_deadline(),
         by_user: times.by_user(),
         grants: times.grants(),
@@ -100,6 +104,8 @@ struct Builder<'a> {
     locks: Vec<OpenCalls>,
     /// By user. The oldest comes first, because it hands over the least.
     spare_releases: Vec<VecDeque<u32>>,
+    /// By user. Some may have been placed since.
+    spare_acquires: Vec<Vec<u32>>,
     by_deadline: Agenda,
     by_user: Agenda,
     grants: Agenda,
@@ -145,6 +151,7 @@ impl Builder<'_> {
     fn set_aside(&mut self, node: u32, call: LockCall) {
         if call.function == Function::Acquire {
             self.locks[call.lock as usize].spare_acquires.push(node);
+            self.spare_acquires[call.user as usize].push(node);
         } else {
             self.spare_releases[call.user as usize].push_back(node);
         }
@@ -177,9 +184,9 @@ impl Builder<'_> {
             (Function::Acquire, LockReply::Refused) => self.place(node) || self.find_holder(node, call),
             (Function::Acquire, _) => self.grant(node, call),
             (Function::Release, LockReply::Refused) => {
-                self.states.own_hold(node).is_none_or(|hold| self.end_hold(hold)) && self.place(node)
+                self.states.own_hold(node).is_none_or(|hold| self.end_hold(hold, node)) && self.place(node)
             }
-            (Function::Release, _) => self.release(node, call),
+            (Function::Release, _) => self.release(node),
             _ => self.place(node),
         }
     }
@@ -198,7 +205,7 @@ impl Builder<'_> {
         let mut at = 0;
         while let Some(&release) = self.locks[call.lock as usize].releases.get(at) {
             if self.is_open(release) && is_urgent(self, release) {
-                self.release(release, self.calls.of(release));
+                self.release(release);
             }
             at += 1;
         }
@@ -240,20 +247,21 @@ impl Builder<'_> {
     /// Ends the holds that keep an acquire from being granted.
     fn clear_way(&mut self, acquire: u32) -> bool {
         while let Some(hold) = self.states.obstacle(acquire) {
-            if !self.end_hold(hold) {
+            if !self.end_hold(hold, acquire) {
                 return false;
             }
         }
         true
     }
 
-    fn end_hold(&mut self, hold: u32) -> bool {
+    /// Ends a hold that is in the way of another call.
+    fn end_hold(&mut self, hold: u32, other: u32) -> bool {
         let call = self.calls.of(hold);
         self.share_fence(hold);
 
         let is_own = |&&release: &&u32| self.calls.of(release).user == call.user && self.is_open(release);
         if let Some(&release) = self.locks[call.lock as usize].releases.iter().find(is_own) {
-            return self.release(release, self.calls.of(release));
+            return self.release(release);
         }
 
         let horizon = self.horizon();
@@ -262,9 +270,13 @@ impl Builder<'_> {
             return true;
         }
 
-        // The first release after an acquire must find its hold.
-        let pending = self.pending_return(hold).map(|release| self.calls.of(release));
-        pending.is_none_or(|release| release.is_unpaired || !release.reply.is_success())
+        // The first release after an acquire must find a hold. If the other call cannot wait for it, that is one whose acquire timed out.
+        let needs_hold =
+            |&release: &u32| !self.calls.of(release).is_unpaired && self.calls.of(release).reply.is_success();
+        let is_too_late = |release: u32| {
+            self.times.start(release) > self.times.due(other) && self.spare_acquire(release).is_some()
+        };
+        self.pending_return(hold).filter(needs_hold).is_none_or(is_too_late)
             && self.spare_releases[call.user as usize].pop_front().is_some_and(|release| self.place(release))
     }
 
@@ -282,20 +294,34 @@ impl Builder<'_> {
         }
     }
 
-    fn release(&mut self, release: u32, call: LockCall) -> bool {
+    fn release(&mut self, release: u32) -> bool {
         self.states.own_hold(release).into_iter().for_each(|hold| self.share_fence(hold));
         let horizon = self.horizon();
         self.states.make_way(release, horizon);
+
+        // After a signal it would be too late for the hold that an open refusal may have found.
+        let call = self.calls.of(release);
+        if call.is_unpaired
+            && !self.locks[call.lock as usize].refusals.is_empty()
+            && let Some(acquire) =
+                self.spare_acquire(release).filter(|&acquire| self.states.obstacle(acquire).is_none())
+        {
+            self.place(acquire);
+        }
         if self.place(release) {
             return true;
         }
 
-        let spares = &self.locks[call.lock as usize].spare_acquires;
-        let is_own = |&&acquire: &&u32| {
-            self.calls.of(acquire).user == call.user && self.stage(acquire) == Stage::Spare
-        };
-        let Some(&acquire) = spares.iter().rfind(is_own) else { return false };
+        let Some(acquire) = self.spare_acquire(release) else { return false };
         self.clear_way(acquire) && self.place(acquire) && self.place(release)
+    }
+
+    /// An acquire that timed out and can give a release its hold. If possible, no other hold is in its way.
+    fn spare_acquire(&self, release: u32) -> Option<u32> {
+        let spares = self.spare_acquires[self.calls.of(release).user as usize].iter().rev();
+        let mut spares = spares.copied().filter(|&acquire| self.stage(acquire) == Stage::Spare);
+        let fitting = spares.clone().take(NEARBY).find(|&acquire| self.states.obstacle(acquire).is_none());
+        fitting.or_else(|| spares.next())
     }
 
     /// The next release of an acquire's process that returned, unless it is placed.

@@ -1,13 +1,10 @@
 //! Chooses the hold that explains a refusal if the lock seems free: that of a granted acquire that is still running, or of one that
 //! timed out. The hold must be able to end in time, and should not use up a release that a later hold may need.
 
-use super::{Builder, Stage};
+use super::{Builder, NEARBY, Stage};
 use crate::history::{Function, NEVER};
 use crate::problem::reads_from::LockCall;
 use crate::spec::lock_rules::LockReply;
-
-/// Only so many entries of each list are looked at.
-const NEARBY: usize = 64;
 
 /// What ends a hold. The earlier ones leave more choice for later refusals.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
