@@ -20,7 +20,9 @@ pub(super) mod session;
 use super::causal::{self, MANY_COUNTERS, arbitration, vector_clocks};
 use super::finding::Finding;
 use super::reads_from::Row::{ByKey, Guess, Known, Turns};
-use super::reads_from::rows::{self, ALL_KEYS, LARGE, LONG, MAY_HOLD, REPEATED, THREADS, VERSIONED, WHOLE};
+use super::reads_from::rows::{
+    self, ALL_KEYS, LARGE, LONG, MAY_HOLD, NO_CAS, REPEATED, THREADS, VERSIONED, WHOLE,
+};
 use super::reads_from::{Found, Premise, Question, Table, scanned};
 use super::scope::Scope;
 use crate::model::{Guarantees, Model};
@@ -40,9 +42,9 @@ pub(super) const TABLE: Table = Table {
         Guess("known-reads",     &[LARGE, REPEATED],                         rows::known_reads),
         Turns("thread-runs",     &[LARGE, THREADS],                          rows::by_runs),
         Turns("assumed-sources", &[REPEATED, LONG, MAY_HOLD],                rows::assume_briefly),
+        Turns("exact-views",     &[REPEATED, LARGE, NO_CAS],                 rows::exact_views),
         Turns("easier-history",  &[LARGE, WHOLE],                            rows::easier),
         Turns("stronger-model",  &[REPEATED, LONG, ALL_KEYS, MAY_HOLD],      rows::sequential),
-        Turns("assumed-sources", &[REPEATED, LARGE, WHOLE],                  rows::assume_partitions),
         Turns("solver-windows",  &[REPEATED, LARGE, WHOLE],                  rows::solve_windows),
         Turns("assumed-sources", &[REPEATED, LARGE],                         rows::assume_patiently),
     ],

@@ -251,6 +251,11 @@ pub const PROCEDURES: &[Procedure] = &[
         "weaker models of registers whose values repeat, by assumed sources",
         "a recorded order that is nearly right",
     ),
+    procedure(
+        "exact-views",
+        "causal, fifo and client-centric registers whose values repeat, by keeping the view of each client",
+        "a consistent history, in which no read saw a later write",
+    ),
     search("search-of-views", "weaker models, by clause learning"),
     procedure(
         "serial-order",

@@ -6,6 +6,7 @@
 pub(crate) mod assume;
 pub(crate) mod by_key;
 mod easier;
+mod exact_views;
 pub(crate) mod known_reads;
 mod latest_version;
 pub(crate) mod rows;

@@ -26,20 +26,14 @@ mod knowledge;
 
 use super::table::{Found, Question};
 use crate::engine::finding::Finding;
+use crate::engine::leads;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::limits::{Charged, Stop};
 use crate::problem::reads_from::{Kind, LockNeeds, Moments, NONE, Parts, UNKNOWN};
-use estimate::{Estimate, Prices};
+use estimate::Estimate;
 use std::ops::Range;
 use tribunal_base::sort::Sort;
-
-pub(crate) use estimate::{EAGER, LAZY};
-
-/// The words in which the estimate keeps what a process knows. They bound how far a reader may lag behind:
-/// by some hundred writes, or by a partition of two thousand. The second takes twice the memory.
-pub(crate) const RECENT: usize = 12;
-pub(crate) const PARTITION: usize = 32;
 
 /// The work for an operation in a window, at the rate of the solver.
 const WORK: usize = 64;
@@ -57,34 +51,40 @@ const STUCK: u32 = 1 << 4;
 ///
 /// # Errors
 /// The limit that was reached, or [`Stop::Budget`].
-pub(crate) fn decide<const WORDS: usize>(
-    asked: Question<'_>,
-    prices: &'static [Prices],
-    patience: u32,
-) -> Found {
+pub(crate) fn decide(asked: Question<'_>, patience: u32) -> Found {
     let Question { scope, registers, meter, .. } = asked;
     let mut memory = Charged::new(meter);
-    memory.now(registers.len() * Estimate::<WORDS>::BYTES)?;
+    memory.now(registers.len() * Estimate::BYTES)?;
 
     let likely = Moments::new(scope.history, registers).order();
-    let estimate = Estimate::<WORDS>::new(scope.model, registers, likely, prices);
-    Repair {
+    let estimate = Estimate::new(scope.model, registers, likely);
+    let mut repair = Repair {
         asked,
         estimate,
         parts: Parts::new(registers, registers.sources.all()),
         lock_needs: LockNeeds::new(scope.history, registers),
         is_taken: vec![false; registers.len()],
+        furthest: 0,
+    };
+
+    let found = repair.run(patience);
+    if !matches!(found, Ok(Some(_)))
+        && let Some(node) = repair.estimate.nodes(repair.furthest..registers.len() as u32).next()
+    {
+        leads::stuck_at(scope.history, scope.model, registers.op(node));
     }
-    .run(patience)
+    found
 }
 
-struct Repair<'a, const WORDS: usize> {
+struct Repair<'a> {
     asked: Question<'a>,
-    estimate: Estimate<'a, WORDS>,
+    estimate: Estimate<'a>,
     parts: Parts<'a>,
     lock_needs: LockNeeds<'a>,
     /// By node, while a window is collected.
     is_taken: Vec<bool>,
+    /// The end of the furthest window that passed.
+    furthest: u32,
 }
 
 enum Checked {
@@ -102,7 +102,7 @@ struct Progress {
     suspects: Vec<u32>,
 }
 
-impl<const WORDS: usize> Repair<'_, WORDS> {
+impl Repair<'_> {
     fn run(&mut self, patience: u32) -> Found {
         let registers = self.asked.registers;
         let length = registers.len() as u32;
@@ -122,6 +122,7 @@ impl<const WORDS: usize> Repair<'_, WORDS> {
                 Checked::Passed(_) => {
                     if new.end > progress.end {
                         progress = Progress { end: new.end, ..Progress::default() };
+                        self.furthest = new.end;
                     }
                     new = new.end..length.min(new.end.saturating_add(2 * new.len() as u32));
                     continue;

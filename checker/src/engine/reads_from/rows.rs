@@ -1,13 +1,13 @@
 //! The premises and the guesses that several tables have.
 
-use super::assume::{self, EAGER, LAZY, PARTITION, RECENT};
-use super::by_key;
 use super::table::{Found, Premise, Question};
+use super::{assume, by_key};
 use crate::engine::heuristic::runs;
 use crate::engine::solver;
 use crate::model::Model;
 
 pub(crate) use super::easier::refute as easier;
+pub(crate) use super::exact_views::decide as exact_views;
 pub(crate) use super::known_reads::refute as known_reads;
 pub(crate) use super::latest_version::holds as latest_version;
 pub(crate) use super::stronger::{by_runs, holds as stronger, sequential};
@@ -76,21 +76,11 @@ pub(crate) const HARD: Premise = Premise {
 
 /// Enough repairs at one place to try all prices.
 pub(crate) fn assume_briefly(asked: Question<'_>) -> Found {
-    assume::decide::<RECENT>(asked, EAGER, 1 << 6)
-}
-
-/// In a fault test, one side of a partition does not see the other for thousands of operations.
-pub(crate) fn assume_partitions(asked: Question<'_>) -> Found {
-    assume::decide::<PARTITION>(asked, EAGER, 1 << 8)
-}
-
-/// Repairs that are stuck for long rarely recover, so another beginning gains more than more patience.
-pub(crate) fn assume_lazily(asked: Question<'_>) -> Found {
-    assume::decide::<PARTITION>(asked, LAZY, 1 << 8)
+    assume::decide(asked, 1 << 6)
 }
 
 pub(crate) fn assume_patiently(asked: Question<'_>) -> Found {
-    assume::decide::<RECENT>(asked, EAGER, 1 << 10)
+    assume::decide(asked, 1 << 10)
 }
 
 /// Few clients with very stale reads leave so little choice that local repairs do not converge.

@@ -4,6 +4,7 @@ use super::by_key;
 use crate::engine::finding::Finding;
 use crate::engine::labelling::Labelling;
 use crate::engine::lanes::Lanes;
+use crate::engine::leads;
 use crate::engine::scope::Scope;
 use crate::engine::solver;
 use crate::engine::work::Budget;
@@ -112,7 +113,9 @@ impl Question<'_> {
                 }
                 Row::ByKey if by_key::is_local(scope.model) => {
                     Some(by_key::decide(scope, registers, &|registers| {
-                        Question { registers, ..self }.decide(&rows[at + 1..])
+                        let finding = Question { registers, ..self }.decide(&rows[at + 1..])?;
+                        leads::clear(scope.history, scope.model, &registers.op);
+                        Ok(finding)
                     })?)
                 }
                 Row::ByKey | Row::Turns(..) => None,

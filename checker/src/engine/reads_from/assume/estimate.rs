@@ -13,7 +13,7 @@ use tribunal_base::sort::Sort;
 
 /// What makes a source dear.
 #[derive(Clone, Copy)]
-pub(crate) struct Prices {
+struct Prices {
     /// For each write since it was replaced.
     staleness: u64,
     /// For each write that its reader learns from it.
@@ -31,16 +31,11 @@ const FRESH: Prices = Prices { staleness: 8, news: 0, future: 500, reordered: 16
 /// If the recorded order is far off, a process that knows little has the most choices left.
 const CAUTIOUS: Prices = Prices { staleness: 2, news: 8, ..FRESH };
 
-/// A process that falls behind can explain a wrong read by a write that it has not seen yet.
-const LAGGING: Prices = Prices { staleness: 0, ..CAUTIOUS };
-
 /// The order of the writes is right, however stale the reads are.
 const ORDERLY: Prices = Prices { staleness: 2, news: 0, future: 2400, reordered: 1600, overwritten: 8000 };
 
-/// Where the repairs get stuck with some prices, they begin again with the next ones. The first ones shape
-/// all that comes before that place.
-pub(crate) const EAGER: &[Prices] = &[FRESH, CAUTIOUS, ORDERLY];
-pub(crate) const LAZY: &[Prices] = &[LAGGING, CAUTIOUS, FRESH];
+/// Where the repairs get stuck with some prices, they begin again with the next ones.
+const PRICES: [Prices; 3] = [FRESH, CAUTIOUS, ORDERLY];
 
 /// The price for each write that a future or reordered source has to overtake.
 const OVERTAKEN: u64 = 32;
@@ -79,11 +74,10 @@ struct Choice {
     conflicts: u32,
 }
 
-pub(super) struct Estimate<'a, const WORDS: usize> {
+pub(super) struct Estimate<'a> {
     registers: &'a Registers,
     brings: Brings,
     orders: Orders,
-    prices: &'static [Prices],
     /// The nodes in their likely order.
     likely: Vec<u32>,
     /// The writers of each class, and the writes to each key, in that order.
@@ -100,9 +94,9 @@ pub(super) struct Estimate<'a, const WORDS: usize> {
     replaced_at: Vec<u32>,
     choices: Vec<Choice>,
     /// What its process knows after it.
-    knows: Vec<Knowledge<WORDS>>,
+    knows: Vec<Knowledge>,
     /// What its process passes on with a write, unless that is all it knows.
-    tells: Vec<Knowledge<WORDS>>,
+    tells: Vec<Knowledge>,
 
     /// By read and source.
     penalties: FxHashMap<(u32, u32), u64>,
@@ -111,16 +105,11 @@ pub(super) struct Estimate<'a, const WORDS: usize> {
     restarts: usize,
 }
 
-impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
+impl<'a> Estimate<'a> {
     /// The bytes for each operation.
-    pub(super) const BYTES: usize = 2 * size_of::<Knowledge<WORDS>>() + 56;
+    pub(super) const BYTES: usize = 2 * size_of::<Knowledge>() + 56;
 
-    pub(super) fn new(
-        model: Model,
-        registers: &'a Registers,
-        likely: Vec<u32>,
-        prices: &'static [Prices],
-    ) -> Self {
+    pub(super) fn new(model: Model, registers: &'a Registers, likely: Vec<u32>) -> Self {
         let (brings, orders) = match model {
             Model::Causal => (Brings::Causes, Orders::EachProcess),
             Model::CausalWeak => (Brings::Causes, Orders::Nobody),
@@ -159,7 +148,6 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
             registers,
             brings,
             orders,
-            prices,
             writers,
             writes: Csr::new(registers.keys, writes.map(|&node| (registers.key(node), node))),
             likely,
@@ -192,7 +180,7 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
         self.numbers[node as usize]
     }
 
-    fn told_by(&self, node: u32) -> &Knowledge<WORDS> {
+    fn told_by(&self, node: u32) -> &Knowledge {
         self.tells.get(node as usize).unwrap_or(&self.knows[node as usize])
     }
 
@@ -272,7 +260,7 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
     }
 
     /// What a read learns from a write. If the write is still to come, so are some reads of its process, and those are left out.
-    fn lesson(&self, write: u32, read: u32) -> Knowledge<WORDS> {
+    fn lesson(&self, write: u32, read: u32) -> Knowledge {
         let mut lesson = Knowledge::after(self.number(read));
         let earlier = |&node: &u32| Some(self.registers.previous(node)).filter(|&previous| previous != NONE);
 
@@ -288,13 +276,13 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
         lesson
     }
 
-    fn find_latest(&mut self, read: u32, knows: &Knowledge<WORDS>) {
+    fn find_latest(&mut self, read: u32, knows: &Knowledge) {
         let mut latest = std::mem::take(&mut self.latest);
         latest.clear();
 
         for &write in self.earlier_writes(read).iter().rev() {
             let number = self.number(write);
-            let is_old = self.number(read) - number > Knowledge::<WORDS>::HORIZON;
+            let is_old = self.number(read) - number > Knowledge::HORIZON;
             if is_old && !latest.is_empty() {
                 break;
             }
@@ -309,7 +297,7 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
     }
 
     /// The candidates are the recent writes of the value, and a few on either side. Each conflict adds some.
-    fn cheapest(&self, read: u32, knows: &Knowledge<WORDS>) -> Choice {
+    fn cheapest(&self, read: u32, knows: &Knowledge) -> Choice {
         let class = self.registers.sources.class_of(read).expect("the read is open");
         let (writers, choice) = (self.writers.of(class), self.choices[read as usize]);
         let before = |number: u32| {
@@ -317,8 +305,8 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
         };
 
         let (present, extra) = (before(self.number(read)), 2 + choice.conflicts as usize / 2);
-        let recent = before(self.number(read).saturating_sub(Knowledge::<WORDS>::HORIZON))
-            .max(present.saturating_sub(MOST));
+        let recent =
+            before(self.number(read).saturating_sub(Knowledge::HORIZON)).max(present.saturating_sub(MOST));
         let candidates = &writers[recent.saturating_sub(extra)..writers.len().min(present + extra)];
 
         let (mut best, mut least, mut second) = (NONE, u64::MAX, u64::MAX);
@@ -335,8 +323,8 @@ impl<'a, const WORDS: usize> Estimate<'a, WORDS> {
         Choice { source: best, margin: (second < u64::MAX).then(|| second - least), ..choice }
     }
 
-    fn cost(&self, read: u32, source: u32, knows: &Knowledge<WORDS>) -> u64 {
-        let prices = self.prices[self.restarts % self.prices.len()];
+    fn cost(&self, read: u32, source: u32, knows: &Knowledge) -> u64 {
+        let prices = PRICES[self.restarts % PRICES.len()];
         let now = self.number(read);
         let staleness = prices.staleness * u64::from(now.saturating_sub(self.replaced_at(read, source)));
         if source == INITIAL {

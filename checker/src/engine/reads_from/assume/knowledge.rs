@@ -4,17 +4,20 @@
 
 use tribunal_base::bits;
 
+/// They bound how far a reader may lag behind: by some hundred writes.
+const WORDS: usize = 12;
+
 /// The words for the present and the near future.
 const AHEAD: u32 = 3;
 
 #[derive(Clone, Copy)]
-pub(super) struct Knowledge<const WORDS: usize> {
+pub(super) struct Knowledge {
     /// The number of the first word.
     first: u32,
     words: [u64; WORDS],
 }
 
-impl<const WORDS: usize> Knowledge<WORDS> {
+impl Knowledge {
     /// A write this much older than the present is known to everyone.
     pub(super) const HORIZON: u32 = (WORDS as u32 - AHEAD) * u64::BITS;
 
