@@ -16,10 +16,13 @@ mod graph;
 mod learned;
 mod own;
 mod ranking;
+mod sources;
 mod stale;
 mod summary;
 
-use crate::engine::Options;
+pub use sources::{early_reads, prepare, unexplained_reads};
+
+use crate::engine::{Options, SuspectKeys};
 use crate::history::History;
 use crate::limits::{Meter, Stop, within};
 use crate::model::Model;
@@ -103,7 +106,12 @@ fn fill(
     }
 
     if !kinds.is_empty() {
-        let marks = mark(&accesses, &kinds, meter)?;
+        // A linearizable key has no stale read, and a linearizable history has no anomaly at all.
+        let marks = match SuspectKeys::known(registers) {
+            Some(keys) if keys.is_empty() => Marks::none(&accesses),
+            Some(keys) if kinds == [Stale] => mark(&accesses.on_keys(&keys), &kinds, meter)?,
+            _ => mark(&accesses, &kinds, meter)?,
+        };
         summary::add(anomalies, history, &accesses, &marks, Request { kinds: &kinds, ..request });
     }
     Ok(())
@@ -135,6 +143,10 @@ struct Marks {
 }
 
 impl Marks {
+    fn none(accesses: &Accesses<'_>) -> Self {
+        Self { kinds: vec![Default::default(); accesses.len()], missed_since: vec![0; accesses.len()] }
+    }
+
     #[inline]
     fn set_if(&mut self, read: u32, kind: AnomalyKind, is_anomaly: bool) {
         if is_anomaly {
@@ -158,8 +170,7 @@ impl Marks {
 /// Marks all anomalies of these kinds, and maybe some of others.
 fn mark(accesses: &Accesses<'_>, kinds: &[AnomalyKind], meter: &Meter) -> Result<Marks, Stop> {
     let wants = |some: &[AnomalyKind]| some.iter().any(|kind| kinds.contains(kind));
-    let mut marks =
-        Marks { kinds: vec![Default::default(); accesses.len()], missed_since: vec![0; accesses.len()] };
+    let mut marks = Marks::none(accesses);
 
     let mark_directly = |ranking: Ranking| {
         meter.check()?;

@@ -27,7 +27,9 @@ use crate::evidence::{Refutation, Witness};
 use crate::history::{History, OpId, Outcome, Value};
 use crate::limits::{Meter, Purpose};
 use crate::model::Model;
-use crate::spec::{AnyState, Contents, Decoder, Object, Snapshot, SpecKind, has_result, kept, object_of};
+use crate::spec::{
+    AnyState, Contents, Decoder, Object, Snapshot, SpecKind, has_result, kept, object_of, on_object_of,
+};
 use crate::verdict::Decision;
 use order::{moments, replay, telling};
 use possible::Answers;
@@ -264,7 +266,7 @@ impl<'a> Scene<'a> {
         }
         let end = |op: OpId| if model == Model::Strict { whole.start(op) } else { whole.end(op) };
         let until = end(misfit);
-        let ops = whole.ops().filter(|&op| whole.start(op) <= until).filter(of_object);
+        let ops = on_object_of(whole, spec, misfit).into_iter().filter(|&op| whole.start(op) <= until);
         scene.ops = ops.take(if is_container(spec) { usize::MAX } else { MOST + 1 }).collect();
         scene.project(part);
         if scene.ops.len() > MOST {

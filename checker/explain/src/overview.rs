@@ -3,14 +3,15 @@
 use crate::explanation::Explanation;
 use crate::notation::{object, value};
 use crate::state::State;
-use std::collections::{HashMap, HashSet};
+use rustc_hash::FxHashSet;
 use tribunal_base::sort::Sort;
+use tribunal_base::threads;
 use tribunal_checker::engine::{Options, applies};
 use tribunal_checker::history::{Function, History, KeyId, OpId, Outcome as Effect, Value};
 use tribunal_checker::limits::Limits;
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::{Object, SpecKind, kept, object_of};
-use tribunal_checker::steps::course;
+use tribunal_checker::spec::{Object, SpecKind, object_of, on_object_of};
+use tribunal_checker::steps::{Held, course};
 
 /// Objects that get a lane: those nearest to the violation.
 const OBJECTS: usize = 32;
@@ -84,7 +85,9 @@ pub fn overview(history: &History, findings: &Findings<'_>) -> Overview {
 fn nearest(history: &History, matter: &[OpId], most: usize) -> Vec<(usize, OpId)> {
     let key = |op: &OpId| (history.start(*op), *op);
     let mut order: Vec<OpId> = history.ops().collect();
-    order.sort_by_rank_of(key);
+    if !order.is_sorted_by_key(key) {
+        order.sort_by_rank_of(key);
+    }
     let mut centers: Vec<usize> =
         matter.iter().filter_map(|op| order.binary_search_by_key(&key(op), key).ok()).collect();
     centers.sort_by_rank();
@@ -103,32 +106,49 @@ fn states(history: &History, findings: &Findings<'_>, near: &[OpId], wrong: &[Op
         return Vec::new();
     };
     let by_key = history.is_picture() || history.has(Function::Txn) || spec == SpecKind::MultiRegister;
-    let mut tries = if !by_key && findings.is_decided_in_time { 2 } else { 0 };
     let objects = |op: OpId| {
         let keys = history.micros(op).filter(|_| by_key).filter_map(|micro| micro.key().map(Object::Key));
         keys.chain(object_of(history, spec, op).filter(|_| !by_key))
     };
-    let (mut chosen, mut ops) = (Vec::new(), HashMap::<Object, Vec<OpId>>::new());
+    let mut chosen: Vec<(Object, OpId)> = Vec::new();
     for &op in wrong.iter().chain(near) {
         for object in objects(op) {
-            if chosen.len() < OBJECTS && ops.insert(object, Vec::new()).is_none() {
+            if chosen.len() < OBJECTS && chosen.iter().all(|other| other.0 != object) {
                 chosen.push((object, op));
             }
         }
     }
-    for op in history.ops().filter(|op| by_key || kept(history, spec, *op) && !wrong.contains(op)) {
-        objects(op).for_each(|object| ops.get_mut(&object).into_iter().for_each(|ops| ops.push(op)));
-    }
+    let ops_on = |(of, first): (Object, OpId)| {
+        let mut ops = if by_key { history.ops_beside(&[first]) } else { on_object_of(history, spec, first) };
+        ops.retain(|&op| if by_key { objects(op).any(|object| object == of) } else { !wrong.contains(&op) });
+        ops
+    };
     let doubt = wrong.iter().map(|&op| history.end(op)).min().unwrap_or(i64::MAX);
-    let near: HashSet<OpId> = near.iter().copied().collect();
-    let lane = |(of, first): (Object, OpId)| {
-        let ops = &ops[&of];
+    let near: FxHashSet<OpId> = near.iter().copied().collect();
+    let order = |ops: &[OpId]| {
         let limits = Limits { memory: Some(TABLES.0 + TABLES.1 * ops.len() as u64), ..Limits::default() };
         let options = Options { spec: Some(spec), limits, ..Options::default() };
-        let ordered = (tries > 0).then(|| course(history, ops, doubt, &|op| near.contains(&op), &options));
-        let Some(ordered) = ordered.flatten() else {
-            tries -= i32::from(!ops.is_empty());
-            return if let Object::Key(key) = of { last_writes(history, key, ops, &near) } else { None };
+        course(history, ops, doubt, &|op| near.contains(&op), &options)
+    };
+
+    // A few objects are ordered side by side. One without an order may have taken long, so there are only two tries.
+    let mut orders = Vec::new();
+    let mut tries = if !by_key && findings.is_decided_in_time { 2 } else { 0 };
+    for some in chosen.chunks(threads::count()) {
+        let ordered = |at: usize| {
+            let ops = ops_on(some[at]);
+            (if tries > 0 { order(&ops) } else { None }, ops)
+        };
+        for (held, ops) in threads::map_numbers(some.len(), ordered) {
+            let held = held.filter(|_| tries > 0);
+            tries -= i32::from(held.is_none() && !ops.is_empty());
+            orders.push((held, ops));
+        }
+    }
+
+    let lane = |((of, first), (ordered, ops)): (_, (Option<Vec<Held>>, Vec<OpId>))| {
+        let Some(ordered) = ordered else {
+            return if let Object::Key(key) = of { last_writes(history, key, &ops, &near) } else { None };
         };
         let held = ordered.into_iter().map(|held| {
             (
@@ -143,10 +163,10 @@ fn states(history: &History, findings: &Findings<'_>, near: &[OpId], wrong: &[Op
             if matches!(spec, SpecKind::Mutex | SpecKind::ReentrantMutex) { "held by" } else { "holds" };
         Some(States { name: format!("{name} {verb}"), held: held.collect() })
     };
-    chosen.into_iter().filter_map(lane).collect()
+    chosen.into_iter().zip(orders).filter_map(lane).collect()
 }
 
-fn last_writes(history: &History, key: KeyId, ops: &[OpId], near: &HashSet<OpId>) -> Option<States> {
+fn last_writes(history: &History, key: KeyId, ops: &[OpId], near: &FxHashSet<OpId>) -> Option<States> {
     let write = |&op: &OpId| {
         let writes = history.micros(op).filter(|micro| {
             micro.key() == Some(key) && matches!(micro.function, Function::Write | Function::Append)

@@ -1,12 +1,10 @@
 //! The writes and the counted reads of a history, as columns.
 
-use crate::history::{Function, History, OpId, Outcome, ProcessId};
+use crate::history::{Function, History, KeyId, OpId, Outcome, ProcessId};
 use crate::limits::ask_at;
-use crate::model::Model;
-use crate::problem::reads_from::{NONE, UNKNOWN, sources_of_operations};
-use crate::problem::versions::VersionIndex;
+use crate::problem::reads_from::{NONE, ReadSources, UNKNOWN};
 use tribunal_base::sort::Sort;
-use tribunal_base::threads::order_of;
+use tribunal_base::threads::{filter, order_of};
 use tribunal_history::anomalies::{Anomalies, Uncounted};
 
 /// What an access does.
@@ -28,6 +26,7 @@ pub(super) struct Sighting {
 }
 
 /// An access has the number of its operation. A cas is two: its write has that number, and its read one after all operations.
+#[derive(Clone)]
 pub(super) struct Accesses<'a> {
     pub(super) history: &'a History,
     roles: Vec<Role>,
@@ -48,9 +47,7 @@ pub(super) struct Accesses<'a> {
 impl<'a> Accesses<'a> {
     /// Also notes in `anomalies` how many reads there are, and why some do not count.
     pub(super) fn of(history: &'a History, anomalies: &mut Anomalies) -> Self {
-        let index =
-            if history.has_any_version() { Some(VersionIndex::new(history, Model::Causal)) } else { None };
-        let mut sources = sources_of_operations(history, index.as_ref());
+        let mut sources = ReadSources::of(history).0.clone();
         let mut roles = vec![Role::Ignored; history.len()];
         let (mut reads, mut writes, mut cas) = (Vec::new(), Vec::new(), Vec::new());
 
@@ -104,6 +101,17 @@ impl<'a> Accesses<'a> {
             sightings.sort_by_rank_of(|sighting| sighting.write);
         }
         Self { history, roles, sources, cas, reads, writes, sightings, read_of }
+    }
+
+    /// The same, but only those on some keys are listed. The keys ascend.
+    pub(super) fn on_keys(&self, keys: &[KeyId]) -> Self {
+        let is_on_one = |access: u32| keys.binary_search(&KeyId(self.key(access))).is_ok();
+        Self {
+            reads: filter(&self.reads, is_on_one),
+            writes: filter(&self.writes, is_on_one),
+            sightings: filter(&self.sightings, |sighting| is_on_one(sighting.write)),
+            ..self.clone()
+        }
     }
 
     pub(super) fn len(&self) -> usize {

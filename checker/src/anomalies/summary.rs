@@ -45,8 +45,7 @@ pub(super) fn add(
 
     anomalies.lower_bounds = has_unordered_writers(history, accesses);
     if !request.is_brief {
-        anomalies.early_reads =
-            accesses.reads.iter().filter(|&&read| is_early(history, accesses, read)).count();
+        anomalies.early_reads = super::early_reads(accesses.history).len();
     }
 
     for &kind in request.kinds {
@@ -71,10 +70,6 @@ fn has_unordered_writers(history: &History, accesses: &Accesses<'_>) -> bool {
                 && (history.version(other).is_none() || history.version(write).is_none())
         })
     })
-}
-
-fn is_early(history: &History, accesses: &Accesses<'_>, read: u32) -> bool {
-    accesses.source(read).is_some_and(|write| precedes(history, accesses.op(read), OpId(write)))
 }
 
 fn precedes(history: &History, first: OpId, second: OpId) -> bool {

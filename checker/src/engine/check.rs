@@ -2,10 +2,11 @@
 
 use super::dispatch::{self, Request};
 use super::judgement::{CheckError, Judgement, Options};
+use super::leads::{Leads, PrefixCheck};
 use super::{linearizable, total_order};
 use crate::evidence::Witness;
 use crate::history::History;
-use crate::limits::{self, Meter};
+use crate::limits::{self, Limits, Meter, Purpose};
 use crate::model::Model;
 use crate::problem::plan::Plan;
 use crate::problem::{fit, ignored};
@@ -54,7 +55,9 @@ fn in_time(history: &History, model: Model, request: Request<'_>) -> Result<Judg
         let decide = if purpose.wants_witness { decide } else { decide_without_witness };
         limits::within(&options.limits, || decide(history, model, request))
     };
-    let mut judgement = match limits::in_time(&options.limits, work) {
+    let leads = Leads::new(history, model, prefix_check(model, request));
+    let mut judgement = match limits::with_notebook(leads.clone(), || limits::in_time(&options.limits, work))
+    {
         Ok(Ok(judged)) => judged?,
         Ok(Err(reason)) | Err(reason) => {
             let spec = options.spec.or_else(|| infer(history).ok()).unwrap_or(SpecKind::Register);
@@ -64,8 +67,28 @@ fn in_time(history: &History, model: Model, request: Request<'_>) -> Result<Judg
         }
     };
 
+    if matches!(judgement.verdict, Decision::Unknown(_)) {
+        judgement.add_notes(leads.hint(history));
+    }
     judgement.add_notes(super::heuristic::advice(history, model, judgement.spec, &judgement.verdict));
     Ok(judgement)
+}
+
+/// How prefixes are checked for a hint, if only a limit of the user can leave this check without a verdict.
+fn prefix_check(model: Model, Request { options, purpose, .. }: Request<'_>) -> Option<PrefixCheck> {
+    let (meter, options) = (Meter::start(&options.limits).for_purpose(purpose), options.clone());
+    let Limits { timeout, memory, interrupt, .. } = &options.limits;
+    if timeout.is_none() && memory.is_none() && interrupt.is_none() || !meter.allows_lanes() {
+        return None;
+    }
+
+    Some(Box::new(move |prefix| {
+        let options = &Options { limits: meter.rest_of(&options.limits), ..options.clone() };
+        match decide(prefix, model, Request::new(options, Purpose::ANSWER)).ok()?.verdict {
+            Decision::Unknown(_) => None,
+            verdict => Some(matches!(verdict, Decision::Violated(_))),
+        }
+    }))
 }
 
 /// Classifies the history, follows the plan, and says what the model did not look at.

@@ -3,6 +3,7 @@
 use super::extensions::{isolation, protocols, versioned};
 use super::finding::Finding;
 use super::judgement::{CheckError, Judgement, Options};
+use super::monitors::SuspectKeys;
 use super::procedures::COLUMNS;
 use super::reads_from::{self, Table};
 use super::related::{self, buffered, convergence, staleness};
@@ -12,7 +13,7 @@ use super::{causal, client_centric, linearizable, release, replicated, sequentia
 use crate::evidence::Witness;
 use crate::history::{History, OpId};
 use crate::isolation::has_lists;
-use crate::limits::{Meter, Purpose, SavedSearches, Stop};
+use crate::limits::{Meter, Purpose, SavedSearches, Stop, is_left_out};
 use crate::model::{Guarantees, Model, clocks};
 use crate::problem::contains::Lattice;
 use crate::problem::plan::{Family, Plan, Task};
@@ -154,6 +155,7 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
             let judgement = of_verdict((Decision::Consistent(Witness::Omitted), COLUMNS));
             Ok(Judgement { vacuous: reads_from::is_vacuous_without_cas(model), ..judgement })
         }
+        Family::Plain if let Some(ops) = on_suspect_keys(subject) => solve_part(task, &ops, request),
         Family::Plain => match route(model, spec) {
             Route::Linearizable => linearizable::decide(subject, &linearizable::BUDGETS).map(of_verdict),
             Route::Sequential => {
@@ -183,11 +185,33 @@ fn solve(task: &Task<'_>, request: Request<'_>) -> Result<Judgement, CheckError>
     }
 }
 
+/// A shorter history takes no time, even without the pass over its columns.
+const LONG: usize = 1 << 12;
+
+/// The operations on the keys that may not be linearizable, if they are few and the model checks each key by itself.
+fn on_suspect_keys(Subject { history, kind, model, meter }: Subject<'_>) -> Option<Vec<OpId>> {
+    let is_local = matches!(model, Model::Linearizable | Model::KAtomic(_) | Model::DeltaAtomic(_));
+    let may_skip_keys = is_local && kind == SpecKind::Register && !meter.purpose().wants_witness;
+    if !may_skip_keys || history.len() < LONG || is_left_out("columns") {
+        return None;
+    }
+    Some(history.ops_on_keys(SuspectKeys::of(history, meter)?)).filter(|ops| ops.len() <= history.len() / 4)
+}
+
+/// The result of a history, if these operations have all that can be wrong with it.
+fn solve_part(task: &Task<'_>, ops: &[OpId], request: Request<'_>) -> Result<Judgement, CheckError> {
+    let part = task.history.subset(ops, &[]);
+    let found = solve(&Task::new(&part, task.model, task.spec)?, request.unsaved())?;
+    let verdict = match found.verdict {
+        Decision::Consistent(_) => Decision::Consistent(Witness::Omitted),
+        Decision::Violated(refutation) => Decision::Violated(refutation.renamed(&|op| ops[op.index()])),
+        unknown @ Decision::Unknown(_) => unknown,
+    };
+    Ok(Judgement { verdict, ..found })
+}
+
 /// Whether a model holds because one pass shows that the history is linearizable. That pass costs a small part of any other procedure.
 fn is_implied_by_columns(Subject { history, kind, model, meter }: Subject<'_>) -> bool {
-    /// A shorter history takes no time anyway.
-    const LONG: usize = 1 << 12;
-
     // A pass of the other models also tells a bound, or whether the history is properly labelled.
     let is_weaker = matches!(
         model,

@@ -94,8 +94,10 @@ const ORDER: &[Model] = &[
     Model::Entry,
 ];
 
-/// From this length on, linearizable comes first: it takes one pass over most recordings, and nearly all models follow from it.
+/// From this length on, a pass over the history costs more than anything else. So the models come first that settle most others:
+/// linearizable and sequential if they hold, and causal-convergent either way.
 const LONG: usize = 10_000;
+const FIRST_IF_LONG: &[Model] = &[Model::Linearizable, Model::CausalConvergent, Model::Sequential];
 
 /// Whether a profile should check a model only briefly. A hard counter is hard for nine weak models, so only those that were `asked`
 /// for get their whole budget.
@@ -128,10 +130,11 @@ pub fn profile(
     // The crash models are shown only if there was a crash.
     let crashed = crashes::are_there(history);
     let recovery = Model::RECOVERY.iter().copied().filter(|_| crashed);
-    let first = (history.len() >= LONG).then_some(Model::Linearizable);
+    let first = if history.len() >= LONG { FIRST_IF_LONG } else { &[] };
     let named = first
-        .into_iter()
-        .chain(ORDER.iter().copied())
+        .iter()
+        .chain(ORDER)
+        .copied()
         .filter(|&model| !history.is_protocol() && model.on(history) == model);
     // A log that no promise fits must not pass in silence.
     let nothing =

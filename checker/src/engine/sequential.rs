@@ -34,8 +34,8 @@ use crate::sort;
 use crate::spec::SpecKind::{AppendList, Bank, MultiRegister, PriorityQueue, Queue, Register, Set, Stack};
 use crate::verdict::Decision;
 use premises::{
-    ANY_CORE, CERTAIN, EVIDENCE, FEW_COUNTERS, FITS_PLAIN_SEARCH, FITS_SOLVER, LATER_TURN, LONG, PATIENT,
-    THREADS, TIMES, VERSIONS, WORTH_A_PASS,
+    ANY_CORE, CERTAIN, EVIDENCE, FEW_COUNTERS, FITS_PLAIN_SEARCH, FITS_SOLVER, LONG, PATIENT, THREADS, TIMES,
+    TINY_OR_LATER, VERSIONS, WORTH_A_PASS,
 };
 use rustc_hash::FxHashMap;
 use table::{Question, Row, Share};
@@ -87,7 +87,7 @@ const COMPONENT: &[Row] = &[
                                                         [CERTAIN, EVIDENCE, PATIENT], Fourfold, forced),
     row!("beam-search",       Bank | AppendList,        [CERTAIN, EVIDENCE, PATIENT], Asked,    beam),
     // The solver refutes a short history sooner than the local search fails again.
-    row!("solver",            Register,                 [CERTAIN, LATER_TURN],        Fourfold, solver),
+    row!("solver",            Register,                 [CERTAIN, TINY_OR_LATER],     Fourfold, solver),
     row!("local-search",      Register | MultiRegister | Set | Queue | Stack | PriorityQueue | AppendList,
                                                         [CERTAIN, EVIDENCE, PATIENT], Asked,    local),
     row!("solver",            Register,                 [CERTAIN, FITS_SOLVER],       Asked,    solver),

@@ -26,15 +26,21 @@ pub(super) fn find(case: Case<'_>, refutation: &Refutation, violates: &mut dyn F
             return core;
         }
     }
-    let everything: Vec<OpId> = case.history.ops().filter(|&op| case.judges(op)).collect();
-    let seeds: Vec<OpId> =
-        refutation.named().into_iter().filter(|op| everything.binary_search(op).is_ok()).collect();
+    let everything = || {
+        sync::filter_map(case.history.len(), |at| Some(OpId::from_index(at)).filter(|&op| case.judges(op)))
+    };
+    let seeds: Vec<OpId> = refutation
+        .named()
+        .into_iter()
+        .filter(|&op| op.index() < case.history.len() && case.judges(op))
+        .collect();
     let objects = objects_of(case.history, &seeds);
-    let meets = |op: &OpId| touched(case.history, *op).any(|object| objects.contains(&object));
+    let meets =
+        |op: OpId| case.judges(op) && touched(case.history, op).any(|object| objects.contains(&object));
     let near = match case.model.is_synchronised() {
         // Locks order operations on other keys.
-        true => everything.clone(),
-        false => everything.iter().copied().filter(meets).collect(),
+        true => everything(),
+        false => sync::filter(&case.history.ops_beside(&seeds), meets),
     };
     let near = Part::new(case, near, &none);
     let mut candidates = Vec::new();
@@ -46,13 +52,13 @@ pub(super) fn find(case: Case<'_>, refutation: &Refutation, violates: &mut dyn F
             candidates.extend(until.map(|until| self::until(case, &near, until)));
         }
     }
-    if near.ops.len() < everything.len() && !near.ops.is_empty() {
-        candidates.push(near);
+    if let Some(candidate) = candidates.into_iter().find(|candidate| violates(candidate)) {
+        return candidate;
     }
-    for candidate in candidates {
-        if violates(&candidate) {
-            return candidate;
-        }
+
+    let everything = everything();
+    if near.ops.len() < everything.len() && !near.ops.is_empty() && violates(&near) {
+        return near;
     }
     Part::new(case, everything, &none)
 }

@@ -32,6 +32,6 @@ pub(crate) use part::Parts;
 pub(crate) use registers::Registers;
 pub(crate) use roles::{COMMON, Role, clocks_of_keys, role, synchronised_order};
 pub(crate) use runs::Runs;
-pub(crate) use sources::{INITIAL, NONE, Sources, UNKNOWN, sources_of_operations};
+pub(crate) use sources::{INITIAL, NONE, ReadSources, Sources, UNKNOWN, sources_of_operations};
 pub(crate) use timeline::{Step, Timeline};
 pub(crate) use walk::{Stuck, walk};

@@ -87,13 +87,13 @@ fn near_miss(history: &History, read: At, found: MicroOp) -> Option<Hint> {
         return None;
     }
 
-    let puts = || {
-        let steps = history.ops().flat_map(|op| At::each(history, op));
-        steps.filter(|(_, micro)| !micro.function.returns_value() && !micro.function.is_sync())
-    };
+    let is_put = |(_, micro): &(At, MicroOp)| !micro.function.returns_value() && !micro.function.is_sync();
+    let puts = || history.ops().flat_map(|op| At::each(history, op)).filter(is_put);
     let is_failed = |at: At| history.outcome(at.operation) == Outcome::Fail;
     let is_source = |micro: MicroOp| (micro.key(), micro.value) == (Some(key), found.value);
-    if puts().any(|(at, micro)| !is_whole(micro) || is_source(micro) && !is_failed(at)) {
+    let mut on_key =
+        history.ops_on_keys([key]).into_iter().flat_map(|op| At::each(history, op)).filter(is_put);
+    if on_key.any(|(at, micro)| !is_whole(micro) || is_source(micro) && !is_failed(at)) {
         return None;
     }
 

@@ -5,7 +5,7 @@ use super::reasons::object::is_only_order;
 use crate::subject::Subject;
 use std::collections::HashSet;
 use tribunal_checker::history::{Datum, OpId, Outcome};
-use tribunal_checker::spec::{kept, object_of};
+use tribunal_checker::spec::on_object_of;
 use tribunal_checker::steps::Steps;
 use tribunal_claims::{Change, Claim, Order};
 
@@ -20,11 +20,7 @@ pub(super) fn add(subject: Subject<'_>, steps: &Steps, shown: &[OpId], claims: &
     let Subject { history, spec, .. } = subject;
     let Steps { misfit, behind, unfit, ref order, .. } = *steps;
 
-    let object = object_of(history, spec, misfit);
-    let on_object: Vec<OpId> = history
-        .ops()
-        .filter(|&op| kept(history, spec, op) && object_of(history, spec, op) == object)
-        .collect();
+    let on_object = on_object_of(history, spec, misfit);
     let is_due = |op: &&OpId| {
         history.outcome(**op) == Outcome::Ok
             && (!subject.has_time() || history.end(**op) < history.start(misfit))

@@ -15,7 +15,7 @@ use crate::subject::Subject;
 use object::Object;
 use tribunal_checker::history::{Function, History, OpId, Outcome, Value};
 use tribunal_checker::model::Model;
-use tribunal_checker::spec::{SpecKind, kept, object_of};
+use tribunal_checker::spec::{SpecKind, on_object_of};
 use tribunal_claims::{Because, Reason};
 
 /// Most reasons take quadratic time. If the object has more operations, only the ones with the same values are considered.
@@ -57,11 +57,8 @@ pub(crate) fn guesses_for_lock(history: &History, call: OpId, about: &[OpId]) ->
 /// The other operations on the object that a reason may depend on, unless they are too many.
 fn others(subject: Subject<'_>, stuck: OpId, about: &[OpId]) -> Option<Vec<OpId>> {
     let Subject { history, spec, .. } = subject;
-    let object = object_of(history, spec, stuck);
-    let counts =
-        |&op: &OpId| op != stuck && kept(history, spec, op) && object_of(history, spec, op) == object;
-    let mut others: Vec<OpId> =
-        history.ops().filter(counts).filter(|&op| history.outcome(op) != Outcome::Fail).collect();
+    let mut others = on_object_of(history, spec, stuck);
+    others.retain(|&op| op != stuck);
 
     if others.len() > LONG && subject.is_by_value(stuck) {
         let values = |op: OpId| history.micros(op).map(|micro| micro.value);

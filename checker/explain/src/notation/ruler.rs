@@ -16,7 +16,11 @@ pub struct Ruler<'a> {
 impl<'a> Ruler<'a> {
     /// The ruler of every axis in a report. It assumes a unit only if the lengths of leases are told in it.
     pub fn of_diagram(history: &'a History) -> Self {
-        if history.ops().any(|op| history.function(op) == Function::Acquire && history.until(op).is_some()) {
+        if history.has(Function::Acquire)
+            && history
+                .ops()
+                .any(|op| history.function(op) == Function::Acquire && history.until(op).is_some())
+        {
             return Self::of(history);
         }
         Self { history, ticks_per_second: history.ticks_per_second() }

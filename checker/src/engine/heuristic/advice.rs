@@ -3,6 +3,7 @@
 use crate::history::{Function, History, OpId, Outcome};
 use crate::limits::Stop;
 use crate::model::Model;
+use crate::problem::versions;
 use crate::spec::SpecKind;
 use crate::verdict::Decision;
 use rustc_hash::FxHashSet;
@@ -57,9 +58,14 @@ pub(crate) fn advice(history: &History, model: Model, spec: SpecKind, verdict: &
         let now = history.start(middle);
         answered().filter(|&&op| history.start(op) <= now && now <= history.end(op)).count()
     });
+    let is_versioned = versions::are_judged(history, model) || versions::name_sources(history, model, spec);
     let causes = [
         (
-            repeats && spec != SpecKind::Custom,
+            repeats && is_versioned,
+            "values repeat, and the versions do not name the write of each read: record one for every successful operation, or write each value once",
+        ),
+        (
+            repeats && spec != SpecKind::Custom && !is_versioned,
             "values repeat: write each value once, so that each read names its write. Most such histories need no search",
         ),
         (

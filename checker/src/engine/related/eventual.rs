@@ -22,16 +22,36 @@ use crate::engine::finding::Finding;
 use crate::engine::scope::Scope;
 use crate::evidence::{OneStep, Witness};
 use crate::history::{Function, History, KeyId, OpId, Outcome, Value};
+use crate::problem::reads_from::{ReadSources, UNKNOWN};
+use crate::sync::{filter, filter_map};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
 /// Checks a history with times.
 pub(crate) fn decide(scope: Scope<'_>) -> Finding {
     let history = scope.history;
-    let ops: Vec<OpId> = history.ops().filter(|&op| scope.keeps(op) && takes_part(history, op)).collect();
-    let (possible, values) = possible(history, &ops);
+    let ops = filter_map(history.len(), |at| {
+        Some(OpId::from_index(at)).filter(|&op| scope.keeps(op) && takes_part(history, op))
+    });
+
+    // Most reads name their writes, so only the values of the others are looked up.
+    let sources = if scope.keep.is_none() && !history.has_any_version() {
+        Some(ReadSources::of(history))
+    } else {
+        None
+    };
+    let has_sure_source = |read: OpId| {
+        let source =
+            sources.as_ref().map(|sources| sources.0[read.index()]).filter(|&source| source < UNKNOWN);
+        source.map(OpId).is_some_and(|source| {
+            history.function(source) == Function::Write || history.effect(source).certain
+        })
+    };
+    let unclear = filter(&ops, |op| reads(history, op) && !has_sure_source(op));
+    let (impossible, values) = impossible(history, &ops, &unclear);
+
     let unread = |op: &&OpId| history.outcome(**op) == Outcome::Ok && !explained(history, &values, **op);
-    if let Some(&read) = ops.iter().find(unread) {
+    if let Some(&read) = unclear.iter().find(unread) {
         // Only an `info` cas that cannot have happened writes the value. The key's operations are needed to show that.
         let by_cas = ops.iter().any(|&op| op != read && writes(history, op) && same_value(history, op, read));
         return if by_cas {
@@ -40,6 +60,7 @@ pub(crate) fn decide(scope: Scope<'_>) -> Finding {
             Finding::one_step(OneStep::ThinAir, read, Vec::new())
         };
     }
+    let possible = if impossible.is_empty() { ops } else { filter(&ops, |op| !impossible.contains(&op)) };
     let settled = settled(scope, &possible);
     let finals = final_reads(history, &possible, &settled);
     let mut first: Vec<Option<OpId>> = vec![None; history.key_count()];
@@ -53,7 +74,7 @@ pub(crate) fn decide(scope: Scope<'_>) -> Finding {
             _ => first[key.index()] = Some(read),
         }
         let wrote = matches!(settled[key.index()], Settled::After(_));
-        if wrote && !values.contains_key(&(key, micro.value)) {
+        if wrote && !has_sure_source(read) && !values.contains_key(&(key, micro.value)) {
             return Finding::one_step(OneStep::Diverged, read, Vec::new());
         }
     }
@@ -82,20 +103,27 @@ fn writes(history: &History, op: OpId) -> bool {
 /// How many operations write each value of each key.
 type Writers = FxHashMap<(KeyId, Value), u32>;
 
-/// The operations that can have happened, and the values that they write.
-fn possible(history: &History, ops: &[OpId]) -> (Vec<OpId>, Writers) {
-    let mut possible = ops.to_vec();
+/// The `info` cas calls that cannot have happened, and the other writers of what the `unclear` operations read.
+fn impossible(history: &History, ops: &[OpId], unclear: &[OpId]) -> (FxHashSet<OpId>, Writers) {
+    let written = |op: OpId| Some((history.micro(op).key()?, history.effect(op).left?));
+    let found = |&op: &OpId| Some((history.micro(op).key()?, history.effect(op).found?));
+    let wanted: FxHashSet<_> = unclear.iter().filter_map(found).collect();
+    let candidates = filter(ops, |op| written(op).is_some_and(|cell| wanted.contains(&cell)));
+
+    let mut impossible = FxHashSet::default();
     loop {
         let mut writers = Writers::default();
-        for &op in possible.iter().filter(|&&op| writes(history, op)) {
-            if let (Some(key), Some(value)) = (history.micro(op).key(), history.effect(op).left) {
-                *writers.entry((key, value)).or_default() += 1;
-            }
+        for cell in candidates.iter().filter(|op| !impossible.contains(*op)).filter_map(|&op| written(op)) {
+            *writers.entry(cell).or_default() += 1;
         }
-        let before = possible.len();
-        possible.retain(|&op| history.outcome(op) == Outcome::Ok || explained(history, &writers, op));
-        if possible.len() == before {
-            return (possible, writers);
+        let before = impossible.len();
+        impossible.extend(
+            unclear
+                .iter()
+                .filter(|&&op| history.outcome(op) != Outcome::Ok && !explained(history, &writers, op)),
+        );
+        if impossible.len() == before {
+            return (impossible, writers);
         }
     }
 }
@@ -145,26 +173,25 @@ fn is_unanswered(history: &History, op: OpId) -> bool {
 
 /// The last read of each key by each process, if it is final and was answered.
 fn final_reads(history: &History, possible: &[OpId], settled: &[Settled]) -> Vec<OpId> {
-    let there: FxHashSet<OpId> = possible.iter().copied().filter(|&op| reads(history, op)).collect();
-    let mut found = Vec::new();
-    let mut seen = FxHashSet::default();
-    for process in 0..history.process_count() {
-        seen.clear();
-        for &op in history.program_order(crate::history::ProcessId::from_index(process)).iter().rev() {
-            let unanswered = is_unanswered(history, op);
-            let reads = unanswered || there.contains(&op);
-            let Some(key) = history.micro(op).key().filter(|_| reads) else { continue };
-            if !seen.insert(key) || unanswered {
-                continue;
-            }
-            let is_final = match settled[key.index()] {
-                Settled::NoWrite => true,
-                Settled::After(end) => end < i128::from(history.start(op)),
-                Settled::Never => false,
-            };
-            found.extend(is_final.then_some(op));
-        }
+    let is_late = |op: OpId| match history.micro(op).key().map(|key| settled[key.index()]) {
+        Some(Settled::NoWrite) => true,
+        Some(Settled::After(end)) => end < i128::from(history.start(op)),
+        Some(Settled::Never) | None => false,
+    };
+    let is_read =
+        |op: OpId| is_unanswered(history, op) || reads(history, op) && possible.binary_search(&op).is_ok();
+    let has_key = |op: OpId| matches!(history.function(op), Function::Read | Function::Cas);
+    let late = filter_map(history.len(), |at| {
+        Some(OpId::from_index(at)).filter(|&op| has_key(op) && is_late(op) && is_read(op))
+    });
+
+    // Whatever follows a late read in its process is late, too.
+    let mut last = FxHashMap::default();
+    for op in late {
+        let other = last.entry((history.process(op), history.micro(op).key())).or_insert(op);
+        *other = std::cmp::max_by_key(*other, op, |&op| history.program_rank(op));
     }
+    let mut found = Vec::from_iter(last.into_values().filter(|&op| !is_unanswered(history, op)));
     found.sort_by_rank();
     found
 }

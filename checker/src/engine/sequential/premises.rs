@@ -69,11 +69,15 @@ pub(super) const FITS_SOLVER: Premise = Premise {
     otherwise: "the search by process is quicker for so many operations",
 };
 
+/// Up to so many operations, the solver finds an order as soon as the local search does.
+const TINY: usize = 80;
+
 /// Only a short history has a short first turn. After it, the local search has failed once with nearly all its patience.
-pub(super) const LATER_TURN: Premise = Premise {
+pub(super) const TINY_OR_LATER: Premise = Premise {
     holds: |asked| {
-        asked.part.history.len() <= solver::FEW_NODES
-            && asked.steps_for(Share::Asked) > work::steps(asked.budgets.quick)
+        let is_later = asked.steps_for(Share::Asked) > work::steps(asked.budgets.quick);
+        let is_tiny = asked.part.ops.len() <= TINY && asked.ask.wants_evidence();
+        asked.part.history.len() <= solver::FEW_NODES && (is_later || is_tiny)
     },
     otherwise: "the local search comes first",
 };

@@ -29,9 +29,11 @@
 
 mod open;
 
+use crate::engine::leads;
 use crate::engine::total_order::answer::Answer;
 use crate::history::{History, OpId};
 use crate::limits::{Charged, Meter, Stop};
+use crate::model::Model;
 use crate::problem::reads_from::{Moments, NONE, Registers, Timeline};
 use open::OpenReads;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -62,9 +64,14 @@ pub(crate) fn decide(
     let second_try = &meter.with_work(meter.work_left() / 2);
     let mut schedule = Schedule::new(timeline, open.as_ref(), if timeline.len() <= FEW { FEW } else { 0 });
     let mut is_complete = schedule.run(meter);
+    let mut furthest = schedule.furthest;
     if is_complete == Err(Stop::Budget) || is_complete == Ok(false) && open.is_some() {
         schedule = Schedule::new(timeline, open.as_ref(), timeline.len());
         is_complete = schedule.run(second_try);
+        furthest = furthest.max(schedule.furthest);
+    }
+    if is_complete != Ok(true) && furthest < timeline.len() {
+        leads::stuck_at(history, Model::Sequential, registers.op(timeline.step(furthest).node));
     }
     if is_complete? {
         return Ok(Answer::Order(timeline.ops(registers, &schedule.order)));
@@ -137,6 +144,8 @@ struct Schedule<'a> {
     current: Vec<Current>,
     /// All steps before this one are placed.
     goal: u32,
+    /// The greatest goal so far.
+    furthest: u32,
     slack: u32,
     least_slack: u32,
     nogoods: Vec<Nogood>,
@@ -171,6 +180,7 @@ impl<'a> Schedule<'a> {
             slots,
             current: timeline.initial_versions().map(current).collect(),
             goal: 0,
+            furthest: 0,
             slack: least_slack,
             least_slack,
             nogoods: Vec::new(),
@@ -195,6 +205,7 @@ impl<'a> Schedule<'a> {
             let place = pulled.last().copied().unwrap_or(self.goal);
             if !self.is_missing(place) || pulled.is_empty() && self.is_optional(place) {
                 self.goal += 1;
+                self.furthest = self.furthest.max(self.goal);
                 if self.goal == end_of_stretch {
                     self.slack = self.least_slack.max(self.slack / 2);
                     end_of_stretch = end_of_stretch.saturating_add(STRETCH);

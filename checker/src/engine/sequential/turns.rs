@@ -9,11 +9,13 @@ use super::table::{Passes, Question, Row};
 use super::{Budgets, FLOOR, OPENING, WHOLE, refute};
 use crate::engine::judgement::CheckError;
 use crate::engine::lanes::Lanes;
+use crate::engine::leads;
 use crate::engine::total_order::answer::Answer;
 use crate::engine::total_order::part::{Ask, Part};
 use crate::evidence::Refutation;
 use crate::history::OpId;
 use crate::limits::{Meter, Stop};
+use crate::model::Model;
 use crate::spec::SpecKind;
 use tribunal_base::threads::race;
 
@@ -33,6 +35,9 @@ pub(super) fn run(
     while components.iter().any(|component| component.is_open) {
         if let Some(answer) = turn.take(&mut rows, &mut components)? {
             return Ok(answer);
+        }
+        if whole.kind == SpecKind::Register && components.iter().any(|component| component.is_open) {
+            leads::check_prefixes(whole.history, Model::Sequential);
         }
         turn = Turn { number: turn.number + 1, steps: turn.steps.saturating_mul(budgets.growth), ..turn };
     }

@@ -10,7 +10,9 @@ pub(super) use resolve::resolve;
 
 use super::draft::Row;
 use crate::history::{History, OpId};
+use crate::model::Model;
 use crate::problem::versions::VersionIndex;
+use std::sync::Arc;
 use tribunal_base::sort::Sort;
 use tribunal_base::threads;
 
@@ -25,6 +27,22 @@ pub(crate) const UNKNOWN: u32 = u32::MAX - 2;
 pub(crate) fn sources_of_operations(history: &History, index: Option<&VersionIndex<'_>>) -> Vec<u32> {
     let row = |at| Row::of(history, OpId::from_index(at), false).filter(|row| !row.is_mismatch);
     resolve(history, &mut threads::tabulate(history.len(), row), index).of
+}
+
+/// [Those](sources_of_operations) by values and by any versions. They are found once for a history.
+pub(crate) struct ReadSources(pub(crate) Vec<u32>);
+
+impl ReadSources {
+    pub(crate) fn of(history: &History) -> Arc<Self> {
+        history.fact(|| {
+            let index = if history.has_any_version() {
+                Some(VersionIndex::new(history, Model::Causal))
+            } else {
+                None
+            };
+            Self(sources_of_operations(history, index.as_ref()))
+        })
+    }
 }
 
 /// What each node reads from.

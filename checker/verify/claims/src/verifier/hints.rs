@@ -59,7 +59,14 @@ impl Verifier<'_> {
             op != of.operation && (!history.is_timed() || history.start(op) <= history.end(of.operation))
         };
         let is_missing = |(at, micro): (At, MicroOp)| is_change(at, micro) && !changes.contains(&at);
-        let lacks_one = || history.ops().filter(began).flat_map(|op| At::each(history, op)).any(is_missing);
+        let lacks_one = || {
+            history
+                .ops_beside(&[of.operation])
+                .into_iter()
+                .filter(began)
+                .flat_map(|op| At::each(history, op))
+                .any(is_missing)
+        };
         require(!is_all || !lacks_one(), "the key has further changes")
     }
 

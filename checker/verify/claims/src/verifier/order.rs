@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use tribunal_history::history::{Datum, History, OpId};
 use tribunal_history::model::Model;
 use tribunal_history::spec::{
-    AnyOp, AnySpec, AnyState, Decoder, SpecError, SpecKind, has_result, kept, object_of,
+    AnyOp, AnySpec, AnyState, Decoder, SpecError, SpecKind, has_result, object_of, on_object_of,
 };
 
 /// A data type that is not deterministic is followed through at most this many states at once.
@@ -50,23 +50,23 @@ impl Verifier<'_> {
     /// Checks what is said about the operations outside the order, and about the misfit's place.
     fn extent(&self, claim: &Order, others: &[OpId]) -> Checked {
         let (history, misfit) = (&*self.history, claim.misfit);
-        let object = object_of(history, self.spec, misfit);
-        let is_on_object =
-            |&op: &OpId| kept(history, self.spec, op) && object_of(history, self.spec, op) == object;
-        require(object.is_some() && others.iter().all(is_on_object), "it mixes objects")?;
+        let on_object = on_object_of(history, self.spec, misfit);
+        let is_on_object = |op: &OpId| on_object.binary_search(op).is_ok();
+        require(
+            object_of(history, self.spec, misfit).is_some() && others.iter().all(is_on_object),
+            "it mixes objects",
+        )?;
 
         let in_time = history.is_timed() && self.model != Model::Sequential;
         let is_due = |&op: &OpId| {
             op != misfit && self.happened(op) && (!in_time || history.end(op) < history.start(misfit))
         };
-        let has_all =
-            || history.ops().filter(is_due).filter(is_on_object).all(|op| others.binary_search(&op).is_ok());
+        let has_all = || on_object.iter().copied().filter(is_due).all(|op| others.binary_search(&op).is_ok());
         require(!claim.is_whole || has_all(), "the order lacks an operation")?;
 
         if claim.is_only {
-            let begun = history.ops().filter(|&op| history.start(op) <= history.end(misfit));
-            let mut spans: Vec<_> =
-                begun.filter(is_on_object).map(|op| (history.start(op), history.end(op))).collect();
+            let begun = on_object.iter().copied().filter(|&op| history.start(op) <= history.end(misfit));
+            let mut spans: Vec<_> = begun.map(|op| (history.start(op), history.end(op))).collect();
             spans.sort_unstable();
             let are_apart = spans.windows(2).all(|two| two[0].1 < two[1].0);
             require(in_time && claim.is_whole && are_apart, "there are other orders")?;

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use tribunal_history::evidence::{Certificate, Refutation, Witness};
 use tribunal_history::history::{Function, History, OpId, Outcome};
 use tribunal_history::model::{Guarantees, Model};
-use tribunal_history::spec::{SpecKind, kept, object_of};
+use tribunal_history::spec::{SpecKind, on_object_of};
 use tribunal_verify::certificate::verify::verify;
 use tribunal_verify::naive::{NaiveOptions, NaiveVerdict, judge};
 
@@ -19,14 +19,8 @@ pub(super) const RESULT: usize = 3;
 /// The operations on the object of `op` that began before it returned, and those among them that had not returned by then.
 pub fn prefix(history: &History, model: Model, spec: SpecKind, op: OpId) -> (Vec<OpId>, Vec<OpId>) {
     let end = |op: OpId| if model == Model::Strict { history.start(op) } else { history.end(op) };
-    let object = object_of(history, spec, op);
-    let counts = |&other: &OpId| {
-        history.start(other) <= end(op)
-            && kept(history, spec, other)
-            && object_of(history, spec, other) == object
-    };
-
-    let begun: Vec<OpId> = history.ops().filter(counts).collect();
+    let mut begun = on_object_of(history, spec, op);
+    begun.retain(|&other| history.start(other) <= end(op));
     let is_open = |&other: &OpId| history.outcome(other) == Outcome::Ok && end(other) > end(op);
     let open = begun.iter().copied().filter(is_open).collect();
     (begun, open)

@@ -57,7 +57,13 @@ impl<'a> Scene<'a> {
                 && history.outcome(other) != Outcome::Fail
                 && objects(other).any(|one| own.contains(&one))
         };
-        Self { verifier, history, spec: verifier.spec, op, others: history.ops().filter(counts).collect() }
+        Self {
+            verifier,
+            history,
+            spec: verifier.spec,
+            op,
+            others: history.ops_beside(&[op]).into_iter().filter(counts).collect(),
+        }
     }
 
     fn holds(&self, because: &Because) -> Option<bool> {

@@ -59,7 +59,7 @@ use crate::locks::{LockRules, is_call};
 use crate::model::Model;
 use crate::model::versions::name_sources;
 use crate::naive::{NaiveOptions, NaiveVerdict, judge};
-use crate::spec::{SpecKind, kept, object_of};
+use crate::spec::{Object, SpecKind, kept, object_of};
 use crate::versions::SourceRule;
 use left_out::LeftOut;
 use rustc_hash::FxHashSet;
@@ -241,10 +241,12 @@ impl<'a> Core<'a> {
     /// Checks that no operation left out could have repaired the core.
     fn is_closed(&self) -> Result<(), Fault> {
         let history = self.case.history;
-        let outside =
-            history.ops().filter(|op| !self.members.contains(op) && history.outcome(*op) != Outcome::Fail);
+        let is_outside = |op: &OpId| !self.members.contains(op) && history.outcome(*op) != Outcome::Fail;
+        let outside = history.ops().filter(is_outside);
         let mending = match self.case.model {
-            model if model.is_one_view() || model.is_stale_view() => self.mending_in_one_view(outside)?,
+            model if model.is_one_view() || model.is_stale_view() => {
+                self.mending_in_one_view(self.on_its_objects().into_iter().filter(is_outside))?
+            }
             // An overlapping write frees a read of a safe register. Leaving that write out may cause the violation.
             model if model.is_one_writer() => return refuted(format!("a violation of {model} is one step")),
             Model::Eventual if !self.pending.is_empty() => {
@@ -265,6 +267,18 @@ impl<'a> Core<'a> {
         match mending {
             Some(op) => refuted(format!("the core leaves out operation {op}, which could explain the rest")),
             None => Ok(()),
+        }
+    }
+
+    /// The operations on the objects of its certain members, and maybe others.
+    fn on_its_objects(&self) -> Vec<OpId> {
+        let Case { history, spec, .. } = *self.case;
+        let has_name =
+            |&op: &OpId| matches!(object_of(history, spec, op), Some(Object::Key(_) | Object::Lock(_)));
+        if self.certain.iter().all(has_name) {
+            history.ops_beside(&self.certain)
+        } else {
+            history.ops().collect()
         }
     }
 

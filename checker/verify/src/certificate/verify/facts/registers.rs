@@ -53,7 +53,7 @@ impl Case<'_> {
         key: KeyId,
         value: Value,
     ) -> impl Iterator<Item = OpId> {
-        self.history.ops().filter(move |&op| {
+        self.history.ops_on_keys([key]).into_iter().filter(move |&op| {
             self.history.outcome(op) != Outcome::Fail && write_of(self.history, op) == Some((key, value))
         })
     }
