@@ -72,8 +72,8 @@ pub use mapping::Mapping;
 pub use names::returns_value;
 pub use native::{Followed, Follower, Transcript, columns, native_order};
 pub use read::{
-    Join, RecordingSink, Reread, inspect, inspect_unknown, is_report, read_bytes, read_file, read_path,
-    read_slice, read_stream,
+    Join, RecordingSink, Reread, inspect, inspect_file, inspect_unknown, is_report, read_bytes, read_file,
+    read_path, read_slice, read_stream,
 };
 pub use recording::Recording;
 pub use survey::{ReadAs, Shape, Term};

@@ -10,7 +10,7 @@ mod reread;
 mod title;
 
 pub use entry_points::{RecordingSink, read_bytes, read_file, read_path, read_slice, read_stream};
-pub use inspect::{inspect, inspect_unknown};
+pub use inspect::{inspect, inspect_file, inspect_unknown};
 pub use join::Join;
 pub use reread::Reread;
 

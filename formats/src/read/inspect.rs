@@ -1,15 +1,21 @@
 //! Reading in order to see how records are understood.
 
 use super::envelope::{self, Leaf};
+use super::read_all;
 use super::read_behind;
 use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
+use crate::input::Counted;
 use crate::input::{Input, LIMIT};
 use crate::inspection::Inspection;
 use crate::json::object;
+use crate::recording::Parsed;
 use crate::survey::Survey;
 use crate::{detect, table};
 use std::borrow::Cow;
+use std::fs::File;
+use std::ops::ControlFlow;
+use std::path::Path;
 use std::sync::Arc;
 use tribunal_history::advice::{Setting, say};
 
@@ -28,30 +34,64 @@ use tribunal_history::advice::{Setting, say};
 /// # Ok::<(), tribunal_formats::FormatError>(())
 /// ```
 pub fn inspect(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
-    let mut inspections = survey(bytes, name, options)?;
+    inspect_by(
+        &|options| read_behind(0, bytes, name, options),
+        &|options| as_records(bytes, name, options),
+        options,
+    )
+}
+
+/// Like [`inspect`], without holding the file in memory. `None` unless it is a regular file of a known format.
+pub fn inspect_file(path: &Path, name: &str, options: &ReadOptions) -> Option<Vec<Inspection>> {
+    // Whoever opens a pipe takes its data from the next reader.
+    let file = File::open(Some(path).filter(|path| path.is_file())?).ok()?;
+    let go_on = &Counted(&|| Ok(()), &|_| {});
+    if !Input::is_regular(&file, go_on) {
+        return None;
+    }
+
+    let read = |options: &ReadOptions| {
+        let mut recordings = Vec::new();
+        read_all(&|| Input::of_file(&file, name, go_on), name, options, &mut |recording| {
+            recordings.push(recording);
+            ControlFlow::Continue(())
+        })?;
+        Ok(recordings)
+    };
+    inspect_by(&read, &|options| as_records(&std::fs::read(path).ok()?, name, options), options).ok()
+}
+
+/// Reads an input from its beginning.
+type Reading<'a> = &'a dyn Fn(&ReadOptions) -> Result<Vec<Parsed>, FormatError>;
+
+fn inspect_by(
+    read: Reading<'_>,
+    as_records: &dyn Fn(&ReadOptions) -> Option<Inspection>,
+    options: &ReadOptions,
+) -> Result<Vec<Inspection>, FormatError> {
+    let mut inspections = survey(read, options)?;
 
     // A draft is about the first history.
     if let Some(first) = inspections.first_mut() {
         let mappings = first.by_paths(&options.mapping).into_iter();
-        let readings =
-            mappings.filter_map(|mapping| survey(bytes, name, &options.clone().mapping(mapping)).ok());
+        let readings = mappings.filter_map(|mapping| survey(read, &options.clone().mapping(mapping)).ok());
         let nested = readings.filter_map(|all| all.into_iter().next()).find(|other| first.agrees_with(other));
         first.nested = nested.map(Box::new);
 
         // Clients may log vector clocks too, and then need a mapping.
         if first.recording.format == Format::Protocol && options.spec.is_none() {
             let of_clients = ReadOptions { is_no_protocol: true, ..options.clone() };
-            first.nested = as_records(bytes, name, &of_clients).map(Box::new);
+            first.nested = as_records(&of_clients).map(Box::new);
         }
     }
     Ok(inspections)
 }
 
-fn survey(bytes: &[u8], name: &str, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
+fn survey(read: Reading<'_>, options: &ReadOptions) -> Result<Vec<Inspection>, FormatError> {
     let read = |survey: Survey| -> Result<_, FormatError> {
         let survey = Arc::new(survey);
         let options = ReadOptions { survey: Some(Arc::clone(&survey)), ..options.clone() };
-        Ok((read_behind(0, bytes, name, &options)?, survey))
+        Ok((read(&options)?, survey))
     };
     let (recordings, survey) = read(Survey::default())?;
 

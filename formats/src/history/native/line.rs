@@ -82,7 +82,7 @@ enum Style {
 /// A history being read.
 #[derive(Debug)]
 pub(super) struct Draft<'s> {
-    source: Source<'s>,
+    pub(super) source: Source<'s>,
     name: String,
     builder: HistoryBuilder,
     header: Option<Header>,

@@ -26,7 +26,7 @@ use crate::mapping::Mapping;
 use crate::names::Member;
 use roles::OUTERMOST;
 use rustc_hash::FxHashSet;
-use signature::{Kind, Slot};
+use signature::{Kind, Signer, Slot};
 use std::borrow::Cow;
 use std::fmt::Write;
 use std::ops::RangeBounds;
@@ -172,25 +172,85 @@ impl Usage {
         text: &str,
         cells: &[Cell<'_>],
     ) -> Option<()> {
-        let row = self.classes.model(text, cells).filter(|_| text.len() < 1 << LENGTH_BITS)?;
+        let mut signer = std::mem::take(&mut self.classes.signer);
         let repeats = Arc::make_mut(&mut self.repeats);
-        let data = u32::try_from(repeats.data.len()).ok().filter(|&data| data != Entry::WHOLE)?;
+        let row = repeats.push((line, offset), (&self.classes, &mut signer), text, cells);
+        self.classes.signer = signer;
+        repeats.models[row?].repeats += 1;
+        Some(())
+    }
 
-        repeats.entries.push(Entry { line, offset, row: row as u32, data });
-        repeats.models[row].repeats += 1;
-        for &Slot { kind, start, end, int, .. } in self.classes.slots() {
-            if let Kind::Int = kind {
-                repeats.data.push(int);
-            } else {
-                repeats.data.push((repeats.strings.len() as i64) << LENGTH_BITS | (end - start) as i64);
-                repeats.strings.push_str(&text[start..end]);
-            }
+    /// The line of the last record that is kept whole.
+    pub(crate) fn last_whole_line(&self) -> u64 {
+        self.rows.last().map_or(0, |row| row.line)
+    }
+
+    /// An empty batch, in which another thread can collect repeats.
+    pub(crate) fn batch(&self) -> Batch<'_> {
+        Batch { classes: &self.classes, signer: self.classes.signer.clone(), repeats: Repeats::default() }
+    }
+
+    /// Adds the repeats of a batch, whose lines count from `line`. `None` if there is no room for them.
+    pub(crate) fn add_batch(&mut self, mut batch: Repeats, line: u64) -> Option<()> {
+        let repeats = Arc::make_mut(&mut self.repeats);
+        u32::try_from(repeats.data.len() + batch.data.len() + 1).ok()?;
+        let (data, strings) = (repeats.data.len() as u32, (repeats.strings.len() as i64) << LENGTH_BITS);
+
+        for entry in &mut batch.entries {
+            let model = &mut repeats.models[entry.row()];
+            model.repeats += 1;
+            let own = batch.data[entry.data as usize..].iter_mut().zip(&model.holes);
+            own.filter(|(_, hole)| !matches!(hole.slot.kind, Kind::Int))
+                .for_each(|(stored, _)| *stored += strings);
+            (entry.line, entry.data) = (entry.line + line, entry.data + data);
         }
+        repeats.entries.append(&mut batch.entries);
+        repeats.data.append(&mut batch.data);
+        repeats.strings.push_str(&batch.strings);
         Some(())
     }
 }
 
+/// Repeats of known models that are not added yet.
+pub(crate) struct Batch<'a> {
+    classes: &'a Classes,
+    signer: Signer,
+    pub(crate) repeats: Repeats,
+}
+
+impl Batch<'_> {
+    /// Like [`Usage::add_repeat`].
+    #[inline]
+    pub(crate) fn add(&mut self, place: (u64, u64), text: &str, cells: &[Cell<'_>]) -> Option<()> {
+        self.repeats.push(place, (self.classes, &mut self.signer), text, cells).map(drop)
+    }
+}
+
 impl Repeats {
+    /// Adds a record if its class has a model, and returns the row of that.
+    #[inline]
+    fn push(
+        &mut self,
+        (line, offset): (u64, u64),
+        (classes, signer): (&Classes, &mut Signer),
+        text: &str,
+        cells: &[Cell<'_>],
+    ) -> Option<usize> {
+        let row = classes.model(signer, text, cells).filter(|_| text.len() < 1 << LENGTH_BITS)?;
+        let data = u32::try_from(self.data.len()).ok().filter(|&data| data != Entry::WHOLE)?;
+
+        self.entries.push(Entry { line, offset, row: row as u32, data });
+        for &Slot { kind, start, end, int, .. } in signer.slots() {
+            if let Kind::Int = kind {
+                self.data.push(int);
+            } else {
+                self.data.push((self.strings.len() as i64) << LENGTH_BITS | (end - start) as i64);
+                self.strings.push_str(&text[start..end]);
+            }
+        }
+        Some(row)
+    }
+
     /// How many records are not kept whole.
     pub(super) fn count(&self) -> usize {
         self.entries.len() - self.models.len()

@@ -4,9 +4,19 @@ use crate::history::native::layouts::{Members, Plain};
 use crate::history::native::line::{Draft, Scratch, scalar};
 use crate::history::native::row::{Cell, Field};
 use crate::json::object;
-use crate::usage::{Origin, Record, Sample};
-use memchr::memchr2;
+use crate::usage::{Origin, Record, Repeats, Sample, Usage};
+use memchr::{memchr, memchr2};
+use std::ops::Range;
+use tribunal_base::threads::map_numbers;
 use tribunal_history::history::Datum;
+
+/// The bytes that a thread classifies at a time.
+const LEAST_BLOCK: usize = 1 << 14;
+const MOST_BLOCK: usize = 1 << 19;
+
+/// After so many repeats in a row, threads share the next lines. Each takes so many bytes for each of those repeats.
+const LONG_STREAK: u64 = 1 << 8;
+const BYTES_PER_LINE: u64 = 64;
 
 /// A plain operation that lacks its data.
 struct Template<'a> {
@@ -33,19 +43,38 @@ impl Draft<'_> {
     }
 
     /// Like [`plain`](Self::plain), for lines that are held back. A repeat is valid, because its model has taken the general path.
+    ///
+    /// Threads share the lines in blocks. What they do beyond a line that is no repeat is lost, so the blocks grow with the streak.
     pub(super) fn hold_repeats(&mut self, bytes: &[u8], (first, offset): (u64, u64)) -> (usize, u64) {
-        let (mut at, mut line) = (0, first);
-        let mut cells = Vec::new();
+        let (options, mut threads) = (self.source.options, None);
+        let Some(usage) = self.held() else { return (0, 0) };
+        let (mut at, mut lines) = (0, 0);
 
-        while let Some((text, length)) = first_line(&bytes[at..])
-            && object::scan(text, &mut cells).is_ok()
-            && self.hold_repeat((line, offset + at as u64), text, &cells).is_some()
-        {
-            cells.clear();
-            at += length;
-            line += 1;
+        while at < bytes.len() {
+            let streak = (first + lines).saturating_sub(usage.last_whole_line());
+            let count =
+                if streak < LONG_STREAK { 1 } else { *threads.get_or_insert_with(|| options.parsers()) };
+            let share =
+                (bytes.len() - at).div_ceil(count).min(streak.saturating_mul(BYTES_PER_LINE) as usize);
+            let blocks = blocks(bytes, at, count, share.clamp(LEAST_BLOCK, MOST_BLOCK));
+            let classify = |number: usize| {
+                let Range { start, end } = blocks[number];
+                classified(usage, &bytes[start..end], offset + start as u64)
+            };
+
+            for (block, (repeats, length, own_lines)) in
+                blocks.iter().zip(map_numbers(blocks.len(), classify))
+            {
+                if usage.add_batch(repeats, first + lines).is_none() {
+                    return (at, lines);
+                }
+                (at, lines) = (at + length, lines + own_lines);
+                if at < block.end {
+                    return (at, lines);
+                }
+            }
         }
-        (at, line - first)
+        (at, lines)
     }
 
     /// Appends whole records in their standard form and their repeats, up to the first error.
@@ -114,6 +143,32 @@ impl<'a> Template<'a> {
         template.plain.name = model.recorded()?;
         Some(template)
     }
+}
+
+/// At most so many blocks of whole lines from a place on, each of about this length.
+fn blocks(bytes: &[u8], mut start: usize, count: usize, length: usize) -> Vec<Range<usize>> {
+    let mut blocks = Vec::new();
+    while start < bytes.len() && blocks.len() < count {
+        let least = bytes.len().min(start + length);
+        let end = memchr(b'\n', &bytes[least..]).map_or(bytes.len(), |rest| least + rest + 1);
+        blocks.push(start..end);
+        start = end;
+    }
+    blocks
+}
+
+/// The repeats at the start of some bytes, and how many bytes and lines they have. Their lines count from 0.
+fn classified(usage: &Usage, bytes: &[u8], offset: u64) -> (Repeats, usize, u64) {
+    let (mut batch, mut cells) = (usage.batch(), Vec::new());
+    let (mut at, mut line) = (0, 0);
+    while let Some((text, length)) = first_line(&bytes[at..])
+        && object::scan(text, &mut cells).is_ok()
+        && batch.add((line, offset + at as u64), text, &cells).is_some()
+    {
+        cells.clear();
+        (at, line) = (at + length, line + 1);
+    }
+    (batch.repeats, at, line)
 }
 
 /// The text of the first line, and its length including the line end.

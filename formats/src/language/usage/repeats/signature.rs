@@ -33,7 +33,7 @@ pub(in crate::language::usage) struct Classes {
 }
 
 /// The signature of the last record, and where its data is.
-#[derive(Default, Debug)]
+#[derive(Clone, Default, Debug)]
 pub(in crate::language::usage) struct Signer {
     /// A survey lists the words of every field, so none of them is data.
     pub(in crate::language::usage) is_surveyed: bool,
@@ -93,9 +93,10 @@ enum Sort {
 impl Classes {
     /// The model of a record, if its class has all its examples.
     #[inline]
-    pub(super) fn model(&mut self, text: &str, cells: &[Cell<'_>]) -> Option<usize> {
-        self.sign(self.layout(cells)?, text, cells)?;
-        let &(count, last) = self.examples.get(&self.signer.signature[..])?;
+    pub(super) fn model(&self, signer: &mut Signer, text: &str, cells: &[Cell<'_>]) -> Option<usize> {
+        let layout = self.layout(cells)?;
+        signer.sign(layout, &self.layouts[layout], text, cells)?;
+        let &(count, last) = self.examples.get(&signer.signature[..])?;
         (count == EXAMPLES).then_some(last)
     }
 
@@ -112,7 +113,7 @@ impl Classes {
         for (field, cell) in self.layouts[layout].iter_mut().zip(cells) {
             field.learn(cell.value, mapping);
         }
-        self.sign(layout, text, cells)?;
+        self.signer.sign(layout, &self.layouts[layout], text, cells)?;
         self.bytes += self.signer.signature.len();
 
         let examples = self.examples.entry(self.signer.signature[..].into()).or_default();
@@ -153,28 +154,32 @@ impl Classes {
         self.layouts.push(cells.iter().map(|cell| FieldRoles::new(cell.name, mapping)).collect());
         Some(self.layouts.len() - 1)
     }
-
-    /// Finds the signature and the slots of a record. `None` if its cells do not follow its text.
-    #[inline]
-    fn sign(&mut self, layout: usize, text: &str, cells: &[Cell<'_>]) -> Option<()> {
-        let signer = &mut self.signer;
-        signer.signature.clear();
-        signer.signature.push(layout as u8);
-        signer.slots.clear();
-        signer.copied = 0;
-
-        for (cell, (own, roles)) in cells.iter().zip(&self.layouts[layout]).enumerate() {
-            (own.at >= signer.copied && !matches!(own.value, Token::Absent)).then_some(())?;
-            signer.cell = cell;
-            signer.add(own, roles, OUTERMOST, text)?;
-        }
-
-        signer.signature.extend_from_slice(&text.as_bytes()[signer.copied..]);
-        Some(())
-    }
 }
 
 impl Signer {
+    /// Where the data of the last record is.
+    pub(super) fn slots(&self) -> &[Slot] {
+        &self.slots
+    }
+
+    /// Finds the signature and the slots of a record. `None` if its cells do not follow its text.
+    #[inline]
+    fn sign(&mut self, layout: usize, roles: &[FieldRoles], text: &str, cells: &[Cell<'_>]) -> Option<()> {
+        self.signature.clear();
+        self.signature.push(layout as u8);
+        self.slots.clear();
+        self.copied = 0;
+
+        for (cell, (own, roles)) in cells.iter().zip(roles).enumerate() {
+            (own.at >= self.copied && !matches!(own.value, Token::Absent)).then_some(())?;
+            self.cell = cell;
+            self.add(own, roles, OUTERMOST, text)?;
+        }
+
+        self.signature.extend_from_slice(&text.as_bytes()[self.copied..]);
+        Some(())
+    }
+
     /// Adds the value of the field that has this number among the `roles` of its cell.
     #[inline]
     fn add(&mut self, own: &Cell<'_>, roles: &FieldRoles, inner: usize, text: &str) -> Option<()> {
