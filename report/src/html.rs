@@ -48,6 +48,7 @@ use maud::{DOCTYPE, Html, Output, ToHtml, html};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use tribunal_base::sort::Sort;
+use tribunal_base::threads::join_for;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
 
@@ -70,11 +71,35 @@ const PAGE: usize = 1_950_000;
 const BYTES: usize = 1_100_000;
 
 /// Histories that the index lists, and the bytes of its rows.
-const LISTED: usize = 500;
+pub const LISTED: usize = 500;
 const INDEX: usize = 600_000;
 
 /// Characters of a history's name that are shown.
 const NAME: usize = 160;
+
+/// Which histories a page lists if there are too many: the least first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Debug)]
+pub struct PagePriority {
+    /// The worst is 0.
+    rank: u8,
+    lacks_warnings: bool,
+}
+
+impl PagePriority {
+    pub(crate) fn of(cases: &[Case]) -> Self {
+        let rank = |case: &Case| match case.status {
+            _ if case.stake == Stake::Optional && !case.fails_run() => 3,
+            Status::Failed => 0,
+            Status::Errored => 1,
+            Status::Skipped => 2,
+            Status::Passed | Status::Aside => 3,
+        };
+        Self {
+            rank: cases.iter().map(rank).min().unwrap_or(3),
+            lacks_warnings: cases.iter().all(|case| case.warnings.is_empty()),
+        }
+    }
+}
 
 /// What the page says of one history.
 #[derive(Serialize, Deserialize, Debug)]
@@ -101,16 +126,21 @@ impl Section {
         overview: &Overview,
     ) -> Self {
         let stand = cases.iter().filter_map(|case| case.lead.as_ref()).all(|lead| !lead.headline.overrules);
-        let details = history.map_or(String::new(), |history| {
-            section::details(results, history, &overview.inapplicable, stand).into_string()
-        });
+        let details = || {
+            history.map_or(String::new(), |history| {
+                section::details(results, history, &overview.inapplicable, stand).into_string()
+            })
+        };
         let profile = results.iter().any(|result| result.standing.is_some()).then(String::new);
         // The violations of a profile lie all over the history, so its timeline marks only the one that is unfolded.
         let marked = if profile.is_some() { 1 } else { usize::MAX };
         let explanations = Vec::from_iter(section::violations(results).iter().take(marked).map(|one| one.1));
-        let clients = history.filter(|history| !history.is_protocol()).map_or(String::new(), |history| {
-            clients::draw(&explanations, results[0].lines.as_deref(), history, overview).into_string()
-        });
+        let clients = || {
+            history.filter(|history| !history.is_protocol()).map_or(String::new(), |history| {
+                clients::draw(&explanations, results[0].lines.as_deref(), history, overview).into_string()
+            })
+        };
+        let (clients, details) = join_for(history.map_or(0, History::len), clients, details);
         Self { details, profile, clients, ..Self::of_cases(cases) }
     }
 
@@ -130,16 +160,9 @@ impl Section {
         }
     }
 
-    /// The worst first.
-    fn rank(&self) -> u8 {
-        let rank = |case: &Case| match case.status {
-            _ if case.stake == Stake::Optional && !case.fails_run() => 3,
-            Status::Failed => 0,
-            Status::Errored => 1,
-            Status::Skipped => 2,
-            Status::Passed | Status::Aside => 3,
-        };
-        self.cases.iter().map(rank).min().unwrap_or(3)
+    /// Its claim to a place on the page.
+    pub fn priority(&self) -> PagePriority {
+        PagePriority::of(&self.cases)
     }
 
     /// The warnings about its results. A violation needs none.
@@ -190,10 +213,16 @@ impl Page {
         }
     }
 
+    /// Counts a history that is known to get no place.
+    pub(crate) fn add_unlisted(&mut self) {
+        self.seen += 1;
+    }
+
     /// Drops the sections that do not fit. Keeps the worst, and among those the earliest.
     fn settle(&mut self) {
         self.sections.sort_by_rank_of(|section| {
-            (section.rank(), section.cases.iter().all(|case| case.warnings.is_empty()), section.order)
+            let PagePriority { rank, lacks_warnings } = section.priority();
+            (rank, lacks_warnings, section.order)
         });
         self.sections.truncate(LISTED);
         let mut timelines = 0;
@@ -214,7 +243,7 @@ impl Page {
     fn articles(&self, several: bool) -> Vec<Option<String>> {
         let mut used = 0;
         let article = |section: &Section| {
-            let worth = !several || !section.details.is_empty() || section.rank() < 3;
+            let worth = !several || !section.details.is_empty() || section.priority().rank < 3;
             let text = worth.then(|| cleaned(article(section, several)))?;
             used += text.len();
             (used <= BYTES).then_some(text)
@@ -407,7 +436,7 @@ fn article(section: &Section, several: bool) -> Html {
                 @if is_drawn_first { (warnings) }
                 (verdicts(section))
             }
-            @if ["", section::CLIENTS].contains(&&*section.details) && section.rank() == 0 {
+            @if ["", section::CLIENTS].contains(&&*section.details) && section.priority().rank == 0 {
                 p .faint { "The operations are not shown here: only the results were at hand, or the page was full." }
             }
             @if let Some(command) = section.command() {

@@ -7,7 +7,7 @@ use super::case::Case;
 use super::github::Annotations;
 use super::headline::{Headline, JobFailure, add_answers, order};
 #[cfg(feature = "check")]
-use super::html::{Page, Section};
+use super::html::{Page, PagePriority, Section};
 use super::human::opening::Openings;
 use super::matrix::{Matrix, Row, csv, terminal};
 use super::piece::{Piece, Renderer};
@@ -92,12 +92,41 @@ impl Renderer {
             }
             #[cfg(feature = "check")]
             ReportFormat::Html => {
-                let cases = records.iter().map(|record| Case::of(record, self.unknown_passes)).collect();
-                let cases = Case::for_people(cases, &records, &headlines);
+                let cases = self.cases_of_page(&records, &headlines);
                 vec![Piece::Section(Box::new(Section::of(cases, results, history, overview)))]
             }
         };
         row.map(Box::new).map(Piece::Row).into_iter().chain(pieces).collect()
+    }
+
+    /// The pieces for a page that only counts a history, if it `is_unlisted`.
+    #[cfg(feature = "check")]
+    pub fn render_unlisted(
+        &self,
+        results: &[CheckResult],
+        history: Option<&History>,
+        tally: &Tally,
+        is_unlisted: impl FnOnce(PagePriority) -> bool,
+    ) -> Option<Vec<Piece>> {
+        let records = Record::all(results, history);
+        let priority = PagePriority::of(
+            &self.cases_of_page(&records, &Headline::all(&records, tally, self.unknown_passes)),
+        );
+        if !is_unlisted(priority) {
+            return None;
+        }
+
+        let mut pieces = vec![Piece::Unlisted(priority)];
+        if self.has_row(results.iter().any(|result| result.is_optional)) {
+            pieces.insert(0, Piece::Row(Box::new(Row::of(&records, self.unknown_passes))));
+        }
+        Some(pieces)
+    }
+
+    #[cfg(feature = "check")]
+    fn cases_of_page(&self, records: &[Record], headlines: &[Headline]) -> Vec<Case> {
+        let cases = records.iter().map(|record| Case::of(record, self.unknown_passes)).collect();
+        Case::for_people(cases, records, headlines)
     }
 
     /// The results of one history that another run found: each with the JSON object that it was read from.
@@ -275,6 +304,11 @@ impl Joiner {
             #[cfg(feature = "check")]
             Piece::Section(section) => {
                 self.page.add(*section);
+                String::new()
+            }
+            #[cfg(feature = "check")]
+            Piece::Unlisted(_) => {
+                self.page.add_unlisted();
                 String::new()
             }
             Piece::Further(..) => String::new(),

@@ -88,7 +88,7 @@ mod verification;
 #[cfg(feature = "check")]
 pub use {
     export::{dot, trace},
-    html::{network, page, svg},
+    html::{LISTED, PagePriority, network, page, svg},
     verification::{Verification, Worth},
 };
 

@@ -2,7 +2,7 @@
 
 use super::case::Case;
 #[cfg(feature = "check")]
-use super::html::Section;
+use super::html::{PagePriority, Section};
 use super::matrix::Row;
 use super::profile::ProfileView;
 use super::record::VerdictKind;
@@ -54,6 +54,9 @@ pub enum Piece {
     /// For the page.
     #[cfg(feature = "check")]
     Section(Box<Section>),
+    /// For the page: a history that it only counts, because it lists enough others.
+    #[cfg(feature = "check")]
+    Unlisted(PagePriority),
 }
 
 /// The text on a violated history in both forms. Only the order of the whole job decides between them.

@@ -14,6 +14,8 @@ mod reports;
 mod retry;
 #[cfg(all(feature = "run", not(target_family = "wasm")))]
 mod series;
+#[cfg(feature = "check")]
+mod shortlist;
 
 use super::Failure;
 use crate::args::{LimitArgs, OutputArgs, ReadArgs, UnknownArg, WarningArgs, model_parser};

@@ -14,11 +14,13 @@ use clap::{Args, ValueEnum};
 use std::fmt::Write as _;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use tribunal_base::threads::join_for;
 use tribunal_checker::history::{Clock, History, Outcome};
 use tribunal_checker::spec::infer;
 use tribunal_formats::{
-    Alternative, Assumption, AssumptionKind, ErrorKind, FormatError, Inspection, ReadOptions, inspect_unknown,
+    Alternative, Assumption, AssumptionKind, ErrorKind, FormatError, Inspection, ReadOptions, inspect_file,
+    inspect_unknown,
 };
 use tribunal_pipeline::{Concurrency, coverage, signs};
 
@@ -103,14 +105,16 @@ fn read(
             inspections => inspections,
         }
     };
+    let of_file =
+        |path: &Path| inspect_file(path, &name, options).map_or_else(|| of_bytes(std::fs::read(path)), Ok);
     match input {
         Input::Stdin => {
             let mut bytes = Vec::new();
             found.extend(of_bytes(console.take_stdin().read_to_end(&mut bytes).map(|_| bytes))?);
         }
-        Input::File(path, _) => found.extend(of_bytes(std::fs::read(path))?),
+        Input::File(path, _) => found.extend(of_file(path)?),
         Input::Listed(path, _, folder) => {
-            let read = of_bytes(std::fs::read(path)).map(|mut own| {
+            let read = of_file(path).map(|mut own| {
                 for inspection in &mut own {
                     folder.admit(path, &mut inspection.recording);
                 }
@@ -178,7 +182,10 @@ fn describe(inspection: &Inspection, read: &ReadArgs, text: &mut String) {
     let Inspection { recording, fields, functions, shapes, .. } = inspection;
     let history = recording.history.clone().ok().map(|history| read.reader().adapt(history));
     let mut facts = vec![("format", inspection.format_name().to_owned())];
-    facts.extend(history.iter().flat_map(self::facts));
+    let (of_history, remarks) = history.as_ref().map_or_default(|history| {
+        join_for(history.len(), || self::facts(history), || self::remarks(history))
+    });
+    facts.extend(of_history);
 
     _ = writeln!(text, "{}{}", if text.is_empty() { "" } else { "\n" }, clean(&recording.name));
     for (name, fact) in facts {
@@ -194,7 +201,7 @@ fn describe(inspection: &Inspection, read: &ReadArgs, text: &mut String) {
         .map(Note::from)
         // These count only the lines before an error, and the tables have all.
         .filter(|note| history.is_some() || !matches!(note, Note::Unused(_)))
-        .chain(history.iter().flat_map(self::remarks))
+        .chain(remarks)
         .collect();
     if !remarks.is_empty() {
         text.push('\n');

@@ -10,6 +10,7 @@ use maud::{Html, html};
 use serde_json::{Value, json};
 use std::io::Write as _;
 use tribunal_base::sort::Sort;
+use tribunal_base::threads;
 use tribunal_explain::{Explanation, Name, Overview};
 use tribunal_formats::Lines;
 use tribunal_history::history::{History, NEVER, OpId, Outcome as Effect, ProcessId};
@@ -39,9 +40,16 @@ pub(super) fn draw(
     let wrong: Vec<OpId> = told().flat_map(|told| told.guilty.iter().copied()).collect();
     let mut taken = overview.near.clone();
     let ops: Vec<OpId> = taken.iter().map(|row| row.1).collect();
-    let lines = lines.map(|lines| lines.of(history, &ops)).unwrap_or_default();
-    let axis = rows::Axis::of(history);
-    let (lane_of, names) = lanes(history, &axis);
+    let is_partial = taken.len() < history.len();
+    let of_all = || {
+        let axis = rows::Axis::of(history);
+        let (lane_of, names) = lanes(history, &axis);
+        let counts = if is_partial { Some(counted(history, &axis, &lane_of, names.len())) } else { None };
+        (axis, lane_of, names, counts)
+    };
+    let lines = || lines.map(|lines| lines.of(history, &ops)).unwrap_or_default();
+    let (lines, (axis, lane_of, names, mut counts)) =
+        if is_partial { threads::beside(lines, of_all) } else { (lines(), of_all()) };
     let objects = &overview.objects;
     // Short numbers are shown as they stand in the log.
     let origin = history.shown(axis.first);
@@ -55,7 +63,8 @@ pub(super) fn draw(
     });
     let packed = loop {
         if taken.len() < history.len() && data["counts"].is_null() {
-            (data["counts"], data["latency"]) = counted(history, &axis, &lane_of, names.len());
+            (data["counts"], data["latency"]) =
+                counts.take().unwrap_or_else(|| counted(history, &axis, &lane_of, names.len()));
         }
         (data["p"], data["r"]) = rows::json(history, &axis, &taken, (&matter, &called), &lane_of, &lines);
         data["objects"] = states::json(history, &axis, objects, &taken);

@@ -12,6 +12,8 @@ use super::judged::{Judged, Known, Open, is_open};
 use super::pace::Pace;
 use super::procedures::ProcedureArgs;
 use super::quota::Quota;
+#[cfg(feature = "check")]
+use super::shortlist::Shortlist;
 use super::{Certificates, reports};
 use crate::batch::{Fault, Position, ReadHistory};
 use crate::desk::Desk;
@@ -51,6 +53,8 @@ pub(crate) struct Judge {
     pub(super) abridges: bool,
     /// `None` if something needs the explanations of all others, too.
     pub(super) quota: Option<Quota>,
+    #[cfg(feature = "check")]
+    pub(super) shortlist: Shortlist,
     /// For each rule of the pipeline: whether it has matched a history of any shard.
     pub(super) matched: Vec<AtomicBool>,
 }
@@ -80,6 +84,8 @@ impl Judge {
             unwritten: None,
             abridges: false,
             quota: None,
+            #[cfg(feature = "check")]
+            shortlist: Shortlist::default(),
         }
     }
 
@@ -92,12 +98,30 @@ impl Judge {
         #[cfg(test)]
         report.history.iter().for_each(|_| tests::trip(&report.results[0].history, "told"));
         reports::for_each(&self.renderers, |renderer| {
+            #[cfg(feature = "check")]
+            if let Some(pieces) = self.render_unlisted(report, renderer, position) {
+                return pieces;
+            }
             if self.abridges && renderer.format == ReportFormat::Human {
                 self.render_abridged(report, renderer, position)
             } else {
                 report.render(renderer, self.carried(report.operations()))
             }
         })
+    }
+
+    #[cfg(feature = "check")]
+    fn render_unlisted(
+        &self,
+        report: &HistoryReport,
+        renderer: &Renderer,
+        position: Position,
+    ) -> Option<Vec<Piece>> {
+        if renderer.format != ReportFormat::Html {
+            return None;
+        }
+        let is_unlisted = |priority| !self.shortlist.admits(priority, position);
+        renderer.render_unlisted(&report.results, report.history.as_ref(), &report.tally, is_unlisted)
     }
 
     fn render_abridged(&self, report: &HistoryReport, renderer: &Renderer, position: Position) -> Vec<Piece> {
@@ -145,7 +169,10 @@ impl Judge {
         let mut known = None;
         if let (Some(earlier), Ok((history, notes))) = (&self.earlier, &content) {
             let which = checkpoint::known(&name, history, notes);
-            if let Some(saved) = earlier.of(&which) {
+            let saved = earlier.of(&which);
+            #[cfg(feature = "check")]
+            let saved = saved.filter(|saved| self.shortlist.accepts_saved(&saved.results, position));
+            if let Some(saved) = saved {
                 return Some(saved);
             }
             known = Some(which);
