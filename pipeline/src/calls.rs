@@ -74,7 +74,7 @@ impl Pipeline {
         self.reader.guards = guards::as_recorded(&self.reader.guards, &history);
         let history = self.reader.adapt(history);
         self.reader.spec.get_or_insert(DataType::BuiltIn(kind));
-        self.counts_anomalies &= !recording.is_encoded_as_registers();
+        self.are_registers_encoded = recording.is_encoded_as_registers();
 
         let typed = Typed {
             recording,

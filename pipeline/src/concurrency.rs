@@ -1,8 +1,6 @@
 //! Which calls ran at the same time. Intervals are closed, as in the engine, so calls that share an instant
 //! overlap.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
 use tribunal_base::sort::Sort;
 use tribunal_checker::history::{History, KeyId, Outcome};
 
@@ -28,20 +26,24 @@ impl Concurrency {
     /// # Complexity
     /// O(n log n) for n calls.
     pub fn of(mut calls: Vec<TimedCall>) -> Self {
-        calls.sort_by_rank_of(|call| (call.object, call.start));
+        if !calls.is_sorted_by_key(|call| (call.object, call.start)) {
+            calls.sort_by_rank_of(|call| (call.object, call.start));
+        }
 
-        let mut concurrency = Self::default();
-        let mut running_ends = BinaryHeap::new();
+        let (mut concurrency, mut ends) = (Self::default(), Vec::new());
         for on_object in calls.chunk_by(|one, next| one.object == next.object) {
-            running_ends.clear();
+            ends.clear();
+            ends.extend(on_object.iter().map(|call| call.end));
+            ends.sort_by_rank();
+
+            let mut ended = 0;
             for (at, call) in on_object.iter().enumerate() {
-                while running_ends.peek().is_some_and(|&Reverse(end)| end < call.start) {
-                    running_ends.pop();
+                while ended < at && ends[ended] < call.start {
+                    ended += 1;
                 }
                 let overlaps_next = on_object.get(at + 1).is_some_and(|next| next.start <= call.end);
-                concurrency.pairs += running_ends.len();
-                concurrency.calls += usize::from(overlaps_next || !running_ends.is_empty());
-                running_ends.push(Reverse(call.end));
+                concurrency.pairs += at - ended;
+                concurrency.calls += usize::from(overlaps_next || ended < at);
             }
         }
         concurrency

@@ -15,7 +15,10 @@ use tribunal_checker::limits::{Purpose, Stop};
 use tribunal_checker::model::Model;
 use tribunal_checker::spec::SpecKind;
 use tribunal_checker::verdict::Decision;
-use tribunal_report::{CheckResult, CheckStatus, Machines, Note, Size, VerdictKind};
+use tribunal_report::{CheckResult, CheckStatus, Machines, Note, Severity, Size, VerdictKind};
+
+/// The verifier searches so few operations well within its budget.
+const SHORT: usize = 24;
 
 impl Pipeline {
     /// The engine's verdict as a result. It is neither qualified nor explained.
@@ -35,7 +38,11 @@ impl Pipeline {
         }
 
         let begin = Instant::now();
-        let judged = caught(|| self.judgement(case, model, Purpose::FULL));
+        // A violation that is only named needs no small core, if the verifier can repeat the whole search.
+        let is_short = model == Model::Sequential && case.history.len() <= SHORT;
+        let wants_small_evidence = !is_short || !case.supervisor.only_names(Severity::Failing);
+        let judged =
+            caught(|| self.judgement(case, model, Purpose { wants_small_evidence, ..Purpose::FULL }));
         let mut result = CheckResult { elapsed: begin.elapsed(), ..self.result(case, model) };
 
         match judged {

@@ -4,14 +4,20 @@ mod safeguards;
 
 use crate::pipeline::{Case, Detail, Pipeline, Question};
 use crate::{caught, clock_error, times};
+use tribunal_base::threads::beside;
 use tribunal_checker::advice::{Message, Remedy, Setting, say};
 use tribunal_checker::anomalies::{self, Request};
 use tribunal_checker::engine::{COLUMNS, Options};
 use tribunal_checker::history::{Function, History, OpId};
+use tribunal_checker::limits::Stop;
 use tribunal_checker::model::versions::name_sources;
 use tribunal_checker::model::{Guarantees, Model};
+use tribunal_checker::spec::SpecKind;
 use tribunal_explain::notation::{who, words};
 use tribunal_report::{Anomalies, AnomalyKind, CheckResult, Note, Severity, VerdictKind, WarningKind, rates};
+
+/// Fewer operations are counted before another thread has woken up.
+const LONG: usize = 1 << 14;
 
 const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
     (Guarantees::READ_YOUR_WRITES, AnomalyKind::ReadYourWrites),
@@ -21,9 +27,44 @@ const GUARANTEES: [(Guarantees, AnomalyKind); 4] = [
 ];
 
 impl Pipeline {
-    /// Adds the counts to the results of one history.
-    pub(crate) fn measure(&self, results: &mut [CheckResult], case: Case<'_>) {
-        if !self.counts_anomalies || results.iter().all(|result| result.status.kind() == VerdictKind::Error) {
+    fn is_measured(&self) -> bool {
+        self.counts_anomalies && !self.are_registers_encoded
+    }
+
+    /// Makes the results of a profile, and counts all anomalies. In a long history, another thread counts meanwhile.
+    pub(crate) fn with_all_counts(
+        &self,
+        case: Case<'_>,
+        profile: impl FnOnce() -> Vec<CheckResult>,
+    ) -> (Vec<CheckResult>, Option<Anomalies>) {
+        if !self.is_measured() {
+            return (profile(), None);
+        }
+        if case.history.len() < LONG {
+            return (profile(), self.count(case, Request::FULL));
+        }
+
+        let ((limits, _guard), history) = (case.supervisor.begin(), case.history);
+        let options = &Options { spec: self.reader.spec(), settle: 0, limits };
+        let (results, counted) =
+            beside(profile, || caught(|| anomalies::count(history, Request::FULL, options)));
+        (results, completed(counted, case, Request::FULL))
+    }
+
+    /// Explains a result. In a long history, another thread finds the sources of the reads for its counts meanwhile.
+    pub(crate) fn explain_beside_counts(&self, result: &mut CheckResult, case: Case<'_>, looks: i64) {
+        let history = case.history;
+        let is_of_registers = result.spec == Some(SpecKind::Register) && history.len() >= LONG;
+        if is_of_registers && self.is_measured() && !self.kinds_to_show(result, history).is_empty() {
+            beside(|| self.explain(result, case, looks), || anomalies::prepare(history));
+        } else {
+            self.explain(result, case, looks);
+        }
+    }
+
+    /// Adds the counts to the results of one history. A profile brings [its own](Self::with_all_counts).
+    pub(crate) fn measure(&self, results: &mut [CheckResult], of_profile: Option<Anomalies>, case: Case<'_>) {
+        if !self.is_measured() || results.iter().all(|result| result.status.kind() == VerdictKind::Error) {
             return;
         }
 
@@ -31,8 +72,8 @@ impl Pipeline {
         bounds.sort_by_key(|bound| bound.kind());
         if let Question::Models(_) = self.question {
             self.measure_models(results, case, &Vec::from_iter(bounds.iter().map(|bound| bound.kind())));
-        } else {
-            self.measure_profile(results, case);
+        } else if let Some(all) = of_profile {
+            self.measure_profile(results, all, case);
         }
 
         #[cfg(feature = "formats")]
@@ -81,9 +122,7 @@ impl Pipeline {
         }
     }
 
-    fn measure_profile(&self, results: &mut [CheckResult], case: Case<'_>) {
-        let Some(all) = self.count(case, Request::FULL) else { return };
-
+    fn measure_profile(&self, results: &mut [CheckResult], all: Anomalies, case: Case<'_>) {
         // A required model warns as its check would.
         for result in results.iter_mut().filter(|result| self.asks_for(case.name, result.model)) {
             if result.status.kind() == VerdictKind::Consistent {
@@ -149,28 +188,36 @@ impl Pipeline {
     pub(crate) fn count(&self, case: Case<'_>, request: Request<'_>) -> Option<Anomalies> {
         let (limits, _guard) = case.supervisor.begin();
         let options = Options { spec: self.reader.spec(), settle: 0, limits };
-
-        let (mut anomalies, failure) = match caught(|| anomalies::count(case.history, request, &options)) {
-            Ok(counted) => {
-                let (anomalies, stop) = counted?;
-                (anomalies, stop.map(|stop| rates::stopped(case.supervisor.cause(stop))))
-            }
-            Err(fault) => (Anomalies::default(), Some(fault)),
-        };
-
-        if !times::are_measured(case.history) {
-            mark_as_made_up(&mut anomalies);
-        }
-
-        // Real time orders the writes for every kind.
-        if let Some(reason) =
-            failure.map(Message::new).or_else(|| clock_error::refusal(case.history, Model::Linearizable))
-        {
-            anomalies = only(anomalies, &[]);
-            request.kinds.iter().for_each(|&kind| anomalies.leave_unmeasured(kind, &reason));
-        }
-        Some(anomalies)
+        completed(caught(|| anomalies::count(case.history, request, &options)), case, request)
     }
+}
+
+/// The counts, or the reason why there are none.
+fn completed(
+    counted: Result<Option<(Anomalies, Option<Stop>)>, String>,
+    case: Case<'_>,
+    request: Request<'_>,
+) -> Option<Anomalies> {
+    let (mut anomalies, failure) = match counted {
+        Ok(counted) => {
+            let (anomalies, stop) = counted?;
+            (anomalies, stop.map(|stop| rates::stopped(case.supervisor.cause(stop))))
+        }
+        Err(fault) => (Anomalies::default(), Some(fault)),
+    };
+
+    if !times::are_measured(case.history) {
+        mark_as_made_up(&mut anomalies);
+    }
+
+    // Real time orders the writes for every kind.
+    if let Some(reason) =
+        failure.map(Message::new).or_else(|| clock_error::refusal(case.history, Model::Linearizable))
+    {
+        anomalies = only(anomalies, &[]);
+        request.kinds.iter().for_each(|&kind| anomalies.leave_unmeasured(kind, &reason));
+    }
+    Some(anomalies)
 }
 
 /// Whether a pass has kept the store's own order of the successful writes, so that it cannot have reordered any.

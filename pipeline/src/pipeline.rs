@@ -29,6 +29,8 @@ pub struct Pipeline {
     /// A pass says why it is one.
     pub explains_passes: bool,
     pub counts_anomalies: bool,
+    /// Registers only stand in for another data type, so nothing is measured about their reads.
+    pub are_registers_encoded: bool,
     /// In a profile, a model that nobody requires gets a budget of steps, and may stay open.
     pub bounds_profiles: bool,
     /// A violated history may be only the beginning of a stream, whose rates would mislead.
@@ -60,6 +62,7 @@ impl Pipeline {
             trusts_engine: false,
             explains_passes: false,
             counts_anomalies: true,
+            are_registers_encoded: false,
             bounds_profiles: false,
             ends_at_violation: false,
             witnesses_up_to: None,

@@ -164,7 +164,7 @@ impl Pipeline {
             self.check_pair(result, case);
         }
         self.mark_pairs(&mut results, case);
-        remarks::add(&mut results, case.history, required, self.counts_anomalies);
+        remarks::add(&mut results, case.history, required, self.are_registers_encoded);
 
         #[cfg(feature = "formats")]
         if let Some(first) = results.iter_mut().find(|result| result.is_telling()) {

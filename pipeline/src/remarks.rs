@@ -5,7 +5,7 @@ use crate::qualify::ambiguous_reads::AmbiguousReads;
 use crate::qualify::tested::{self, Obligations};
 use crate::qualify::written_values::WrittenValues;
 use crate::qualify::{coverage, early_reads, guards, races, reads};
-use crate::{caught, clock_error};
+use crate::{caught, clock_error, times};
 use tribunal_checker::engine::{COLUMNS, VERSION_REPLAY};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
@@ -14,8 +14,13 @@ use tribunal_report::{CheckResult, CheckStatus, Mistake, Note, VerdictKind};
 
 /// Adds the remarks to the results of one history. In a profile, the `required` models get them too.
 ///
-/// `measures_reads` is false where registers only stand in for another data type.
-pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Model], measures_reads: bool) {
+/// `are_registers_encoded` means that registers only stand in for another data type.
+pub(super) fn add(
+    results: &mut [CheckResult],
+    history: &History,
+    required: &[Model],
+    are_registers_encoded: bool,
+) {
     if !history.is_protocol() {
         let (reads, succeeded) = reads::of(history);
         for result in &mut *results {
@@ -41,7 +46,7 @@ pub(super) fn add(results: &mut [CheckResult], history: &History, required: &[Mo
         }
     }
 
-    if measures_reads {
+    if !are_registers_encoded && times::are_measured(history) && !history.is_picture() {
         warn_of_early_reads(results, history, required);
     }
     warn_of_few_values(results, history, required);

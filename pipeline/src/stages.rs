@@ -25,10 +25,10 @@ impl Pipeline {
 
     /// Like `results`, but the models of some `earlier` results are not checked again. A profile is made anew.
     pub fn results_after(&self, case: Case<'_>, earlier: &[CheckResult]) -> Vec<CheckResult> {
-        let mut results = Vec::new();
+        let (mut results, mut counts) = (Vec::new(), None);
         if let Question::Profile { required, has_instants } = &self.question {
             let in_ticks = Vec::from_iter(required.iter().map(|model| model.in_ticks(case.history)));
-            results = self.profile(case, &in_ticks, *has_instants);
+            (results, counts) = self.with_all_counts(case, || self.profile(case, &in_ticks, *has_instants));
 
             for result in &mut results {
                 let at = in_ticks.iter().position(|&model| model == result.model);
@@ -42,7 +42,7 @@ impl Pipeline {
         }
 
         guards::warn_of_unmatched(&mut results, case.history, &self.reader.guards);
-        self.measure(&mut results, case);
+        self.measure(&mut results, counts, case);
 
         #[cfg(feature = "formats")]
         self.compare_expectations(case, &mut results);
@@ -71,7 +71,7 @@ impl Pipeline {
 
         let is_explained = !case.supervisor.only_names(Severity::Failing);
         if is_explained {
-            self.explain(&mut result, case, i64::MAX - counted.left());
+            self.explain_beside_counts(&mut result, case, i64::MAX - counted.left());
         }
         self.justify(&mut result, case);
         self.check_pair(&mut result, case);
@@ -82,7 +82,7 @@ impl Pipeline {
         {
             note_fault(&mut result, &fault);
         }
-        remarks::add(std::slice::from_mut(&mut result), case.history, &[], self.counts_anomalies);
+        remarks::add(std::slice::from_mut(&mut result), case.history, &[], self.are_registers_encoded);
         self.name_bound(&mut result, model, case.history);
         result
     }

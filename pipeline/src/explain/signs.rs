@@ -119,17 +119,17 @@ pub(crate) fn of_violation(
     {
         return Some(Note::Mistake(Mistake::InitialValues, advice));
     }
-    let sign = sign.or_else(|| model.needs_times().then(|| clocks_differ(history))?)?;
+    let sign = sign.or_else(|| model.needs_times().then(|| clocks_differ(history, spec))?)?;
     sign.note(history)
 }
 
-fn clocks_differ(history: &History) -> Option<Sign> {
+fn clocks_differ(history: &History, spec: SpecKind) -> Option<Sign> {
     if history.is_picture() {
         return None;
     }
     let first: Vec<OpId> = history.ops().take(SAMPLE).collect();
     let mut signs = Signs::default();
-    values::find(history, None, &first, &mut signs);
+    values::find(history, Some(spec), &first, &mut signs);
 
     signs.0.into_iter().find(|sign| sign.mistake == Mistake::Clocks)
 }

@@ -3,13 +3,13 @@
 use crate::at_most::Bound;
 use crate::pairing::Unpaired;
 use crate::pipeline::{Case, Pipeline};
-use crate::qualify::coverage;
 use crate::qualify::tested::{self, Obligations};
+use crate::qualify::{coverage, early_reads};
 use crate::supervisor::allowance_for;
 use tribunal_checker::advice::Message;
 use tribunal_checker::model::{Guarantees, Model};
-use tribunal_checker::spec::SpecKind;
-use tribunal_report::{Anomalies, AnomalyKind, CheckResult, Note, VerdictKind, WarningKind, count};
+use tribunal_checker::spec::{SpecKind, as_registers};
+use tribunal_report::{Anomalies, AnomalyKind, CheckResult, Note, VerdictKind, WarningKind};
 
 impl Pipeline {
     /// The warnings about the bounds on one kind. `results` are the verdicts that are known already.
@@ -31,11 +31,7 @@ impl Pipeline {
             warnings.push(Note::AssumedTimeUnit);
         }
         if anomalies.early_reads > 0 {
-            let message = format!(
-                "{} ended before the write of the value began, so the clocks disagree and the counts may be wrong",
-                count(anomalies.early_reads, "read")
-            );
-            warnings.push(Note::warn(WarningKind::SkewedClocks, message));
+            warnings.extend(early_reads::warning(as_registers(history).as_ref().unwrap_or(history)));
         }
         let mut kept = bounds.iter().filter(|bound| bound.problem(Some(anomalies), Some(history)).is_none());
         let Some(bound) = kept.clone().next() else { return warnings };

@@ -14,6 +14,12 @@ const FEWEST: usize = 2;
 const LEASE: i64 = 10;
 const TIMEOUT: i64 = 100;
 
+/// The changes that do something else if they are sent twice. Client libraries do not repeat transactions by themselves.
+const REPEATABLE: [Function; 10] = {
+    use Function::{Append, Call, Cas, Dequeue, Enqueue, Inc, Insert, Poll, Pop, Push};
+    [Append, Call, Cas, Dequeue, Enqueue, Inc, Insert, Poll, Pop, Push]
+};
+
 /// Adds the signs that concern these operations.
 pub(super) fn find(history: &History, spec: Option<SpecKind>, operations: &[OpId], signs: &mut Signs) {
     let Some(usual) = usual_duration(history) else { return };
@@ -22,7 +28,9 @@ pub(super) fn find(history: &History, spec: Option<SpecKind>, operations: &[OpId
         expired_lock(history, operations, usual.saturating_mul(LEASE), signs);
     }
     // A harness that records unknown outcomes sees its timeouts.
-    if history.ops().all(|op| history.outcome(op) != Outcome::Info) {
+    if REPEATABLE.into_iter().any(|function| history.has(function))
+        && history.ops().all(|op| history.outcome(op) != Outcome::Info)
+    {
         slow_change(history, operations, usual, signs);
     }
 }
@@ -96,13 +104,7 @@ fn slow_change(history: &History, operations: &[OpId], usual: i64, signs: &mut S
     }
 }
 
-/// Whether a successful operation does something else if it is sent twice. Client libraries do not repeat transactions by themselves.
+/// Whether a successful operation does something else if it is sent twice.
 fn counts_twice(history: &History, op: OpId) -> bool {
-    use Function::{Append, Call, Cas, Dequeue, Enqueue, Inc, Insert, Poll, Pop, Push};
-
-    let changes = matches!(
-        history.function(op),
-        Append | Call | Cas | Dequeue | Enqueue | Inc | Insert | Poll | Pop | Push
-    );
-    changes && !history.shared(op) && history.outcome(op) == Outcome::Ok
+    REPEATABLE.contains(&history.function(op)) && !history.shared(op) && history.outcome(op) == Outcome::Ok
 }

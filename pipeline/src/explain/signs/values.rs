@@ -2,12 +2,16 @@
 
 use super::{IF_RETRIED, Mistake, Signs, place};
 use rustc_hash::{FxHashMap, FxHashSet};
+use tribunal_checker::anomalies::unexplained_reads;
 use tribunal_checker::history::{Datum, Function, History, KeyId, MicroOp, NEVER, OpId, Outcome, Value};
 use tribunal_checker::spec::SpecKind;
 use tribunal_explain::text::embed;
 
 /// At most this many values are traced, each element of a list counted.
 const MOST: usize = 1 << 18;
+
+/// Fewer operations are traced sooner than the sources of all reads are found.
+const MANY: usize = 1 << 12;
 
 /// The places of the argument and the result among the micro-operations of a [`Function::Call`].
 const ARGUMENT: usize = 2;
@@ -61,7 +65,14 @@ struct Index<'h> {
 /// # Complexity
 /// One pass over the history, and the size of these results.
 pub(super) fn find(history: &History, spec: Option<SpecKind>, operations: &[OpId], signs: &mut Signs) {
-    let returned = returned(history, operations);
+    // Among many operations on registers, the engine's table of sources clears nearly all.
+    let returned = if spec == Some(SpecKind::Register) && operations.len() >= MANY {
+        let mut unexplained = unexplained_reads(history);
+        unexplained.retain(|read| operations.binary_search(read).is_ok());
+        returned(history, &unexplained)
+    } else {
+        returned(history, operations)
+    };
     if returned.is_empty() {
         return;
     }
@@ -169,7 +180,10 @@ impl<'h> Index<'h> {
             }
         }
 
-        history.ops().for_each(|op| index.enter(op));
+        match returned.iter().map(|one| one.key).collect::<Option<Vec<KeyId>>>() {
+            Some(keys) => history.ops_on_keys(keys).into_iter().for_each(|op| index.enter(op)),
+            None => history.ops().for_each(|op| index.enter(op)),
+        }
         index
     }
 
