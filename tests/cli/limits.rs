@@ -47,6 +47,25 @@ fn the_same_bytes_at_any_number_of_threads() {
 }
 
 #[test]
+#[ignore = "slow: the parts of a command run beside each other only for a long history"]
+fn a_long_history_gives_the_same_bytes_at_any_number_of_threads() {
+    let folder = folder(&[]);
+    let generate = "generate -n 20000 -k 20 -p 8 --violation stale-read -o long.jsonl";
+    assert_eq!(run_in(folder.path(), &Vec::from_iter(generate.split(' '))).code, 0);
+
+    for command in ["check --format jsonl", "profile --format jsonl", "shrink"] {
+        let output = |threads: &str| {
+            let args = Vec::from_iter(command.split(' ').chain(["long.jsonl", "--threads", threads]));
+            let ran = run_in(folder.path(), &args);
+            (ran.code, timeless(&ran.out))
+        };
+        let one = output("1");
+        assert!(one.1.contains("write"), "{command}: {one:?}");
+        assert_eq!(output("4"), one, "{command}");
+    }
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 #[ignore = "slow: the program waits for memory to be freed"]
 fn too_little_memory_is_unknown() {

@@ -97,6 +97,31 @@ fn a_checkpoint_can_explain_what_its_run_only_named() {
 }
 
 #[test]
+#[ignore = "slow: draws hundreds of histories"]
+fn a_page_lists_the_worst_of_many_histories_also_after_a_checkpoint() {
+    let job = folder(&[]);
+    fs::create_dir(job.path().join("runs")).unwrap();
+    let file = |number: usize| job.path().join(format!("runs/{number:03}.jsonl"));
+    for number in 0..700 {
+        fs::write(file(number), if number == 699 { VIOLATED } else { CONSISTENT }).unwrap();
+    }
+    let listed = |options: &str| {
+        output(&job, &format!("check runs --report page.html {options}"));
+        let page = fs::read_to_string(job.path().join("page.html")).unwrap();
+        Vec::from_iter((0..700).filter(|number| page.contains(&format!("{number:03}.jsonl"))))
+    };
+
+    let first = Vec::from_iter((0..499).chain([699]));
+    assert_eq!(listed("--threads 8"), first);
+    assert_eq!(listed("--threads 1 --checkpoint saved"), first);
+    assert_eq!(listed("--checkpoint saved"), first);
+
+    // The checkpoint has no drawings of the histories that now move up.
+    (0..100).for_each(|number| fs::remove_file(file(number)).unwrap());
+    assert_eq!(listed("--checkpoint saved"), Vec::from_iter((100..599).chain([699])));
+}
+
+#[test]
 fn profiles_keep_their_matrix() {
     let job = job();
     for command in ["profile runs", "profile runs --require linearizable"] {

@@ -1,12 +1,10 @@
 //! Reading in order to see how records are understood.
 
 use super::envelope::{self, Leaf};
-use super::read_all;
-use super::read_behind;
+use super::{read_all, read_behind};
 use crate::error::FormatError;
 use crate::format::{Format, ReadOptions};
-use crate::input::Counted;
-use crate::input::{Input, LIMIT};
+use crate::input::{Counted, Input, LIMIT};
 use crate::inspection::Inspection;
 use crate::json::object;
 use crate::recording::Parsed;

@@ -2,13 +2,14 @@
 
 use super::agreement::Random;
 use crate::engine::causal::timeline;
+use crate::engine::leads::{Leads, PrefixCheck};
 use crate::engine::reads_from::{self, Row, Table, rows};
 use crate::engine::scope::Scope;
 use crate::engine::work::Budget;
 use crate::engine::{Judgement, Options, Request, check, procedure_named};
 use crate::evidence::Certificate;
-use crate::history::{Function, History, HistoryBuilder, Micro, Operation, Value};
-use crate::limits::{Allowance, Meter, Procedures, Purpose};
+use crate::history::{Function, History, HistoryBuilder, Micro, OpId, Operation, Value};
+use crate::limits::{Allowance, Meter, Procedures, Purpose, with_notebook};
 use crate::model::{Guarantees, Model};
 use crate::spec::SpecKind;
 use crate::verdict::Decision;
@@ -179,6 +180,64 @@ fn repeated_values_take_a_few_passes() {
 
         assert_verified(service, &history, run(&history, model, &["stronger-model"], 30_000).judgement);
     }
+}
+
+#[test]
+fn exact_views_find_the_sources_of_a_correct_store_and_of_no_other() {
+    const OTHERS: [&str; 4] = ["stronger-model", "assumed-sources", "thread-runs", "nearly-linearizable"];
+
+    let random = &mut Random(0x8CB9_2BA7_2F3D_8DD7);
+    for round in 0..cases(6, 36) {
+        let model = [Model::Causal, Model::Fifo, WEAK[3]][round % 3];
+        let violation = if round % 2 == 0 { &[] } else { REPEATED };
+        let values = Some(2 + random.below(8));
+        let service = Service { values, lag: 50, is_timed: true, violation, ..Service::draw(800, random) };
+        let history = service.record(random);
+
+        let run = run(&history, model, &OTHERS, 30_000);
+        assert!(run.asked.contains(&"exact-views") || !violation.is_empty(), "{service:?}: {:?}", run.asked);
+        assert_verified(service, &history, run.judgement);
+    }
+}
+
+/// The hint that the exact views leave, and the operation that it names.
+fn hint(history: &History, prefix_check: Option<PrefixCheck>) -> Option<(String, usize)> {
+    const EXACT: Row = Row::Turns("exact-views", &[], rows::exact_views);
+    let mut table = Table { rows: &[Row::Known("timeline", &[], timeline::decide), EXACT], ..Table::SOLVER };
+    table.budgets.first_turn = Budget { fixed: 1 << 24, each: 0 };
+
+    let leads = Leads::new(history, Model::Causal, prefix_check);
+    let decide = || reads_from::verdict(&table, Scope::new(history, Model::Causal), &Meter::unlimited());
+    with_notebook(leads.clone(), decide).unwrap();
+
+    let hint = leads.hint(history)?.to_string();
+    let number = hint.split([' ', ';']).find_map(|word| word.parse().ok()).unwrap();
+    Some((hint, number))
+}
+
+#[test]
+fn a_hint_points_to_the_planted_violation() {
+    let random = &mut Random(0x5851_F42D_4C95_7F2D);
+    let service = Service { clients: 4, values: Some(5), is_timed: true, ..Service::draw(300, random) };
+    let verified_check = || -> Option<PrefixCheck> {
+        Some(Box::new(move |prefix| {
+            let judgement = check(prefix, Model::Causal, &Options::default()).unwrap();
+            let is_violated = matches!(judgement.verdict, Decision::Violated(_));
+            let violation = if is_violated { REPEATED } else { &[] };
+            assert_verified(Service { violation, ..service }, prefix, judgement);
+            Some(is_violated)
+        }))
+    };
+    assert_eq!(hint(&service.record(random), verified_check()), None);
+
+    let history = Service { violation: REPEATED, ..service }.record(random);
+    // The clock ticks once for each operation, and the last read of the pattern is the wrong one.
+    let wrong = (service.operations * 3 / 4) as i64 + REPEATED.len() as i64;
+
+    let (text, stuck) = hint(&history, None).unwrap();
+    assert!(text.contains("did not get past") && history.end(OpId::from_index(stuck)) == wrong, "{text}");
+    let (text, last) = hint(&history, verified_check()).unwrap();
+    assert!(text.contains("no order explains") && history.end(OpId::from_index(last)) >= wrong, "{text}");
 }
 
 /// With a small part of the steps that the whole table took, no table that lacks a procedure has a verdict.

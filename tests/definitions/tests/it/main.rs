@@ -17,4 +17,5 @@ mod procedures;
 mod reductions;
 mod replicated;
 mod sessions;
+mod shortcuts;
 mod versions;

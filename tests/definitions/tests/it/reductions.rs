@@ -21,7 +21,7 @@ const MODELS: [&str; 8] =
     ["linearizable", "strict", "sequential", "causal", "fifo", "release", "entry", "client-centric"];
 
 /// The procedures that decide most histories before the easier ones are tried.
-const EARLIER: [&str; 10] = [
+const EARLIER: [&str; 11] = [
     "sweep",
     "ties",
     "reads-from-in-time",
@@ -32,6 +32,7 @@ const EARLIER: [&str; 10] = [
     "stronger-model",
     "known-reads",
     "assumed-sources",
+    "exact-views",
 ];
 
 #[derive(Default)]

@@ -5,7 +5,7 @@ use crate::error::FormatError;
 use crate::json::object::members;
 use crate::recording::{Mode, Source};
 use crate::usage::Usage;
-use crate::{Assumption, Format, Mapping, ReadOptions, inspect, read_bytes};
+use crate::{Assumption, Format, Mapping, ReadOptions, inspect, inspect_file, read_bytes};
 use proptest::prelude::*;
 use proptest::sample::select;
 use std::sync::Arc;
@@ -120,6 +120,24 @@ fn a_late_word_is_listed_where_inference_sees_only_data() {
         assert_eq!(Vec::from_iter(term.words.iter().map(ToString::to_string)), [usual, late]);
         assert_eq!(term.records, OPERATIONS as u64);
     }
+}
+
+#[test]
+fn threads_find_the_same_repeats_in_a_file() {
+    let parts = (0..12).map(|part| log(TIMES.first(), true, ABOVE_CODES + part * OPERATIONS));
+    let mut records = Vec::from_iter(parts.flatten());
+    // These end a streak in the first and in a later block of a round.
+    for at in [700, 2_900] {
+        records[at].push(("error", format!("\"timeout-{at}\"")));
+    }
+    let text = String::from_iter(records.iter().map(json));
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, &text).unwrap();
+
+    let (one, three) = (ReadOptions::new().threads(1), ReadOptions::new().threads(3));
+    assert_eq!(read(&text, &three, false), read(&text, &one, true));
+    let of_file = inspect_file(file.path(), "a", &three).unwrap();
+    assert_eq!(format!("{of_file:?}"), inspected(&text, &one, true));
 }
 
 #[test]

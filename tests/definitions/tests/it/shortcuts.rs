@@ -1,0 +1,136 @@
+//! The procedures that spare a long history a search, or a look at most of its keys, say what the definitions say.
+
+use crate::doors::run;
+use crate::procedures::judged;
+use rayon::prelude::*;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+use tribunal_definitions::anomalies::{Read, reads};
+use tribunal_definitions::differences::Differences;
+use tribunal_definitions::generate::{Locking, Random, Refusing, locked, mixed_keys, refusing};
+use tribunal_definitions::record::History;
+use tribunal_definitions::satisfies;
+use tribunal_definitions::search::search;
+use tribunal_tiers::cases;
+
+fn verdict(holds: bool) -> &'static str {
+    if holds { "consistent" } else { "violated" }
+}
+
+fn any_refusing(random: &mut Random, length: i64, lies: i64) -> Refusing {
+    Refusing {
+        length,
+        clients: random.one(&[2, 3, 5, 12]),
+        keys: random.one(&[1, 1, 2, 3]),
+        timeouts: random.one(&[0, 5, 25]),
+        lies,
+        tick: random.one(&[1, 1, 10]),
+    }
+}
+
+#[test]
+fn refused_cas_calls_get_the_verdict_of_the_plain_search() {
+    let (differences, direct) = (Differences::default(), Mutex::new(BTreeSet::new()));
+    (0..cases(200, 3_000)).into_par_iter().for_each(|seed| {
+        let random = &mut Random(seed << 8);
+        let (length, lies) = (4 + random.below(30), random.one(&[10, 50]));
+        let shape = any_refusing(random, length, lies);
+        let text = refusing(random, shape);
+        let Some(holds) = search(&History::read(&text), "linearizable", 1 << 12).is_consistent else {
+            return;
+        };
+
+        let (said, asked) = judged(&text, "linearizable", &[]);
+        if said != verdict(holds) {
+            differences.add(format!("{said} by {asked:?}"), &text);
+        }
+        if asked.iter().eq([&"direct-register"]) && text.contains("false") {
+            direct.lock().unwrap().insert(said);
+        }
+    });
+    differences.tell(|_, text| text.to_owned());
+    assert_eq!(direct.into_inner().unwrap().len(), 2, "both verdicts need no other procedure");
+}
+
+/// The events of a history whose operations do not touch.
+fn as_events(text: &str) -> String {
+    let (header, operations) = text.split_once('\n').unwrap();
+    let mut events = Vec::new();
+    for line in operations.lines() {
+        let mut response: Value = serde_json::from_str(line).unwrap();
+        let [start, end, outcome] =
+            ["start", "end", "outcome"].map(|name| response.as_object_mut().unwrap().remove(name));
+        let mut call = response.clone();
+        let is_read = call["f"] == "read";
+        call.as_object_mut().unwrap().retain(|name, _| name != "ok" && !(is_read && name == "value"));
+
+        (call["type"], response["type"]) = (json!("invoke"), outcome.unwrap_or(json!("ok")));
+        events.extend([(start.unwrap().as_i64(), false, call), (end.unwrap().as_i64(), true, response)]);
+    }
+    events.sort_by_key(|event| (event.0, event.1));
+    events.iter().fold(format!("{header}\n"), |text, event| text + &format!("{}\n", event.2))
+}
+
+#[test]
+fn refusals_among_timeouts_need_no_search() {
+    (0..cases(2, 12)).into_par_iter().for_each(|seed| {
+        let shape = Refusing { length: 3_000, clients: 12, keys: 1, timeouts: 5, lies: 0, tick: 1 };
+        let text = refusing(&mut Random(seed << 8), shape);
+        let (said, asked) = judged(&text, "linearizable", &[]);
+        assert!(said == "consistent" && !asked.contains("sweep"), "seed {seed}: {said} by {asked:?}");
+
+        let (code, said) = run(&["monitor", "--memory", "64M"], &as_events(&text));
+        assert_eq!(code, 0, "seed {seed}: {said}");
+    });
+}
+
+#[test]
+fn timed_out_acquires_and_releases_need_no_solver() {
+    (0..cases(4, 24)).into_par_iter().for_each(|seed| {
+        let random = &mut Random(seed << 8);
+        let plain = Locking { leases: false, fences: false, crashes: false, ..Locking::any(random, 3_000) };
+        let shape = Locking { processes: 3, timeouts: 50, unit: Some(1), repeats: false, ..plain };
+        let (said, asked) = judged(&locked(random, shape), random.one(&["release", "entry"]), &["nothing"]);
+        assert!(said == "consistent" && !asked.contains("search-of-views"), "{shape:?}: {said} by {asked:?}");
+    });
+}
+
+/// Adds a client that is linearizable on keys of its own, so that the history is long enough for a pass over its columns.
+fn among_quiet_keys(text: &str) -> String {
+    let line = |at: i64| {
+        let (f, value) = (if at % 2 == 0 { "write" } else { "read" }, 1_000 + at / 2);
+        let (key, start) = (format!("quiet{}", value % 7), 2 * at);
+        json!({ "process": -1, "f": f, "key": key, "value": value, "start": start, "end": start + 1 })
+    };
+    (0..4_200).fold(text.to_owned(), |text, at| text + &format!("{}\n", line(at)))
+}
+
+#[test]
+fn suspect_keys_have_the_verdict_and_the_counts_of_the_whole() {
+    let verdicts = Mutex::new(BTreeSet::new());
+    (0..cases(6, 60)).into_par_iter().for_each(|seed| {
+        let random = &mut Random(seed << 8);
+        // The pass over the columns takes only unique values, and no cas. Every third history may have anything.
+        let is_plain =
+            |text: &String| !text.contains("cas") && !text.contains(":1}") && !text.contains(":2}");
+        let mut drawn = std::iter::repeat_with(|| mixed_keys(random, 8, 70));
+        let short = drawn.find(|text| seed % 3 == 0 || is_plain(text)).unwrap();
+        let (recorded, text) = (History::read(&short), among_quiet_keys(&short));
+        let is_stale = |read: &&Read| read.kinds.contains(&"stale");
+        let stale = reads(&recorded).iter().flatten().filter(is_stale).count();
+
+        for model in ["linearizable", "k-atomic=2"] {
+            let (_, output) = run(&["check", "-", "-m", model, "--format", "jsonl"], &text);
+            let mut objects = output.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
+            let result = objects.find(|object| object["verdict"].is_string()).expect(&output);
+
+            let holds = satisfies(&recorded, model).expect("a definition");
+            assert_eq!(result["verdict"], verdict(holds), "{model}\n{short}");
+            let counted = result["anomalies"]["counts"]["stale"].as_u64();
+            assert_eq!(counted.unwrap_or(stale as u64), stale as u64, "{model}\n{short}");
+            verdicts.lock().unwrap().insert((holds, counted.is_some()));
+        }
+    });
+    assert!(verdicts.into_inner().unwrap().is_superset(&[(true, false), (false, true)].into()));
+}
