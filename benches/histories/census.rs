@@ -1,10 +1,11 @@
 //! How many workloads get a verdict, if every factor is drawn at random. After tuning, use another `--seed`.
 //!
 //! This file has the core models on registers. [`types`] has the other data types, [`faults`] has tests
-//! of stores with a bug, and [`profiles`] asks whether `profile` ends.
+//! of stores with a bug, [`timeouts`] has the shapes that must need no search, and [`profiles`] asks whether `profile` ends.
 
 mod faults;
 mod profiles;
+mod timeouts;
 mod types;
 
 use super::arguments::Arguments;
@@ -117,8 +118,11 @@ fn between(least: u32, most: u32, random: &mut Rng) -> usize {
 /// Runs the benchmark, and returns whether no verdict was wrong.
 pub(crate) fn run(arguments: &Arguments) -> bool {
     let count = if arguments.full { 200 } else { 30 };
-    let is_right =
-        core_models(count, arguments) & types::run(count, arguments) & faults::run(count, arguments);
+    let is_right = core_models(count, arguments)
+        & types::run(count, arguments)
+        & faults::run(count, arguments)
+        & timeouts::run(count, arguments);
+    timeouts::many_files(arguments);
     profiles::run(count, arguments);
     is_right
 }
