@@ -137,6 +137,7 @@ PROCEDURES = [
     ("saturation", "causal", "-n 20000 -p 20 -k 20 -m causal"),
     ("write-orders", "processor", "-n 1000 -p 5 -k 5 --values 5 -m processor"),
     ("assumed-sources", "causal", "-n 10000 -p 16 -k 20 --values 5 -m causal"),
+    ("exact-views", "causal", "partitions 10000 10"),
     (
         "serial-order",
         "strong-session-serializable",
@@ -292,6 +293,27 @@ def rounds(count: int, processes: int) -> list[Line]:
     return lines
 
 
+def partitions(count: int, processes: int) -> list[Line]:
+    """Three causal replicas of 20 registers with five values. One is cut off for 2,000 operations at a time."""
+    draw, lines = random.Random(1), []
+    logs: list[dict[int, tuple[int, int]]] = [{}, {}, {}]
+    tables: list[dict[int, int]] = [{}, {}, {}]
+    for now in range(count):
+        own, other = draw.sample(range(3), 2)
+        if draw.random() < 0.1 and (now // 2000 % 2 == 0 or 0 not in (own, other)):
+            news = {time: write for time, write in logs[other].items() if time not in logs[own]}
+            logs[own] |= news
+            tables[own].update(news.values())
+
+        client, key, function = draw.randrange(processes), draw.randrange(20), draw.choice(["read", "write"])
+        if function == "write":
+            tables[client % 3][key] = draw.randrange(5)
+            logs[client % 3][now] = (key, tables[client % 3][key])
+        call = {"process": client, "f": function, "key": key, "value": tables[client % 3].get(key)}
+        lines.append({**call, "start": 2 * now, "end": 2 * now + 1})
+    return lines
+
+
 def ranges(count: int, processes: int) -> list[Line]:
     """An ordered map of 200 keys, in which a fifth of the calls scan five neighbours."""
     draw = random.Random(1)
@@ -329,6 +351,8 @@ def make(program: str, recipe: str, path: Path) -> None:
         lines = statements(*map(int, words[1:]))
     elif words[0] == "rounds":
         lines = rounds(*map(int, words[1:]))
+    elif words[0] == "partitions":
+        lines = partitions(*map(int, words[1:]))
     elif words[0] == "ranges":
         lines = ranges(*map(int, words[1:]))
     elif words[0] in OWN:

@@ -10,7 +10,7 @@ use tribunal_checker::engine::{Options, check};
 use tribunal_checker::history::{
     Function, History, HistoryBuilder, KeyId, LockId, Micro, OpId, Operation, Outcome, Response, Value,
 };
-use tribunal_checker::limits::{Allowance, Limits};
+use tribunal_checker::limits::{Allowance, Limits, Procedures};
 use tribunal_checker::model::{Guarantees, Model};
 use tribunal_checker::spec::{SpecKind, infer};
 use tribunal_checker::testing::{self, Registers};
@@ -381,4 +381,33 @@ fn increments_that_answer_with_the_sum() {
 fn a_refused_cas_may_have_seen_a_later_write() {
     let history = tribunal_checker::testing::history("A: C(x)NIL!2@0-1\nB: W(x)3@2-3");
     agrees(&history, Way::of(Model::Sequential, SpecKind::Register));
+}
+
+#[test]
+fn the_batches_of_a_register_with_unique_values_need_no_search() {
+    let mut builder = HistoryBuilder::new();
+    let (process, key) = (builder.process_int(0), builder.key_text("x"));
+    for at in 0..100 {
+        // Every second call expects the value that the one before it has replaced.
+        let (round, new) = (at / 2, builder.int(at));
+        let old = if round == 0 { Value::NULL } else { builder.int(2 * round - 2) };
+        let micros = [Micro::new(Function::Read, key, old), Micro::new(Function::Write, key, new)];
+        let (start, end, answer) = (Some(2 * at), Some(2 * at + 1), Some(at % 2 == 0));
+        builder
+            .push(&Operation { start, end, answer, ..Operation::new(process, Function::Cas, &micros) })
+            .unwrap();
+    }
+    let history = &builder.finish().unwrap();
+
+    let mut stream = Stream::new(history, Model::Linearizable, Some(SpecKind::Register));
+    stream.online = stream.online.with_steps(0);
+    let procedures = Procedures::without(Vec::new());
+    let status = procedures.during(|| {
+        events(history).into_iter().for_each(|event| _ = stream.event(event).unwrap());
+        stream.online.finish(&mut stream.builder).unwrap()
+    });
+
+    assert!(status.is_fine(), "{status:?}");
+    let answered = procedures.asked().into_iter().filter(|asked| asked.answers > 0);
+    assert_eq!(Vec::from_iter(answered.map(|asked| asked.name)), ["direct-register"]);
 }

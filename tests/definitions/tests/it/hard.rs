@@ -100,7 +100,11 @@ fn few_values_and_many_clients() {
 /// As in tests of etcd. A rare pattern that the sweep misses is in every long history, and no other procedure gets through those.
 #[test]
 fn a_sweep_finds_the_order_beside_compare_and_set_and_unknown_outcomes() {
-    let kinds = ["--values 30 --cas 0.7 --mismatches", "--cas 0.3 --mismatches", "--values 1000 --cas 0.7"];
+    let kinds = [
+        "--values 30 --cas 0.7 --mismatches",
+        "--values 1000 --cas 0.3 --mismatches",
+        "--values 1000 --cas 0.7",
+    ];
     (0..3 * tribunal_tiers::cases::<usize>(1, 12)).into_par_iter().for_each(|case| {
         let options = format!("-n 5000 -p 5 --info 0.05 {} --seed {}", kinds[case % 3], 1 + case / 3);
         assert!(holds(&options, &history(&generated(&options)), "linearizable", "sweep"));

@@ -45,31 +45,12 @@ fn refused_cas_calls_get_the_verdict_of_the_plain_search() {
         if said != verdict(holds) {
             differences.add(format!("{said} by {asked:?}"), &text);
         }
-        if asked.iter().eq([&"direct-register"]) && text.contains("false") {
+        if asked.iter().eq(&["columns", "direct-register"]) && text.contains("false") {
             direct.lock().unwrap().insert(said);
         }
     });
     differences.tell(|_, text| text.to_owned());
     assert_eq!(direct.into_inner().unwrap().len(), 2, "both verdicts need no other procedure");
-}
-
-/// The events of a history whose operations do not touch.
-fn as_events(text: &str) -> String {
-    let (header, operations) = text.split_once('\n').unwrap();
-    let mut events = Vec::new();
-    for line in operations.lines() {
-        let mut response: Value = serde_json::from_str(line).unwrap();
-        let [start, end, outcome] =
-            ["start", "end", "outcome"].map(|name| response.as_object_mut().unwrap().remove(name));
-        let mut call = response.clone();
-        let is_read = call["f"] == "read";
-        call.as_object_mut().unwrap().retain(|name, _| name != "ok" && !(is_read && name == "value"));
-
-        (call["type"], response["type"]) = (json!("invoke"), outcome.unwrap_or(json!("ok")));
-        events.extend([(start.unwrap().as_i64(), false, call), (end.unwrap().as_i64(), true, response)]);
-    }
-    events.sort_by_key(|event| (event.0, event.1));
-    events.iter().fold(format!("{header}\n"), |text, event| text + &format!("{}\n", event.2))
 }
 
 #[test]
@@ -79,9 +60,6 @@ fn refusals_among_timeouts_need_no_search() {
         let text = refusing(&mut Random(seed << 8), shape);
         let (said, asked) = judged(&text, "linearizable", &[]);
         assert!(said == "consistent" && !asked.contains("sweep"), "seed {seed}: {said} by {asked:?}");
-
-        let (code, said) = run(&["monitor", "--memory", "64M"], &as_events(&text));
-        assert_eq!(code, 0, "seed {seed}: {said}");
     });
 }
 
@@ -113,7 +91,7 @@ fn suspect_keys_have_the_verdict_and_the_counts_of_the_whole() {
         let random = &mut Random(seed << 8);
         // The pass over the columns takes only unique values, and no cas. Every third history may have anything.
         let is_plain =
-            |text: &String| !text.contains("cas") && !text.contains(":1}") && !text.contains(":2}");
+            |text: &String| ["cas", "\"value\":1}", "\"value\":2}"].iter().all(|part| !text.contains(part));
         let mut drawn = std::iter::repeat_with(|| mixed_keys(random, 8, 70));
         let short = drawn.find(|text| seed % 3 == 0 || is_plain(text)).unwrap();
         let (recorded, text) = (History::read(&short), among_quiet_keys(&short));

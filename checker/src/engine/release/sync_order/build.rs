@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | an acquire that finds a hold | its release, else its lapse, else a release that timed out |
 //! | a refused acquire that finds none | an acquire whose hold [can end](holders) before the next one must begin |
-//! | a release that needs a hold | an acquire of its process that timed out |
+//! | a release that needs a hold, also because a timed-out release had to end its own | an acquire of its process that timed out |
 //!
 //! A call that timed out is placed only if another one needs it. A refusal changes nothing, so it is placed as soon as it fits.
 //!
