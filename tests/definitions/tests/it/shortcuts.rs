@@ -74,6 +74,32 @@ fn timed_out_acquires_and_releases_need_no_solver() {
     });
 }
 
+#[test]
+fn an_acquire_that_timed_out_keeps_a_fence_or_lapses_without_the_solver() {
+    let keeps_a_fence = r#"{"tribunal":1,"spec":"register"}
+{"process":0,"f":"acquire","lock":"Lx","mode":"shared","fence":1,"start":1,"end":2}
+{"process":1,"f":"acquire","lock":"Lx","mode":"shared","outcome":"info","start":3}
+{"process":0,"f":"release","lock":"Lx","start":4,"end":5}
+{"process":2,"f":"acquire","lock":"Lx","mode":"shared","fence":1,"start":8,"end":9}
+{"process":2,"f":"read","key":"x","value":null,"start":10,"end":11}
+{"process":1,"f":"release","lock":"Lx","start":12,"end":13}
+"#;
+    let lapses = r#"{"tribunal":1,"spec":"register"}
+{"process":0,"f":"write","key":"x","value":1,"start":1,"end":2}
+{"process":0,"f":"acquire","lock":"Lx","until":5,"outcome":"info","start":3}
+{"process":0,"f":"release","lock":"Lx","start":8,"end":9}
+{"process":1,"f":"acquire","lock":"Lx","start":10,"end":11}
+{"process":1,"f":"read","key":"x","value":null,"start":12,"end":13}
+"#;
+    for text in [keeps_a_fence, lapses] {
+        for model in ["release", "entry"] {
+            assert_eq!(satisfies(&History::read(text), model), Some(true));
+            let (said, asked) = judged(text, model, &[]);
+            assert!(said == "consistent" && !asked.contains("search-of-views"), "{model}: {asked:?}\n{text}");
+        }
+    }
+}
+
 /// Adds a client that is linearizable on keys of its own, so that the history is long enough for a pass over its columns.
 fn among_quiet_keys(text: &str) -> String {
     let line = |at: i64| {

@@ -8,13 +8,15 @@
 //! | an acquire that finds a hold | its release, else its lapse, else a release that timed out |
 //! | a refused acquire that finds none | an acquire whose hold [can end](holders) before the next one must begin |
 //! | a release that needs a hold, also because a timed-out release had to end its own | an acquire of its process that timed out |
+//! | the last shared hold, if its fence comes again | a shared acquire that [timed out](brief_holds) |
 //!
-//! A call that timed out is placed only if another one needs it. A refusal changes nothing, so it is placed as soon as it fits.
+//! A call that timed out is placed only if another one needs it, or if its hold is wished to lapse. A refusal changes nothing, so it is placed as soon as it fits.
 //!
 //! Correct: every step follows the rules. Not complete: it never takes a step back.
 //!
 //! Complexity: O(e log s) for e edges among s operations, except that every change of a lock visits its open calls.
 
+mod brief_holds;
 mod holders;
 mod queue;
 mod timetable;
@@ -25,8 +27,9 @@ use crate::engine::scope::Scope;
 use crate::history::{Function, NEVER};
 use crate::limits::{Meter, Stop};
 use crate::problem::reads_from::{LockCall, LockCalls, LockStates, Moments};
-use crate::spec::lock_rules::{LockMode, LockReply};
+use crate::spec::lock_rules::LockReply;
 use queue::{AT_ONCE, Queue};
+use rustc_hash::FxHashSet;
 use std::collections::VecDeque;
 use timetable::{Agenda, Timetable};
 
@@ -37,6 +40,14 @@ const NEARBY: usize = 64;
 #[derive(Debug)]
 pub(super) struct Deadlock(pub(super) Vec<u32>);
 
+/// What an earlier order has taught.
+pub(super) struct Wishes<'a> {
+    /// The first call should come before the second.
+    pub(super) orders: &'a [(u32, u32)],
+    /// Acquires that timed out, whose holds should begin and lapse. A release after that hands over nothing.
+    pub(super) lapses: &'a FxHashSet<u32>,
+}
+
 /// The order, as nodes.
 ///
 /// # Errors
@@ -46,7 +57,7 @@ pub(super) fn order(
     syncs: &Syncs<'_>,
     moments: &Moments,
     edges: &[Edge],
-    wishes: &[(u32, u32)],
+    wishes: &Wishes<'_>,
     meter: &Meter,
 ) -> Result<Result<Vec<u32>, Deadlock>, Stop> {
     let (calls, times) = (syncs.calls, &Timetable::new(syncs, moments));
@@ -54,7 +65,8 @@ pub(super) fn order(
     let mut builder = Builder {
         calls,
         times,
-        queue: Queue::new(scope, syncs, edges, wishes, &first_turn),
+        queue: Queue::new(scope, syncs, edges, wishes.orders, &first_turn),
+        wished_lapses: wishes.lapses,
         states: LockStates::new(calls),
         order: Vec::with_capacity(calls.nodes.len()),
         stages: vec![Stage::Ahead; calls.nodes.len()],
@@ -90,6 +102,8 @@ struct OpenCalls {
     releases: Vec<u32>,
     grants: Vec<u32>,
     spare_acquires: Vec<u32>,
+    /// Those among them whose holds should lapse.
+    lapsing: Vec<u32>,
     waiting: Vec<u32>,
 }
 
@@ -97,6 +111,7 @@ struct Builder<'a> {
     calls: &'a LockCalls<'a>,
     times: &'a Timetable<'a>,
     queue: Queue<'a>,
+    wished_lapses: &'a FxHashSet<u32>,
     states: LockStates<'a>,
     order: Vec<u32>,
     /// By rank.
@@ -152,6 +167,9 @@ impl Builder<'_> {
         if call.function == Function::Acquire {
             self.locks[call.lock as usize].spare_acquires.push(node);
             self.spare_acquires[call.user as usize].push(node);
+            if self.wished_lapses.contains(&node) {
+                self.locks[call.lock as usize].lapsing.push(node);
+            }
         } else {
             self.spare_releases[call.user as usize].push_back(node);
         }
@@ -196,6 +214,8 @@ impl Builder<'_> {
         if !self.grant_smaller_fences(acquire, call.lock) || !self.clear_way(acquire) {
             return false;
         }
+
+        self.pass_lapsing_holds(call.lock);
 
         // A release that needs an acquire that timed out may not be able to wait for the end of this hold.
         let first_end = self.times.first_end(acquire);
@@ -280,27 +300,15 @@ impl Builder<'_> {
             && self.spare_releases[call.user as usize].pop_front().is_some_and(|release| self.place(release))
     }
 
-    /// Before a shared hold ends, it lets those in that repeat its fence.
-    fn share_fence(&mut self, hold: u32) {
-        let call = self.calls.of(hold);
-        let Some(fence) = self.calls.fence(hold).filter(|_| call.mode == LockMode::Shared) else { return };
-
-        let mut at = 0;
-        while let Some(&other) = self.locks[call.lock as usize].grants.get(at) {
-            if self.is_open(other) && self.calls.fence(other) == Some(fence) {
-                self.place(other);
-            }
-            at += 1;
-        }
-    }
-
     fn release(&mut self, release: u32) -> bool {
         self.states.own_hold(release).into_iter().for_each(|hold| self.share_fence(hold));
-        let horizon = self.horizon();
+        let (call, horizon) = (self.calls.of(release), self.horizon());
         self.states.make_way(release, horizon);
+        if call.is_unpaired {
+            self.pass_lapsing_holds(call.lock);
+        }
 
         // After a signal it would be too late for the hold that an open refusal may have found.
-        let call = self.calls.of(release);
         if call.is_unpaired
             && !self.locks[call.lock as usize].refusals.is_empty()
             && let Some(acquire) =

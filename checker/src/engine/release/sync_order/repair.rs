@@ -6,7 +6,8 @@
 //! Algorithm: build an order, and find the [conflicts](super::attempt) between its happens-before and the reads. A conflict is an
 //! impossible conjunction of *links*. A link says that a giving operation comes before a taking one. One link of each conflict
 //! must go, which is a [clause](crate::engine::reads_from::saturation::clauses). The closer its two operations are in the input, the less it costs to turn
-//! a link. The chosen turns become *wishes* when the next order is built.
+//! a link. The chosen turns become *wishes* when the next order is built. A link also goes if its release follows a hold that has
+//! lapsed, so an acquire that timed out is first wished to have begun one.
 //!
 //! Correct: an order without conflicts is valid by the definition, however it was found. If program order and real time fix every
 //! link of a conflict, no order explains the reads, which is a violation. Not complete: it gives up when many orders in a row
@@ -16,7 +17,7 @@
 
 use super::Saturation;
 use super::attempt::attempt;
-use super::build::{self, Deadlock};
+use super::build::{self, Deadlock, Wishes};
 use super::constraints::whole_holds;
 use super::forced::{Edge, graph};
 use super::syncs::last_below;
@@ -24,10 +25,12 @@ use crate::engine::finding::Finding;
 use crate::engine::reads_from::saturation::arbiter::Conflict;
 use crate::engine::reads_from::saturation::clauses::{Clauses, Literal};
 use crate::engine::scope::Scope;
+use crate::history::Function;
 use crate::limits::Stop;
 use crate::model::Model;
 use crate::problem::reads_from::{COMMON, NONE, clocks_of_keys};
-use rustc_hash::FxHashMap;
+use crate::spec::lock_rules::LockReply;
+use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_base::sort::Sort;
 
 /// How many orders are tried in a row without fewer conflicts than the best.
@@ -53,16 +56,18 @@ impl Saturation<'_> {
         let forced = graph(scope, registers, syncs, edges);
         let vertices = if scope.history.is_timed() { 2 * syncs.nodes.len() } else { syncs.nodes.len() };
         let (mut best, mut since) = (usize::MAX, 0);
+        let mut lapses = FxHashSet::default();
         let mut confirmations = 0..PATIENCE;
         while since < PATIENCE {
             let (order, conflicts) = if let Some(tried) = tried.take() {
                 tried
             } else {
                 let literal = |wish| self.literal(wish, self.against(wish));
-                let wishes = clauses.settle(vertices, &forced, syncs.nodes, literal, meter)?;
+                let orders = &clauses.settle(vertices, &forced, syncs.nodes, literal, meter)?;
+                let wishes = Wishes { orders, lapses: &lapses };
                 let order = match build::order(scope, syncs, moments, edges, &wishes, meter)? {
                     Ok(order) => order,
-                    Err(Deadlock(suspects)) if wishes.is_empty() && !syncs.calls.is_plain => {
+                    Err(Deadlock(suspects)) if orders.is_empty() && !syncs.calls.is_plain => {
                         return self.confirm_briefly(&suspects);
                     }
                     Err(_) => return Ok(None),
@@ -82,11 +87,15 @@ impl Saturation<'_> {
             if conflicts.len() < best {
                 (best, since) = (conflicts.len(), 0);
             }
+            let tried_lapses = lapses.clone();
             for pairs in conflicts {
                 meter.check()?;
                 let found: Vec<_> = pairs.iter().map(|&(a, b)| self.links(&order, &place, a, b)).collect();
                 let links: Vec<Link> = found.iter().flatten().flatten().copied().collect();
-                if !clauses.add(self.clause(&links)) && found.iter().all(Option::is_some) {
+                let mut lapsing = links.iter().filter_map(|&(give, _)| self.acquire_behind(give, &place));
+                if let Some(acquire) = lapsing.find(|acquire| !tried_lapses.contains(acquire)) {
+                    lapses.insert(acquire);
+                } else if !clauses.add(self.clause(&links)) && found.iter().all(Option::is_some) {
                     let suspects = self.nodes(&pairs, &links);
                     if syncs.calls.is_plain {
                         return Ok(Some(Finding::suspects(registers.ops(&suspects))));
@@ -100,6 +109,21 @@ impl Saturation<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// An acquire that timed out, after whose lapse the next effective release from `give` on would hand over nothing.
+    fn acquire_behind(&self, give: u32, place: &[u32]) -> Option<u32> {
+        let calls = self.syncs.calls;
+        let (earlier, later) = calls.nodes.split_at(calls.rank(give));
+        let is_own = |&node: &u32| calls.of(node).user == calls.of(give).user;
+
+        let mut next = later.iter().copied().take(REACH).filter(is_own);
+        let release = next
+            .find(|&node| calls.of(node).function == Function::Release && place[calls.rank(node)] != NONE)?;
+        let before = earlier.iter().chain(&later[..calls.rank(release) - earlier.len()]).rev().copied();
+        let mut since_grant =
+            before.take(REACH * REACH).filter(is_own).take_while(|&node| !calls.of(node).is_grant());
+        since_grant.find(|&node| calls.of(node).reply == LockReply::Unknown && calls.lapse(node).is_some())
     }
 
     /// A conflict of processes with themselves. It is cheap to find, and no order of the synchronisation operations repairs it.

@@ -8,7 +8,7 @@ use crate::spec::lock_rules::LockReply;
 
 /// What ends a hold. The earlier ones leave more choice for later refusals.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Ending {
+pub(super) enum Ending {
     /// Its acquire was granted, so the hold comes in any case.
     OfGrant,
     /// A release that returned.
@@ -43,7 +43,7 @@ impl Builder<'_> {
     }
 
     /// How the hold of an acquire would end, and a time that breaks ties. `None` if it cannot end in time.
-    fn rank_of_holder(&mut self, acquire: u32) -> Option<(Ending, i64)> {
+    pub(super) fn rank_of_holder(&mut self, acquire: u32) -> Option<(Ending, i64)> {
         let (call, times) = (self.calls.of(acquire), self.times);
         let next_grant = self.next_rival(acquire);
         if call.is_grant() {
