@@ -22,11 +22,14 @@ def rust(folder: Path) -> list[str]:
     """Builds a caller of `Check` with the dependency and the build settings of the guide."""
     settings = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/guide/rust.md").read_text(), re.DOTALL)
     dependency = settings[0].replace("[dev-dependencies]", "[dependencies]").replace("../tribunal", str(ROOT))
+    dependency = dependency.replace(
+        "default-features = false", 'default-features = false, features = ["formats"]'
+    )
     package = '[workspace]\n[package]\nname = "caller"\nedition = "2024"\n'
 
     crate = folder / "rust"
     (crate / "src").mkdir(parents=True, exist_ok=True)
-    (crate / "Cargo.toml").write_text(package + dependency + settings[-1])
+    (crate / "Cargo.toml").write_text(package + dependency + "".join(settings[1:]))
     (crate / "src/main.rs").write_text((HERE / "caller.rs").read_text())
     subprocess.run(["cargo", "build", "--quiet", "--target-dir", "target"], cwd=crate, check=True)
     return [str(crate / "target/debug/caller")]

@@ -435,7 +435,8 @@ mod tests {
         let calls = &LockCalls::new(history, registers);
         let (syncs, moments) = (&Syncs::new(scope, calls), &Moments::new(history, registers));
 
-        let order = order(scope, syncs, moments, &[], &[], meter).unwrap().expect("no deadlock");
+        let wishes = Wishes { orders: &[], lapses: &FxHashSet::default() };
+        let order = order(scope, syncs, moments, &[], &wishes, meter).unwrap().expect("no deadlock");
         registers.ops(&order).iter().map(|op| op.0).collect()
     }
 
