@@ -115,6 +115,16 @@ impl History {
     pub fn doubts<T: Any>(&self) -> Option<&T> {
         self.doubts.as_deref()?.downcast_ref()
     }
+
+    /// The fact of this type, which is found once. `find` must depend on nothing but the history.
+    pub fn fact<T: Any + Send + Sync>(&self, find: impl FnOnce() -> T) -> Arc<T> {
+        self.kept.get_or_find(find)
+    }
+
+    /// The same, if somebody has found it.
+    pub fn known_fact<T: Any + Send + Sync>(&self) -> Option<Arc<T>> {
+        self.kept.get()
+    }
 }
 
 impl Deref for History {
