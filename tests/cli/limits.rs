@@ -60,7 +60,7 @@ fn a_long_history_gives_the_same_bytes_at_any_number_of_threads() {
             (ran.code, timeless(&ran.out))
         };
         let one = output("1");
-        assert!(one.1.contains("write"), "{command}: {one:?}");
+        assert!(one.1.to_lowercase().contains("violated"), "{command}: {one:?}");
         assert_eq!(output("4"), one, "{command}");
     }
 }

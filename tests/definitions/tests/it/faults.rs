@@ -83,13 +83,13 @@ fn the_report_counts_the_changes_and_the_writes() {
 #[ignore = "slow: checks hard histories"]
 fn refused_calls_and_repeated_values_hide_no_violation() {
     let cases = [
-        ("-n 900 -p 60 --cas 0.5 --mismatches --info 0.2 --seed 2", "linearizable"),
-        ("-n 900 -p 60 --cas 0.5 --mismatches --info 0.2 --seed 3", "linearizable"),
-        ("-n 2000 -p 10 --values 600 -m sequential --seed 3", "sequential"),
+        ("-n 900 -p 60 --cas 0.5 --mismatches --info 0.2 --seed 2", "linearizable", "direct-register"),
+        ("-n 900 -p 60 --cas 0.5 --mismatches --info 0.2 --seed 3", "linearizable", "direct-register"),
+        ("-n 2000 -p 10 --values 600 -m sequential --seed 3", "sequential", "easier-history"),
     ];
-    for (options, model) in cases {
+    for (options, model, procedure) in cases {
         let recorded = history(&generated(&format!("{options} --violation stale-read")));
-        assert!(!holds(options, &recorded, model, "easier-history"));
+        assert!(!holds(options, &recorded, model, procedure));
         assert_eq!(verdict(&recorded, model, 1), verdict(&recorded, model, 3), "{options}");
     }
 }
