@@ -59,7 +59,8 @@ def histories(program: str, folder: Path) -> dict[Path, bool]:
         for name, fault in (("passing", []), ("violated", ["--violation", "stale-read"])):
             path = folder / f"{size}-{name}.jsonl"
             shape = ["-n", str(size), "--keys", str(min(size // 20, 100)), "--processes", "16", "--seed", "1"]
-            subprocess.run([program, "generate", *shape, *fault, "-o", path], capture_output=True, check=True)
+            made = subprocess.run([program, "generate", *shape, *fault], capture_output=True, check=True)
+            path.write_bytes(made.stdout)
             files[path] = not fault
     return files
 
