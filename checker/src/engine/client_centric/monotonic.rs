@@ -26,12 +26,23 @@ use tribunal_base::sort::Sort;
 /// The bytes of an edge, with its reason and its places in the indices.
 const EDGE: usize = 24;
 
+/// The first look for a cycle comes after the searches have visited each vertex so many times on average.
+const VISITS: usize = 16;
+
 /// Decides a set that has monotonic reads. Every source must be known.
 pub(crate) fn decide(registers: &Registers, set: Guarantees, meter: &Meter) -> Result<Finding, Stop> {
     let mut orders = Orders::new(registers, set);
     let mut memory = Charged::new(meter);
 
+    let mut next_look = VISITS * orders.visibility.rows();
     for chain in 0..registers.chains.len() {
+        // A cycle among the edges so far spares the searches of the other chains.
+        if orders.visits > next_look {
+            if order_or_cycle(orders.visibility.rows(), &orders.edges).is_err() {
+                break;
+            }
+            next_look = 2 * orders.visits;
+        }
         memory.now(orders.edges.len() * EDGE)?;
         meter.check()?;
         if let Err((write, read)) = orders.add_reads(chain) {
@@ -96,6 +107,8 @@ pub(crate) struct Orders<'a> {
     replacement: Vec<u32>,
     /// By vertex: the last chain whose search has reached it.
     reached: Vec<usize>,
+    /// How often any search has reached a vertex.
+    visits: usize,
 }
 
 impl<'a> Orders<'a> {
@@ -116,7 +129,7 @@ impl<'a> Orders<'a> {
         }
 
         let (because, reached) = (vec![NONE; edges.len()], vec![usize::MAX; visibility.rows()]);
-        Self { registers, visibility, edges, because, replacement, reached }
+        Self { registers, visibility, edges, because, replacement, reached, visits: 0 }
     }
 
     /// Adds the edges that the reads of a chain force. The error is a write, and a read of the initial value that sees it.
@@ -132,6 +145,7 @@ impl<'a> Orders<'a> {
                 if std::mem::replace(&mut self.reached[vertex as usize], chain) == chain {
                     continue;
                 }
+                self.visits += 1;
                 stack.extend_from_slice(self.visibility.of(vertex));
                 if registers.nodes().contains(&vertex) {
                     newest.entry(registers.key(vertex)).or_default().push(vertex);

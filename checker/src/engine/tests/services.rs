@@ -200,6 +200,34 @@ fn exact_views_find_the_sources_of_a_correct_store_and_of_no_other() {
     }
 }
 
+#[test]
+fn an_early_cycle_spares_the_searches_of_later_sessions() {
+    const SESSIONS: u64 = 1000;
+    const OPPOSITE_ORDERS: Pattern = &[
+        (0, Function::Write, 0, 1),
+        (1, Function::Write, 0, 2),
+        (2, Function::Read, 0, 1),
+        (2, Function::Read, 0, 2),
+        (3, Function::Read, 0, 2),
+        (3, Function::Read, 0, 1),
+    ];
+
+    // Each session follows all earlier ones.
+    let session = |name: u64| [(name, Function::Read, 1, name - 4), (name, Function::Write, 1, name - 3)];
+    let planted =
+        OPPOSITE_ORDERS.iter().map(|&(name, function, key, value)| (name as u64, function, key, value));
+    let steps = Vec::from_iter(planted.chain((4..SESSIONS).flat_map(session)));
+
+    let random = &mut Random(1);
+    let service = Service { clients: 1, violation: OPPOSITE_ORDERS, ..Service::draw(0, random) };
+    let history = service.with_times(&steps, random);
+
+    let model = Model::Session(Guarantees::MONOTONIC_READS | Guarantees::WRITES_FOLLOW_READS);
+    let run = run(&history, model, &[], 100_000);
+    assert!(run.looks < SESSIONS as i64 / 2, "{} looks", run.looks);
+    assert_verified(service, &history, run.judgement);
+}
+
 /// The hint that the exact views leave, and the operation that it names.
 fn hint(history: &History, prefix_check: Option<PrefixCheck>) -> Option<(String, usize)> {
     const EXACT: Row = Row::Turns("exact-views", &[], rows::exact_views);
