@@ -6,6 +6,7 @@ use crate::qualify::tested::{self, Obligations};
 use crate::qualify::written_values::WrittenValues;
 use crate::qualify::{coverage, early_reads, guards, races, reads};
 use crate::{caught, clock_error, times};
+use tribunal_base::threads::join_for;
 use tribunal_checker::engine::{COLUMNS, VERSION_REPLAY};
 use tribunal_checker::history::History;
 use tribunal_checker::model::Model;
@@ -21,33 +22,14 @@ pub(super) fn add(
     required: &[Model],
     are_registers_encoded: bool,
 ) {
-    if !history.is_protocol() {
-        let (reads, succeeded) = reads::of(history);
-        for result in &mut *results {
-            let mut reads = reads;
-            reads.checked -= reads::ignored(history, result.model, result.spec);
-            (result.reads, result.succeeded) = (Some(reads), Some(succeeded));
-        }
-    }
+    let may_have_early_reads = |result: &CheckResult| allows_early_reads(result) && is_pass(result, required);
+    let has_clock = !are_registers_encoded && times::are_measured(history) && !history.is_picture();
+    let seeks_early_reads = has_clock && results.iter().any(may_have_early_reads);
+    let early_reads = || if seeks_early_reads { early_reads::warning(history) } else { None };
 
-    // Warnings differ only in whether the model needs times.
-    let mut warnings = [None, None];
-    for result in results.iter_mut().filter(|result| is_pass(result, required)) {
-        let needs_times = result.model.needs_times();
-        let warnings = warnings[usize::from(needs_times)]
-            .get_or_insert_with(|| coverage::warnings(history, needs_times));
-        result.notes.extend_from_slice(warnings);
-        result.notes.extend(coverage::split_clients(history, result.model));
-        result.notes.extend(coverage::of_machines(history, result.model));
-        // In a profile, a model of locks may be among the strongest without anybody asking for it.
-        if result.standing.is_none() || required.contains(&result.model) {
-            result.notes.extend(guards::unchecked_locks(history, result.model));
-            result.notes.extend(races::warning(history, result.model, result.labelling));
-        }
-    }
-
-    if !are_registers_encoded && times::are_measured(history) && !history.is_picture() {
-        warn_of_early_reads(results, history, required);
+    let ((), early_reads) = join_for(history.len(), || add_coverage(results, history, required), early_reads);
+    for result in results.iter_mut().filter(|result| may_have_early_reads(result)) {
+        result.notes.extend(early_reads.clone());
     }
     warn_of_few_values(results, history, required);
     mark_untested(results, history, required);
@@ -95,17 +77,39 @@ pub(super) fn add(
     }
 }
 
-/// Warns of the passes that let a read see a write from its future.
-fn warn_of_early_reads(results: &mut [CheckResult], history: &History, required: &[Model]) {
-    let mut warning = None;
-    for result in results.iter_mut().filter(|result| is_pass(result, required)) {
-        // These procedures have shown that the history is linearizable.
-        let is_in_time =
-            result.model.needs_times() || matches!(result.method, Some(COLUMNS | VERSION_REPLAY));
-        if !is_in_time && result.spec == Some(SpecKind::Register) {
-            result.notes.extend(warning.get_or_insert_with(|| early_reads::warning(history)).clone());
+/// Says how many reads were checked, and warns of what a pass has not covered.
+fn add_coverage(results: &mut [CheckResult], history: &History, required: &[Model]) {
+    if !history.is_protocol() {
+        let (reads, succeeded) = reads::of(history);
+        for result in &mut *results {
+            let mut reads = reads;
+            reads.checked -= reads::ignored(history, result.model, result.spec);
+            (result.reads, result.succeeded) = (Some(reads), Some(succeeded));
         }
     }
+
+    // Warnings differ only in whether the model needs times.
+    let mut warnings = [None, None];
+    for result in results.iter_mut().filter(|result| is_pass(result, required)) {
+        let needs_times = result.model.needs_times();
+        let warnings = warnings[usize::from(needs_times)]
+            .get_or_insert_with(|| coverage::warnings(history, needs_times));
+        result.notes.extend_from_slice(warnings);
+        result.notes.extend(coverage::split_clients(history, result.model));
+        result.notes.extend(coverage::of_machines(history, result.model));
+        // In a profile, a model of locks may be among the strongest without anybody asking for it.
+        if result.standing.is_none() || required.contains(&result.model) {
+            result.notes.extend(guards::unchecked_locks(history, result.model));
+            result.notes.extend(races::warning(history, result.model, result.labelling));
+        }
+    }
+}
+
+/// Whether a pass may have let a read of a register see a write from its future.
+fn allows_early_reads(result: &CheckResult) -> bool {
+    // These procedures have shown that the history is linearizable.
+    let is_in_time = result.model.needs_times() || matches!(result.method, Some(COLUMNS | VERSION_REPLAY));
+    !is_in_time && result.spec == Some(SpecKind::Register)
 }
 
 /// Warns of the passes in which most reads could have seen several writes.

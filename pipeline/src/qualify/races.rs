@@ -2,6 +2,7 @@
 //! there is a data race, so such a pass says little about the key.
 
 use crate::times::is_figure;
+use tribunal_base::threads::join_for;
 use tribunal_checker::advice::{Message, Setting, say};
 use tribunal_checker::engine::{HeldLocks, Labelling};
 use tribunal_checker::history::{Function, History, KeyId, OpId, Outcome, ProcessId, mention};
@@ -33,7 +34,7 @@ pub(crate) fn warning(history: &History, model: Model, labelling: Option<Labelli
 
 /// Names the first use of a shared key under locks of which none is its guard.
 fn wrong_lock(history: &History) -> Option<Message> {
-    let (held, is_shared) = (HeldLocks::of(history), shared_keys(history));
+    let (held, is_shared) = join_for(history.len(), || HeldLocks::of(history), || shared_keys(history));
     let guards =
         Vec::from_iter((0..history.key_count()).map(|key| history.guard_or_default(KeyId::from_index(key))));
 
