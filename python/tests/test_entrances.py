@@ -16,7 +16,7 @@ import tribunal
 import tribunal.dask
 from drawn_runs import as_rows, as_table, assert_as_expected, options, recorded, runs
 from tribunal._cluster import engine
-from tribunal.pytest_plugin import _WAIVED_WARNING
+from tribunal._test_recording import _WAIVED_WARNING
 
 
 def as_objects(run):

@@ -76,7 +76,7 @@ def note(what):
     # pytest looks at classes too, so only what the plugin causes counts.
     frame = sys._getframe()
     while frame is not None:
-        if frame.f_globals["__name__"] == "tribunal.pytest_plugin":
+        if frame.f_globals["__name__"] == "_tribunal_pytest":
             evaluated.append(what)
         frame = frame.f_back
 
