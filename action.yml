@@ -42,7 +42,7 @@ runs:
         # A program that was built on a newer image may need a newer C library.
         echo "image=${ImageOS:-}-${ImageVersion:-}" >> "$GITHUB_OUTPUT"
 
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       id: cache
       if: steps.download.outputs.found != 'true'
       with:
@@ -58,7 +58,7 @@ runs:
           --root "$RUNNER_TEMP/tribunal" --target-dir "$RUNNER_TEMP/tribunal-build"
 
     # actions/cache would save only after a successful job, so every violation would cost a rebuild.
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: steps.download.outputs.found != 'true' && steps.cache.outputs.cache-hit != 'true'
       with:
         path: ${{ runner.temp }}/tribunal/bin
@@ -89,7 +89,7 @@ runs:
         rm -f "$report"
         tribunal check --format github --report "$report" "${options[@]}" -- "${histories[@]}"
 
-    - uses: actions/upload-artifact@v6
+    - uses: actions/upload-artifact@v7
       if: ${{ !cancelled() && steps.check.outcome != 'skipped' }}
       with:
         name: ${{ inputs.artifact }}

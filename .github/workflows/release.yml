@@ -17,7 +17,7 @@ jobs:
   version:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - name: Compare the tag with the version
         run: |
           version=$(.ci/pack version)
@@ -46,8 +46,8 @@ jobs:
     env:
       TARGET: ${{ matrix.target }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: '3.13'
       - if: runner.os == 'Linux'
@@ -65,7 +65,7 @@ jobs:
             { "$program" check examples/histories || [ $? = 1 ]; } | grep 'read 40 from x'
           done
 
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: unsealed-${{ matrix.target }}
           path: packages
@@ -76,8 +76,8 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/download-artifact@v7
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: unsealed-*
           path: packages
@@ -86,7 +86,7 @@ jobs:
       - run: .ci/pack seal packages
 
       - if: github.event_name != 'push'
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: release
           path: packages
