@@ -142,7 +142,8 @@ func run(check *exec.Cmd, t TB) error {
 	if err := check.Start(); err != nil {
 		return err
 	}
-	if t, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
+	// In a bubble of testing/synctest, Deadline panics, and no timer fires while the program runs.
+	if t, ok := t.(interface{ Deadline() (time.Time, bool) }); ok && !isFake(time.Now()) {
 		if deadline, ok := t.Deadline(); ok {
 			defer time.AfterFunc(time.Until(deadline)*9/10, func() { check.Process.Signal(syscall.SIGTERM) }).Stop()
 		}

@@ -11,11 +11,6 @@ import (
 	"unicode/utf8"
 )
 
-// epoch is where the clock of all recorders begins. Times since then are monotonic, whatever happens to the wall clock.
-var epoch = time.Now()
-
-func now() int64 { return int64(time.Since(epoch)) }
-
 // Versions says how a system numbers its changes.
 type Versions int
 
@@ -56,6 +51,7 @@ type Recorder struct {
 
 	// The named structs that were recorded: see encoder.
 	structs sync.Map
+	clock   clock
 
 	lock  sync.Mutex
 	calls []*Call
@@ -238,7 +234,7 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 	if c.name != "" && c.last != nil && c.last.outcome == "" {
 		// The calls of one process must not overlap.
 		c.last.outcome = "info"
-		r.stream("info", c.last, now())
+		r.stream("info", c.last, r.clock.now())
 	}
 
 	call := &Call{client: c, function: f, process: c.nextProcess(), members: asked.text}
@@ -248,9 +244,9 @@ func (c *Client) Call(f string, key any, value ...any) *Call {
 		r.keep(err)
 	}
 	r.calls = append(r.calls, call)
-	r.stream("invoke", call, now())
+	r.stream("invoke", call, r.clock.now())
 	// Take the time as late as possible, because the work above is not part of the call.
-	call.start = now()
+	call.start = r.clock.now()
 	return call
 }
 
@@ -264,7 +260,7 @@ func (c *Client) Crash() {
 		return
 	}
 
-	line := fmt.Sprintf(`{"event":"crash","process":%s,"time":%d}`+"\n", c.last.process, now())
+	line := fmt.Sprintf(`{"event":"crash","process":%s,"time":%d}`+"\n", c.last.process, r.clock.now())
 	if r.crashes == nil {
 		r.crashes = map[int]string{}
 	}
@@ -314,23 +310,25 @@ type Call struct {
 	isEnded bool
 }
 
+func (c *Call) now() int64 { return c.client.recorder.clock.now() }
+
 func (c *Call) hasKnownOutcome() bool { return c.outcome == "ok" || c.outcome == "fail" }
 
 // Done ends a call that returns nothing but an error. If err is not nil, nobody knows whether the call took effect, unless
 // Recorder.Fails reports that it had no effect.
-func (c *Call) Done(err error) { c.finish(now(), "result", Members{}, err) }
+func (c *Call) Done(err error) { c.finish(c.now(), "result", Members{}, err) }
 
 // Returns ends a call with what it returned. If err is not nil, the result is ignored, and err is treated as in Done.
 //
 // The result of a cas is whether it matched. If a read found nothing, the result is nil, and err must be nil, too: an error
 // would mean that the outcome is unknown.
-func (c *Call) Returns(result any, err error) { c.finish(now(), "result", result, err) }
+func (c *Call) Returns(result any, err error) { c.finish(c.now(), "result", result, err) }
 
 // Found ends a call that returned a value and whether there was one, as Load of a sync.Map does.
 //
 // For a write or a delete, that is the value that was there before, as in Swap and LoadAndDelete.
 func (c *Call) Found(value any, ok bool) {
-	end := now()
+	end := c.now()
 	if !ok {
 		value = nil
 	}
@@ -385,11 +383,14 @@ type Members map[string]any
 // members are fields of an operation in JSON, each with a comma in front.
 type members struct {
 	encoder encoder
+	clock   *clock
 	text    []byte
 	err     error
 }
 
-func (r *Recorder) newMembers() members { return members{encoder: encoder{structs: &r.structs}} }
+func (r *Recorder) newMembers() members {
+	return members{encoder: encoder{structs: &r.structs}, clock: &r.clock}
+}
 
 // refused stands for a value that cannot be recorded. It is not JSON, so a saved or streamed history cannot pass either.
 const refused = "<refused>"
@@ -404,7 +405,7 @@ func (m *members) add(name string, value any) {
 	}
 
 	if until, ok := value.(time.Time); ok && name == "until" {
-		value = int64(until.Sub(epoch))
+		value = m.clock.at(until)
 	}
 
 	text, err := m.encoder.encode(reflect.ValueOf(value), 0)
