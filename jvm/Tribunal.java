@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -50,6 +51,8 @@ import java.util.stream.Stream;
 public final class Tribunal {
     /** All times count from here: {@link System#nanoTime} may be negative, and the times of a history may not. */
     private static final long ORIGIN = System.nanoTime();
+
+    private static final AtomicLong LAST_EVENT = new AtomicLong();
 
     /** The program reads no deeper nesting. The limit also stops cyclic values. */
     private static final int MAX_DEPTH = 128;
@@ -234,6 +237,18 @@ public final class Tribunal {
                 : Files.createTempFile(Files.createDirectories(Path.of(reports)), prefix, suffix);
     }
 
+    private static long elapsed() {
+        return System.nanoTime() - ORIGIN;
+    }
+
+    /**
+     * The time of an event, which is later than that of all events before it. So a call that ended before another began precedes it
+     * in the history, even if the clock is coarse or stands still.
+     */
+    private static long eventTime(long elapsed) {
+        return LAST_EVENT.updateAndGet(last -> Math.max(last + 1, elapsed));
+    }
+
     /** A call that returns nothing, or nothing about the object, such as a number of rows. It may throw. */
     @FunctionalInterface
     public interface ThrowingRunnable<E extends Exception> {
@@ -393,7 +408,7 @@ public final class Tribunal {
         public void crash() {
             String process = client.get().lastProcess;
             if (process != null) {
-                long time = System.nanoTime() - ORIGIN;
+                long time = eventTime(elapsed());
                 crashes.add("{\"event\":\"crash\",\"process\":" + process + ",\"time\":" + time + "}\n");
             }
         }
@@ -436,7 +451,8 @@ public final class Tribunal {
             call.process = call.client.begin(processes);
             calls.add(call);
             // This comes last, because the work above is not part of the call.
-            call.start = System.nanoTime() - ORIGIN;
+            call.elapsedAtStart = elapsed();
+            call.start = eventTime(call.elapsedAtStart);
             return call;
         }
 
@@ -481,6 +497,8 @@ public final class Tribunal {
          * taken.
          */
         private volatile long start = -1;
+        /** A lease counts from here, because the start may be ahead of the clock. */
+        private long elapsedAtStart;
         private long end;
         private String outcome;
         /** Why a field of this call is missing, or null. */
@@ -512,7 +530,7 @@ public final class Tribunal {
 
         /** Gives the call a lease, which may end this long after its start. */
         public Call lease(Duration length) {
-            return with("until", start + length.toNanos());
+            return with("until", elapsedAtStart + length.toNanos());
         }
 
         /** The call took effect. */
@@ -540,7 +558,7 @@ public final class Tribunal {
         }
 
         private synchronized void end(String how) {
-            long now = System.nanoTime() - ORIGIN;
+            long now = eventTime(elapsed());
             if (outcome != null) {
                 throw new IllegalStateException("this call has ended already: " + outcome);
             }

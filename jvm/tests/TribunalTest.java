@@ -74,10 +74,32 @@ class TribunalTest {
                 test.getValue().run();
                 System.out.println("ok: " + test.getKey());
             }
+        } else if (names[0].equals("frozen")) {
+            frozenClock();
+            System.out.println("ok: calls keep their order while the clock stands still");
         } else {
             missingProgram();
             System.out.println("ok: a missing program is told");
         }
+    }
+
+    /** For a copy of Tribunal.java whose clock stands still. */
+    static void frozenClock() throws Exception {
+        for (boolean overlaps : List.of(true, false)) {
+            var recorder = new Recorder();
+            recorder.run("write", "x", 1, () -> {});
+            var write = recorder.start("write", "x", 2);
+            if (!overlaps) {
+                write.ok();
+            }
+            recorder.client().call("read", "x", () -> 1);
+            if (overlaps) {
+                write.ok();
+            }
+            recorder.call("read", "x", () -> 2);
+            equal(overlaps ? Verdict.CONSISTENT : Verdict.VIOLATED, Tribunal.result(recorder).verdict());
+        }
+        locks();
     }
 
     static void locks() throws Exception {

@@ -106,9 +106,35 @@
   (is (false? (valid? {:model [:sequential :linearizable]} invalid)))
   (is (thrown? IllegalArgumentException (tribunal/checker {:timeout {:seconds 1}}))))
 
+(deftype Unreadable [])
+
+(defmethod print-method Unreadable [_ ^java.io.Writer out]
+  (.write out "#<an open \"socket ]>"))
+
+(deftest other-fields-may-hold-any-object
+  (let [objects [#"a\d+[\"(]" (->Unreadable) (Object.) (byte-array 1) (atom #"a") #'tuple String (class (int-array 1))
+                 (keyword "a b") (keyword "") (keyword ":a") (symbol "1st") (symbol "#a") (symbol "@a") (symbol "")
+                 ##NaN 1e999M 1/2 \( (char 0xd800) (str (char 0xd800)) (java.util.Date. 0) (tagged-literal 'a #"b")
+                 {:a 1, "a" 2} (nth (iterate vector 1) 200) (ex-info "two\nlines" {:pattern #"a"})
+                 (conj clojure.lang.PersistentQueue/EMPTY #"a") (java.util.ArrayList. [#"a"])]
+        data    (for [object objects, wrap (conj wrappers #(hash-map % %))] (wrap object))
+        with    (fn [history]
+                  (->> (for [datum data
+                             op    [{:process :nemesis, :type :info, :f :kill, :value datum}
+                                    {:process 7, :type :invoke, :f :read, :value nil, :request datum}
+                                    {:process 7, :type :fail, :f :read, :value nil, :error datum
+                                     :exception (Throwable->map (ex-info "refused" {:about datum}))}]]
+                         op)
+                       (concat history)
+                       (map-indexed #(assoc %2 :index %1, :time %1))))]
+    (doseq [as-jepsen-has-it [identity history/history]
+            [history is-valid] [[valid true] [invalid false]]]
+      (let [result (check (as-jepsen-has-it (with history)))]
+        (is (= is-valid (:valid? result)) (:report result))))))
+
 (deftest lossy-values-are-refused
   (doseq [value [(Object.) (byte-array 1) (str (char 0xd800)) (keyword "a b") 0.10000000000000000001M
-                 {:a 1, "a" 2} {1 1, "1" 2}]
+                 {:a 1, "a" 2} {1 1, "1" 2} #"a" (symbol "1st") (->Unreadable)]
           wrap  (conj wrappers #(hash-map % 1))]
     (let [result (check (reads (wrap value)))]
       (is (= :unknown (:valid? result)))

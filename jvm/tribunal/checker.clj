@@ -7,7 +7,8 @@
 
   The program is the one that the environment variable TRIBUNAL names, else the
   one on the PATH."
-  (:require [clojure.java.io :as io]
+  (:require [clojure.edn :as edn]
+            [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen [checker :as checker]
                     [store :as store]])
@@ -51,6 +52,20 @@
               first
               (== decimal)))))
 
+(defn- spellable?
+  "Whether a keyword or a symbol prints as one token that EDN reads as a name."
+  [ident]
+  (not (re-find (if (keyword? ident)
+                  #"^$|^:|[\s,;\"\\()\[\]{}]"
+                  #"^$|^[-+]?\d|^[\p{ASCII}&&[^A-Za-z.*+!_?$%&=<>/|'-]]|[\s,;\"\\()\[\]{}]")
+                (as-string ident))))
+
+(defn- prints-as-edn?
+  "Whether an object prints as exactly one form of EDN, with any tags."
+  [object]
+  (try (= 1 (count (edn/read-string {:default tagged-literal} (str "[" (pr-str object) "]"))))
+       (catch RuntimeException _ false)))
+
 (defn- require-faithful!
   "Throws if the program would not read a value as what it is."
   [value]
@@ -63,9 +78,9 @@
       (refuse! value "UTF-8 has no half of a surrogate pair"))
 
     (ident? value)
-    (if (re-find #"^$|[\s,;\"\\()\[\]{}]" (as-string value))
-      (refuse! value "EDN cannot spell this name, so use a string")
-      (require-faithful! (as-string value)))
+    (if (spellable? value)
+      (require-faithful! (as-string value))
+      (refuse! value "EDN cannot spell this name, so use a string"))
 
     (decimal? value)
     (when-not (fits-double? value)
@@ -82,7 +97,42 @@
     (doseq [element value] (require-faithful! element))
 
     (str/starts-with? (pr-str value) "#object")
-    (refuse! value "it prints its identity instead of its value, so convert it to data")))
+    (refuse! value "it prints its identity instead of its value, so convert it to data")
+
+    (not (or (var? value) (prints-as-edn? value)))
+    (refuse! value "it does not print as EDN, so convert it to data")))
+
+(def ^:private max-depth
+  "Far less nesting than the program reads."
+  32)
+
+(defn- as-edn
+  "A value in which each part that is not EDN has become a string. Jepsen puts
+  exceptions into operations, and their data may hold any object."
+  [value depth]
+  (let [inner #(as-edn % (inc depth))]
+    (cond
+      (or (nil? value) (boolean? value) (integer? value) (float? value) (string? value))
+      value
+
+      (ident? value)              (if (spellable? value) value (as-string value))
+      (> depth max-depth)         (binding [*print-level* 1] (pr-str value))
+      (instance? Throwable value) (inner (Throwable->map value))
+      (instance? Map value)       (into {} (for [[k v] value] [(inner k) (inner v)]))
+      (instance? Set value)       (set (map inner value))
+      (instance? List value)      (mapv inner value)
+      (prints-as-edn? value)      value
+      :else                       (pr-str value))))
+
+(defn- recorded
+  "An operation as it is written. Throws if a client's argument or result cannot
+  be recorded, because a string in its place could change the verdict."
+  [op]
+  (let [checked (when (and (not= :nemesis (:process op)) (#{:invoke :ok} (:type op)))
+                  (select-keys op [:key :value]))]
+    (doseq [value (vals checked)] (require-faithful! value))
+    (into {} (for [[field value] op]
+               [(as-edn field 0) (if (contains? checked field) value (as-edn value 0))]))))
 
 (defn- open-calls
   "How many invocations of clients have no completion."
@@ -116,10 +166,7 @@
         ; Not run!, which reduces: Jepsen does that in other threads, which do not
         ; know this *out*.
         (doseq [op history]
-          (when (and (not= :nemesis (:process op)) (#{:invoke :ok} (:type op)))
-            (require-faithful! (:key op))
-            (require-faithful! (:value op)))
-          (prn op))
+          (prn (recorded op)))
         (let [calls (open-calls history)]
           (when (pos? calls)
             (prn (open-calls-annotation history calls))))))))
