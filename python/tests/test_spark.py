@@ -1,9 +1,11 @@
 """Spark, on this machine: `pytest -m heavy`."""
 
 import os
+import random
 import subprocess
 import sys
 import uuid
+from functools import reduce
 from pathlib import Path
 
 import pandas
@@ -15,7 +17,7 @@ import tribunal
 import tribunal.spark
 from test_cluster import operation, saved
 from test_groups import RUNS
-from tribunal._cluster import driver, engine
+from tribunal._cluster import driver, engine, spark_plan
 
 pytestmark = pytest.mark.heavy
 pytest.importorskip("pyspark")
@@ -272,6 +274,102 @@ def test_a_frame_that_has_lost_its_order_is_refused_if_that_decides(steps, way):
         with pytest.raises(tribunal.UsageError, match="order of the rows"):
             tribunal.spark.check(mix(steps), "causal")
         assert tribunal.spark.check(mix(timed), "causal").verdict == "consistent"
+
+
+#: Queries after which a frame in the order of its column `step` still has it.
+KEEPING = [
+    "select * from {0} where value >= 0",
+    "select * except (value), value + 0 as value from {0}",
+    "select * from {0} where step <= (select max(step) from {0})",
+    "select t.* from {0} t lateral view explode(array(1)) v as one",
+    "select * from {0} tablesample (90 percent)",
+    "select * from {0} order by step",
+    "select * from (select * from {0} where value in (select value from {0})) order by step",
+]
+#: Queries after which that depends on the plan.
+OTHERS = [
+    "select * from {0} where value in (select value from {0} where f = 'read')",
+    "select * from {0} where (value, f) not in (select value + 99, f from {0})",
+    "select * from {0} where step < 0 or value in (select value from {0})",
+    "select * from {0} a where exists (select 1 from {0} b where b.value = a.value)",
+    "select * from {0} a where not exists (select 1 from {0} b where b.value = a.value + 99)",
+    "select * from {0} a where step <= (select max(step) from {0} b where b.value = a.value)",
+    "select * except (run), (select max(run) from {0} b where b.value = a.value) as run from {0} a",
+    "select * except (run), int(value in (select value from {0})) as run from {0}",
+    "select a.* from {0} a, lateral (select max(step) from {0} b where b.value = a.value)",
+    "select * except (n) from (select *, count(*) over (partition by value) as n from {0}) where n > 0",
+    "with a as (select * from {0}) select * from a",
+    "with a as (select * from {0} where rand() < value + 1) "
+    "select * from a where step < 40 union all select * from a where step >= 40",
+    "select * from {0} where step < 40 union all select * from {0} where step >= 40",
+    "select * from {0} intersect select * from {0}",
+    "select * from {0} limit 70",
+    "select * from {0} offset 4",
+    "select /*+ repartition(1) */ * from {0}",
+    "select /*+ coalesce(1) */ * from {0}",
+    "select /*+ rebalance */ * from {0}",
+    "select * from {0} sort by step",
+    "select * from {0} distribute by run sort by step",
+]
+
+
+@pytest.fixture
+def shuffling(spark):
+    """Plans as for large tables, which are neither broadcast nor gathered in one partition."""
+    settings = {
+        "spark.sql.autoBroadcastJoinThreshold": "-1",
+        "spark.sql.adaptive.coalescePartitions.enabled": "false",
+    }
+    for name, value in settings.items():
+        spark.conf.set(name, value)
+    yield
+    for name in settings:
+        spark.conf.unset(name)
+    spark.catalog.clearCache()
+
+
+def steps_as_read(frame):
+    """The column `step` in the order that a check would see, or `None` if the frame counts as unordered."""
+    disorder = tribunal.spark._disorder(frame, ["run"], {})
+    if disorder is None or disorder.sorted_by == ("step",):
+        return frame.toArrow()["step"].to_pylist()
+
+    scan = spark_plan.scan_of(frame)
+    if scan is None:
+        return None
+    df, layout = tribunal.spark._source(scan, tribunal.spark._Layout(frame.columns), True)
+    chunks = tribunal.spark._chunks(df.toArrow().to_batches(), layout, 0, engine.PART)
+    return [
+        step for _, table in sorted(chunks, key=lambda chunk: chunk[0]) for step in table["step"].to_pylist()
+    ]
+
+
+@pytest.mark.usefixtures("shuffling")
+def test_only_a_plan_that_keeps_the_order_is_trusted(spark, steps, tmp_path):
+    rows = steps.orderBy("step").toArrow()
+    one_file = spark.read.parquet(str(saved(rows.to_pylist(), tmp_path / "one.parquet")))
+    sources = [one_file, steps, spark.createDataFrame(rows), steps.orderBy("step")]
+
+    for query in KEEPING:
+        for source in sources[:2]:
+            assert (read := steps_as_read(queried(source, query))), query
+            assert read == sorted(read), query
+
+    draw = random.Random(0)
+    plans = [(one_file, [query]) for query in OTHERS]
+    plans += [(draw.choice(sources), draw.sample(KEEPING + OTHERS, 2)) for _ in tables.seeds(20)]
+    for source, queries in plans:
+        read = steps_as_read(reduce(queried, queries, source))
+        assert read is None or read == sorted(read), (sources.index(source), queries)
+
+
+@pytest.mark.usefixtures("shuffling")
+def test_a_subquery_is_not_blamed_on_the_history(steps):
+    # The optimiser moves a filter below a sort, but not into the cache.
+    for frame in (steps, steps.orderBy("step").persist()):
+        with pytest.raises(tribunal.UsageError, match="subquery"):
+            tribunal.spark.check(queried(frame, OTHERS[0]), "causal")
+    assert tribunal.spark.check(queried(steps, KEEPING[-1]), "causal").verdict == "consistent"
 
 
 def test_a_sorted_frame_has_the_same_partitions_in_each_pass(spark, request):

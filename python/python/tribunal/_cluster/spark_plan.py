@@ -1,7 +1,7 @@
 """What the plan of a Spark frame says about the order of its rows.
 
 Spark reads the largest file first, and promises no order after a shuffle. A step that is not listed here is
-taken to lose the order.
+taken to lose the order. That goes for the steps that the user wrote, and for those that the optimiser makes of them.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _ROW_BY_ROW = {*_LABELS, "Project", "Filter", "Generate", "Sample", "CollectMetr
 _IN_ORDER = {
     *_ROW_BY_ROW,
     *("LocalRelation", "Range", "OneRowRelation", "Union", "MapInArrow", "MapInPandas"),
-    *("WithCTE", "CTERelationDef", "CTERelationRef"),
+    *("WithCTE", "CTERelationDef", "CTERelationRef", "BatchEvalPython", "ArrowEvalPython"),
 }
 _LIMITS = {"GlobalLimit", "LocalLimit", "Offset"}
 
@@ -42,7 +42,28 @@ def disorder(df: Any, by: Sequence[str], is_local: bool) -> Optional[Disorder]:
         if cause is not None:
             return Disorder(cause)
         steps += _items(step.children())
+
+    cause = _loss_by_optimiser(df, is_local)
+    if cause is not None:
+        return Disorder(cause)
     return of_parts(_after(sort, df, by) for sort in sorts)
+
+
+def _loss_by_optimiser(df: Any, is_local: bool) -> Optional[str]:
+    """Say why the optimised plan does not keep the order. It may lack a sort, or have a new shuffle."""
+    # In the frame's own optimised plan, the cache would hide how its rows were computed.
+    optimiser = df.sparkSession._jsparkSession.sessionState().optimizer()
+    steps = [optimiser.execute(df._jdf.queryExecution().analyzed().clone())]
+    while steps:
+        step = steps.pop()
+        if step.nodeName() == "Sort":
+            continue
+
+        cause = _loss(step, is_local)
+        if cause is not None:
+            return cause
+        steps += _items(step.children())
+    return None
 
 
 def _after(sort: Any, df: Any, by: Sequence[str]) -> Optional[Disorder]:
@@ -87,6 +108,8 @@ def _made_up(step: Any) -> Iterator[str]:
 def _loss(step: Any, is_local: bool) -> Optional[str]:
     """Say why one step does not keep the order."""
     name = step.nodeName()
+    if _may_join(step):
+        return f"Spark may run the subquery in its step {name} as a join"
     if name in _IN_ORDER:
         return None
     if name == "LogicalRelation" and _has_origin(step):
@@ -104,6 +127,23 @@ def _loss(step: Any, is_local: bool) -> Optional[str]:
     if name in _LIMITS and (is_local or _limited(step).nodeName() == "Sort"):
         return None
     return f"Spark promises no order after its step {name}"
+
+
+def _may_join(step: Any) -> bool:
+    """Only a subquery with one value for all rows is known to run apart from its step."""
+    subqueries = step.subqueries().size()
+    if subqueries == 0:
+        return False
+
+    parts = (part for expression in _items(step.expressions()) for part in _parts(expression))
+    constants = sum(part.nodeName() == "ScalarSubquery" and not part.isCorrelated() for part in parts)
+    return bool(constants < subqueries)
+
+
+def _parts(expression: Any) -> Iterator[Any]:
+    yield expression
+    for child in _items(expression.children()):
+        yield from _parts(child)
 
 
 def _limited(step: Any) -> Any:
@@ -133,7 +173,7 @@ def _with_plan(df: Any, plan: Any) -> Any:
 
 def _chain(step: Any) -> Iterator[Any]:
     """Yield the last steps of a plan that work row by row, and then their input."""
-    while step.nodeName() in _ROW_BY_ROW:
+    while step.nodeName() in _ROW_BY_ROW and not _may_join(step):
         yield step
         step = step.child()
     yield step
