@@ -3,6 +3,7 @@
 import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -55,16 +56,64 @@ def _reports(monkeypatch, tmp_path):
     monkeypatch.setenv("TRIBUNAL_REPORT_DIR", str(tmp_path / "it's a folder"))
 
 
-def test_markers_add_up_and_none_is_idle(pytester):
-    file = pytester.makepyfile(MARKED)
-    result = pytester.runpytest_subprocess("-v")
+@pytest.fixture(params=["6.2.5", "7.2.1", pytest.__version__])
+def any_pytest(request, pytester, monkeypatch):
+    """A `pytester` whose subprocesses run each version."""
+    if request.param != pytest.__version__:
+        # `python/test` installs each there, with the pluggy of its time.
+        monkeypatch.setenv("PYTHONPATH", str(Path(sys.prefix, f"pytest-{request.param}")))
+    found = subprocess.check_output(
+        [sys.executable, "-c", "import pytest; print(pytest.__version__)"], text=True
+    )
+    assert found.strip() == request.param
+    return pytester
+
+
+UNRELATED = """
+import sys, unittest, pytest
+
+@pytest.fixture
+def recorder():
+    yield "of tapes"
+
+def test_own_fixture(recorder):
+    assert recorder == "of tapes"
+
+class TestFailing(unittest.TestCase):
+    def test(self):
+        self.fail()
+
+@pytest.mark.xfail
+def test_expected_failure():
+    1 / 0
+
+def test_nothing_is_imported():
+    assert "tribunal" not in sys.modules
+"""
+
+
+def test_the_plugin_does_nothing_in_a_suite_that_does_not_use_it(any_pytest, tmp_path):
+    any_pytest.makepyfile(UNRELATED)
+    options = ["-q", "-Werror", "--strict-markers", "-pno:cacheprovider"]
+    loaded = any_pytest.runpytest_subprocess(*options)
+    loaded.assert_outcomes(passed=2, failed=1, xfailed=1)
+
+    # The last line has the duration.
+    absent = any_pytest.runpytest_subprocess(*options, "-pno:tribunal")
+    assert (loaded.outlines[:-1], loaded.errlines) == (absent.outlines[:-1], absent.errlines)
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_markers_add_up_and_none_is_idle(any_pytest):
+    file = any_pytest.makepyfile(MARKED)
+    result = any_pytest.runpytest_subprocess("-v")
     assert dict(re.findall(r"::test_(\w+) (PASSED|FAILED|ERROR)", result.stdout.str())) == {
         **dict.fromkeys(["idle", "idle_class", "replaced", "inherits"], "FAILED"),
         **dict.fromkeys(["unrelated", "overrides"], "PASSED"),
         "two_models": "ERROR",
     }
     result.stdout.fnmatch_lines(["*checks nothing here*", "*fifo: inconclusive*"])
-    pytester.runpytest_subprocess(f"{file}::TestMixed::test_unrelated").assert_outcomes(passed=1)
+    any_pytest.runpytest_subprocess(f"{file}::TestMixed::test_unrelated").assert_outcomes(passed=1)
 
 
 WATCHED = """
@@ -266,9 +315,9 @@ def test_skipped(store, last_reads):
 """
 
 
-def test_calls_in_a_teardown_are_checked(pytester):
-    pytester.makepyfile(TORN_DOWN)
-    result = pytester.runpytest_subprocess("-v")
+def test_calls_in_a_teardown_are_checked(any_pytest):
+    any_pytest.makepyfile(TORN_DOWN)
+    result = any_pytest.runpytest_subprocess("-v")
     outcomes = {}
     for name, outcome in re.findall(r"::test_(\w+) (PASSED|FAILED|ERROR|SKIPPED)", result.stdout.str()):
         outcomes.setdefault(name, []).append(outcome)

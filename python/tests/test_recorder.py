@@ -2,13 +2,18 @@
 
 import asyncio
 import copy
+import itertools
 import json
 import pickle
+import random
 import shutil
 import subprocess
+import sys
 import threading
+import time
 from pathlib import Path
 
+import freezegun
 import pytest
 
 import tribunal
@@ -228,6 +233,53 @@ def test_a_clock_that_steps_back_does_not_reorder_a_client():
     with pytest.warns(RuntimeWarning, match="steps back"), recorder.call("read", "x") as call:
         call.returns(None)
     assert recorder.check("read-your-writes").verdict == "violated"
+
+
+@pytest.mark.filterwarnings("ignore:the clock steps back")
+@pytest.mark.parametrize("advances", [[0], [0, 0, 0, 0, 1], [0, 0, 1000], [-1000, 0, 1000]])
+def test_events_keep_their_order_under_any_clock(advances):
+    draw = random.Random(0)
+    readings = itertools.accumulate(iter(lambda: draw.choice(advances), None), initial=10**6)
+    recorder = tribunal.Recorder(clock=readings.__next__)
+    calls = [recorder.client().call("write", "x", value) for value in range(50)]
+
+    events = []
+    for call in draw.sample(calls * 2, 100):
+        if (call, "start") in events:
+            call.__exit__(None, None, None)
+            events.append((call, "end"))
+        else:
+            events.append((call.__enter__(), "start"))
+
+    times = [call.operation()[field] for call, field in events]
+    assert times == sorted(set(times))
+
+
+def test_a_clock_that_was_patched_during_the_import_is_not_kept():
+    script = """
+from unittest import mock
+with mock.patch("time.monotonic_ns", side_effect=AssertionError):
+    import tribunal
+tribunal.Recorder().annotate("now")
+"""
+    subprocess.run([sys.executable, "-c", script], check=True)
+
+
+@pytest.mark.parametrize(("seconds", "verdict"), [(60, "consistent"), (59, "violated")])
+def test_a_lease_ends_by_a_frozen_clock(seconds, verdict):
+    recorder = tribunal.Recorder()
+    ann, bob = recorder.session("ann"), recorder.session("bob")
+    with freezegun.freeze_time() as frozen:
+        with ann.call("acquire", lock="L", until=time.monotonic_ns() + 60 * 10**9):
+            pass
+        with ann.call("write", "x", 1):
+            pass
+        frozen.tick(seconds)
+        with bob.call("acquire", lock="L"):
+            pass
+        with bob.call("read", "x") as call:
+            call.returns(None)
+    assert recorder.check("release").verdict == verdict
 
 
 TEST = """

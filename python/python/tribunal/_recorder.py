@@ -6,13 +6,12 @@ import asyncio
 import json
 import operator
 import threading
-import time
-import warnings
 import weakref
 from collections.abc import Callable, Iterable, Mapping
 from types import TracebackType
 from typing import Any, Optional, TypeVar, Union
 
+from tribunal._clock import Clock
 from tribunal._history import History, HistorySource, Path, encode
 from tribunal._judge import check
 from tribunal._native import returns_value
@@ -66,7 +65,8 @@ class Recorder(HistorySource):
     Each thread and each asyncio task is a separate client. If one of them does the work of several clients, take
     a ``client`` for each. For models without real time, such as ``causal``, take a ``session`` for each.
 
-    ``stream`` is a file that is written as the test runs: it outlives a process that is killed.
+    ``stream`` is a file that is written as the test runs: it outlives a process that is killed. ``clock`` replaces
+    ``time.monotonic_ns``. If it has not advanced, an event is recorded one nanosecond after the last one.
     """
 
     def __init__(
@@ -74,12 +74,12 @@ class Recorder(HistorySource):
         *,
         fails: Raised = (),
         stream: Optional[Path] = None,
-        clock: Callable[[], int] = time.monotonic_ns,
+        clock: Optional[Callable[[], int]] = None,
         **header: Any,
     ) -> None:
         """Start to record. ``header`` describes the whole history: ``spec``, ``initial``, ``versions``."""
         self._fails = fails
-        self._clock = clock
+        self._clock = Clock(clock)
         self._header = header
         self._calls: list[Call] = []
         self._remarks: list[dict[str, Any]] = []
@@ -124,7 +124,7 @@ class Recorder(HistorySource):
 
     def annotate(self, text: str) -> None:
         """Record a remark, such as a fault that is injected."""
-        self._add_event({"event": "annotation", "time": self._clock(), "text": text})
+        self._add_event({"event": "annotation", "time": self._clock.now(), "text": text})
 
     def history(self) -> History:
         """The history so far. A call that has not ended has an unknown outcome, and gets a warning."""
@@ -181,7 +181,6 @@ class Client:
         self._last_process: Union[int, str, None] = None
         self._is_busy = False
         self._lock = threading.Lock()
-        self._latest: Optional[int] = None
 
     def call(self, f: str, key: Any = None, value: Any = _NOTHING, **members: Any) -> Call:
         """Record a call: ``with client.call("write", "x", 1): …``, also ``async with``.
@@ -193,21 +192,15 @@ class Client:
             operation["key"] = _as_it_is(key)
         if value is not _NOTHING:
             operation["value"] = _as_it_is(value)
+        if "until" in members:
+            self._recorder._clock.follow_leases()
         return Call(self._recorder, self, operation)
 
     def crash(self) -> None:
         """Record that this client has crashed. Its locks may then pass to others, which publishes none of its writes."""
         if self._last_process is not None:
-            self._recorder._add_event({"event": "crash", "process": self._last_process, "time": self._now()})
-
-    def _now(self) -> int:
-        """Read the clock. A history orders a client's calls by their times, so these must not go back."""
-        now = self._recorder._clock()
-        if self._latest is None or now >= self._latest:
-            self._latest = now
-        else:
-            warnings.warn("the clock steps back, and is taken to stand still", RuntimeWarning, stacklevel=3)
-        return self._latest
+            now = self._recorder._clock.now()
+            self._recorder._add_event({"event": "crash", "process": self._last_process, "time": now})
 
     def _begin(self) -> Union[int, str]:
         with self._lock:
@@ -287,10 +280,10 @@ class Call:
         self._process = self._client._begin()
         recorder = self._recorder
         if recorder._stream is not None:
-            recorder._write(self._event("invoke", self._client._now()))
+            recorder._write(self._event("invoke", recorder._clock.now()))
         recorder._calls.append(self)
         # As late as possible, because the code before it is not part of the call.
-        self._start = self._client._now()
+        self._start = recorder._clock.now()
         return self
 
     def __exit__(
@@ -299,7 +292,7 @@ class Call:
         error: Optional[BaseException],
         traceback: Optional[TracebackType],
     ) -> None:
-        end = self._client._now()
+        end = self._recorder._clock.now()
         if self._outcome is None:
             fails = kind is not None and issubclass(kind, self._recorder._fails)
             self._outcome = "ok" if kind is None else "fail" if fails else "info"
