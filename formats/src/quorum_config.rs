@@ -14,6 +14,7 @@
 //! assert_eq!(judge(system, rules, &Limits::default()).unwrap().verdict, Verdict::Safe);
 //! ```
 
+mod change;
 mod demands;
 mod fields;
 mod nodes;
@@ -50,6 +51,8 @@ pub enum Subject {
 pub struct QuorumConfig {
     /// What is checked.
     pub subject: Subject,
+    /// For a change: the configuration before it. Everything else is about the one after it.
+    pub old: Option<Subject>,
     /// For a product: the zone of each replica, or none at all.
     pub zones: Vec<String>,
     /// The workload, if a read fraction is given.
@@ -84,8 +87,15 @@ const SECTIONS: &[&str] =
 /// As [`read`].
 pub fn decode(value: &Value) -> Result<QuorumConfig, QuorumError> {
     let value = value.clone().with_whole_numbers();
+    let Some([old, new]) = change::split(&value)? else { return decode_one(&value) };
+
+    let old = decode_one(&old).map_err(|error| error.of("old"))?.subject;
+    Ok(QuorumConfig { old: Some(old), ..decode_one(&new).map_err(|error| error.of("new"))? })
+}
+
+fn decode_one(value: &Value) -> Result<QuorumConfig, QuorumError> {
     let known: Vec<&str> = SECTIONS.iter().chain(products::SECTIONS).copied().collect();
-    let top = Fields::of("", &value)?.only(&known)?;
+    let top = Fields::of("", value)?.only(&known)?;
     let down: Vec<String> = top.texts("down")?.unwrap_or_default().into_iter().map(str::to_owned).collect();
     let (workload, fail_p) = (demands::workload(&top)?, top.probability("fail_p")?);
 
@@ -103,7 +113,7 @@ pub fn decode(value: &Value) -> Result<QuorumConfig, QuorumError> {
             return Err(QuorumError::new("staleness", "it is known for equal votes only", mend));
         }
         Subject::Product(product) => {
-            zones = product_zones(&value, product)?;
+            zones = product_zones(value, product)?;
             (demands::requirements(&top, None)?, None)
         }
         Subject::System { system, .. } => {
@@ -111,7 +121,7 @@ pub fn decode(value: &Value) -> Result<QuorumConfig, QuorumError> {
             (demands::requirements(&top, Some(system))?, stale::decode(&top, system)?)
         }
     };
-    Ok(QuorumConfig { subject, zones, workload, require, down, fail_p, staleness })
+    Ok(QuorumConfig { subject, old: None, zones, workload, require, down, fail_p, staleness })
 }
 
 #[cfg(test)]

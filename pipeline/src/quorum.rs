@@ -1,5 +1,6 @@
 //! Computes everything that is reported about a quorum configuration.
 
+use std::mem::discriminant;
 use std::time::{Duration, Instant};
 
 use tribunal_formats::quorum_config::{QuorumConfig, Staleness, Subject, Value, decode};
@@ -7,8 +8,8 @@ use tribunal_quorum::caveats::{Caveats, Figure, Side, accept_full_load};
 use tribunal_quorum::dialect::{self, Dialect, DialectReport};
 use tribunal_quorum::staleness::{fresh_after, t_visibility};
 use tribunal_quorum::{
-    FailProne, Formula, Judgement, Limits, MembershipChange, Protocol, QuorumError, QuorumSystem, Rules,
-    Stopped, Verdict, WhatIf, Workload, judge, measure, minimal_quorums, what_ifs,
+    Change, FailProne, Formula, Judgement, Limits, MembershipChange, Protocol, QuorumError, QuorumSystem,
+    Rules, Stopped, Verdict, WhatIf, Workload, judge, measure, minimal_quorums, what_ifs,
 };
 use tribunal_report::quorum::clients::Clients;
 use tribunal_report::quorum::{
@@ -67,12 +68,55 @@ pub fn evaluate(
     let config = &decode(configuration)?;
     let work = Work { limits: Limits::within(request.timeout), on_step };
 
+    let change = match &config.old {
+        Some(old) => {
+            Some(work.step("checking the change", |limits| check_change(old, &config.subject, limits))?)
+        }
+        None => None,
+    };
+    let mut result = evaluate_subject(config, request, &work)?;
+    result.asks_for_staleness = configuration.get("staleness").is_some();
+
+    if let Some(change) = change {
+        if let Some(Subject::Product(old)) = &config.old {
+            result.caveats.include(&old.caveats());
+        }
+        result.caveats.assumptions.extend(&change.assumptions);
+        result.judgement = change.judgement.clone();
+        result.change = Some(change);
+    }
+    Ok(result)
+}
+
+fn check_change(old: &Subject, new: &Subject, limits: &Limits) -> Result<Change, QuorumError> {
+    match (old, new) {
+        (Subject::Product(old), Subject::Product(new)) => Change::of_products([old, new], limits),
+        (Subject::System { system: old, rules: old_rules }, Subject::System { system: new, rules })
+            if discriminant(&old_rules.protocol) == discriminant(&rules.protocol) =>
+        {
+            Change::of_systems([old, new], rules, limits)
+        }
+        _ => {
+            Err(QuorumError::new("new", "it has another protocol than old", "check each configuration alone"))
+        }
+    }
+}
+
+/// The result for the only configuration, or for the new one of a change.
+fn evaluate_subject(
+    config: &QuorumConfig,
+    request: Request,
+    work: &Work<'_>,
+) -> Result<QuorumResult, QuorumError> {
+    // Guarantees and neighbours would ignore the old configuration.
+    let is_alone = config.old.is_none();
+
     match &config.subject {
         Subject::System { system, rules } => {
             let judgement =
                 work.step("checking that the quorums meet", |limits| judge(system, rules, limits))?;
             let clients = match rules.protocol {
-                Protocol::Register => guarantees::of(system, &judgement.checks[0], &work.limits),
+                Protocol::Register if is_alone => guarantees::of(system, &judgement.checks[0], &work.limits),
                 _ => Clients::default(),
             };
 
@@ -81,13 +125,13 @@ pub fn evaluate(
             // Stand-ins answer in the replicas' place, whatever the thresholds are.
             let sloppy = matches!(rules.protocol, Protocol::Sloppy);
             let caveats = if sloppy { Caveats::sloppy(Side::BOTH) } else { Caveats::default() };
-            let mut result = measured(config, system, judgement, has_load, caveats, request.quorums, &work)?;
+            let mut result = measured(config, system, judgement, has_load, caveats, request.quorums, work)?;
 
-            if !sloppy {
+            if is_alone && !sloppy {
                 result.what_ifs =
                     work.step("trying other configurations", |limits| what_ifs(system, rules, limits));
+                result.safe_protocol = safe_protocol(system, rules, &result.judgement, &work.limits);
             }
-            result.safe_protocol = safe_protocol(system, rules, &result.judgement, &work.limits);
 
             // Replicas that lie or stand in may hold nothing, and a change of members has no single set of
             // write quorums.
@@ -97,13 +141,9 @@ pub fn evaluate(
                     | Protocol::FlexiblePaxos
                     | Protocol::Raft { change: MembershipChange::None }
             ) {
-                add_durability(&mut result, &work);
+                add_durability(&mut result, work);
             }
-            Ok(QuorumResult {
-                clients,
-                asks_for_staleness: configuration.get("staleness").is_some(),
-                ..result
-            })
+            Ok(QuorumResult { clients, ..result })
         }
         Subject::Product(settings) => {
             let DialectReport { product, mut system, judgement, statements, pairs } =
@@ -116,14 +156,14 @@ pub fn evaluate(
             }
 
             let (has_load, caveats) = (asks_for_load(config), settings.caveats());
-            let mut result = measured(config, &system, judgement, has_load, caveats, request.quorums, &work)?;
+            let mut result = measured(config, &system, judgement, has_load, caveats, request.quorums, work)?;
             if config.down.is_empty() {
                 result.requirements.iter_mut().for_each(accept_full_load);
             }
 
             // The writes of the other products also model elections, or have their own statement on this.
             if matches!(settings, Dialect::Cassandra(_) | Dialect::Etcd(_) | Dialect::Zookeeper(_)) {
-                add_durability(&mut result, &work);
+                add_durability(&mut result, work);
             }
             Ok(QuorumResult { product: Some(Product { name: product, statements, pairs }), ..result })
         }
@@ -207,6 +247,7 @@ fn measured(
             .map(|asked| work.step("simulating stale reads", |limits| stale(asked, limits))),
         asks_for_staleness: false,
         product: None,
+        change: None,
         safe_protocol: None,
         durability: None,
         clients: Clients::default(),

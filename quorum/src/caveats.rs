@@ -96,6 +96,16 @@ impl Caveats {
         Self { unknown, ..Self::default() }
     }
 
+    /// Adds the assumptions and warnings of another configuration.
+    pub fn include(&mut self, other: &Self) {
+        for (own, others) in
+            [(&mut self.assumptions, &other.assumptions), (&mut self.warnings, &other.warnings)]
+        {
+            let missing = Vec::from_iter(others.iter().filter(|sentence| !own.contains(sentence)));
+            own.extend(missing);
+        }
+    }
+
     /// Why a figure must not be reported, if so.
     #[must_use]
     pub fn why_unknown(&self, figure: Figure) -> Option<&'static str> {

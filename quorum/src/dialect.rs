@@ -10,6 +10,7 @@ use super::formula::{Builder, Formula, GateId};
 use super::system::{MAX_REPLICAS, QuorumSystem, Replica};
 
 mod cassandra;
+mod change;
 mod elections;
 mod kafka;
 mod mongodb;

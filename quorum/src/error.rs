@@ -29,6 +29,12 @@ impl QuorumError {
     pub fn new(field: impl Into<String>, problem: impl Into<String>, mend: impl Into<String>) -> Self {
         Self { field: field.into(), problem: problem.into(), mend: mend.into() }
     }
+
+    /// The same error in the `old` or the `new` configuration of a change.
+    #[must_use]
+    pub fn of(self, age: &str) -> Self {
+        Self { field: format!("{} ({age})", self.field), ..self }
+    }
 }
 
 /// Why an analysis ended without an answer.

@@ -10,6 +10,7 @@
 //! - [`judge`] runs a protocol's rules ([`Protocol`]) and gives [`Check`]s with counterexamples and the least fix.
 //! - [`measure`] gives resilience, zones, availability, and which replicas decide ([`influence`], [`effective_votes`]).
 //!   [`optimise`] gives the load and the strategies that reach it.
+//! - [`Change`] checks the way from one configuration to another.
 //! - [`what_ifs`] tries the neighbours of a configuration.
 //!
 //! Everything takes [`Limits`] and ends with [`Stopped`] where time or memory run out.
@@ -28,6 +29,7 @@
 #![expect(missing_docs, reason = "the crate is internal")]
 
 pub mod caveats;
+mod change;
 mod check;
 mod diagram;
 pub mod dialect;
@@ -48,6 +50,7 @@ mod system;
 mod voting;
 mod whatif;
 
+pub use change::Change;
 pub use check::{Amount, Check, Inequality, Judgement, Verdict, Witness, WitnessQuorum};
 pub use error::{Limits, QuorumError, Stopped};
 pub use fault::{

@@ -2,7 +2,9 @@
 
 use tribunal_quorum::caveats::Caveats;
 use tribunal_quorum::dialect::Pair;
-use tribunal_quorum::{Judgement, Measures, QuorumSystem, ReplicaSet, Requirement, Stopped, Verdict, WhatIf};
+use tribunal_quorum::{
+    Change, Judgement, Measures, QuorumSystem, ReplicaSet, Requirement, Stopped, Verdict, WhatIf,
+};
 
 use crate::Exit;
 
@@ -24,6 +26,8 @@ pub const SIGNED_DATA: &str = "safe if writers sign their data: --protocol byzan
 pub struct QuorumResult {
     pub system: QuorumSystem,
     pub judgement: Judgement,
+    /// For a change, `judgement` is that of the whole change, and the measures are those of the new configuration.
+    pub change: Option<Change>,
     /// If it is unsafe: the sentence about a protocol under which it is safe.
     pub safe_protocol: Option<&'static str>,
     /// `None` where the model does not tell.
@@ -58,6 +62,11 @@ impl QuorumResult {
             Verdict::Safe if met().any(|met| met.is_none()) => Exit::Unknown,
             Verdict::Safe => Exit::Good,
         }
+    }
+
+    /// The system whose replicas the checks name.
+    pub(crate) fn checked_system(&self) -> &QuorumSystem {
+        self.change.as_ref().map_or(&self.system, |change| &change.system)
     }
 
     /// Whether it was checked by Gifford's conditions.

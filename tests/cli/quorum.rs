@@ -1,5 +1,6 @@
 //! `tribunal quorum` end to end: exit codes, the JSON schema, drawings, errors.
 
+mod change;
 mod durability;
 mod products;
 mod reports;

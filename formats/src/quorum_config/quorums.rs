@@ -71,7 +71,7 @@ pub(super) fn decode(top: &Fields<'_>, nodes: Nodes) -> Result<(QuorumSystem, Ru
     if let (true, Some(field)) =
         (forms.contains(&true), ["old", "new"].iter().find(|field| rule_fields.get(field).is_some()))
     {
-        let mend = "keep old and new, whose majorities are the quorums, or the section quorum";
+        let mend = "keep old and new, whose majorities are the quorums, or write quorum.old and quorum.new";
         return Err(QuorumError::new(rule_fields.at(field), "the quorums are described already", mend));
     }
     Ok((system, rules))

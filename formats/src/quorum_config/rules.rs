@@ -74,7 +74,9 @@ fn used(
         field => {
             let name = name.unwrap_or(if matches!(protocol, Raft { .. }) { "raft" } else { "register" });
             let mend = match field {
-                "old" | "new" | "change" => "it belongs to protocol = \"raft\"; leave it out, or write that",
+                "old" | "new" | "change" => {
+                    "it belongs to protocol = \"raft\"; for other quorums, write quorum.old and quorum.new"
+                }
                 _ => "it belongs to the byzantine protocols; leave it out, or write one of them",
             };
             (format!("the protocol {name} does not know it"), mend)

@@ -132,7 +132,7 @@ pub struct Pair {
 
 impl Cassandra {
     /// The section of the configuration that describes it.
-    fn section(&self) -> &'static str {
+    pub(super) fn section(&self) -> &'static str {
         if self.scylla { "scylla" } else { "cassandra" }
     }
 
@@ -142,18 +142,18 @@ impl Cassandra {
 
     /// Whether the product takes reads at a level: neither takes ANY, and ScyllaDB has EACH_QUORUM for writes only
     /// (`validateForRead`, `validate_for_read`).
-    fn reads_at(&self, level: ConsistencyLevel) -> bool {
+    pub(super) fn reads_at(&self, level: ConsistencyLevel) -> bool {
         level != ConsistencyLevel::Any && !(self.scylla && level == ConsistencyLevel::EachQuorum)
     }
 
     /// Whether a factor applies to every data centre, however many there are ("Data Definition", `NetworkTopologyStrategy`).
-    fn has_default_factor(&self) -> bool {
+    pub(super) fn has_default_factor(&self) -> bool {
         self.replication.iter().any(|(centre, _)| centre == "replication_factor")
     }
 
     /// Whether a level may wait for a data centre without replicas. Cassandra's `localQuorumFor` gives 1 for a factor of 0, and
     /// ScyllaDB's `local_quorum_for` gives 0. Since 4.0, `prepareOptions` drops such a factor when a keyspace is created or altered.
-    fn may_never_succeed(&self, level: &Level) -> bool {
+    pub(super) fn may_never_succeed(&self, level: &Level) -> bool {
         let has_empty_centre = self.replication.iter().any(|&(_, factor)| factor == 0);
         level.level == ConsistencyLevel::EachQuorum && has_empty_centre && !self.scylla
     }
@@ -164,7 +164,7 @@ pub(super) fn declare(settings: &Cassandra, caveats: &mut Caveats) {
     caveats.assumptions.extend([
         "clocks agree, so that a later write has a greater timestamp",
         "no replica loses a write; by default, the commit log is synced after the acknowledgement",
-        "a request touches one partition, whose replicas do not change",
+        "a request touches one partition, whose replicas do not move to other nodes",
     ]);
 
     let levels = [&settings.read, &settings.write];
@@ -288,7 +288,7 @@ fn centre(settings: &Cassandra, side: &str, level: &Level) -> Result<std::ops::R
     Err(QuorumError::new(field, problem, format!("use one of {}", known.join(", "))))
 }
 
-fn formula(settings: &Cassandra, side: &str, level: &Level) -> Result<Formula, QuorumError> {
+pub(super) fn formula(settings: &Cassandra, side: &str, level: &Level) -> Result<Formula, QuorumError> {
     use ConsistencyLevel::{All, Any, EachQuorum, LocalOne, LocalQuorum, One, Quorum, Three, Two};
     let n = total(settings).unwrap_or(0);
     let some = |k: usize| {

@@ -39,7 +39,7 @@ pub struct Kafka {
 impl Kafka {
     /// The least size of the in-sync set at which writes with `acks=all` succeed: since 3.7 the setting is capped at the
     /// replication factor (`Partition.scala`, `effectiveMinIsr`).
-    fn floor(&self) -> usize {
+    pub(super) fn floor(&self) -> usize {
         self.min_insync_replicas.min(self.replication_factor)
     }
 
@@ -155,7 +155,7 @@ fn as_many_as_asked(settings: &Kafka) -> Check {
 }
 
 /// Whether every broker that may become leader has every acknowledged record ("Design", "Unclean leader election").
-fn survives_leader_change(settings: &Kafka) -> Check {
+pub(super) fn survives_leader_change(settings: &Kafka) -> Check {
     let (rf, sure) = (settings.replication_factor, settings.copies());
     let clean = settings.acks == Acks::All && !settings.unclean_leader_election;
     let safe = clean || (sure == rf && settings.acks != Acks::None);

@@ -109,7 +109,7 @@ impl Mongodb {
     }
 
     /// How many data-bearing members a write waits for, and the write concern as it is written.
-    fn waits(&self) -> (usize, String) {
+    pub(super) fn waits(&self) -> (usize, String) {
         // "Write Concern", "Calculating Majority for Write Concern": the smaller of the voters' majority and the number of
         // data-bearing voters.
         let majority = self.majority().min(self.members);
@@ -128,7 +128,7 @@ impl Mongodb {
 
     /// The voters that may elect a primary: a majority with a data-bearing member, because an arbiter never becomes primary
     /// ("Replica Set Arbiter").
-    fn election(&self) -> Result<Formula, QuorumError> {
+    pub(super) fn election(&self) -> Result<Formula, QuorumError> {
         let votes = choose(self.majority(), 0..self.voters())?;
         Ok(if self.arbiters < self.majority() { votes } else { votes.and(&choose(1, 0..self.members)?) })
     }

@@ -12,7 +12,7 @@ use crate::system::QuorumSystem;
 /// "Replication", "So what does N=3 really mean?". In `riak_kv_put_core`, a primary counts for `pw` once it has stored the write,
 /// so `dw` cannot change the verdict.
 pub(super) const ASSUMPTIONS: [&str; 3] = [
-    "the primaries of a key are on different nodes, and do not change",
+    "the primaries of a key are on different nodes, and do not move",
     "no primary loses a write that its backend has accepted",
     "dw is the default, quorum, and fallbacks supply what r, w and dw need beyond pr and pw",
 ];

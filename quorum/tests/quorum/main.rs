@@ -2,6 +2,7 @@
 //! the literature.
 
 mod brute;
+mod changes;
 mod known_answers;
 mod loads;
 mod measures;

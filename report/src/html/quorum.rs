@@ -22,7 +22,11 @@ pub fn quorum_page(result: &QuorumResult) -> String {
     let article = html! {
         article .quorum aria-label=(subject) {
             h1 { (subject) " " span class={ "word " (colour(result.exit())) } { (answer) } }
-            @for line in words::advice(result) { p .lead { (line) } }
+            @for line in words::ages(result).into_iter().chain(words::advice(result)) { p .lead { (line) } }
+            @if !words::steps(result).is_empty() {
+                p .lead { (words::STEPS) }
+                ol { @for step in words::steps(result) { li { (step) } } }
+            }
             @for warning in &caveats.warnings { p { span .chip .doubt { "warning" } " " (warning) } }
             @for requirement in &result.requirements {
                 p { (chip(requirement.met, "required")) " " (words::requirement(requirement)) }
@@ -101,7 +105,7 @@ fn condition(result: &QuorumResult, check: &Check) -> Html {
         section aria-label=(check.id) {
             (chip(check.exact.ok(), &check.id)) " " (words::rule(check, "—"))
             @for remark in words::remarks(result, check) { p .faint { (remark) } }
-            @if let Some(witness) = &check.witness { (disjoint(&result.system, witness)) }
+            @if let Some(witness) = &check.witness { (disjoint(result.checked_system(), witness)) }
         }
     }
 }
@@ -157,7 +161,7 @@ fn guarantees(result: &QuorumResult) -> Html {
 fn survival(result: &QuorumResult) -> Html {
     html! {
         section {
-            h3 { "What it survives" }
+            h3 { "What " (words::survivor(result)) " survives" }
             @if let Some(down) = words::down(result) { ", " (down) }
             table aria-label="Failures that it survives" {
                 @for (side, lines) in words::survival(result) {

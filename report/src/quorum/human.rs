@@ -17,9 +17,10 @@ mod tuning;
 pub fn render(result: &QuorumResult, all: bool, look: &Look) -> String {
     let verdict = look.paint(crate::human::opening::role(result.exit()), &words::answer(result));
     let mut text = format!("{verdict}: {}\n", words::subject(result));
-    for line in words::advice(result) {
+    for line in words::ages(result).into_iter().chain(words::advice(result)) {
         paragraph(&mut text, &line, 2, look);
     }
+    steps(&mut text, words::steps(result), look);
 
     text.push('\n');
     for check in &result.judgement.checks {
@@ -100,6 +101,15 @@ fn paragraph(text: &mut String, line: &str, hang: usize, look: &Look) {
     }
 }
 
+fn steps(text: &mut String, steps: &[String], look: &Look) {
+    if !steps.is_empty() {
+        paragraph(text, words::STEPS, 2, look);
+    }
+    for (number, step) in (1..).zip(steps) {
+        paragraph(text, &format!("  {number}. {step}"), 5, look);
+    }
+}
+
 fn check_lines(text: &mut String, result: &QuorumResult, check: &Check, look: &Look) {
     // The mark may have colour codes, which must not count in the width of a line.
     let mut head = String::new();
@@ -111,7 +121,7 @@ fn check_lines(text: &mut String, result: &QuorumResult, check: &Check, look: &L
     }
 
     if let Some(witness) = &check.witness {
-        let system = result.system.renamed(|name| clean(name).into_owned());
+        let system = result.checked_system().renamed(|name| clean(name).into_owned());
         for line in drawing::witness(&system, witness, look.width.saturating_sub(4), look) {
             let _ = writeln!(text, "{}", format!("    {line}").trim_end());
         }
@@ -164,7 +174,7 @@ fn guarantees(text: &mut String, result: &QuorumResult, look: &Look) {
 
 fn survival(text: &mut String, result: &QuorumResult, look: &Look) {
     let down = words::down(result).map(|down| format!(", {down}")).unwrap_or_default();
-    paragraph(text, &format!("what it survives{down}:"), 2, look);
+    paragraph(text, &format!("what {} survives{down}:", words::survivor(result)), 2, look);
 
     for (mut side, lines) in words::survival(result) {
         for line in lines {

@@ -14,11 +14,12 @@ use super::{Listing, QuorumResult, Stale};
 /// The whole result.
 pub fn object(result: &QuorumResult) -> Value {
     let QuorumResult { system, caveats, .. } = result;
+    let checked = result.checked_system();
     let mut object = json!({
         "tribunal": 1,
         "verdict": result.judgement.verdict.to_string(),
-        "replicas": system.replicas().iter().map(|replica| replica.name.as_str()).collect::<Vec<_>>(),
-        "checks": result.judgement.checks.iter().map(|check| one_check(system, check)).collect::<Vec<_>>(),
+        "replicas": checked.replicas().iter().map(|replica| replica.name.as_str()).collect::<Vec<_>>(),
+        "checks": result.judgement.checks.iter().map(|check| one_check(checked, check)).collect::<Vec<_>>(),
         "guarantees": result.clients.guarantees.iter().map(guarantee).collect::<Vec<_>>(),
         "metrics": metrics(result),
         "requirements": result.requirements.iter().map(|requirement| json!({
@@ -35,6 +36,11 @@ pub fn object(result: &QuorumResult) -> Value {
             "write_resilience": row.write_resilience,
         })).collect::<Vec<_>>(),
     });
+    if let Some(change) = &result.change {
+        let [old, new, mixed] = [change.old, change.new, change.mixed].map(|verdict| verdict.to_string());
+        object["change"] = json!({"old": old, "new": new, "mixed": mixed, "steps": change.steps});
+        object["assumptions"] = json!(caveats.assumptions);
+    }
     if !result.down.is_empty() {
         object["down"] = json!(system.names(&result.down));
     }

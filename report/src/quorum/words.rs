@@ -1,7 +1,9 @@
 //! The phrases that the terminal and the page share.
 
 use tribunal_quorum::caveats::{Figure, Side};
-use tribunal_quorum::{Check, Inequality, Requirement, Resilience, Stopped, Tolerance, Verdict, zones};
+use tribunal_quorum::{
+    Change, Check, Inequality, Requirement, Resilience, Stopped, Tolerance, Verdict, zones,
+};
 
 use super::QuorumResult;
 use super::clients::ASSUMPTION;
@@ -9,6 +11,7 @@ use crate::Exit;
 use crate::notation::count;
 
 const WRITE_WRITE: &str = "write-write";
+pub(crate) const STEPS: &str = "to make it safe, complete each step before the next:";
 
 /// The first word of a report, which agrees with the exit code.
 pub(crate) fn answer(result: &QuorumResult) -> String {
@@ -33,6 +36,22 @@ pub(crate) fn advice(result: &QuorumResult) -> Vec<String> {
     vec![format!("the quorums are {verdict}, but what is required is {is}: {names}")]
 }
 
+/// For a change: the three verdicts behind the answer.
+pub(crate) fn ages(result: &QuorumResult) -> Option<String> {
+    let Change { old, new, mixed, .. } = result.change.as_ref()?;
+    Some(format!("old: {old}; new: {new}; mixed: {mixed}"))
+}
+
+/// The steps that make a change safe, under [`STEPS`].
+pub(crate) fn steps(result: &QuorumResult) -> &[String] {
+    result.change.as_ref().map_or(&[], |change| &change.steps)
+}
+
+/// Whose failures the measures are about.
+pub(crate) fn survivor(result: &QuorumResult) -> &'static str {
+    if result.change.is_some() { "the new configuration" } else { "it" }
+}
+
 /// What the guarantees of clients rest on.
 pub(crate) fn assumption(result: &QuorumResult) -> String {
     let has_disjoint_writes =
@@ -46,6 +65,10 @@ pub(crate) fn assumption(result: &QuorumResult) -> String {
 
 /// The product, or the replicas and the sizes of their quorums.
 pub(crate) fn subject(result: &QuorumResult) -> String {
+    if result.change.is_some() {
+        let of = result.product.as_ref().map_or("quorums", |product| product.name);
+        return format!("a change of {of} in one step");
+    }
     if let Some(product) = &result.product {
         return product.name.to_owned();
     }
