@@ -1,7 +1,25 @@
-// Runs the program once for each message, on files that exist only here.
-import { ConsoleStdout, Directory, File, OpenFile, PreopenDirectory, WASI } from "./wasi/index.js";
+// Runs the program once, on files that exist only here.
+import { ConsoleStdout, Directory, File, OpenFile, PreopenDirectory, WASI, wasi } from "./wasi/index.js";
 
-/** The files by their paths, as folders within folders. */
+/**
+ * @import { InputFile } from "./input.js"
+ * @import { Job, Output } from "./program.js"
+ */
+
+class Root extends PreopenDirectory {
+  /**
+   * The program resolves the path of a folder, which asks whether each part is a link. The shim cannot answer that.
+   * @param {string} path
+   */
+  path_readlink(path) {
+    return { ret: this.path_filestat_get(0, path).ret || wasi.ERRNO_INVAL, data: null };
+  }
+}
+
+/**
+ * The files by their paths, as folders within folders.
+ * @param {InputFile[]} files
+ */
 function folder(files) {
   const root = new Map();
   for (const { name, bytes } of files) {
@@ -16,25 +34,22 @@ function folder(files) {
   return root;
 }
 
-onmessage = async ({ data: { program, args, files } }) => {
-  const out = [];
-  const err = [];
-  const streams = [
+/** @type {(job: Job) => Promise<Output>} */
+async function execute({ program, args, files }) {
+  /** @type {BlobPart[][]} */
+  const [out, err] = [[], []];
+  const host = new WASI(["tribunal", ...args], [], [
     new OpenFile(new File([])),
     new ConsoleStdout((bytes) => out.push(bytes.slice())),
     new ConsoleStdout((bytes) => err.push(bytes.slice())),
-    new PreopenDirectory(".", folder(files)),
-  ];
-  const wasi = new WASI(["tribunal", ...args], [], streams);
-  let code;
-  let fault = "";
-  const begin = performance.now();
-  try {
-    code = wasi.start(await WebAssembly.instantiate(program, { wasi_snapshot_preview1: wasi.wasiImport }));
-  } catch (error) {
-    // The program has no memory left, or is broken: the page says so.
-    fault = String(error);
-  }
-  const time = performance.now() - begin;
-  postMessage({ code, fault, time, out: await new Blob(out).text(), err: await new Blob(err).text() });
+    new Root(".", folder(files)),
+  ], { debug: false });
+
+  const instance = await WebAssembly.instantiate(program, { wasi_snapshot_preview1: host.wasiImport });
+  const code = host.start(/** @type {Parameters<WASI["start"]>[0]} */ (instance));
+  return { code, out: await new Blob(out).text(), err: await new Blob(err).text() };
+}
+
+onmessage = async ({ data }) => {
+  postMessage(await execute(data).catch((error) => ({ fault: `${error}. It may need more memory than a page has` })));
 };

@@ -1,137 +1,288 @@
-// The page in Chromium must give the verdicts of the native program, which TRIBUNAL names or which is on the path.
+// What a user sees on the page, for each way to give it input.
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
-import { createReadStream, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { extname, join, normalize } from "node:path";
-import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
-import { gzipSync } from "node:zlib";
-import { chromium } from "playwright-core";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { deflateRawSync, gzipSync } from "node:zlib";
+import { Tab, chromium, firefox, lists, serve } from "./browser.mjs";
+import { CONSISTENT, FOREIGN, MAPPING, VACUOUS, VIOLATED, WARNED, folderOf, lines, native } from "./native.mjs";
 
-const dist = fileURLToPath(new URL("../dist/page", import.meta.url));
-const native = process.env.TRIBUNAL ?? "tribunal";
-const executablePath = process.env.CHROMIUM ?? execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim();
-const lists = JSON.parse(readFileSync(join(dist, "lists.json"), "utf8"));
-const folder = mkdtempSync(join(tmpdir(), "tribunal-page-"));
-const ANSWERS = { "The model holds": 0, Violated: 1, "The input could not be read": 2, Unknown: 3, Inconclusive: 4, Safe: 0, Unsafe: 1 };
+/**
+ * @import { TestContext } from "node:test"
+ * @import { Interference } from "./browser.mjs"
+ */
 
-let server;
-let browser;
-let page;
-const faults = [];
+const browser = await chromium();
+after(() => browser.close());
 
-before(async () => {
-  const types = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".json": "application/json", ".gz": "application/octet-stream" };
-  server = createServer((request, response) => {
-    const path = join(dist, normalize(new URL(request.url, "http://page").pathname).replace(/\/$/, "/index.html"));
-    if (!existsSync(path)) return response.writeHead(404).end();
-    response.writeHead(200, { "content-type": types[extname(path)] ?? "text/plain" });
-    createReadStream(path).pipe(response);
-  });
-  await new Promise((done) => server.listen(0, "127.0.0.1", done));
-  browser = await chromium.launch({ executablePath });
-  page = await browser.newPage();
-  page.on("pageerror", (error) => faults.push(String(error)));
-  await page.goto(address());
-});
+/** @type {(context: TestContext, interfere?: Interference) => Promise<Tab>} */
+const open = async (context, interfere) => Tab.open(browser, context, await serve(context, interfere));
 
-after(async () => {
-  await browser?.close();
-  server?.close();
-  rmSync(folder, { recursive: true, force: true });
-  assert.deepEqual(faults, []);
-});
-
-const address = () => `http://127.0.0.1:${server.address().port}/`;
-
-/** Waits for the next answer, as an exit code. */
-async function answer(on = page) {
-  await on.waitForFunction(() => document.querySelector("#status").dataset.code !== "", undefined, { timeout: 120_000 });
-  return Number(await on.locator("#status").getAttribute("data-code"));
+/** @param {Record<string, string | Uint8Array>} files */
+function pathsOf(files) {
+  const folder = folderOf(files);
+  return Object.keys(files).map((name) => join(folder, name));
 }
 
-async function ask(action, on = page) {
-  await on.evaluate(() => (document.querySelector("#status").dataset.code = ""));
-  await action();
-  return answer(on);
+/** @type {(tab: Tab, text: string) => ReturnType<Tab["check"]>} */
+async function checkText(tab, text) {
+  await tab.paste("text", text);
+  return tab.check();
 }
 
-/** The output of the native program for a text. */
-function exit(args, name, text) {
-  const path = join(folder, name);
-  writeFileSync(path, text);
-  return spawnSync(native, [...args, path], { encoding: "utf8" }).status;
+/** @param {Tab} tab */
+async function assertReportFollowsError(tab) {
+  await tab.paste("mapping", "feilds = 1");
+  const error = await tab.check();
+  assert.match(error.status, /^error: .*mapping/);
+  assert.match(error.result, /feilds/);
+
+  await tab.paste("mapping", "");
+  const report = await checkText(tab, VIOLATED);
+  assert.deepEqual([report.status, report.colours], ["violated: linearizable", ["red"]]);
+  assert.match(report.result, /P1 read 1 from x/);
 }
 
-test("it opens with a violation, and tells it", async () => {
-  assert.equal(await answer(), 1);
-  const report = page.frameLocator("#report");
-  assert.match(await report.locator(".sentence").first().innerText(), /P\d/);
-});
+/** @param {Tab} tab */
+async function assertLinksJump(tab) {
+  await tab.openFiles(...pathsOf({ "a.jsonl": VIOLATED, "b.jsonl": VIOLATED, "c.jsonl": VIOLATED }));
+  const report = await tab.report();
+  assert.ok(report);
+  await report.$eval("a[href='#h2']", (link) => link.click());
+  await report.waitForFunction(() => Math.abs(document.querySelector("#h2")?.getBoundingClientRect().top ?? Infinity) < 2);
+}
 
-test("an example of each group gets the verdict of the native program", async () => {
-  for (const [row, { examples }] of lists.examples.entries()) {
-    for (const at of new Set([0, examples.length - 1])) {
-      const { name, text, command = "check", model } = examples[at];
-      const seen = await ask(() => page.selectOption("#example", `${row}.${at}`));
-      const args = command === "check" ? [command, "-m", model] : [command];
-      assert.equal(seen, exit(args, name, text), `${name}: ${await page.locator("#status").innerText()}`);
-    }
+/** @param {Tab} tab */
+async function assertReloadKeepsEdit(tab) {
+  await checkText(tab, CONSISTENT);
+  await tab.page.select("#model", "sequential");
+  await tab.page.click("#link");
+  await tab.page.waitForSelector("#notice:not(:empty)");
+  const link = await tab.page.evaluate(() => location.href);
+  await tab.paste("text", VACUOUS);
+  await tab.page.goto("about:blank");
+  await tab.page.goto(link);
+  assert.match((await tab.settled()).status, /: sequential/);
+  assert.equal(await tab.value("text"), CONSISTENT);
+
+  await tab.page.select("#model", "linearizable");
+  await checkText(tab, VIOLATED);
+  await tab.page.reload();
+  assert.equal((await tab.settled()).status, "violated: linearizable");
+  assert.equal(await tab.value("text"), VIOLATED);
+}
+
+test("a report follows an answer in plain text", async (context) => assertReportFollowsError(await open(context)));
+test("a link in a report jumps", async (context) => assertLinksJump(await open(context)));
+test("a link holds the question, and a reload keeps what was edited since", async (context) => assertReloadKeepsEdit(await open(context)));
+
+test("all three hold in Firefox", async (context) => {
+  const other = await firefox();
+  try {
+    await context.test("in one tab", async (context) => {
+      const tab = await Tab.open(other, context, await serve(context));
+      await assertReportFollowsError(tab);
+      await assertReloadKeepsEdit(tab);
+      await assertLinksJump(tab);
+    });
+  } finally {
+    await other.close();
   }
 });
 
-test("files of any kind are opened, and several at once", async () => {
-  const history = lists.examples[0].examples[0].text;
-  const path = join(folder, "packed.jsonl.gz");
-  writeFileSync(path, gzipSync(history));
-  await page.selectOption("#command", "check");
-  await page.selectOption("#model", "linearizable");
-  assert.equal(await ask(() => page.setInputFiles("#files", path)), 1);
-  writeFileSync(join(folder, "torn.jsonl"), "{");
-  assert.equal(await ask(() => page.setInputFiles("#files", [path, join(folder, "torn.jsonl")])), 1);
-  assert.equal(await ask(() => page.setInputFiles("#files", join(folder, "torn.jsonl"))), 2);
-});
-
-test("a link holds the history and the question", async () => {
-  await ask(() => page.selectOption("#example", "2.0"));
-  await page.selectOption("#command", "profile");
-  await page.locator("#link").click();
-  await page.waitForFunction(() => location.hash.length > 10);
-  const other = await browser.newPage();
-  await other.goto(page.url());
-  assert.equal(await answer(other), 0);
-  assert.equal(await other.locator("#text").inputValue(), await page.locator("#text").inputValue());
-  assert.equal(await other.locator("#command").inputValue(), "profile");
-  await other.close();
-});
-
-test("text of a history stays text", async () => {
-  const key = "<img src=x onerror=alert(1)>";
-  let alerts = 0;
-  page.on("dialog", (dialog) => {
-    alerts += 1;
-    dialog.dismiss();
+test("every example gives a verdict", () => {
+  const failing = lists.examples.flatMap((group) => group.examples).filter(({ name, text, command = "check", model, spec }) => {
+    const args = [command, name, ...(model ? ["-m", model] : []), ...(spec ? ["--spec", spec] : [])];
+    return ![0, 1].includes(native(args, folderOf({ [name]: text })).status ?? -1);
   });
-  const line = (f, value, start) => JSON.stringify({ process: 0, f, key, value, start, end: start + 1 });
-  await page.selectOption("#command", "check");
-  await page.selectOption("#model", "linearizable");
-  await page.fill("#text", `${line("write", 1, 0)}\n${line("read", 2, 5)}\n`);
-  assert.equal(await ask(() => page.click("#run")), 1);
-  const report = page.frameLocator("#report");
-  assert.match(await report.locator("body").innerText(), /<img src=x/);
-  assert.equal(await report.locator("img").count(), 0);
-  assert.equal(alerts, 0);
+  assert.deepEqual(failing.map(({ title }) => title), []);
 });
 
-test("100,000 operations are checked, and a run can be cancelled", async () => {
-  const path = join(folder, "large.jsonl");
-  execFileSync(native, ["generate", "-n", "100000", "--seed", "1", "-o", path]);
-  assert.ok(statSync(path).size > 1e6);
-  assert.equal(await ask(() => page.setInputFiles("#files", path)), 0);
-  await page.click("#run");
-  await page.click("#cancel");
-  assert.equal(await page.locator("#status").innerText(), "Cancelled");
-  assert.equal(await page.locator("#cancel").isVisible(), false);
+test("an example of each group, and mv-register, get the verdict of the native program", async (context) => {
+  const tab = await open(context);
+  for (const [row, { examples }] of lists.examples.entries()) {
+    const at = Math.max(0, examples.findIndex(({ name }) => name === "mv-register.jsonl"));
+    await tab.page.select("#example", `${row}.${at}`);
+    const { colours, line, status } = await tab.settled();
+
+    const { name, text } = examples[at];
+    const code = native(line.split(" ").slice(1), folderOf({ [name]: text })).status ?? -1;
+    assert.equal(colours[0], ["green", "red"][code], `${line}: ${status}`);
+    assert.equal(await tab.value("example"), `${row}.${at}`);
+  }
+});
+
+test("an edit removes the result, and stops a check of 100,000 operations", async (context) => {
+  const tab = await open(context);
+  const nothing = { status: "Not checked yet", colours: ["plain"], result: "", notice: "", canSave: false, canCancel: false };
+  assert.deepEqual((await checkText(tab, CONSISTENT)).colours, ["green"]);
+  await tab.page.type("#text", " ");
+  assert.deepEqual(await tab.shown(), { ...nothing, line: "tribunal check -m linearizable history" });
+
+  const large = native(["generate", "-n", "100000", "--seed", "1"]).stdout;
+  assert.equal((await tab.openFiles(...pathsOf({ "large.jsonl": large }))).status, "consistent: linearizable");
+
+  const started = Promise.withResolvers();
+  const ended = Promise.withResolvers();
+  tab.page.once("workercreated", started.resolve).once("workerdestroyed", ended.resolve);
+  await tab.page.click("#run");
+  await started.promise;
+  await tab.page.select("#model", "causal");
+  await ended.promise;
+  assert.deepEqual(await tab.shown(), { ...nothing, line: "tribunal check -m causal large.jsonl" });
+});
+
+test("the status names each doubt", async (context) => {
+  const tab = await open(context);
+  const warned = await checkText(tab, WARNED);
+  assert.deepEqual([warned.status, warned.colours], ["consistent: linearizable | 1 warning", ["green", "amber"]]);
+
+  const several = await checkText(tab, [CONSISTENT, VACUOUS, ""].map((text, at) => `{"history":"h${at}"}\n${text}`).join(""));
+  assert.match(several.status, /^3 histories: 1 vacuous, 1 inapplicable, 1 consistent/);
+  assert.equal(several.colours[0], "amber");
+
+  await tab.paste("more", "--timeout 0.001ms --unknown warn");
+  assert.equal((await checkText(tab, VIOLATED)).status, "unknown (tolerated): linearizable | 1 warning");
+
+  await tab.paste("more", "--format json");
+  const json = await tab.check();
+  assert.equal(json.status, "Finished with exit code 1");
+  assert.equal(JSON.parse(json.result)[0].verdict, "violated");
+});
+
+test("what is dropped goes where it belongs", async (context) => {
+  const tab = await open(context);
+  const folder = join(folderOf({ "runs/a.jsonl": CONSISTENT, "runs/b.jsonl": VIOLATED }), "runs");
+  assert.equal((await tab.drop("#text", { files: [folder] })).status, "violated (2 histories: 1 violated, 1 consistent)");
+
+  const tabs = (await browser.pages()).length;
+  assert.equal((await tab.drop("#result", { files: pathsOf({ "good.jsonl": CONSISTENT }) })).status, "consistent: linearizable");
+  assert.equal((await browser.pages()).length, tabs);
+
+  assert.equal((await tab.drop("#mapping", { text: "infer = false" })).status, "Not checked yet");
+  assert.deepEqual([await tab.value("mapping"), await tab.value("text")], ["infer = false", CONSISTENT]);
+  await tab.drop("#mapping", { files: pathsOf({ "mine.toml": MAPPING }) });
+  await tab.drop("#text", { text: FOREIGN });
+  assert.deepEqual([await tab.value("mapping"), await tab.value("text")], [MAPPING, FOREIGN]);
+  assert.equal((await tab.check()).status, "consistent: linearizable");
+});
+
+test("no file is lost to its name", async (context) => {
+  const tab = await open(context);
+  await tab.paste("mapping", "infer = true");
+  const paths = [{ "h.gz": gzipSync(VIOLATED) }, { "h.gz": gzipSync(CONSISTENT) }, { "mapping.toml": VIOLATED }, { "-": VIOLATED }];
+  const { status } = await tab.openFiles(...paths.flatMap((files) => pathsOf(/** @type {{}} */ (files))));
+  assert.equal(status, "violated (4 histories: 3 violated, 1 consistent)");
+});
+
+test("the question on quorums has a template, and leaves the history alone", async (context) => {
+  const tab = await open(context);
+  await tab.paste("text", VIOLATED);
+  await tab.page.select("#command", "quorum");
+  assert.doesNotMatch(await tab.page.$eval(".head", (head) => /** @type {HTMLElement} */ (head).innerText), /history/);
+  assert.deepEqual((await tab.check()).colours, ["green"]);
+  assert.deepEqual((await checkText(tab, (await tab.value("text")).replace("n = 3", "n = 4"))).colours, ["red"]);
+
+  const warned = await checkText(tab, '[kafka]\n"replication.factor" = 3\n"min.insync.replicas" = 2\nacks = "all"\n');
+  assert.match(warned.status, /\| \d+ warnings?$/);
+
+  await tab.page.select("#command", "check");
+  assert.equal(await tab.value("text"), VIOLATED);
+});
+
+test("text that is pasted over a file or an example has a neutral name", async (context) => {
+  const tab = await open(context);
+  for (const name of ["stale-cache", "mine"]) {
+    assert.match((await tab.shown()).line, new RegExp(name));
+    const { line, result } = await checkText(tab, VIOLATED);
+    assert.doesNotMatch(line + result + (await tab.saved()), new RegExp(`${name}\\.jsonl`));
+    assert.equal(await tab.value("example"), "");
+    await tab.openFiles(...pathsOf({ "mine.jsonl": CONSISTENT }));
+  }
+});
+
+test("a link of version 0.1 opens, and a damaged one shows no result", async (context) => {
+  const stored = { name: "a.jsonl", text: VIOLATED, command: "check", model: "linearizable", spec: "", more: "", mapping: "" };
+  const code = deflateRawSync(JSON.stringify(stored)).toString("base64url");
+  const address = await serve(context);
+  const tab = await Tab.open(browser, context, `${address}#${code}`);
+  assert.equal((await tab.shown()).status, "violated: linearizable");
+
+  await tab.page.goto(`${address}#${code.slice(0, -12)}`);
+  await tab.page.waitForSelector("#notice:not(:empty)");
+  const { notice, result } = await tab.shown();
+  assert.match(notice, /damaged/);
+  assert.equal(result, "");
+});
+
+test("the program loads from a server that sends it with Content-Encoding", async (context) => {
+  const tab = await open(context, (name, headers) => {
+    if (name.endsWith(".gz")) headers["content-encoding"] = "gzip";
+  });
+  assert.match((await tab.shown()).status, /^violated/);
+});
+
+test("a file that the server lacks gives an error that stays", async (context) => {
+  for (const missing of ["tribunal.wasm.gz", "lists.json", "worker.js"]) {
+    const tab = await open(context, (name) => (name === missing ? 404 : undefined));
+    await tab.paste("text", CONSISTENT);
+    const { status, result, canCancel } = await tab.check();
+    assert.ok((status + result).includes(missing), status);
+    assert.equal(canCancel, false);
+  }
+});
+
+test("advice on a mapping names the box", async (context) => {
+  const tab = await open(context);
+  assert.match(native(["check", "h"], folderOf({ h: FOREIGN })).stdout, /tribunal\.toml/);
+  await tab.paste("text", FOREIGN);
+
+  for (const [command, more] of [["check", ""], ["profile", ""], ["inspect", ""], ["check", "--format human"]]) {
+    await tab.page.select("#command", command);
+    await tab.paste("more", more);
+    const { status, result } = await tab.check();
+    assert.match(result, /the box “Mapping”/, command);
+    assert.doesNotMatch(status + result, /tribunal\.toml/, command);
+  }
+});
+
+test("each stop of the Tab key has a ring", async (context) => {
+  const { page } = await open(context);
+  const stops = [];
+  while (stops.at(-1) !== "more") {
+    await page.keyboard.press("Tab");
+    const { id, hasRing } = await page.$eval(":focus", (part) => ({
+      id: part.id,
+      hasRing: part.checkVisibility({ opacityProperty: true }) && getComputedStyle(part).outlineStyle !== "none",
+    }));
+    assert.ok(hasRing, id);
+    stops.push(id);
+  }
+  assert.ok(stops.includes("open"), `${stops}`);
+});
+
+test("the button and the status are in view on any screen, and so is the report of a check", async (context) => {
+  const tab = await open(context);
+  /** @param {string} selector */
+  const isInView = (selector) => tab.page.$eval(selector, (part) => {
+    const { x, y, width, height } = part.getBoundingClientRect();
+    return part.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  });
+
+  for (const [width, height] of [[375, 667], [320, 480], [844, 390], [1024, 500]]) {
+    await tab.page.setViewport({ width, height });
+    await tab.page.evaluate(() => scrollTo(0, 0));
+    assert.deepEqual(await Promise.all(["#run", "#status"].map(isInView)), [true, true], `${width}`);
+    await tab.check();
+    assert.deepEqual(await Promise.all(["#run", "#status", "iframe"].map(isInView)), [true, true, true], `${width}`);
+    assert.ok(await tab.page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${width}`);
+  }
+});
+
+test("text of a history stays text", async (context) => {
+  const tab = await open(context);
+  const key = "<img src=x>";
+  const history = lines([{ process: 0, f: "write", key, value: 1, start: 0, end: 1 }, { process: 0, f: "read", key, value: 2, start: 5, end: 6 }]);
+  const { result } = await checkText(tab, history);
+  assert.ok(result.includes(key));
+  assert.equal(await (await tab.report())?.$("img"), null);
 });

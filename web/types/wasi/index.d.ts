@@ -1,0 +1,2 @@
+// `assemble.mjs` copies this package to `wasi/` in the page.
+export * from "@bjorn3/browser_wasi_shim";
