@@ -4,10 +4,7 @@ use crate::report::{Carried, CheckResult, CheckStatus, Note, Piece, Renderer, Re
 use std::collections::BTreeMap;
 use tribunal_checker::model::Model;
 use tribunal_pipeline::{HistoryReport, WarningPolicy, shared_file};
-use tribunal_report::WarningKind;
-
-/// The name of the result that has them.
-const NAME: &str = "(job)";
+use tribunal_report::{JOB, WarningKind};
 
 /// The warnings that the user has neither allowed nor denied. Reports show the denied ones as a result.
 pub(crate) fn undecided(warnings: &[Warning], policy: &WarningPolicy) -> Vec<String> {
@@ -51,7 +48,7 @@ impl Denied {
             reason: "job",
             message: "these warnings are about the whole job".into(),
         };
-        let mut result = CheckResult::new(NAME, model, None, status);
+        let mut result = CheckResult::new(JOB, model, None, status);
 
         for warning in warnings.iter().filter(|warning| !warning.allowed) {
             if let Some(problem) = policy.problem(warning.name) {

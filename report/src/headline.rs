@@ -4,10 +4,15 @@
 //! The terminal, Markdown and HTML all open with the [`lead`] of a history, and say no more of its reason.
 
 use crate::case_status::CaseStatus;
-use crate::{CheckResult, Exit, ProblemKind, Record, Tally};
+use crate::look::Role;
+use crate::notation::count;
+use crate::{CheckResult, Exit, ProblemKind, Record, Tally, Totals};
 use serde::{Deserialize, Serialize};
 use tribunal_base::limits::Stop;
 use tribunal_history::model::{Guarantees, Model};
+
+/// The name of the result that has the denied warnings of a whole job. No report counts it as a history.
+pub const JOB: &str = "(job)";
 
 /// What a result means for the exit code.
 #[derive(Clone, Serialize, Deserialize, Debug)]
@@ -123,6 +128,51 @@ impl JobFailure {
     /// The title of a report on several histories, which opens with the answer.
     pub(crate) fn title(failure: Option<Self>, title: &str) -> String {
         failure.map_or_else(|| title.to_owned(), |failure| format!("{} ({title})", failure.answer()))
+    }
+}
+
+impl Totals {
+    /// The number of verdicts of each kind that occurs, with its word.
+    pub(crate) fn kinds(&self) -> Vec<(usize, &'static str, Role)> {
+        // Without `..`, so that a new kind cannot be left out.
+        let Self {
+            histories: _,
+            consistent,
+            vacuous,
+            violated,
+            known,
+            unknown,
+            inapplicable,
+            errors,
+            inconclusive,
+            failed,
+        } = *self;
+        let mut kinds = vec![
+            (consistent, "consistent", Role::Good),
+            (vacuous, "vacuous", Role::Doubt),
+            (inconclusive, "inconclusive", Role::Doubt),
+            (violated, "violated", Role::Bad),
+            (failed, "failed", Role::Bad),
+            (known, "violated as expected", Role::Doubt),
+            (unknown, "unknown", Role::Doubt),
+            (inapplicable, "inapplicable", Role::Faint),
+            (errors, "in error", Role::Bad),
+        ];
+        kinds.retain(|kind| kind.0 > 0);
+        kinds
+    }
+
+    pub(crate) fn verdicts(&self) -> usize {
+        self.kinds().iter().map(|kind| kind.0).sum()
+    }
+
+    /// What the kinds add up to: `12 histories`, or `12 histories, 24 verdicts`.
+    pub(crate) fn subject(&self) -> String {
+        let histories = count(self.histories, "history");
+        match self.verdicts() {
+            verdicts if verdicts == self.histories => histories,
+            verdicts => format!("{histories}, {}", count(verdicts, "verdict")),
+        }
     }
 }
 

@@ -13,6 +13,7 @@ mod cycle;
 mod faults;
 mod figure;
 mod headline;
+mod job;
 mod lattice;
 mod levels;
 mod matrix;
@@ -36,14 +37,15 @@ pub use svg::svg;
 
 use super::case::{Case, Status};
 use super::case_status::{CaseFact, CaseNote, CaseStatus, Stake};
-use super::headline::JobFailure;
+use super::headline::{JOB, JobFailure};
 use super::human;
 use super::markdown::fitting;
 use super::matrix::{Matrix, Row};
 use super::notation::{count, grouped};
 use super::{CheckResult, Totals, Warning};
 use crate::text::clean_lines;
-use headline::{all_verdicts, colour, gist, gravest, reason};
+use headline::{all_verdicts, colour, gist, gravest, reason, warning_badge, warning_lines};
+use job::Counts;
 use maud::{DOCTYPE, Html, Output, ToHtml, html};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -51,6 +53,7 @@ use tribunal_base::sort::Sort;
 use tribunal_base::threads::join_for;
 use tribunal_explain::Overview;
 use tribunal_history::history::History;
+use tribunal_history::model::Model;
 
 const STYLE: &str = concat!(include_str!("html/picture.css"), include_str!("html/page.css"));
 const SCRIPT: &str = concat!(include_str!("html/clients.js"), include_str!("html/page.js"));
@@ -118,23 +121,26 @@ pub struct Section {
 }
 
 impl Section {
-    /// The section for a history of this run. `history` is absent if it could not be read.
+    /// The section for a history of this run. `history` is absent if it could not be read. A profile opens with
+    /// the violation of the `unfolded` model.
     pub(crate) fn of(
         cases: Vec<Case>,
         results: &[CheckResult],
+        unfolded: Option<Model>,
         history: Option<&History>,
         overview: &Overview,
     ) -> Self {
         let stand = cases.iter().filter_map(|case| case.lead.as_ref()).all(|lead| !lead.headline.overrules);
+        let violations = section::violations(results, unfolded);
         let details = || {
             history.map_or(String::new(), |history| {
-                section::details(results, history, &overview.inapplicable, stand).into_string()
+                section::details(results, &violations, history, &overview.inapplicable, stand).into_string()
             })
         };
         let profile = results.iter().any(|result| result.standing.is_some()).then(String::new);
         // The violations of a profile lie all over the history, so its timeline marks only the one that is unfolded.
         let marked = if profile.is_some() { 1 } else { usize::MAX };
-        let explanations = Vec::from_iter(section::violations(results).iter().take(marked).map(|one| one.1));
+        let explanations = Vec::from_iter(violations.iter().take(marked).map(|one| one.1));
         let clients = || {
             history.filter(|history| !history.is_protocol()).map_or(String::new(), |history| {
                 clients::draw(&explanations, results[0].lines.as_deref(), history, overview).into_string()
@@ -194,6 +200,7 @@ impl Section {
 pub(crate) struct Page {
     sections: Vec<Section>,
     seen: usize,
+    counts: Counts,
 }
 
 impl Page {
@@ -206,6 +213,7 @@ impl Page {
 
         section.order = self.seen;
         self.seen += 1;
+        self.counts.add(&section);
         self.sections.push(section);
         // Now and then, so that memory is bounded too.
         if self.seen.is_multiple_of(32) {
@@ -214,8 +222,9 @@ impl Page {
     }
 
     /// Counts a history that is known to get no place.
-    pub(crate) fn add_unlisted(&mut self) {
+    pub(crate) fn add_unlisted(&mut self, priority: PagePriority) {
         self.seen += 1;
+        self.counts.add_history(priority);
     }
 
     /// Drops the sections that do not fit. Keeps the worst, and among those the earliest.
@@ -240,11 +249,13 @@ impl Page {
     }
 
     /// The histories that are shown in detail, by their places in the index: as many as fit.
-    fn articles(&self, several: bool) -> Vec<Option<String>> {
+    fn articles(&self, several: bool, job_warnings: &[String]) -> Vec<Option<String>> {
+        // Above several histories, the heading has them.
+        let job_warnings = if several { &[] } else { job_warnings };
         let mut used = 0;
         let article = |section: &Section| {
             let worth = !several || !section.details.is_empty() || section.priority().rank < 3;
-            let text = worth.then(|| cleaned(article(section, several)))?;
+            let text = worth.then(|| cleaned(article(section, several, job_warnings)))?;
             used += text.len();
             (used <= BYTES).then_some(text)
         };
@@ -257,6 +268,7 @@ impl Page {
         totals: &Totals,
         profiles: &Matrix,
         failure: Option<JobFailure>,
+        job_warnings: &[String],
     ) -> String {
         self.settle();
         // A job may fail for a reason that its only history does not show, such as a late interruption.
@@ -264,15 +276,14 @@ impl Page {
         let is_unexplained = failure.is_some_and(|job| job.reason.is_some() && own != Some(job.exit));
         let several = self.seen > 1 || is_unexplained;
 
-        let subject = match profiles.compares() {
-            true => profiles.title(),
-            false => format!("{}: {}", count(self.seen, "history"), told(totals)),
-        };
-        let subject = JobFailure::title(failure, &subject);
-        let conclusion = failure.and_then(JobFailure::conclusion);
-        let heading = html! { h1 { (subject) } @if let Some(conclusion) = conclusion { p .sentence { (conclusion) "." } } };
+        let (subject, colour) = self.counts.answer(totals, profiles, failure);
+        let heading = Html::from_already_escaped(cleaned(html! {
+            h1 { span class={ "word whole " (colour) } { (subject) } (self.counts.warning_badge()) (warning_badge(job_warnings.len())) }
+            @if let Some(conclusion) = failure.and_then(JobFailure::conclusion) { p .sentence { (conclusion) "." } }
+            (warning_lines(job_warnings))
+        }));
 
-        let mut articles = self.articles(several);
+        let mut articles = self.articles(several, job_warnings);
         let index = if profiles.compares() {
             Some(self.comparison(&heading, profiles, &articles))
         } else {
@@ -308,17 +319,24 @@ impl Page {
         )
     }
 
+    /// The histories that have an article.
+    fn detailed<'a>(&'a self, articles: &'a [Option<String>]) -> impl Iterator<Item = &'a Section> {
+        let shown = self.sections.iter().zip(articles).filter(|(_, article)| article.is_some());
+        shown.map(|(section, _)| section).filter(|section| section.name != JOB)
+    }
+
     /// What opens a page of several profiles.
     fn comparison(&self, heading: &Html, profiles: &Matrix, articles: &[Option<String>]) -> Html {
-        let detailed = || self.sections.iter().zip(articles).filter(|(_, article)| article.is_some());
-        let article = |row: &Row| Some(detailed().find(|(section, _)| section.name == row.history)?.0.order);
+        let detailed = || self.detailed(articles);
+        let all = self.counts.histories;
+        let article = |row: &Row| Some(detailed().find(|section| section.name == row.history)?.order);
 
         html! {
             section .comparison aria-label="All histories" {
                 (heading)
-                (matrix::comparison(&profiles.at_most(LISTED), self.seen, article))
+                (matrix::comparison(&profiles.at_most(LISTED), all, article))
                 div .charts { (anomalies::staleness(profiles)) }
-                @if detailed().count() < self.seen {
+                @if detailed().count() < all {
                     p .faint { "The page has details of " (count(detailed().count(), "history")) ". For another one, profile it alone." }
                 }
             }
@@ -326,7 +344,7 @@ impl Page {
     }
 
     fn index(&self, heading: &Html, articles: &[Option<String>]) -> Html {
-        let detailed = articles.iter().flatten().count();
+        let (detailed, all) = (self.detailed(articles).count(), self.counts.histories);
         let rows =
             self.sections.iter().zip(articles).map(|(section, article)| row(section, article.is_some()));
         let rows = fitting(rows.map(cleaned), INDEX);
@@ -336,7 +354,7 @@ impl Page {
                 (heading)
                 p .faint {
                     "Worst first. "
-                    @if detailed < self.seen { (count(detailed, "history")) " of " (grouped(self.seen)) " in detail" }
+                    @if detailed < all { (count(detailed, "history")) " of " (grouped(all)) " in detail" }
                     @else { "All in detail" }
                     @if left > 0 { "; " (count(left, "history")) " not listed, none of them worse than these" }
                     ". A page holds at most " (LISTED) " histories, and as many details as fit in two megabytes."
@@ -407,11 +425,11 @@ fn framed(title: &str, topic: &str, main: &Html, footer: &Html) -> String {
 }
 
 /// One history.
-fn article(section: &Section, several: bool) -> Html {
+fn article(section: &Section, several: bool, job_warnings: &[String]) -> Html {
     let name = clip(&section.name);
-    let verdict = html! { span class={ "word " (colour(section)) } { (gist(section)) } };
-    let warnings = section.warnings();
-    let warnings = html! { @for warning in warnings.iter().take(20) { p .warning { "Warning: " (shortened(warning, 600)) } } };
+    let warnings = Vec::from_iter(section.warnings().into_iter().chain(job_warnings.iter().cloned()));
+    let verdict = html! { span class={ "word " (colour(section)) } { (gist(section)) } (warning_badge(warnings.len())) };
+    let warnings = warning_lines(&warnings);
 
     // Nothing stands between a headline and its reason, which may be the sentence of a diagram.
     let is_drawn_first = section.failure().is_some() && !section.is_reason_shown();
@@ -476,9 +494,14 @@ fn verdicts(section: &Section) -> Html {
 fn value(fact: &CaseFact) -> String {
     match *fact {
         CaseFact::Operations(number) | CaseFact::Processes(number) | CaseFact::Keys(number) => {
-            rows::grouped(number as i128)
+            grouped(number)
         }
-        CaseFact::Spec(_) | CaseFact::Other(..) => fact.value(),
+        CaseFact::Spec(_) => fact.value(),
+        // Reports for programs show the same text, so it has plain numbers.
+        CaseFact::Other(_, ref text) => {
+            let words = text.split(' ').map(|word| word.parse().map_or_else(|_| word.to_owned(), grouped));
+            Vec::from_iter(words).join(" ")
+        }
     }
 }
 
@@ -524,26 +547,6 @@ fn sign(case: &Case) -> &'static str {
 
 fn chip_word(case: &Case) -> Html {
     html! { span class={ "chip " (class(Some(case))) } { span aria-hidden="true" { (sign(case)) " " } (case.verdict) } }
-}
-
-/// `10 consistent, 2 violated`.
-fn told(totals: &Totals) -> String {
-    let kinds = [
-        (totals.violated, "violated"),
-        (totals.failed, "failed"),
-        (totals.known, "violated as expected"),
-        (totals.errors, "in error"),
-        (totals.unknown, "unknown"),
-        (totals.inconclusive, "inconclusive"),
-        (totals.consistent, "consistent"),
-        (totals.vacuous, "vacuous"),
-    ];
-    let parts: Vec<String> = kinds
-        .iter()
-        .filter(|kind| kind.0 > 0)
-        .map(|(number, what)| format!("{} {what}", rows::grouped(*number as i128)))
-        .collect();
-    if parts.is_empty() { "nothing checked".into() } else { parts.join(", ") }
 }
 
 fn clip(name: &str) -> String {

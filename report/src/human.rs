@@ -181,29 +181,12 @@ pub(crate) fn labels(result: &CheckResult, history: &History) -> Option<String> 
 
 /// `12 histories: 10 consistent, 2 violated`, if there is more than one answer, with the names of the histories.
 pub(crate) fn totals(totals: &Totals, named: &Named, look: &Look) -> String {
-    let kinds = [
-        (totals.consistent, "consistent", Role::Good),
-        (totals.vacuous, "vacuous", Role::Doubt),
-        (totals.inconclusive, "inconclusive", Role::Doubt),
-        (totals.violated, "violated", Role::Bad),
-        (totals.failed, "failed", Role::Bad),
-        (totals.known, "violated as expected", Role::Doubt),
-        (totals.unknown, "unknown", Role::Doubt),
-        (totals.inapplicable, "inapplicable", Role::Faint),
-        (totals.errors, "in error", Role::Bad),
-    ];
-    let answers: usize = kinds.iter().map(|kind| kind.0).sum();
-    if answers < 2 {
+    if totals.verdicts() < 2 {
         return String::new();
     }
-    let some = kinds.iter().filter(|kind| kind.0 > 0);
-    let parts: Vec<String> =
-        some.map(|(number, what, role)| look.paint(*role, &format!("{} {what}", grouped(*number)))).collect();
-    let models = match answers == totals.histories {
-        true => String::new(),
-        false => format!(", {}", count(answers, "verdict")),
-    };
-    let mut text = format!("{}{models}: {}\n", count(totals.histories, "history"), parts.join(", "));
+    let part = |(number, what, role)| look.paint(role, &format!("{} {what}", grouped(number)));
+    let parts = Vec::from_iter(totals.kinds().into_iter().map(part));
+    let mut text = format!("{}: {}\n", totals.subject(), parts.join(", "));
     if let Some(kind) = named.kind.filter(|_| totals.histories > 1) {
         let names: Vec<_> = named.names.iter().map(|name| look.paint(Role::Name, &clean(name))).collect();
         let more = if named.more > 0 { format!(" and {} more", grouped(named.more)) } else { String::new() };

@@ -93,7 +93,8 @@ impl Renderer {
             #[cfg(feature = "check")]
             ReportFormat::Html => {
                 let cases = self.cases_of_page(&records, &headlines);
-                vec![Piece::Section(Box::new(Section::of(cases, results, history, overview)))]
+                let unfolded = profile::explained(&records, &headlines).map(|at| results[at].model);
+                vec![Piece::Section(Box::new(Section::of(cases, results, unfolded, history, overview)))]
             }
         };
         row.map(Box::new).map(Piece::Row).into_iter().chain(pieces).collect()
@@ -307,8 +308,8 @@ impl Joiner {
                 String::new()
             }
             #[cfg(feature = "check")]
-            Piece::Unlisted(_) => {
-                self.page.add_unlisted();
+            Piece::Unlisted(priority) => {
+                self.page.add_unlisted(priority);
                 String::new()
             }
             Piece::Further(..) => String::new(),
@@ -320,7 +321,7 @@ impl Joiner {
         }
     }
 
-    /// Adds warnings about the whole job. GitHub and Markdown show them, because their readers do not see
+    /// Adds warnings about the whole job. GitHub, Markdown and HTML show them, because their readers do not see
     /// standard error.
     pub fn add_job_warnings(&mut self, warnings: &[String]) {
         self.job_warnings.extend_from_slice(warnings);
@@ -380,7 +381,9 @@ impl Joiner {
                 markdown::document(&self.cases, &self.matrix, failure, &self.job_warnings)
             }
             #[cfg(feature = "check")]
-            ReportFormat::Html => std::mem::take(&mut self.page).finish(totals, &self.matrix, failure),
+            ReportFormat::Html => {
+                std::mem::take(&mut self.page).finish(totals, &self.matrix, failure, &self.job_warnings)
+            }
             ReportFormat::Github => {
                 std::mem::take(&mut self.annotations).finish(conclusion, &self.job_warnings)
             }

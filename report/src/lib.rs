@@ -51,7 +51,7 @@ pub use {
     case_status::CaseStatus,
     exit::{Exit, INTERRUPTED, Tally},
     github::plain,
-    headline::{add_answers, overruled},
+    headline::{JOB, add_answers, overruled},
     human::{help::error_lines, picture},
     joiner::{EXPLAINED, Joiner},
     lattice::{Lines, draw as draw_lattice},

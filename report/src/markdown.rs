@@ -11,7 +11,7 @@ mod warnings;
 
 use super::case::{Case, Status};
 use super::case_status::CaseStatus;
-use super::headline::JobFailure;
+use super::headline::{JOB, JobFailure};
 use super::matrix::Matrix;
 use super::notation::count;
 use bug::{Results, urgency};
@@ -54,8 +54,9 @@ pub(crate) fn document(
         format!("## tribunal: {}\n\n{conclusion}", JobFailure::title(failure, title))
     };
 
+    let all = histories.iter().filter(|results| results.worst().history != JOB).count();
     if profiles.compares() {
-        let (table, listed) = matrix::comparison(&profiles.at_most(LISTED), histories.len());
+        let (table, listed) = matrix::comparison(&profiles.at_most(LISTED), all);
         let warnings = warnings::section(job_warnings, histories.get(listed..).unwrap_or_default(), WARNINGS);
         histories.retain(|results| results.0.iter().any(Case::fails_run));
         return format!("{}{table}{warnings}{}", heading(&profiles.title()), reports(&histories, "").0);
@@ -65,8 +66,8 @@ pub(crate) fn document(
     let failing = histories.partition_point(|results| results.worst().status != Status::Passed);
     // A known violation passes, but has a report with its reason.
     let known = histories.iter().filter(|results| results.worst().verdict == CaseStatus::Known).count();
-    let (passed, all) = (histories.len() - failing + known, count(histories.len(), "history"));
-    let mut text = heading(&format!("{passed} of {all} passed"));
+    let passed = histories.len() - failing + known;
+    let mut text = heading(&format!("{passed} of {} passed", count(all, "history")));
 
     text.push_str("| history | verdict | models |\n| --- | --- | --- |\n");
     let rows = fitting(histories.iter().take(LISTED).map(row), TABLE);

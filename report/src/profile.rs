@@ -111,6 +111,16 @@ pub(crate) fn human(
     text.trim_end().to_owned() + "\n\n"
 }
 
+/// The place of the violation that a profile explains by default.
+#[cfg(feature = "check")]
+pub(crate) fn explained(records: &[Record], headlines: &[Headline]) -> Option<usize> {
+    let first = lead(records, headlines);
+    if headlines[first].is_violation() {
+        return Some(first);
+    }
+    brief::weakest_violation(records, &LeadingModels::of(records))
+}
+
 /// Why the model at this place is violated: in a sentence, or with a diagram if there is a `drawing`.
 fn explanation(records: &[Record], at: usize, drawing: Option<AtHand<'_>>, look: &Look) -> String {
     drawing.map_or_else(|| brief::explanation(&records[at], look), |at_hand| at_hand.drawn(at, look))

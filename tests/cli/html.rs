@@ -1,5 +1,6 @@
 //! The page of `--format html`: its bounds and escapes, and how it behaves in a browser (headless Chromium).
 
+mod answers;
 mod browser;
 mod charts;
 mod clients;
@@ -204,6 +205,41 @@ fn hostile_text_and_many_histories_do_no_harm_in_a_browser() {
     tab.wait("location.hash", "#h20");
     tab.key("n");
     assert!(tab.text("document.querySelector('#h20 .found').textContent").starts_with("operation"));
+    assert_eq!(tab.faults(), Vec::<String>::new());
+}
+
+#[test]
+#[ignore = "needs chromium"]
+fn keys_act_in_sight_on_the_history_in_sight() {
+    let many: String = (0..30).map(|i| format!("{{\"history\":\"{i}\"}}\n{VIOLATED}")).collect();
+    let folder = folder(&[("many.jsonl", &many)]);
+    page(folder.path(), &["many.jsonl"], 1);
+    let mut browser = Browser::start();
+    let mut tab = browser.open(&folder.path().join("report.html"));
+
+    // The history of each element, and whether the element is in the window.
+    let places = |selector: &str| {
+        format!(
+            "[...document.querySelectorAll('{selector}')].map(e => [e.closest('article').id, e.getBoundingClientRect()])
+            .map(([id, box]) => `${{id}} ${{box.top >= 0 && box.bottom <= innerHeight}}`).join()"
+        )
+    };
+    let chosen = places("tr[aria-current]");
+
+    tab.key("n");
+    assert_eq!(tab.text(&chosen), "", "the index has no operations");
+
+    // More often than the violation has operations.
+    tab.click("a[href='#h3']");
+    for _ in 0..4 {
+        tab.key("n");
+        assert_eq!(tab.text(&chosen), "h3 true");
+    }
+
+    // The focus stays behind.
+    tab.run("document.querySelector('#h7').scrollIntoView()");
+    tab.key("/");
+    assert_eq!(tab.text(&places("input:focus")), "h7 true");
     assert_eq!(tab.faults(), Vec::<String>::new());
 }
 

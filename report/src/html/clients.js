@@ -116,7 +116,7 @@ class Clients {
   }
 
   describe(row) {
-    const took = this.data.timed && row.to !== null ? `, took ${this.duration(row.to - row.from)}` : "";
+    const took = this.data.durations && row.to !== null ? `, took ${this.duration(row.to - row.from)}` : "";
     const line = row.line ? `line ${row.line}: ${row.recorded || "(its text is not available)"}` : `operation ${row.id}`;
     return [`${row.process} ${row.operation}, ${row.outcome}${took}`, ...(this.states.get(row.id) ?? []), line].join("\n");
   }
@@ -170,7 +170,7 @@ class Clients {
 
   draw() {
     const { canvas, data } = this, { LANE, AXIS, LATENCY, RATE } = Clients;
-    const objects = AXIS + (data.timed ? LATENCY + RATE : 0), ratio = Math.min(window.devicePixelRatio, 2);
+    const objects = AXIS + (data.durations ? LATENCY + RATE : 0), ratio = Math.min(window.devicePixelRatio, 2);
     // The objects of the violation come first. Of the others, only those that change in sight are worth a row.
     const changes = ({ stretches }, place) => place === 0 || stretches.some(({ from }) => this.sees(from, from));
     const objectsInSight = this.objects.filter(changes).slice(0, Clients.OBJECTS);
@@ -188,8 +188,8 @@ class Clients {
     this.scale = (width - this.left - 6) / this.length;
     this.fill("paper", 0, 0, width, height);
     this.drawAxis(width, height);
-    if (data.timed) this.drawLatency();
-    if (data.timed) this.drawRate();
+    if (data.durations) this.drawLatency();
+    if (data.durations) this.drawRate();
     objectsInSight.forEach(({ name, stretches }, lane) => {
       const y = objects + lane * LANE;
       this.write("good", name, 6, y, this.left - 10);

@@ -13,7 +13,7 @@ use tribunal_base::sort::Sort;
 use tribunal_base::threads;
 use tribunal_explain::{Explanation, Name, Overview};
 use tribunal_formats::Lines;
-use tribunal_history::history::{History, NEVER, OpId, Outcome as Effect, ProcessId};
+use tribunal_history::history::{Clock, History, NEVER, OpId, Outcome as Effect, ProcessId};
 
 /// Bytes of the data.
 const BYTES: usize = 1_000_000;
@@ -58,7 +58,7 @@ pub(super) fn draw(
     let mut data = json!({
         "origin": origin,
         "n": history.len(), "span": axis.span, "lanes": names, "timed": history.is_timed(),
-        "second": ruler.ticks_per_second,
+        "second": ruler.ticks_per_second, "durations": has_durations(history),
         "faults": faults::of(history, &axis), "wrong": wrong.iter().map(|op| op.0).collect::<Vec<_>>(),
     });
     let packed = loop {
@@ -101,6 +101,13 @@ pub(super) fn draw(
         }
         (rows::table(history, taken.len(), &matter, &packed))
     }
+}
+
+/// Whether its times measure anything. The columns of a figure and the positions of events only give an order.
+fn has_durations(history: &History) -> bool {
+    history.is_timed()
+        && history.clock() != Clock::Columns
+        && (history.has_clock() || !history.counts_events())
 }
 
 /// The lane of each process, and the names of the lanes.

@@ -5,8 +5,12 @@ use crate::Exit;
 use crate::case::{Case, Lead, Status};
 use crate::case_status::{CaseStatus, Stake};
 use crate::headline::Headline;
+use crate::notation::count;
 use crate::repeat::RepeatCommand;
 use maud::{Html, html};
+
+/// The warnings that are shown below one headline.
+const WARNINGS: usize = 20;
 
 impl Section {
     /// The result that decides its exit code, if that is not 0.
@@ -35,10 +39,22 @@ pub(super) fn reason(section: &Section) -> Html {
     html! {
         @if let Some((case, headline)) = section.failure().filter(|_| section.is_reason_shown()) {
             @let (reason, quoted) = case.message.split_once('\n').unwrap_or((&case.message, ""));
-            p .sentence { (place(case)) (shortened(reason, 600)) "." }
+            p .sentence .long[reason.len() > 200] { (place(case)) (shortened(reason, 4_000)) "." }
             @if !quoted.is_empty() { pre .recorded .mono { (shortened_lines(quoted)) } }
             @if let Some(remedy) = &headline.remedy { p { "What to do: " (remedy) "." } }
         }
+    }
+}
+
+/// The badge beside an answer that has warnings.
+pub(super) fn warning_badge(warnings: usize) -> Html {
+    html! { @if warnings > 0 { " " span .word .doubt { (count(warnings, "warning")) } } }
+}
+
+pub(super) fn warning_lines(warnings: &[String]) -> Html {
+    html! {
+        @for warning in warnings.iter().take(WARNINGS) { p .warning { "Warning: " (shortened(warning, 2_000)) } }
+        @if warnings.len() > WARNINGS { p .faint { (count(warnings.len() - WARNINGS, "further warning")) " not shown." } }
     }
 }
 
@@ -76,20 +92,23 @@ pub(super) fn gist(section: &Section) -> String {
     let is_of_profile = Lead::among(&section.cases).is_some()
         && first.stake != Stake::Required
         && first.verdict != CaseStatus::Unknown;
-    if is_of_profile || first.model.is_empty() {
+    // `error: linearizable` would blame the model for a line that cannot be read.
+    if is_of_profile || first.model.is_empty() || first.verdict == CaseStatus::Error {
         return first.verdict.to_string();
     }
     with_its_models(section, first)
 }
 
-/// The gist, and after it the other verdicts of a check.
+/// The verdicts of a check, with the gravest first. Of other results, the gist.
 pub(super) fn all_verdicts(section: &Section) -> String {
-    let mut parts = vec![gist(section)];
-    if section.cases.iter().all(|case| case.stake == Stake::Required && !case.model.is_empty()) {
-        for part in section.cases.iter().map(|case| with_its_models(section, case)) {
-            if !parts.contains(&part) {
-                parts.push(part);
-            }
+    if !section.cases.iter().all(|case| case.stake == Stake::Required && !case.model.is_empty()) {
+        return gist(section);
+    }
+    let mut parts = Vec::new();
+    for part in gravest(section).into_iter().chain(&section.cases).map(|case| with_its_models(section, case))
+    {
+        if !parts.contains(&part) {
+            parts.push(part);
         }
     }
     parts.join("; ")

@@ -82,7 +82,7 @@ pub fn page(checked: Option<Section>, test: &Test) -> String {
 
     let mut page = Page::default();
     page.add(section);
-    page.finish(&Totals::default(), &Matrix::default(), None)
+    page.finish(&Totals::default(), &Matrix::default(), None, &[])
 }
 
 fn case(finding: &RequirementRow, history: &str) -> Case {

@@ -22,6 +22,7 @@
 
   class Operations {
     constructor(section, data) {
+      this.section = section;
       this.article = section.closest("article");
       this.view = section.querySelector(".window");
       this.table = this.view.querySelector("table");
@@ -140,7 +141,28 @@
         at = step > 0 ? top - 1 : top + 1;
       }
       do at += step; while (at >= 0 && at < this.shown.length && !(this.shown[at].row && wanted(this.shown[at].row)));
+      if (!this.shown[at]) return false;
       this.choose(at);
+      this.reveal();
+      return true;
+    }
+
+    // The next operation of the violation, and after the last one the first.
+    next() {
+      if (this.move(1, (row) => row.matters)) return;
+      const first = this.shown.findIndex((item) => item.row?.matters);
+      if (first < 0) return;
+      this.choose(first);
+      this.reveal();
+    }
+
+    // Scrolls the page to the chosen row, unless the reader follows the choice in the timeline.
+    reveal() {
+      const canvas = this.clients?.canvas;
+      if (canvas === document.activeElement && heightInSight(canvas) > 0) return;
+      this.section.scrollIntoView({ block: "nearest" });
+      this.body.querySelector("[aria-current] td")?.scrollIntoView({ block: "nearest" });
+      this.view.focus({ preventScroll: true });
     }
 
     show(id) {
@@ -149,11 +171,19 @@
     }
   }
 
-  // The table that keys are meant for: the one with the focus, else the first that is in sight.
+  function heightInSight(part) {
+    const { top, bottom } = part.getBoundingClientRect();
+    return Math.min(bottom, innerHeight) - Math.max(top, 0);
+  }
+
+  // The table that keys are meant for, if the history that the reader looks at has one. That history has the focus or was
+  // jumped to, as long as that place is in sight. Otherwise it fills most of the window.
   function current() {
-    const focused = tables.find((table) => table.article.contains(document.activeElement));
-    const seen = tables.find((table) => table.view.getBoundingClientRect().bottom > 0);
-    return focused || seen || tables[0];
+    const places = [document.activeElement, document.querySelector("article:target > header")];
+    const place = places.find((place) => place?.closest("article") && heightInSight(place) > 0);
+    const [largest] = [...document.querySelector("main").children].sort((a, b) => heightInSight(b) - heightInSight(a));
+    const article = place?.closest("article") ?? largest;
+    return tables.find((table) => table.article === article);
   }
 
   window.ready = (async () => {
@@ -209,9 +239,9 @@
   });
 
   document.addEventListener("keydown", (event) => {
-    const table = current();
-    if (!table || event.ctrlKey || event.metaKey || event.altKey) return;
     const typing = event.target.matches("input");
+    const table = typing ? tables.find((table) => table.search === event.target) : current();
+    if (!table || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === "Escape" && typing) {
       table.search.value = "";
       table.filter("");
@@ -222,6 +252,7 @@
     } else if (typing) {
       return;
     } else if (event.key === "/") {
+      table.section.scrollIntoView({ block: "nearest" });
       table.search.focus();
       table.search.select();
     } else if (event.key === "j" || (event.key === "ArrowDown" && document.activeElement === table.view)) {
@@ -229,7 +260,7 @@
     } else if (event.key === "k" || (event.key === "ArrowUp" && document.activeElement === table.view)) {
       table.move(-1, () => true);
     } else if (event.key === "n") {
-      table.move(1, (row) => row.matters);
+      table.next();
     } else {
       return;
     }

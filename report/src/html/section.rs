@@ -24,6 +24,7 @@ pub(super) const CLIENTS: &str = "<!--clients-->";
 /// The details of a history. They say which models it satisfies, and why, only if its verdicts `stand`.
 pub(super) fn details(
     results: &[CheckResult],
+    violations: &[(String, &Explanation)],
     history: &History,
     inapplicable: &[Model],
     stand: bool,
@@ -32,7 +33,7 @@ pub(super) fn details(
     if history.is_protocol() {
         return events;
     }
-    let violated = violations(results).into_iter().filter(|(_, explanation)| explanation.figure.is_none());
+    let violated = violations.iter().filter(|(_, explanation)| explanation.figure.is_none());
     let violated =
         Vec::from_iter(violated.map(|(models, explanation)| (models, cause(explanation, history))));
 
@@ -106,10 +107,15 @@ fn justification(model: Model, why: &Justification) -> Html {
     }
 }
 
-/// The explanations in the order of the page, each with the names of its models.
-pub(super) fn violations(results: &[CheckResult]) -> Vec<(String, &Explanation)> {
+/// The explanations in the order of the page, each with the names of its models. A profile begins with that of
+/// the `unfolded` model.
+pub(super) fn violations(results: &[CheckResult], unfolded: Option<Model>) -> Vec<(String, &Explanation)> {
     let is_profile = results.iter().any(|result| result.standing.is_some());
-    let sorted = if is_profile { profile::marked(results, Mark::Violated) } else { weakest_first(results) };
+    let mut sorted =
+        if is_profile { profile::marked(results, Mark::Violated) } else { weakest_first(results) };
+    if is_profile {
+        sorted.sort_by_key(|result| Some(result.model) != unfolded);
+    }
 
     let mut violations: Vec<(String, &Explanation)> = Vec::new();
     for result in sorted {
@@ -235,11 +241,11 @@ fn operations(history: &History, cause: &Cause) -> Html {
 /// The keys of the page, below all histories.
 pub(super) fn footer() -> Html {
     html! {
-        p {
-            "tribunal " (env!("CARGO_PKG_VERSION")) ". Keys: " kbd { "j" } " " kbd { "k" } " or arrows move in the table of operations, "
+        p .keys {
+            "Keys, for the history in sight: " kbd { "j" } " " kbd { "k" } " or arrows move in the table of operations, "
             kbd { "n" } " to the next operation of the violation, " kbd { "/" } " searches, " kbd { "Esc" } " leaves the search. "
             "In the timeline, arrows pan, " kbd { "+" } " " kbd { "-" } " zoom, " kbd { "0" } " shows everything and " kbd { "v" } " the violation."
         }
-        p { "To verify a verdict, check its certificate: " code { "tribunal certify HISTORY RESULTS" } "." }
+        p { "tribunal " (env!("CARGO_PKG_VERSION")) ". To verify a verdict, check its certificate: " code { "tribunal certify HISTORY RESULTS" } "." }
     }
 }

@@ -90,6 +90,27 @@ fn explore(all: usize) {
 }
 
 #[test]
+#[ignore = "needs chromium"]
+fn only_a_history_with_a_clock_has_latencies() {
+    let events = r#"{:type :invoke, :f :write, :value 1, :process 0}
+{:type :ok, :f :write, :value 1, :process 0}
+{:type :invoke, :f :read, :value nil, :process 1}
+{:type :ok, :f :read, :value 2, :process 1}
+"#;
+    let figure = "P1: W(x)1\nP2:        R(x)2\n";
+    let drawn = "(t => { const texts = []; t.write = (colour, text) => texts.push(text); t.draw();
+        return [...texts, t.describe(t.table.rows[0])].join(); })(document.querySelector('.clients').timeline)";
+    let mut browser = Browser::start();
+
+    for (history, has_clock) in [(super::VIOLATED, true), (figure, false), (events, false)] {
+        let folder = folder(&[("h", history)]);
+        page(folder.path(), &["h"], 1);
+        let texts = browser.open(&folder.path().join("report.html")).text(drawn);
+        assert_eq!(["latency", "/tick", "took"].map(|word| texts.contains(word)), [has_clock; 3], "{texts}");
+    }
+}
+
+#[test]
 #[ignore = "slow: only a large input reaches the limit"]
 fn the_page_of_a_long_history_is_bounded() {
     bounded_page(24_000);
