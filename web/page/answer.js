@@ -19,7 +19,7 @@ export function answerOf(output) {
     return { badges: [{ text: "No result: the program did not finish", tone: "doubt" }], output: output.fault, isHtml: false };
   }
   const { code, out, err } = output;
-  if (out.startsWith("<!DOCTYPE html>")) return { badges: headline(out), output: out, isHtml: true };
+  if (out.startsWith("<!DOCTYPE html>")) return { badges: headline(out, err), output: out, isHtml: true };
 
   // An error before any report, `inspect`, or a format of the user's choice. Only a report can say that a model holds.
   const text = [out, err].filter(Boolean).join("\n");
@@ -28,10 +28,10 @@ export function answerOf(output) {
 }
 
 /**
- * The badges in the main heading of a report.
- * @type {(html: string) => Badge[]}
+ * The badges in the main heading of a report, and the warnings that only standard error has.
+ * @type {(html: string, err: string) => Badge[]}
  */
-function headline(html) {
+function headline(html, err) {
   const report = new DOMParser().parseFromString(html, "text/html");
   const badges = [...report.querySelectorAll("h1 .word")].map((word) => ({
     text: word.textContent,
@@ -39,7 +39,11 @@ function headline(html) {
   }));
   // A report on quorums has its warnings below the heading.
   const chips = [...report.querySelectorAll(".quorum .chip")];
-  return [...badges, ...warnings(chips.filter((chip) => chip.textContent === "warning").length)];
+  badges.push(...warnings(chips.filter((chip) => chip.textContent === "warning").length));
+
+  const said = report.querySelector("main")?.textContent ?? "";
+  const unsaid = [...err.matchAll(/^warning: (.*)/gm)].filter(([, message]) => !said.includes(message));
+  return [...badges, ...unsaid.map(([text]) => ({ text, tone: "doubt" }))];
 }
 
 /** @type {(count: number) => Badge[]} */

@@ -182,8 +182,10 @@ test("the question on quorums has a template, and leaves the history alone", asy
   assert.deepEqual((await tab.check()).colours, ["green"]);
   assert.deepEqual((await checkText(tab, (await tab.value("text")).replace("n = 3", "n = 4"))).colours, ["red"]);
 
-  const warned = await checkText(tab, '[kafka]\n"replication.factor" = 3\n"min.insync.replicas" = 2\nacks = "all"\n');
-  assert.match(warned.status, /\| \d+ warnings?$/);
+  const cassandra = '[cassandra]\nreplication = { replication_factor = 3 }\nwrite = { cl = "QUORUM" }\nread = { cl = "QUORUM" }\n';
+  assert.match((await checkText(tab, cassandra)).status, /\| 1 warning$/);
+  const zones = ["east", "East", "west"].map((zone, at) => `[[replica]]\nname = "r${at}"\nzone = "${zone}"\n`).join("");
+  assert.match((await checkText(tab, `[quorum]\nr = 2\nw = 2\n${zones}`)).status, /\| warning: .* count as two zones/);
 
   await tab.page.select("#command", "check");
   assert.equal(await tab.value("text"), VIOLATED);
