@@ -16,6 +16,7 @@ mod injected;
 mod maelstrom;
 mod partitions;
 mod protocol;
+mod s3;
 mod safety;
 mod scenarios;
 #[path = "../quick/tests/schema.rs"]

@@ -8,8 +8,9 @@ use crate::template::{self, Commands};
 use crate::{Driver, Options, http};
 use rusty_s3::actions::ListObjectsV2;
 use rusty_s3::{Bucket, Credentials, S3Action, UrlStyle};
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::fmt::Display;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 use tribunal_runner::{About, Client, Codec, Error, Key, Operation, Removal, Response, Tag, Workload};
 use ureq::Agent;
@@ -37,7 +38,18 @@ const CLAIM: &str = "run";
 const REMOVERS: usize = 8;
 const REMOVALS: usize = 16;
 
+/// The elements that any client has added or listed, by the path of their set.
+static KNOWN_ELEMENTS: Mutex<BTreeMap<String, HashSet<i64>>> = Mutex::new(BTreeMap::new());
+
 type HttpResponse = ureq::http::Response<String>;
+
+/// The objects in a folder of the run.
+struct Listing {
+    /// Below the folder.
+    names: Vec<String>,
+    /// It took several requests, each of which saw the store at another time.
+    is_paged: bool,
+}
 
 struct S3 {
     agent: Agent,
@@ -132,7 +144,9 @@ impl Client for S3 {
             },
 
             Operation::Add(key, element) => {
-                self.put(format!("{key}/{element}"), element, None).map(|_| Response::Done)
+                self.put(format!("{key}/{element}"), element, None)?;
+                self.with_known_elements(key, |known| known.insert(element));
+                Ok(Response::Done)
             }
             Operation::ReadSet(key) => self.elements(key).map(Response::Values),
             _ => Err(Error::unsupported(operation)),
@@ -140,7 +154,7 @@ impl Client for S3 {
     }
 
     fn set_up(&mut self) -> Result<About, Error> {
-        if !self.list("")?.is_empty() {
+        if !self.list("")?.names.is_empty() {
             return Err(Error::Fatal(format!("the prefix {} is in use", self.prefix)));
         }
         self.put(CLAIM, 0, None)?;
@@ -162,7 +176,7 @@ impl Client for S3 {
     /// It lists again until nothing new shows, because a listing may be incomplete.
     fn clean_up(&mut self, _: u32) -> Result<Removal, Error> {
         if self.doomed.is_empty() {
-            self.doomed = self.list("")?;
+            self.doomed = self.list("")?.names;
             self.doomed.retain(|name| self.listed.insert(name.clone()));
             return Ok(if self.doomed.is_empty() { Removal::Done } else { Removal::Partial });
         }
@@ -254,12 +268,33 @@ impl S3 {
         }
     }
 
+    /// Reads a set atomically, although a listing in several pages may miss one new element and show a later one.
+    ///
+    /// Sets only grow. So a listing with exactly the elements that were known at its start shows the set of that moment. One
+    /// that lacks a known element is the store's fault, and must reach the history. Any other is repeated, which ends because a
+    /// key gets few elements.
     fn elements(&self, key: Key) -> Result<Vec<i64>, Error> {
-        self.list(&format!("{key}/"))?.iter().map(|name| Codec::default().decode(name)).collect()
+        loop {
+            let before = self.with_known_elements(key, |known| known.clone());
+            let Listing { names, is_paged } = self.list(&format!("{key}/"))?;
+            let elements = names.iter().map(|name| Codec::default().decode(name));
+            let elements = elements.collect::<Result<Vec<i64>, Error>>()?;
+            self.with_known_elements(key, |known| known.extend(&elements));
+
+            let found: HashSet<i64> = elements.iter().copied().collect();
+            let may_be_torn = is_paged && found.len() > before.len() && found.is_superset(&before);
+            if !may_be_torn {
+                return Ok(elements);
+            }
+        }
     }
 
-    /// The objects in a folder of the run, by their names below it.
-    fn list(&self, folder: &str) -> Result<Vec<String>, Error> {
+    fn with_known_elements<T>(&self, key: Key, access: impl FnOnce(&mut HashSet<i64>) -> T) -> T {
+        let mut sets = KNOWN_ELEMENTS.lock().unwrap_or_else(PoisonError::into_inner);
+        access(sets.entry(format!("{}{key}", self.prefix)).or_default())
+    }
+
+    fn list(&self, folder: &str) -> Result<Listing, Error> {
         let prefix = format!("{}{folder}", self.prefix);
         let mut action = self.bucket.list_objects_v2(self.credentials.as_ref());
         action.with_prefix(&prefix);
@@ -285,7 +320,7 @@ impl S3 {
                 None if is_truncated => {
                     return Err(Error::unknown("a truncated listing has no token for its rest"));
                 }
-                None => return Ok(names),
+                None => return Ok(Listing { names, is_paged: !tokens.is_empty() }),
             }
         }
     }
