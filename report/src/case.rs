@@ -238,6 +238,12 @@ impl Case {
         Self::new("tribunal", "all histories", Status::Errored, CaseStatus::NoPass, reason)
     }
 
+    /// The case that stands for a run with nothing to check, such as an empty shard.
+    #[cfg(feature = "verdict")]
+    pub(crate) fn of_no_history() -> Self {
+        Self::new("tribunal", "all histories", Status::Aside, CaseStatus::Empty, "no history was checked")
+    }
+
     /// Its verdict in a headline, which must not suggest a failure where there is none.
     pub(crate) fn answer(&self) -> &str {
         let is_tolerated = self.status == Status::Skipped && self.verdict == CaseStatus::Unknown;

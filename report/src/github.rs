@@ -65,7 +65,7 @@ impl Annotations {
         };
         let (kind, kept) =
             if case.fails() { ("error", &mut self.errors) } else { ("warning", &mut self.warnings) };
-        let line = format!("{kind}: {}: {}\n", title(case), message(case));
+        let line = format!("{kind}: {}: {}\n", clean(&title(case)), clean_lines(&message(case)));
         kept.push(Annotation {
             rank: (gravity, self.seen),
             command: annotation(case, kind),
@@ -124,7 +124,7 @@ impl Annotations {
             let _ = writeln!(text, "::notice title=tribunal%3A further warnings::{}", data(&message));
         }
         if let Some(conclusion) = conclusion.filter(|_| self.errors.len() < KEPT) {
-            let _ = writeln!(text, "::error title=tribunal%3A no pass::{}", data(conclusion));
+            let _ = writeln!(text, "::error title=tribunal%3A no pass::{}", data(&clean_lines(conclusion)));
         }
         let _ = writeln!(text, "tribunal: {} of {} verdicts are good", self.passed, self.seen);
         text

@@ -14,6 +14,10 @@ type Out = Writer<Vec<u8>>;
 
 /// The whole document. Cases of one history stand together in it.
 pub(crate) fn document(cases: &[Case]) -> String {
+    // Jenkins fails a build whose report has no test case, and counts a skipped one.
+    let placeholder = [Case::of_no_history()];
+    let cases = if cases.is_empty() { &placeholder[..] } else { cases };
+
     let mut out = Writer::new_with_indent(Vec::new(), ' ', 4);
     report(&mut out, cases).expect("memory takes all that is written");
     let mut text = String::from_utf8(out.into_inner()).expect("texts in, text out");

@@ -135,6 +135,22 @@ fn unknown_verdicts_are_counted_among_the_others() {
     }
 }
 
+/// The report of a shard that has no history.
+fn of_empty_shard(folder: &Path) -> String {
+    let shards = ["1/2", "2/2"]
+        .map(|shard| run_in(folder, &["check", "--format", "junit", "--shard", shard, "good.jsonl"]));
+    let empty = shards.into_iter().find(|ran| !ran.out.contains("good.jsonl")).expect("one shard is empty");
+    assert_eq!(empty.code, 0, "{}", empty.err);
+    empty.out
+}
+
+#[test]
+fn junit_has_a_case_even_without_a_history() {
+    let xml = of_empty_shard(files().path());
+    assert_eq!(["<testcase ", "<skipped "].map(|tag| xml.matches(tag).count()), [1, 1], "{xml}");
+    assert!(!xml.contains("time=\"-"), "{xml}");
+}
+
 /// The schemas are in tests/data: ours, and the one that Jenkins uses.
 #[test]
 #[ignore = "needs xmllint"]
@@ -145,6 +161,7 @@ fn junit_is_valid_by_its_schemas() {
         run(folder.path(), "junit", WITH_SLOW),
         run(folder.path(), "junit", &[WITH_SLOW, &["--unknown", "warn"]].concat()),
         run_in(folder.path(), &["certify", "--format", "junit", "bad.jsonl", "results"]).out,
+        of_empty_shard(folder.path()),
     ] {
         valid_by("junit.xsd", &xml);
         valid_by("junit-10.xsd", &xml);

@@ -1,6 +1,6 @@
 //! A user's string stays text: it controls no terminal, and is no workflow command for GitHub.
 
-use crate::support::{CONSISTENT, Ran, folder, run_in};
+use crate::support::{CONSISTENT, Ran, VIOLATED, folder, run_in};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -83,4 +83,23 @@ fn names_of_files_and_values_of_options() {
             assert_inert(&run_in(folder.path(), words), &format!("{words:?}"));
         }
     });
+}
+
+#[test]
+fn names_of_more_histories_than_github_annotates() {
+    // A violation, an error, and a pass with a warning.
+    let bodies = [VIOLATED, "{]\n", "{\"process\":0,\"f\":\"read\",\"value\":null,\"start\":0,\"end\":1}\n"];
+    let mut text = String::new();
+    for (number, name) in HOSTILE.iter().cycle().take(60).enumerate() {
+        text += &format!("{}\n{}", json!({"history": format!("{name}{number}")}), bodies[number % 3]);
+    }
+    let folder = folder(&[("h.jsonl", &text)]);
+
+    for format in ["human", "json", "jsonl", "junit", "github", "markdown", "csv", "html"] {
+        let mut ran = run_in(folder.path(), &["check", "--format", format, "h.jsonl"]);
+        assert_eq!(ran.code, 1, "{format}: {}", ran.err);
+
+        ran.out = ran.out.replace("\n::notice title=tribunal", "\n");
+        assert_inert(&ran, format);
+    }
 }
