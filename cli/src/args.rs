@@ -228,6 +228,29 @@ pub(crate) struct OutputArgs {
 }
 
 impl OutputArgs {
+    /// The format of results: the one that is `given`, or else the one that the file's extension names, or else text.
+    pub(crate) fn report_format(&self, given: Option<ReportFormat>) -> ReportFormat {
+        given.or_else(|| ReportFormat::of_path(self.output.as_deref()?)).unwrap_or(ReportFormat::Human)
+    }
+
+    /// The same for a history. Its default is JSON Lines.
+    #[cfg(feature = "check")]
+    pub(crate) fn history_format(&self, given: Option<Format>) -> Format {
+        given.or_else(|| self.named_history_format()).unwrap_or(Format::Native)
+    }
+
+    /// The format of histories that the file's extension names.
+    #[cfg(feature = "check")]
+    pub(crate) fn named_history_format(&self) -> Option<Format> {
+        Format::ALL.iter().copied().find(|format| format.can_write() && self.has_extension(format.name()))
+    }
+
+    #[cfg(feature = "check")]
+    pub(crate) fn has_extension(&self, wanted: &str) -> bool {
+        let extension = self.output.as_deref().and_then(|path| path.extension());
+        extension.is_some_and(|extension| extension.eq_ignore_ascii_case(wanted))
+    }
+
     /// Whether results of this format go to standard output, as text for people.
     pub(crate) fn prints(&self, format: ReportFormat) -> bool {
         format == ReportFormat::Human && self.output.is_none()

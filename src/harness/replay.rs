@@ -161,6 +161,8 @@ fn temporary_directory() -> PathBuf {
 fn new_path(directory: &Path, test: &str) -> PathBuf {
     static SAVED: AtomicU64 = AtomicU64::new(0);
     let name: String = test.chars().map(|c| if c.is_alphanumeric() || c == '_' { c } else { '-' }).collect();
+    // Most file systems allow 255 bytes, and the numbers alone make it unique.
+    let name = &name[..name.floor_char_boundary(200)];
     let number = SAVED.fetch_add(1, Ordering::Relaxed);
     directory.join(format!("{name}-{}-{number}.jsonl", std::process::id()))
 }

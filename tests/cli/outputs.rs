@@ -25,19 +25,66 @@ const RUNS: &[(&str, &str)] = &[
     ("quorum -n 3 -r 2 -w 2", "quorum -n 3 -r 9"),
 ];
 
-#[test]
-fn every_command_replaces_a_file_once_it_is_whole() {
-    let event = r#"{"type":"invoke","process":0,"f":"write","value":1}
+const EVENTS: &str = r#"{"type":"invoke","process":0,"f":"write","value":1}
 {"type":"ok","process":0,"f":"write"}
 {"type":"invoke","process":0,"f":"read"}
 {"type":"ok","process":0,"f":"read","value":1}
 "#;
+
+#[test]
+fn the_extension_of_an_output_chooses_its_format() {
+    let folder = folder(&[("good.jsonl", CONSISTENT), ("bad.jsonl", VIOLATED), ("events.jsonl", EVENTS)]);
+    let run = |words: &str| run_in(folder.path(), &Vec::from_iter(words.split(' ')));
+    run("check --format jsonl -o results good.jsonl");
+
+    let cases = [
+        ("convert good.jsonl", "edn", "edn"),
+        ("convert good.jsonl", "HIST", "hist"),
+        ("generate -n 3", "edn", "edn"),
+        ("shrink bad.jsonl", "edn", "edn"),
+        ("shrink bad.jsonl", "jsonl", "jsonl"),
+        ("inspect good.jsonl", "toml", "toml"),
+        ("corpus --family textbook -m sequential", "jsonl", "jsonl"),
+        ("certify good.jsonl results", "xml", "junit"),
+        ("merge results", "json", "json"),
+        ("monitor events.jsonl", "md", "markdown"),
+    ];
+    for (number, (command, extension, format)) in cases.into_iter().enumerate() {
+        let file = format!("{number}.{extension}");
+        run(&format!("{command} -o {file}"));
+
+        // What follows may have a duration.
+        let beginning = |text: &str| String::from_iter(text.chars().take(30));
+        let written = beginning(&read_to_string(folder.path().join(file)).unwrap());
+        assert_eq!(written, beginning(&run(&format!("{command} --format {format}")).out), "{command}");
+    }
+
+    run("convert good.jsonl --format jsonl -o given.edn");
+    assert!(read_to_string(folder.path().join("given.edn")).unwrap().starts_with("{\"tribunal\""));
+}
+
+#[test]
+fn each_history_has_a_certificate_however_long_its_name() {
+    let names = (220..250).map(|length| "n".repeat(length));
+    let names = names.chain(["a", "b"].map(|end| "分".repeat(100) + end));
+    let histories = Vec::from_iter(names.map(|name| format!("{{\"history\":\"{name}\"}}\n{CONSISTENT}")));
+    let folder = folder(&[("h", &histories.concat())]);
+
+    let ran = run_in(folder.path(), &["check", "-m", "linearizable,causal", "--certificates", "proofs", "h"]);
+    assert_eq!(ran.code, 0, "{}", ran.err);
+    assert_eq!(read_dir(folder.path().join("proofs")).unwrap().count(), 2 * histories.len());
+    let longest_whole = format!("proofs/h%23{}.causal.json", "n".repeat(239));
+    assert_eq!(run_in(folder.path(), &["certify", "h", &longest_whole]).code, 0);
+}
+
+#[test]
+fn every_command_replaces_a_file_once_it_is_whole() {
     let folder = folder(&[
         ("good.jsonl", CONSISTENT),
         ("bad.jsonl", VIOLATED),
         ("junk.jsonl", "{]\n"),
         ("untimed.hist", "untimed\nP1: W(x)1\n"),
-        ("events.jsonl", event),
+        ("events.jsonl", EVENTS),
     ]);
     let path = |name: &str| folder.path().join(name);
     assert_eq!(run_in(folder.path(), &["check", "--format", "jsonl", "-o", "results", "good.jsonl"]).code, 0);

@@ -55,12 +55,14 @@ pub(crate) struct CertifyArgs {
     #[command(flatten)]
     limits: LimitArgs,
 
-    /// The format of the results
+    /// The format of the results [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
     #[arg(
-        long, value_name = "FORM", default_value = "human", help_heading = "Output",
+        long, value_name = "FORM", help_heading = "Output",
         value_parser = Narrowed { parser: EnumValueParser::new(), takes: shows_certificates }
     )]
-    format: ReportFormat,
+    format: Option<ReportFormat>,
 
     /// Leave out verified certificates (human format only)
     #[arg(short, long, help_heading = "Output")]
@@ -72,7 +74,8 @@ pub(crate) struct CertifyArgs {
 
 /// Runs `certify`. The worst finding decides the exit code: refuted, bad input, unverified, verified.
 pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
-    if !shows_certificates(args.format) {
+    let format = args.output.report_format(args.format);
+    if !shows_certificates(format) {
         return Err(Failure::Usage("CSV has no columns for certificates: use --format jsonl".into()));
     }
     let has_histories = console.host.as_ref().is_some_and(Host::has_histories);
@@ -94,7 +97,7 @@ pub(super) fn run(args: &CertifyArgs, console: &mut Console<'_>) -> Result<Exit,
     let mut session =
         Session { args, index: ClaimIndex::new(&claims), claims: &claims, watchdog, found: false };
     let renderer = Renderer {
-        format: args.format,
+        format,
         look,
         unknown_passes: false,
         quiet: args.quiet,

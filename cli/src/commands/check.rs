@@ -191,8 +191,7 @@ pub(crate) struct ResultArgs {
 
 impl ResultArgs {
     fn format(&self) -> ReportFormat {
-        let named = self.output.output.as_deref().and_then(ReportFormat::of_path);
-        self.format.or(named).unwrap_or(ReportFormat::Human)
+        self.output.report_format(self.format)
     }
 
     fn detail(&self, look: Look) -> Detail {

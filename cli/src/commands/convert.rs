@@ -28,12 +28,11 @@ pub(crate) struct ConvertArgs {
     #[command(flatten)]
     folders: inputs::FolderArgs,
 
-    /// Format to write
-    #[arg(
-        long, value_name = "FORMAT", default_value = "jsonl", help_heading = "Output",
-        value_parser = format_parser(Format::can_write)
-    )]
-    format: Format,
+    /// Format to write [default: jsonl]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_name = "FORMAT", help_heading = "Output", value_parser = format_parser(Format::can_write))]
+    format: Option<Format>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -135,11 +134,12 @@ fn convert(
     let Recording { name, history, .. } = recording;
     let history = args.read.reader().adapt(history.map_err(|error| Trouble::Input(error.placed_message()))?);
     let history = if several { history.with_name(&name) } else { history };
-    if args.format == Format::Native {
-        return Ok(write(&history, args.format, output)?);
+    let format = args.output.history_format(args.format);
+    if format == Format::Native {
+        return Ok(write(&history, format, output)?);
     }
     // Write to memory first, so that a history which the format cannot hold leaves no partial output.
     let mut bytes = Vec::new();
-    write(&history, args.format, &mut bytes)?;
+    write(&history, format, &mut bytes)?;
     output.write_all(&bytes).map_err(Trouble::Output)
 }

@@ -28,9 +28,11 @@ pub(crate) struct CorpusArgs {
     #[arg(short, long = "model", value_name = "MODEL", value_delimiter = ',', value_parser = model_parser(), hide_possible_values = true)]
     models: Vec<Model>,
 
-    /// The format of the results
-    #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
-    format: CorpusFormat,
+    /// The format of the results [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_name = "FORM", help_heading = "Output")]
+    format: Option<CorpusFormat>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -66,6 +68,8 @@ impl Row<'_> {
 
 /// Runs `corpus`.
 pub(super) fn run(args: &CorpusArgs, console: &mut Console<'_>) -> Result<Exit, Failure> {
+    let named = if args.output.has_extension("jsonl") { CorpusFormat::Jsonl } else { CorpusFormat::Human };
+    let format = args.format.unwrap_or(named);
     let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let (mut histories, mut verdicts, mut wrong, mut family) = (0, 0, 0, "");
@@ -78,7 +82,7 @@ pub(super) fn run(args: &CorpusArgs, console: &mut Console<'_>) -> Result<Exit, 
         histories += 1;
         verdicts += rows.len();
         wrong += rows.iter().filter(|row| !row.as_expected()).count();
-        match args.format {
+        match format {
             CorpusFormat::Jsonl => {
                 for row in &rows {
                     serde_json::to_writer(&mut output, row).map_err(std::io::Error::from)?;
@@ -94,7 +98,7 @@ pub(super) fn run(args: &CorpusArgs, console: &mut Console<'_>) -> Result<Exit, 
             }
         }
     }
-    if args.format == CorpusFormat::Human {
+    if format == CorpusFormat::Human {
         let found = if wrong == 0 { "all as expected".into() } else { format!("{wrong} not as expected") };
         let role = if wrong == 0 { Role::Good } else { Role::Bad };
         writeln!(output, "{histories} histories, {verdicts} verdicts: {}", look.paint(role, &found))?;

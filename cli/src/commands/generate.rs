@@ -96,12 +96,11 @@ pub(crate) struct GenerateArgs {
     #[arg(long, value_name = "N", default_value_t = 1)]
     seed: u64,
 
-    /// Format to write
-    #[arg(
-        long, value_name = "FORMAT", default_value = "jsonl", help_heading = "Output",
-        value_parser = format_parser(Format::can_write)
-    )]
-    format: Format,
+    /// Format to write [default: jsonl]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_name = "FORMAT", help_heading = "Output", value_parser = format_parser(Format::can_write))]
+    format: Option<Format>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -140,14 +139,15 @@ pub(super) fn run(args: &GenerateArgs, console: &mut Console<'_>) -> Result<Exit
     let progress = (!output.terminal).then_some(progress);
     let step =
         progress.as_ref().and_then(|progress| progress.step(format_args!("writing the history"), None, None));
-    let lines_each = match args.format.name() {
+    let format = args.output.history_format(args.format);
+    let lines_each = match format.name() {
         "jsonl" => 1,
         "edn" => 2,
         _ => 0,
     };
     let mut lines =
         Lines { to: &mut output, step, done: 0, all: lines_each * generated.history.len() as u64 };
-    match write(&generated.history, args.format, &mut lines) {
+    match write(&generated.history, format, &mut lines) {
         Err(tribunal_formats::WriteError::Io(error)) => return Err(error.into()),
         Err(error) => return Err(Failure::Usage(error.to_string())),
         Ok(()) => output.finish()?,

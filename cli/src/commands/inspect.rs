@@ -37,9 +37,11 @@ pub(crate) struct InspectArgs {
     #[command(flatten)]
     folders: inputs::FolderArgs,
 
-    /// What to print
-    #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
-    format: Form,
+    /// What to print [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_name = "FORM", help_heading = "Output")]
+    format: Option<Form>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -68,8 +70,10 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
         return Ok(exit);
     }
 
+    let named = if args.output.has_extension("toml") { Form::Toml } else { Form::Human };
+    let format = args.format.unwrap_or(named);
     let mut text = String::new();
-    if args.format == Form::Toml {
+    if format == Form::Toml {
         let Some(mapping) = mapping(&mut inspections, console) else {
             return Ok(console.complain("this format has no named fields, so no mapping applies to it"));
         };
@@ -79,7 +83,7 @@ pub(super) fn run(args: &InspectArgs, console: &mut Console<'_>) -> Result<Exit,
         text = plain(&text);
     }
 
-    let purpose = if args.format == Form::Toml { Purpose::Mapping } else { Purpose::Report };
+    let purpose = if format == Form::Toml { Purpose::Mapping } else { Purpose::Report };
     let mut output = Output::open_for(purpose, &args.output, console)?;
     output.print(&text)?;
     output.finish()?;

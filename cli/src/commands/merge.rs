@@ -37,9 +37,11 @@ pub(crate) struct MergeArgs {
     #[command(flatten)]
     warnings: WarningArgs,
 
-    /// The format of the results
-    #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
-    format: ReportFormat,
+    /// The format of the results [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_name = "FORM", help_heading = "Output")]
+    format: Option<ReportFormat>,
 
     /// Leave out consistent histories (human format only)
     #[arg(short, long, help_heading = "Output")]
@@ -72,8 +74,9 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
 
     let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
+    let format = args.output.report_format(args.format);
     let renderer = Renderer {
-        format: args.format,
+        format,
         look,
         unknown_passes,
         quiet: args.quiet,
@@ -110,7 +113,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     }
 
     // People read the complaints on standard error. For programs they are one more result.
-    if !complaints.is_empty() && args.format != ReportFormat::Human {
+    if !complaints.is_empty() && format != ReportFormat::Human {
         let pipeline = Pipeline::new(Question::of_models(&[model]));
         let report = pipeline.without_history("(merge)", &error(complaints.join("; ")));
 
@@ -129,7 +132,7 @@ pub(super) fn run(args: &MergeArgs, console: &mut Console<'_>) -> Result<Exit, F
     if !tally.fails && !complaints.is_empty() {
         return Ok(Exit::BadInput);
     }
-    let is_printed = args.output.prints(args.format);
+    let is_printed = args.output.prints(format);
     Ok(tally.conclude(unknown_passes, is_printed, &mut |warning| console.warn(warning)))
 }
 

@@ -95,9 +95,11 @@ pub(crate) struct MonitorArgs {
     #[command(flatten)]
     limits: LimitArgs,
 
-    /// The format of the results
-    #[arg(long, value_name = "FORM", default_value = "human", help_heading = "Output")]
-    format: ReportFormat,
+    /// The format of the results [default: human]
+    ///
+    /// With --output, the extension of that file chooses the default.
+    #[arg(long, value_name = "FORM", help_heading = "Output")]
+    format: Option<ReportFormat>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -129,14 +131,9 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     let mut output = Output::open(&args.output, console)?;
     let look = Look::detect(output.terminal);
     let unknown_passes = args.unknown == UnknownArg::Warn;
-    let renderer = Renderer {
-        format: args.format,
-        look,
-        unknown_passes,
-        quiet: false,
-        walks: false,
-        profiles: ProfileView::Brief,
-    };
+    let format = args.output.report_format(args.format);
+    let renderer =
+        Renderer { format, look, unknown_passes, quiet: false, walks: false, profiles: ProfileView::Brief };
     let pipeline = Pipeline {
         reader: args.read.reader(),
         ends_at_violation: true,
@@ -175,7 +172,7 @@ pub(super) fn run(args: &MonitorArgs, console: &mut Console<'_>) -> Result<Exit,
     output.print(&joiner.conclude(&tally))?;
     output.finish()?;
     drop(progress);
-    let is_printed = args.output.prints(args.format);
+    let is_printed = args.output.prints(format);
     Ok(tally.conclude(unknown_passes, is_printed, &mut |warning| console.warn(warning)))
 }
 
@@ -485,8 +482,8 @@ impl<'a> Monitor<'a, '_> {
         let input = self.setting.input;
         self.warn(&format!("{input} was cut and written anew: reading it from its new beginning"));
         self.seams.end_at_cut(self.follower.line_number());
-        let goes_on =
-            self.hear_held(true)? && (self.trial.is_none() && self.kept.is_none() || self.conclude()?);
+        // Even a history without operations gets a result, because all of them may be lost.
+        let goes_on = self.hear_held(true)? && self.conclude()?;
         self.follower = follower(self.setting, self.scratch);
         self.reset();
         self.seams = Seams::after_cut();

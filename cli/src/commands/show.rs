@@ -48,10 +48,9 @@ pub(super) fn run(args: &ShowArgs, console: &mut Console<'_>) -> Result<Exit, Fa
 
     let name = args.history.display().to_string();
     let violation = violation.as_ref().map(|(model, explanation)| (model.as_str(), explanation));
-    let extension = args.output.output.as_deref().and_then(|path| path.extension());
 
     let mut output = Output::open(&args.output, console)?;
-    if extension.is_some_and(|extension| extension.eq_ignore_ascii_case("html")) {
+    if args.output.has_extension("html") {
         output.print(&page(&name, &history, violation))?;
     } else {
         output.print(&plain(&text(&name, &history, violation, &Look::detect(output.terminal))))?;

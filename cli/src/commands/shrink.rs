@@ -51,6 +51,8 @@ pub(crate) struct ShrinkArgs {
     limits: LimitArgs,
 
     /// Format to write [default: hist where it can hold the result, else jsonl]
+    ///
+    /// With --output, the extension of that file chooses the default.
     #[arg(long, value_name = "FORMAT", help_heading = "Output", value_parser = format_parser(Format::can_write))]
     format: Option<Format>,
 
@@ -322,7 +324,9 @@ impl Session<'_> {
         let part = shrunk.history.clone().narrowed();
         // The part alone may not show the data type that the whole history showed.
         let part = if infer(&part) == Ok(spec) { part } else { part.with_spec(spec.name()) };
-        let bytes = match self.args.format {
+        // The default is the notation already. It has comments, and does not fail where the notation would.
+        let named = self.args.output.named_history_format().filter(|&format| format != Format::Notation);
+        let bytes = match self.args.format.or(named) {
             Some(Format::Native) => rendered(&part, Format::Native).map(|text| numbered(&text, shrunk)),
             Some(format) => rendered(&part, format),
             None => match self.notation(&part, spec) {

@@ -98,6 +98,17 @@ fn after_a_truncation_only_a_header_makes_a_violation_firm() {
 }
 
 #[test]
+fn a_truncation_casts_doubt_on_a_history_of_which_nothing_was_read() {
+    let mut log = Following::start("");
+    fs::write(log.path("a.log"), ["{\"history\":\"next\"}\n", &write(1), &read(1), END].concat())
+        .expect("it is truncated and written");
+
+    let ended = log.next_result();
+    assert_eq!(ended["answer"], "inconclusive", "{ended}");
+    assert!(ended["warnings"].to_string().contains("the file was truncated"), "{ended}");
+}
+
+#[test]
 fn a_violation_before_a_gap_stands() {
     let mut log = Following::start("");
     log.open().write_all(STALE.as_bytes()).expect("it is written");
@@ -211,6 +222,28 @@ for line in sys.argv[2].splitlines():
             for last in [ROTATIONS, 1] {
                 assert_gap(&with_logrotate(directives, is_stopped, last).0);
             }
+        }
+    }
+
+    #[test]
+    #[ignore = "needs logrotate"]
+    fn no_pass_is_firm_whatever_logrotate_calls_its_copy() {
+        let elsewhere = tempfile::tempdir().unwrap();
+        let olddir = format!("olddir {}", elsewhere.path().display());
+        for directives in [
+            olddir.as_str(),
+            "addextension .old",
+            "dateext, dateformat -%Y%m%d-%Hh",
+            "compress, compressext .gzip",
+        ] {
+            let mut log = Following::start(&(write(1) + &read(1)));
+            log.stop();
+            log.open().write_all(read(2).as_bytes()).expect("it is written");
+            log.logrotate(&format!("rotate 9, copytruncate, {directives}"));
+            log.open().write_all(END.as_bytes()).expect("it is written");
+
+            let result = log.resume();
+            assert_eq!(result["answer"], "inconclusive", "{directives}: {result}");
         }
     }
 

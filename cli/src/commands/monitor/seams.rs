@@ -2,7 +2,8 @@
 //!
 //! Lost lines may hold a violation, or the write that explains a read, or the invocation of a response. So
 //! behind a gap there is no pass, no violation and no error. A violation that was proved before it stands.
-//! A truncation without a copy is usually the start of a new run, so a pass next to it only gets a warning.
+//! A truncation without a known copy may be the start of a new run. But a copy can have any name and folder,
+//! so a pass next to it is inconclusive.
 
 use super::tail::Gap;
 use crate::report::{CheckResult, CheckStatus, Note, ProblemKind, VerdictKind, WarningKind};

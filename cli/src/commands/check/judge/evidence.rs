@@ -4,8 +4,11 @@ use super::Judge;
 use crate::commands::check::Certificates;
 use crate::commands::check::judged::CertificateFile;
 use crate::report::{Carried, CheckResult, CheckStatus, Renderer, ReportFormat};
-use tribunal_checker::history::History;
+use tribunal_checker::history::{History, Mixer};
 use tribunal_pipeline::{Detail, INLINE, Question, carried_by_default};
+
+/// The most bytes of a file name on common file systems.
+const LONGEST_NAME: usize = 255;
 
 /// The most operations of a history whose witness goes anywhere.
 pub(super) fn witnesses_up_to(renderers: &[Renderer], certificates: Option<&Certificates>) -> Option<usize> {
@@ -48,7 +51,7 @@ impl Judge {
         });
         evident
             .map(|result| {
-                let name = format!("{}.{}.json", file_name(&result.history), result.model);
+                let name = file_name(&result.history, &format!(".{}.json", result.model));
                 let content = Renderer::object(result, Some(history)) + "\n";
                 CertificateFile { path: folder.join(name), content }
             })
@@ -57,8 +60,9 @@ impl Judge {
 }
 
 /// A history's name as a file name. Each character other than a letter, a digit, `.`, `-` or `_` is written as `%` and its bytes
-/// in hexadecimal, so that different histories have different files.
-pub(super) fn file_name(history: &str) -> String {
+/// in hexadecimal, so that different histories have different files. A name that is too long is cut, and gets `~` and the hash
+/// of the whole. No other name has a `~`.
+pub(super) fn file_name(history: &str, suffix: &str) -> String {
     use std::fmt::Write as _;
     let mut name = String::new();
     for byte in history.bytes() {
@@ -68,5 +72,14 @@ pub(super) fn file_name(history: &str) -> String {
             write!(name, "%{byte:02x}").expect("strings take all text");
         }
     }
-    name
+    name += suffix;
+    if name.len() <= LONGEST_NAME {
+        return name;
+    }
+
+    let mut hash = Mixer::new();
+    hash.add_bytes(name.as_bytes());
+    let ending = format!("~{:032x}{suffix}", hash.sum());
+    name.truncate(LONGEST_NAME.saturating_sub(ending.len()));
+    name + &ending
 }

@@ -18,8 +18,8 @@ pub(super) fn hang(name: &str) {
 
 #[test]
 fn histories_have_files_of_their_own() {
-    assert_eq!(file_name("a/b.jsonl#x y"), "a%2fb.jsonl%23x%20y");
-    assert_ne!(file_name("a/b"), file_name("a_b"));
+    assert_eq!(file_name("a/b.jsonl#x y", ".json"), "a%2fb.jsonl%23x%20y.json");
+    assert_ne!(file_name("a/b", ""), file_name("a_b", ""));
 }
 
 /// Small files are checked by the thread that reads them. The histories of a large file are checked by other threads.
