@@ -11,6 +11,7 @@ mod mapping;
 mod names;
 mod one_object;
 mod orders;
+mod porcupine_pages;
 mod retries;
 mod several_runs;
 mod signs;
