@@ -5,7 +5,9 @@ use std::fmt::Write;
 use tribunal_checker::history::{
     Datum, EventKind, Function, History, HistoryBuilder, KeyId, Micro, OpId, Operation, Outcome, ProcessId,
 };
-use tribunal_formats::{Format, ReadOptions, WriteError, read_bytes, write};
+use tribunal_formats::{
+    Assumption, AssumptionKind, Format, Mapping, ReadOptions, WriteError, read_bytes, write,
+};
 
 /// One operation to be built; what does not apply to its function is ignored.
 #[derive(Clone, Debug)]
@@ -233,6 +235,21 @@ fn read_again(history: &History, format: Format) -> Result<(History, String), Wr
     Ok((again, text))
 }
 
+/// Whether the reader has taken a result that nobody stored, such as `{}` or `"NIL"`, for null. It then has the result as it was
+/// recorded among its other readings, so no violation can pass.
+fn doubts_results(history: &History) -> bool {
+    let mut of_results = Assumption::all(history).iter().filter(|assumption| {
+        matches!(assumption.kind, AssumptionKind::ResultWord | AssumptionKind::ErrorWord)
+    });
+    of_results.any(|assumption| assumption.others.iter().any(|other| other.concerns(false, None)))
+}
+
+fn without_inference(text: &str) -> History {
+    let options = ReadOptions::new().mapping(Mapping::from_toml("infer = false", "m").unwrap());
+    let recording = read_bytes(text.as_bytes(), "again", &options).unwrap().remove(0);
+    recording.history.unwrap_or_else(|error| panic!("{error}\n{text}"))
+}
+
 fn names() -> impl Strategy<Value = Vec<Datum>> {
     let name = prop_oneof![
         3 => (0..9_i64).prop_map(Datum::Int),
@@ -259,6 +276,7 @@ proptest! {
     fn native(plans in prop::collection::vec(plan(false), 0..12), names in names(), timed: bool) {
         let history = build(&plans, &names, timed, true);
         let (again, text) = read_again(&history, Format::Native).unwrap();
+        let again = if doubts_results(&again) { without_inference(&text) } else { again };
         prop_assert_eq!(again.len(), history.len());
         for op in history.ops() {
             prop_assert_eq!(shown(&again, op), shown(&history, op), "{}", text);

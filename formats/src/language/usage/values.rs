@@ -22,15 +22,21 @@ use crate::words::may_be_key;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
 
-/// Takes the meaning of their names from the fields that cannot have it.
-pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) {
+/// Takes the meaning of their names from the fields that cannot have it. Returns whether that rests on the order of each client's
+/// records, which a [sample](super::sample) does not have.
+pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) -> bool {
     let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
-    let are_whole = given.rules.iter().all(|rule| rule.then.event.is_none()) && are_stages(rows);
-    let is_label = |row: &Record| {
-        row.field(Member::Type)
-            .is_none_or(|field| !field.is_placed && !is_type(&field.value) && (are_whole || is_whole(row)))
-    };
-    let are_labels = rows.iter().all(is_label);
+    let mut types = rows.iter().filter_map(|row| row.field(Member::Type));
+    let may_be_labels = types.all(|field| !field.is_placed && !is_type(&field.value));
+
+    let has_whole_operations = may_be_labels && has_whole_record_of_each_type(rows);
+    let has_stages = may_be_labels
+        && !has_whole_operations
+        && given.rules.iter().all(|rule| rule.then.event.is_none())
+        && are_stages(rows);
+    let are_labels = has_whole_operations || has_stages;
+    let rests_on_order =
+        has_stages && rows.iter().any(|row| row.get(Member::Type) != rows[0].get(Member::Type));
 
     for row in rows {
         if are_labels {
@@ -40,6 +46,19 @@ pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) {
             row.release(Member::Event);
         }
     }
+    rests_on_order
+}
+
+/// Whether no value of the field for types can mark invocations. One record shows that, because others may take no time.
+fn has_whole_record_of_each_type(rows: &[Record]) -> bool {
+    let mut has_whole: FxHashMap<&Datum, bool> = FxHashMap::default();
+    for row in rows {
+        if let Some(label) = row.get(Member::Type) {
+            let has = has_whole.entry(label).or_default();
+            *has = *has || is_whole(row);
+        }
+    }
+    has_whole.values().all(|&has| has)
 }
 
 /// Whether a record has a start or a duration, as no invocation does.

@@ -77,9 +77,9 @@ impl Interpretation {
 
     /// Finds the standard fields that only their values show.
     fn infer_layout(&mut self, source: &Source<'_>, header: Option<&Header>) {
-        let Self { rows, meanings, initial, .. } = self;
+        let Self { rows, meanings, initial, is_sample, .. } = self;
         if meanings.infers() {
-            values::release_labels(rows, &source.options.mapping);
+            *is_sample &= !values::release_labels(rows, &source.options.mapping);
             meanings.infer(rows, |rows, _| missing::infer(rows));
             rows.iter_mut().for_each(|row| apply::function(row, &source.options.mapping));
         }
