@@ -88,7 +88,7 @@ const examples = [
     examples: specs.filter(({ name }) => name !== "protocol").map(({ name, about }) => ({
       title: `${name}: ${about}`,
       name: `${name}.jsonl`,
-      model: name === "multi-register" ? "serializable" : ["lww-register", "mv-register"].includes(name) ? "causal" : "linearizable",
+      model: { "multi-register": "serializable", "lww-register": "causal", "mv-register": "eventual" }[name] ?? "linearizable",
       text: example(name),
     })),
   },

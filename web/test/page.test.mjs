@@ -184,8 +184,8 @@ test("the question on quorums has a template, and leaves the history alone", asy
 
   const cassandra = '[cassandra]\nreplication = { replication_factor = 3 }\nwrite = { cl = "QUORUM" }\nread = { cl = "QUORUM" }\n';
   assert.match((await checkText(tab, cassandra)).status, /\| 1 warning$/);
-  const zones = ["east", "East", "west"].map((zone, at) => `[[replica]]\nname = "r${at}"\nzone = "${zone}"\n`).join("");
-  assert.match((await checkText(tab, `[quorum]\nr = 2\nw = 2\n${zones}`)).status, /\| warning: .* count as two zones/);
+  const zones = ["east", "East", "west"].map((zone, at) => `r${at} = { zone = "${zone}" }\n`).join("");
+  assert.match((await checkText(tab, `[quorum]\nr = 2\nw = 2\n[nodes]\n${zones}`)).status, /\| warning: .* count as two zones/);
 
   await tab.page.select("#command", "check");
   assert.equal(await tab.value("text"), VIOLATED);
