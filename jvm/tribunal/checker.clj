@@ -116,6 +116,7 @@
       value
 
       (ident? value)              (if (spellable? value) value (as-string value))
+      (decimal? value)            (if (fits-double? value) value (str value))
       (> depth max-depth)         (binding [*print-level* 1] (pr-str value))
       (instance? Throwable value) (inner (Throwable->map value))
       (instance? Map value)       (into {} (for [[k v] value] [(inner k) (inner v)]))
