@@ -62,6 +62,8 @@ def any_pytest(request, pytester, monkeypatch):
     if request.param != pytest.__version__:
         # `python/test` installs each there, with the pluggy of its time.
         monkeypatch.setenv("PYTHONPATH", str(Path(sys.prefix, f"pytest-{request.param}")))
+        # They rewrite assertions with classes of `ast` that Python 3.12 deprecates.
+        monkeypatch.setenv("PYTEST_ADDOPTS", "--assert=plain")
     found = subprocess.check_output(
         [sys.executable, "-c", "import pytest; print(pytest.__version__)"], text=True
     )
