@@ -126,6 +126,22 @@ pub(crate) fn object(
     serde_json::to_string(&object).expect("strings and numbers are JSON")
 }
 
+/// The same JSON, with escapes for what a terminal or GitHub's log would act on although JSON allows it. All that can occur only
+/// in strings.
+pub(crate) fn inert(json: &str) -> String {
+    let acts = |c: char| matches!(c, '\u{7f}'..='\u{9f}' | '\u{2028}'..='\u{202e}');
+    let json = json.replace("##[", "##\\u005b");
+
+    let mut escaped = String::with_capacity(json.len() + 1);
+    let mut copied = 0;
+    for (at, found) in json.match_indices(acts) {
+        escaped += &json[copied..at];
+        escaped.extend(found.encode_utf16().map(|unit| format!("\\u{unit:04x}")));
+        copied = at + found.len();
+    }
+    escaped + &json[copied..]
+}
+
 /// Bytes of a certificate that is small.
 const SMALL: usize = 4_096;
 

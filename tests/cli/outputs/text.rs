@@ -1,6 +1,6 @@
 //! A user's string stays text: it controls no terminal, and is no workflow command for GitHub.
 
-use crate::support::{CONSISTENT, Ran, VIOLATED, folder, run_in};
+use crate::support::{CONSISTENT, Ran, VIOLATED, folder, objects, run_in};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
@@ -9,7 +9,8 @@ const HOSTILE: &[&str] = &["a\u{1b}[2J", "a\n::error::x", "a\r::error::x", "::er
 #[track_caller]
 fn assert_inert(ran: &Ran, case: &str) {
     let text = format!("{}{}", ran.out, ran.err);
-    let is_ours = |line: &str| line.starts_with("::error ") || line.starts_with("::warning ");
+    let is_ours =
+        |line: &str| ["::error ", "::warning ", "::notice "].iter().any(|kind| line.starts_with(kind));
     let is_command = |line: &str| line.trim_start().starts_with("::") || line.contains("##[");
 
     let mut lines = text.split(['\n', '\r']);
@@ -89,17 +90,28 @@ fn names_of_files_and_values_of_options() {
 fn names_of_more_histories_than_github_annotates() {
     // A violation, an error, and a pass with a warning.
     let bodies = [VIOLATED, "{]\n", "{\"process\":0,\"f\":\"read\",\"value\":null,\"start\":0,\"end\":1}\n"];
-    let mut text = String::new();
+    let (mut text, mut full_names) = (String::new(), Vec::new());
     for (number, name) in HOSTILE.iter().cycle().take(60).enumerate() {
-        text += &format!("{}\n{}", json!({"history": format!("{name}{number}")}), bodies[number % 3]);
+        let name = format!("{name}\u{9b}{number}");
+        text += &format!("{}\n{}", json!({"history": name}), bodies[number % 3]);
+        full_names.push(json!(format!("h.jsonl#{name}")));
     }
     let folder = folder(&[("h.jsonl", &text)]);
 
     for format in ["human", "json", "jsonl", "junit", "github", "markdown", "csv", "html"] {
-        let mut ran = run_in(folder.path(), &["check", "--format", format, "h.jsonl"]);
+        let ran = run_in(folder.path(), &["check", "--format", format, "h.jsonl"]);
         assert_eq!(ran.code, 1, "{format}: {}", ran.err);
+        assert!(!ran.out.contains(['\u{1b}', '\u{9b}']), "{format}: {}", ran.out);
 
-        ran.out = ran.out.replace("\n::notice title=tribunal", "\n");
-        assert_inert(&ran, format);
+        // The others are documents, which go to a file.
+        if !["junit", "markdown", "html"].contains(&format) {
+            assert_inert(&ran, format);
+        }
+        if format == "jsonl" {
+            assert_eq!(
+                Vec::from_iter(objects(&ran.out).iter().map(|result| result["history"].clone())),
+                full_names
+            );
+        }
     }
 }
