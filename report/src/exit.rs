@@ -206,7 +206,7 @@ impl Tally {
 }
 
 impl Totals {
-    /// A consistent result with a problem is no pass, so it must not be counted as consistent.
+    /// A consistent or empty history with a problem is no pass, so it is counted as its headline says.
     fn overrule(&mut self, record: &Record) {
         let of_problems = record.problems.iter().map(|problem| Exit::of(problem.kind));
         let is_untested = record.lacks_test() && !record.vacuous && !record.is_optional;
@@ -214,6 +214,7 @@ impl Totals {
         match record.verdict() {
             (VerdictKind::Consistent, true) => self.vacuous -= 1,
             (VerdictKind::Consistent, false) => self.consistent -= 1,
+            (VerdictKind::Inapplicable, _) if record.has_nothing_to_check() => self.inapplicable -= 1,
             _ => return,
         }
 

@@ -380,8 +380,8 @@ fn row(section: &Section, has_article: bool) -> Html {
             }
             td { span class={ "word small " (colour(section)) } { (all_verdicts(section)) } }
             td {
-                (shortened(gravest(section).map_or("", |case| &case.message), 240))
-                @if let Some(warning) = section.warnings().first() { div .warning { (shortened(warning, 240)) } }
+                (beginning(gravest(section).map_or("", |case| &case.message), 240))
+                @if let Some(warning) = section.warnings().first() { div .warning { (beginning(warning, 240)) } }
             }
         }
     }
@@ -431,13 +431,15 @@ fn article(section: &Section, several: bool, job_warnings: &[String]) -> Html {
     let verdict = html! { span class={ "word " (colour(section)) } { (gist(section)) } (warning_badge(warnings.len())) };
     let warnings = warning_lines(&warnings);
 
+    // The size of a history that could not be read is unknown, not 0.
+    let is_read = |case: &&Case| case.verdict != CaseStatus::Error || case.operations() != Some(0);
     // Nothing stands between a headline and its reason, which may be the sentence of a diagram.
     let is_drawn_first = section.failure().is_some() && !section.is_reason_shown();
     html! {
         article id={ "h" (section.order) } aria-label=(name) {
             header .history {
                 @if several { h2 { (name) " " (verdict) } } @else { h1 { (name) " " (verdict) } }
-                @if let Some(case) = section.cases.iter().max_by_key(|case| case.facts.len()) {
+                @if let Some(case) = section.cases.iter().filter(is_read).max_by_key(|case| case.facts.len()) {
                     p .facts {
                         @for fact in &case.facts { " " span { b { (value(fact)) } " " (unit(fact)) } }
                     }
@@ -478,7 +480,7 @@ fn verdicts(section: &Section) -> Html {
                         tr {
                             th scope="row" { @if case.model.is_empty() { "certificate" } @else { (case.model) } }
                             td { (chip_word(case)) }
-                            td { @if Some(&case.message) != said { (place(case)) (shortened(&case.message, 600)) } @if let Some(bound) = &case.bound { (bound) } }
+                            td { @if Some(&case.message) != said { (place(case)) (beginning(&case.message, 600)) } @if let Some(bound) = &case.bound { (bound) } }
                             td .number { (human::time(case.seconds * 1e3)) }
                         }
                     }
@@ -551,6 +553,13 @@ fn chip_word(case: &Case) -> Html {
 
 fn clip(name: &str) -> String {
     shortened(name, NAME)
+}
+
+/// The first clauses of a long message. Its remedies mislead if their middle is cut out.
+fn beginning(message: &str, longest: usize) -> String {
+    let Some((end, _)) = message.char_indices().nth(longest) else { return message.into() };
+    let kept = &message[..end];
+    format!("{} …", kept.rsplit_once("; ").map_or(kept, |(clauses, _)| clauses))
 }
 
 fn shortened(text: &str, longest: usize) -> String {

@@ -190,7 +190,8 @@ fn eventual_comes_last_and_a_measurement_is_no_guarantee() {
     let [page, markdown] = ["html", "markdown"].map(report);
 
     let titles = Vec::from_iter(page.split("Why it is not ").skip(1));
-    assert!(titles[0].starts_with("monotonic-reads") && titles.last().unwrap().starts_with("eventual"));
+    assert!(report("human").contains("why not client-centric") && titles[0].starts_with("client-centric"));
+    assert!(titles[1].starts_with("monotonic-reads") && titles.last().unwrap().starts_with("eventual"));
     assert!(page.contains(">= k-atomic<") && !page.contains(", k-atomic, delta-atomic"));
     assert!(markdown.contains("- Measured: `k-atomic`, `delta-atomic`\n"), "{markdown}");
 }

@@ -197,5 +197,5 @@ fn styled(style: usize, path: &str, marked: &[(f64, f64)]) -> Html {
 /// A round number. Single precision drops the error of its multiplication.
 fn tick_label(tick: f64) -> String {
     let tick = tick as f32;
-    if tick == 0.0 || (1e-3..1e6).contains(&tick) { tick.to_string() } else { format!("{tick:e}") }
+    if tick == 0.0 || (1e-3..1e7).contains(&tick) { tick.to_string() } else { format!("{tick:e}") }
 }

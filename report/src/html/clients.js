@@ -221,7 +221,10 @@ class Clients {
       const x = this.x(time), text = this.instant(time, step);
       if (!this.sees(time, time)) break;
       this.fill("line", x, 4, 1, height);
-      if (x + 4 + text.length * 7.3 < width) this.write("faint", text, x + 4, 0, width);
+      const room = 4 + text.length * 7.3;
+      if (x + room < width) this.write("faint", text, x + 4, 0, width);
+      // A narrow axis may have only this line.
+      else if (i === 0) this.write("faint", text, x - room, 0, width);
     }
   }
 

@@ -1,6 +1,6 @@
 //! The matrix on the page.
 
-use super::{INDEX, cleaned, clip, shortened};
+use super::{INDEX, beginning, cleaned, clip, shortened};
 use crate::case::LOOK;
 use crate::leading::LeadingModels;
 use crate::look::Role;
@@ -28,7 +28,7 @@ pub(super) fn comparison(matrix: &Matrix, all: usize, article: impl Fn(&Row) -> 
                 }
             }
             @for (remark, role) in row.remarks() {
-                tr .remark { td {} td class=(class(role)) colspan=(columns.len()) { (shortened(remark, 400)) } }
+                tr .remark { td {} td class=(class(role)) colspan=(columns.len()) { div { (beginning(remark, 400)) } } }
             }
         }
     };

@@ -65,6 +65,17 @@ fn the_counts_of_several_histories_add_up() {
 }
 
 #[test]
+fn the_headline_counts_each_history_as_its_row_names_it() {
+    let folder = folder(&[("empty.jsonl", ""), ("foreign.jsonl", r#"{"process":0,"f":"frob"}"#)]);
+    let html = page(folder.path(), &["empty.jsonl", "foreign.jsonl"], 2);
+    let (index, articles) = html.split_once("</table>").unwrap();
+
+    assert_eq!(badges(&html)[0].1, "error (2 histories: 1 in error, 1 inconclusive)");
+    assert!(index.contains(">inconclusive: linearizable<") && index.contains(" …</td>"), "{index}");
+    assert_eq!(articles.matches("<b>0</b> operations").count(), 1, "only the empty history has a size");
+}
+
+#[test]
 fn a_page_of_certificates_counts_them() {
     let folder = folder(&[("bad.jsonl", VIOLATED)]);
     let check = ["check", "-m", "linearizable,sequential", "--format", "jsonl", "-o", "results", "bad.jsonl"];
