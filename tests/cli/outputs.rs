@@ -70,7 +70,8 @@ fn each_history_has_a_certificate_however_long_its_name() {
     let histories = Vec::from_iter(names.map(|name| format!("{{\"history\":\"{name}\"}}\n{CONSISTENT}")));
     let folder = folder(&[("h", &histories.concat())]);
 
-    let ran = run_in(folder.path(), &["check", "-m", "linearizable,causal", "--certificates", "proofs", "h"]);
+    let words = "check -m linearizable,causal --allow untested --certificates proofs h";
+    let ran = run_in(folder.path(), &Vec::from_iter(words.split(' ')));
     assert_eq!(ran.code, 0, "{}", ran.err);
     assert_eq!(read_dir(folder.path().join("proofs")).unwrap().count(), 2 * histories.len());
     let longest_whole = format!("proofs/h%23{}.causal.json", "n".repeat(239));

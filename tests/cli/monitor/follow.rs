@@ -98,14 +98,14 @@ fn after_a_truncation_only_a_header_makes_a_violation_firm() {
 }
 
 #[test]
-fn a_truncation_casts_doubt_on_a_history_of_which_nothing_was_read() {
-    let mut log = Following::start("");
-    fs::write(log.path("a.log"), ["{\"history\":\"next\"}\n", &write(1), &read(1), END].concat())
-        .expect("it is truncated and written");
-
-    let ended = log.next_result();
-    assert_eq!(ended["answer"], "inconclusive", "{ended}");
-    assert!(ended["warnings"].to_string().contains("the file was truncated"), "{ended}");
+fn a_history_of_which_every_line_may_be_lost_is_unknown() {
+    for copy in ["a.log.1", "any name"] {
+        let mut log = Following::start("");
+        fs::copy(log.path("a.log"), log.path(copy)).expect("a copy");
+        fs::write(log.path("a.log"), ["{\"history\":\"next\"}\n", &write(1), &read(1), END].concat())
+            .expect("it is truncated and written");
+        assert_gap(&log.next_result());
+    }
 }
 
 #[test]

@@ -111,7 +111,9 @@ fn withdraw_verdict(result: &mut CheckResult, gap: &str) {
         CheckStatus::Consistent(_) => "show no violation".to_owned(),
         CheckStatus::Violated(_) => "show a violation".to_owned(),
         CheckStatus::Error { message, line, .. } => format!("have an error in line {line}: {message}"),
-        CheckStatus::Unknown { .. } | CheckStatus::Inapplicable { .. } => {
+        // Beside other histories, an empty one would not fail the job.
+        CheckStatus::Inapplicable { .. } => "have nothing to check".to_owned(),
+        CheckStatus::Unknown { .. } => {
             result.notes.push(Note::info(gap));
             return;
         }
