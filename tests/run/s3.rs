@@ -86,7 +86,8 @@ impl Bucket {
         } else {
             self.unlisted.clear();
         }
-        format!("<ListBucketResult><MaxKeys>1000</MaxKeys>{xml}</ListBucketResult>")
+        let namespace = "http://s3.amazonaws.com/doc/2006-03-01/";
+        format!("<ListBucketResult xmlns=\"{namespace}\"><MaxKeys>1000</MaxKeys>{xml}</ListBucketResult>")
     }
 }
 
