@@ -23,7 +23,7 @@ export function answerOf(output) {
 
   // An error before any report, `inspect`, or a format of the user's choice. Only a report can say that a model holds.
   const text = [out, err].filter(Boolean).join("\n");
-  const badges = [{ text: /^error: .*/m.exec(err)?.[0] ?? `Finished with exit code ${code}`, tone: code === 0 ? "none" : "doubt" }];
+  const badges = [{ text: /^error: /m.test(err) ? "error" : `Finished with exit code ${code}`, tone: code === 0 ? "none" : "doubt" }];
   return { badges: [...badges, ...warnings(text.match(/^ *warning: /gm)?.length ?? 0)], output: text, isHtml: false };
 }
 

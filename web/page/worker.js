@@ -6,6 +6,13 @@ import { ConsoleStdout, Directory, File, OpenFile, PreopenDirectory, WASI, wasi 
  * @import { Job, Output } from "./program.js"
  */
 
+/** An output that is no terminal, so that it gets neither colours nor progress. */
+class Pipe extends ConsoleStdout {
+  fd_fdstat_get() {
+    return { ret: 0, fdstat: new wasi.Fdstat(wasi.FILETYPE_UNKNOWN, 0) };
+  }
+}
+
 class Root extends PreopenDirectory {
   /**
    * The program resolves the path of a folder, which asks whether each part is a link. The shim cannot answer that.
@@ -40,8 +47,8 @@ async function execute({ program, args, files }) {
   const [out, err] = [[], []];
   const host = new WASI(["tribunal", ...args], [], [
     new OpenFile(new File([])),
-    new ConsoleStdout((bytes) => out.push(bytes.slice())),
-    new ConsoleStdout((bytes) => err.push(bytes.slice())),
+    new Pipe((bytes) => out.push(bytes.slice())),
+    new Pipe((bytes) => err.push(bytes.slice())),
     new Root(".", folder(files)),
   ], { debug: false });
 

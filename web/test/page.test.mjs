@@ -33,8 +33,8 @@ async function checkText(tab, text) {
 async function assertReportFollowsError(tab) {
   await tab.paste("mapping", "feilds = 1");
   const error = await tab.check();
-  assert.match(error.status, /^error: .*mapping/);
-  assert.match(error.result, /feilds/);
+  assert.deepEqual([error.status, error.colours], ["error", ["amber"]]);
+  assert.match(error.result, /^error: .*found `feilds`/);
 
   await tab.paste("mapping", "");
   const report = await checkText(tab, VIOLATED);
@@ -137,7 +137,7 @@ test("the status names each doubt", async (context) => {
   assert.deepEqual([warned.status, warned.colours], ["consistent: linearizable | 1 warning", ["green", "amber"]]);
 
   const several = await checkText(tab, [CONSISTENT, VACUOUS, ""].map((text, at) => `{"history":"h${at}"}\n${text}`).join(""));
-  assert.match(several.status, /^3 histories: 1 vacuous, 1 inapplicable, 1 consistent/);
+  assert.match(several.status, /^3 histories: 1 vacuous, 1 inconclusive, 1 consistent/);
   assert.equal(several.colours[0], "amber");
 
   await tab.paste("more", "--timeout 0.001ms --unknown warn");
