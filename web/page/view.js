@@ -145,7 +145,10 @@ function saveLink({ output, isHtml }) {
  * @param {Answer} answer
  */
 function pane({ output, isHtml }) {
-  if (!isHtml) return create("pre", { textContent: forPage(output), tabIndex: 0 });
+  // Tables and diagrams must keep their lines.
+  const className = output.startsWith("error: ") ? "wrapped" : "";
+  if (!isHtml) return create("pre", { textContent: forPage(output), className, tabIndex: 0 });
+
   const frame = create("iframe", { title: "Report", srcdoc: forPage(output).replace("<head>", FRAME_HEAD) });
   frame.sandbox.add("allow-scripts", "allow-downloads");
   return frame;

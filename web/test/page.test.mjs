@@ -75,7 +75,7 @@ test("a report follows an answer in plain text", async (context) => assertReport
 test("a link in a report jumps", async (context) => assertLinksJump(await open(context)));
 test("a link holds the question, and a reload keeps what was edited since", async (context) => assertReloadKeepsEdit(await open(context)));
 
-test("all three hold in Firefox", async (context) => {
+test("reports, their links and a reload work in Firefox", async (context) => {
   const other = await firefox();
   try {
     await context.test("in one tab", async (context) => {

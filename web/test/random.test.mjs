@@ -118,7 +118,7 @@ class Session {
 
     const folder = folderOf({ [this[this.field].name]: this[this.field].text, "mapping.toml": this.options.mapping });
     const args = this.commandLine().split(" ");
-    const ran = native(this.options.command === "inspect" ? args : [...args, "--format", "html"], folder);
+    const ran = native(this.options.command === "inspect" ? args : args.toSpliced(1, 0, "--format", "html"), folder);
     const context = `${line}: ${shown.status}`;
     const heading = /<h1>(.*?)<\/h1>/s.exec(ran.stdout)?.[1];
     if (heading) {
