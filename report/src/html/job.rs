@@ -31,8 +31,8 @@ impl Counts {
             && case.lead.is_none()
         {
             let word = if case.verdict == CaseStatus::Error { "in error" } else { case.verdict.word() };
-            *self.certificates.entry((section.priority().rank, word.into(), colour(section))).or_default() +=
-                1;
+            let kind = (section.priority().rank, word.into(), colour(section));
+            *self.certificates.entry(kind).or_default() += 1;
         }
     }
 
