@@ -38,6 +38,9 @@ const CLAIM: &str = "run";
 const REMOVERS: usize = 8;
 const REMOVALS: usize = 16;
 
+/// How often one read lists a set. Each repetition has found a new element, and a key gets few.
+const MOST_LISTINGS: usize = 100;
+
 /// The elements that any client has added or listed, by the path of their set.
 static KNOWN_ELEMENTS: Mutex<BTreeMap<String, HashSet<i64>>> = Mutex::new(BTreeMap::new());
 
@@ -271,10 +274,9 @@ impl S3 {
     /// Reads a set atomically, although a listing in several pages may miss one new element and show a later one.
     ///
     /// Sets only grow. So a listing with exactly the elements that were known at its start shows the set of that moment. One
-    /// that lacks a known element is the store's fault, and must reach the history. Any other is repeated, which ends because a
-    /// key gets few elements.
+    /// that lacks a known element is the store's fault, and must reach the history. Any other is repeated.
     fn elements(&self, key: Key) -> Result<Vec<i64>, Error> {
-        loop {
+        for _ in 0..MOST_LISTINGS {
             let before = self.with_known_elements(key, |known| known.clone());
             let Listing { names, is_paged } = self.list(&format!("{key}/"))?;
             let elements = names.iter().map(|name| Codec::default().decode(name));
@@ -287,6 +289,7 @@ impl S3 {
                 return Ok(elements);
             }
         }
+        Err(Error::unknown("the set grew during every listing"))
     }
 
     fn with_known_elements<T>(&self, key: Key, access: impl FnOnce(&mut HashSet<i64>) -> T) -> T {
