@@ -37,9 +37,6 @@ function headline(html, err) {
     text: word.textContent,
     tone: TONES.find((tone) => word.classList.contains(tone)) ?? "none",
   }));
-  // A report on quorums has its warnings below the heading.
-  const chips = [...report.querySelectorAll(".quorum .chip")];
-  badges.push(...warnings(chips.filter((chip) => chip.textContent === "warning").length));
 
   const said = report.querySelector("main")?.textContent ?? "";
   const unsaid = [...err.matchAll(/^warning: (.*)/gm)].filter(([, message]) => !said.includes(message));

@@ -1,6 +1,7 @@
 //! The page of a quorum configuration: the verdict, the quorums that miss each other, and the histories.
 
 use super::cause::cause;
+use super::headline::warning_badge;
 use super::{cleaned, clip, framed, section};
 use crate::Exit;
 use crate::case::LOOK;
@@ -21,7 +22,7 @@ pub fn quorum_page(result: &QuorumResult) -> String {
 
     let article = html! {
         article .quorum aria-label=(subject) {
-            h1 { (subject) " " span class={ "word " (colour(result.exit())) } { (answer) } }
+            h1 { (subject) " " span class={ "word " (colour(result.exit())) } { (answer) } (warning_badge(caveats.warnings.len())) }
             @for line in words::ages(result).into_iter().chain(words::advice(result)) { p .lead { (line) } }
             @if !words::steps(result).is_empty() {
                 p .lead { (words::STEPS) }

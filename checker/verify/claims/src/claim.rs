@@ -1,4 +1,4 @@
-//! The claims, as data. `docs/json.md` describes their JSON.
+//! The claims, as data. `docs/schema/result.schema.json` describes their JSON.
 
 pub(crate) mod objects;
 pub(crate) mod orders;
