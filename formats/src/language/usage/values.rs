@@ -22,8 +22,8 @@ use crate::words::may_be_key;
 use rustc_hash::{FxHashMap, FxHashSet};
 use tribunal_history::history::Datum;
 
-/// Takes the meaning of their names from the fields that cannot have it. Returns whether that rests on the order of each client's
-/// records, which a [sample](super::sample) does not have.
+/// Takes the meaning of their names from the fields that cannot have it. Returns whether that rests on what a
+/// [sample](super::sample) does not have: the order of each client's records, or the data inside objects.
 pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) -> bool {
     let is_type = |value: &Datum| matches!(value, Datum::Text(word) if names::event_type(word).is_some());
     let mut types = rows.iter().filter_map(|row| row.field(Member::Type));
@@ -37,6 +37,8 @@ pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) -> bool {
     let are_labels = has_whole_operations || has_stages;
     let rests_on_order =
         has_stages && rows.iter().any(|row| row.get(Member::Type) != rows[0].get(Member::Type));
+    let rests_on_data =
+        are_labels && rows.iter().any(|row| matches!(row.get(Member::Type), Some(Datum::Map(_))));
 
     for row in rows {
         if are_labels {
@@ -46,7 +48,7 @@ pub(super) fn release_labels(rows: &mut [Record], given: &Mapping) -> bool {
             row.release(Member::Event);
         }
     }
-    rests_on_order
+    rests_on_order || rests_on_data
 }
 
 /// Whether no value of the field for types can mark invocations. One record shows that, because others may take no time.
