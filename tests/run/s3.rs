@@ -63,9 +63,14 @@ impl Bucket {
         self.names.insert(name.into());
     }
 
+    /// Elements are numbers that grow. In the order of their last digits, new ones land on any page.
     fn listed(&self, prefix: &str, after: &str) -> Vec<&String> {
-        let shown = self.names.difference(&self.unlisted);
-        shown.filter(|name| name.starts_with(prefix) && name.as_str() > after).collect()
+        let rank = |name: &str| String::from_iter(name.chars().rev());
+        let mut names = Vec::from_iter(self.names.difference(&self.unlisted));
+        names.retain(|name| name.starts_with(prefix));
+        names.retain(|name| rank(name) > rank(after));
+        names.sort_by_cached_key(|name| rank(name));
+        names
     }
 
     fn page(&mut self, prefix: &str, after: &str) -> String {

@@ -235,11 +235,12 @@ fn read_again(history: &History, format: Format) -> Result<(History, String), Wr
     Ok((again, text))
 }
 
-/// Whether the reader lists an inference that applies under a header too: a `remove` of null has no element, or a result that
-/// nobody stored, such as `{}`, is null. It must doubt the second, because that could hide a violation.
+/// Whether the reader lists an inference that applies under a header too: a `remove` of null has no element, a list holds the
+/// balances of a bank, or a result that nobody stored, such as `{}`, is null. It must doubt the last, which could hide a violation.
 fn has_inferred(history: &History) -> bool {
     Assumption::all(history).iter().any(|assumption| match assumption.kind {
         AssumptionKind::FunctionName => true,
+        AssumptionKind::Layout => history.has(Function::Transfer),
         AssumptionKind::ResultWord | AssumptionKind::ErrorWord => {
             assumption.others.iter().any(|other| other.concerns(false, None))
         }
