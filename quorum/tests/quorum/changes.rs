@@ -182,8 +182,8 @@ proptest! {
 
 // ---- products with a level for each side
 
-fn change_of(old: Dialect, new: Dialect) -> Option<Change> {
-    Change::of_products([&old, &new], &Limits::default()).ok()
+fn change_of(old: &Dialect, new: &Dialect) -> Option<Change> {
+    Change::of_products([old, new], &Limits::default()).ok()
 }
 
 /// Follows steps that set levels, change the replication, and repair. `quorums` takes a level, and whether the replication is new.
@@ -267,7 +267,7 @@ proptest! {
         new in prop::option::of(levels()),
     ) {
         let new = new.unwrap_or_else(|| old.clone());
-        let Some(change) = change_of(cassandra(factors[0], &old), cassandra(factors[1], &new)) else { return Ok(()) };
+        let Some(change) = change_of(&cassandra(factors[0], &old), &cassandra(factors[1], &new)) else { return Ok(()) };
         follow_levels(&change, [old, new], |level, is_new| cassandra_quorums(level, factors[usize::from(is_new)]));
     }
 }
@@ -281,7 +281,7 @@ fn changes_of_riak_agree_with_an_enumeration() {
 
     for old in &settings {
         for new in &settings {
-            let change = change_of(Dialect::Riak(old.clone()), Dialect::Riak(new.clone())).unwrap();
+            let change = change_of(&Dialect::Riak(old.clone()), &Dialect::Riak(new.clone())).unwrap();
             let levels = [old, new].map(|settings| [settings.pr.to_string(), settings.pw.to_string()]);
             follow_levels(&change, levels, |level, is_new| {
                 let n = if is_new { new.n } else { old.n } as usize;
@@ -310,7 +310,7 @@ fn changes_of_mongodb_agree_with_an_enumeration() {
     };
 
     for (&old, &new) in sets.iter().flat_map(|old| sets.iter().map(move |new| (old, new))) {
-        let change = change_of(dialect(old), dialect(new)).unwrap();
+        let change = change_of(&dialect(old), &dialect(new)).unwrap();
         if !assert_verdicts(&change, &replica_set(old), &replica_set(new), &WITH_LEADER) {
             continue;
         }
@@ -338,7 +338,7 @@ fn changes_of_elections_agree_with_an_enumeration() {
     let elections = |least: usize, among: usize| [at_least(least, among), at_least(least, among)];
     for (old, new) in (1..=6).flat_map(|old| (1..=6).map(move |new| (old, new))) {
         let [before, after] = [old, new].map(|n| elections(n / 2 + 1, first(n)));
-        let change = change_of(Dialect::Etcd(Etcd { members: old }), Dialect::Etcd(Etcd { members: new }));
+        let change = change_of(&Dialect::Etcd(Etcd { members: old }), &Dialect::Etcd(Etcd { members: new }));
         assert_verdicts(&change.unwrap(), &before, &after, &WITH_LEADER);
 
         // The new ensemble lacks the first server.
@@ -346,7 +346,7 @@ fn changes_of_elections_agree_with_an_enumeration() {
             Dialect::Zookeeper(Zookeeper { groups: vec![ids.map(|id| (id.to_string(), 1)).collect()] })
         });
         assert_verdicts(
-            &change_of(a, b).unwrap(),
+            &change_of(&a, &b).unwrap(),
             &before,
             &elections(new / 2 + 1, first(new) << 1),
             &WITH_LEADER,
@@ -356,7 +356,12 @@ fn changes_of_elections_agree_with_an_enumeration() {
             let [a, b] = [(old, old / 2 + 1), (new, least)].map(|(master_eligible, minimum_master_nodes)| {
                 Dialect::Elasticsearch(Elasticsearch { master_eligible, minimum_master_nodes })
             });
-            assert_verdicts(&change_of(a, b).unwrap(), &before, &elections(least, first(new)), &WITH_LEADER);
+            assert_verdicts(
+                &change_of(&a, &b).unwrap(),
+                &before,
+                &elections(least, first(new)),
+                &WITH_LEADER,
+            );
         }
     }
 }
