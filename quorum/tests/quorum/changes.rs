@@ -377,7 +377,7 @@ fn only_an_unclean_election_makes_a_new_broker_unsafe() {
                 unclean_leader_election,
             })
         });
-        let change = change_of(old, new).unwrap();
+        let change = change_of(&old, &new).unwrap();
         assert_eq!([change.old, change.new, change.mixed], [Verdict::Safe, Verdict::Safe, mixed]);
     }
 }
