@@ -235,12 +235,11 @@ fn read_again(history: &History, format: Format) -> Result<(History, String), Wr
     Ok((again, text))
 }
 
-/// Whether the reader lists an inference that applies under a header too: a `remove` of null has no element, a list holds the
-/// balances of a bank, or a result that nobody stored, such as `{}`, is null. It must doubt the last, which could hide a violation.
+/// Whether the reader lists an inference that applies under a header too: a `remove` of null has no element, or a result that
+/// nobody stored, such as `{}`, is null. It must doubt the second, because that could hide a violation.
 fn has_inferred(history: &History) -> bool {
     Assumption::all(history).iter().any(|assumption| match assumption.kind {
         AssumptionKind::FunctionName => true,
-        AssumptionKind::Layout => history.has(Function::Transfer),
         AssumptionKind::ResultWord | AssumptionKind::ErrorWord => {
             assumption.others.iter().any(|other| other.concerns(false, None))
         }
@@ -253,6 +252,13 @@ fn has_restored_integers(history: &History) -> bool {
     Assumption::all(history).iter().any(|assumption| {
         assumption.kind == AssumptionKind::Layout && assumption.subject.parse::<f64>().is_ok()
     })
+}
+
+/// Whether a bank's read returns a list. Balances have one standard form, which is an object.
+fn lists_balances(history: &History) -> bool {
+    let reads_list =
+        |op| history.function(op) == Function::Read && history.values().is_list(history.micro(op).value);
+    history.has(Function::Transfer) && history.ops().any(reads_list)
 }
 
 fn without_inference(text: &str) -> History {
@@ -286,6 +292,7 @@ proptest! {
     #[test]
     fn native(plans in prop::collection::vec(plan(false), 0..12), names in names(), timed: bool) {
         let history = build(&plans, &names, timed, true);
+        prop_assume!(!lists_balances(&history));
         let (again, text) = read_again(&history, Format::Native).unwrap();
         let again = if has_inferred(&again) { without_inference(&text) } else { again };
         prop_assume!(!has_restored_integers(&again));
