@@ -28,6 +28,15 @@ impl Columns {
         answer(self.flags[op.index()])
     }
 
+    /// Drops an operation's yes or no. One that answered no has failed.
+    pub(super) fn turn_answer_into_outcome(&mut self, op: usize) {
+        let flags = &mut self.flags[op];
+        if outcome(*flags) == Outcome::Ok && answer(*flags) == Some(false) {
+            *flags |= Outcome::Fail as u8;
+        }
+        *flags &= !12;
+    }
+
     /// Drops all rows, but keeps the capacity.
     pub(super) fn clear(&mut self) {
         let Self { process, function, flags, first, start, end, micro_function, micro_object, micro_value } =

@@ -130,7 +130,7 @@ impl HistoryBuilder {
         !self.open.drains.is_empty()
     }
 
-    /// If reads returned numbers, each `add` is an increment.
+    /// If reads returned numbers, each `add` is an increment. That has no yes or no: one that was refused has failed.
     pub(super) fn settle_additions(&mut self) {
         let columns = &mut self.columns;
         let is_plain =
@@ -140,6 +140,11 @@ impl HistoryBuilder {
         }
         let mut micros = columns.micro_function.iter().zip(&columns.micro_value);
         if micros.any(|(&function, value)| function == Function::Read && value.as_small_int().is_some()) {
+            for op in 0..columns.function.len() {
+                if columns.function[op] == Function::Add {
+                    columns.turn_answer_into_outcome(op);
+                }
+            }
             let additions = columns.function.iter_mut().chain(&mut columns.micro_function);
             additions.filter(|function| **function == Function::Add).for_each(|add| *add = Function::Inc);
         }
