@@ -98,8 +98,8 @@ fn only_a_history_with_a_clock_has_latencies() {
 {:type :ok, :f :read, :value 2, :process 1}
 "#;
     let figure = "P1: W(x)1\nP2:        R(x)2\n";
-    let drawn = "(t => { const texts = []; t.write = (colour, text) => texts.push(text); t.draw();
-        return [...texts, t.describe(t.table.rows[0])].join(); })(document.querySelector('.clients').timeline)";
+    let drawn = "((t, texts) => (t.write = (colour, text) => texts.push(text), t.draw(),
+        [...texts, t.describe(t.table.rows[0])].join()))(document.querySelector('.clients').timeline, [])";
     let mut browser = Browser::start();
 
     for (history, has_clock) in [(super::VIOLATED, true), (figure, false), (events, false)] {

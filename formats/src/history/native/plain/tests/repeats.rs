@@ -136,10 +136,10 @@ fn labels_in_the_field_for_types_are_told_from_all_records() {
     // Each of these labels has one record, so those without a duration may be invocations.
     let with_objects = labelled(2, &|at| (at > OPERATIONS * 2 / 3).then(|| format!("{{\"value\":{at}}}")));
     // Each client returns to its first label, which only invocations would explain.
-    let mut returning = labelled(3, &|at| Some(["\"a\"", "\"b\"", "\"a\""][3 * at / OPERATIONS].into()));
-    returning.iter_mut().for_each(|record| record.retain(|field| !TIMES[3].contains(&field.0)));
+    let mut recurring = labelled(3, &|at| Some(["\"a\"", "\"b\"", "\"a\""][3 * at / OPERATIONS].into()));
+    recurring.iter_mut().for_each(|record| record.retain(|field| !TIMES[3].contains(&field.0)));
 
-    for (records, is_read) in [(with_durations, true), (with_objects, false), (returning, false)] {
+    for (records, is_read) in [(with_durations, true), (with_objects, false), (recurring, false)] {
         let (text, options) = (String::from_iter(records.iter().map(json)), ReadOptions::new());
         assert_eq!(read(&text, &options, false), read(&text, &options, true));
         assert_eq!(read_bytes(text.as_bytes(), "a", &options).unwrap()[0].history.is_ok(), is_read);
