@@ -31,6 +31,7 @@ files! {
     a_map_keeps_the_namespaces_of_its_keys,
     a_name_is_never_rounded,
     a_pass_that_could_not_fail_is_no_pass,
+    a_refused_addition_to_a_counter_has_failed,
     a_result_has_one_meaning_in_a_history,
     a_result_with_two_meanings_is_questioned,
     a_retry_that_must_apply_once_is_one_operation,
