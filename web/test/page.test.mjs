@@ -140,7 +140,7 @@ test("the status names each doubt", async (context) => {
   assert.match(several.status, /^3 histories: 1 vacuous, 1 inconclusive, 1 consistent/);
   assert.equal(several.colours[0], "amber");
 
-  await tab.paste("more", "--timeout 0.001ms --unknown warn");
+  await tab.paste("more", "--memory 1 --unknown warn");
   assert.equal((await checkText(tab, VIOLATED)).status, "unknown (tolerated): linearizable | 1 warning");
 
   await tab.paste("more", "--format json");
