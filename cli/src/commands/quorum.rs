@@ -210,11 +210,11 @@ fn print_sizes(
 
 /// The format that the extension of the output file names.
 fn format_of_file(output: &OutputArgs, console: &mut Console<'_>) -> QuorumFormat {
-    match output.output.as_deref().and_then(ReportFormat::of_path) {
-        None | Some(ReportFormat::Human) => QuorumFormat::Human,
-        Some(ReportFormat::Json | ReportFormat::Jsonl) => QuorumFormat::Json,
-        Some(ReportFormat::Html) => QuorumFormat::Html,
-        Some(_) => {
+    match output.report_format(None) {
+        ReportFormat::Human => QuorumFormat::Human,
+        ReportFormat::Json | ReportFormat::Jsonl => QuorumFormat::Json,
+        ReportFormat::Html => QuorumFormat::Html,
+        _ => {
             console
                 .warn("the file gets plain text; the other formats of `quorum` are .html, .json and .jsonl");
             QuorumFormat::Human
