@@ -55,22 +55,16 @@ impl Change {
         let after = Quorums { reads: new.reads().clone(), writes: new.writes().clone() };
 
         let alone = [judge(old, rules, limits)?, judge(new, rules, limits)?];
-        let mut change = union.change(alone, scheme.mixed(&before, &after, limits));
-        if change.needs_steps() {
+        let steps = || {
             let copy = match rules.protocol {
                 Protocol::Register => "read every key and write it back",
                 _ => "commit every earlier entry again",
             };
             let controls =
                 Controls { settings: joint_settings(&scheme, &before, &after), replication: None, copy };
-            change.steps = plan::find(&scheme, &controls, limits).unwrap_or_default();
-        }
-        Ok(change)
-    }
-
-    /// No order of steps helps if a configuration is unsafe by itself.
-    pub(crate) fn needs_steps(&self) -> bool {
-        [self.old, self.new, self.mixed] == [Verdict::Safe, Verdict::Safe, Verdict::Unsafe]
+            plan::find(&scheme, &controls, limits).unwrap_or_default()
+        };
+        Ok(union.change(alone, scheme.mixed(&before, &after, limits), steps))
     }
 }
 
@@ -211,12 +205,21 @@ impl Union {
         quorums.renamed(|replica| self.of_old[replica])
     }
 
-    /// Joins the checks of the old and the new configuration with those of their mixture.
-    pub(crate) fn change(&self, [mut old, new]: [Judgement; 2], mixed: Vec<Check>) -> Change {
+    /// Joins the checks of the old and the new configuration with those of their mixture. `steps` is called only if they
+    /// are needed.
+    pub(crate) fn change(
+        &self,
+        [mut old, new]: [Judgement; 2],
+        mixed: Vec<Check>,
+        steps: impl FnOnce() -> Vec<String>,
+    ) -> Change {
         for witness in old.checks.iter_mut().filter_map(|check| check.witness.as_mut()) {
             self.renumber(witness);
         }
         let mixed = Judgement::of(mixed);
+        // No order of steps helps if a configuration is unsafe by itself.
+        let needs_steps =
+            [old.verdict, new.verdict, mixed.verdict] == [Verdict::Safe, Verdict::Safe, Verdict::Unsafe];
 
         let mut checks = Vec::new();
         for (age, alone) in [("old", old.checks), ("new", new.checks)] {
@@ -231,7 +234,7 @@ impl Union {
             new: new.verdict,
             mixed: mixed.verdict,
             judgement: Judgement::of(checks),
-            steps: Vec::new(),
+            steps: if needs_steps { steps() } else { Vec::new() },
             assumptions: vec![EARLIER_CHANGES],
         }
     }

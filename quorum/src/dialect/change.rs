@@ -17,6 +17,9 @@ const ONLY_ADDED_OR_REMOVED: &str = "replicas are only added or only removed, an
 /// ScyllaDB's documentation, "How to Safely Increase the Replication Factor".
 const VNODES: &str = "the keyspace uses vnodes; with tablets, ScyllaDB copies the data itself";
 
+/// Cassandra and Riak settle concurrent writes afterwards, so only reads must meet writes.
+const LEADERLESS: Scheme = Scheme { roles: ["read", "write"], conflicts: &[STALE_READS] };
+
 impl Change {
     /// Checks a change of one product's settings.
     ///
@@ -66,13 +69,8 @@ struct Both<'a> {
 }
 
 impl Both<'_> {
-    /// `steps` is called only if they are needed.
     fn change(&self, mixed: Vec<Check>, steps: impl FnOnce() -> Vec<String>) -> Change {
-        let mut change = self.union.change(self.alone.clone(), mixed);
-        if change.needs_steps() {
-            change.steps = steps();
-        }
-        change
+        self.union.change(self.alone.clone(), mixed, steps)
     }
 
     fn mixed(&self, scheme: &Scheme, old: &Quorums, new: &Quorums) -> Vec<Check> {
@@ -94,10 +92,9 @@ impl Both<'_> {
             ));
         }
 
-        let scheme = Scheme { roles: ["read", "write"], conflicts: &[STALE_READS] };
-        let mixed = self.mixed(&scheme, &cassandra_quorums(old)?, &cassandra_quorums(new)?);
+        let mixed = self.mixed(&LEADERLESS, &cassandra_quorums(old)?, &cassandra_quorums(new)?);
         let mut change = self.change(mixed, || {
-            plan::find(&scheme, &self.cassandra_controls(old, new), self.limits).unwrap_or_else(|| {
+            plan::find(&LEADERLESS, &self.cassandra_controls(old, new), self.limits).unwrap_or_else(|| {
                 vec![
                     "first add the new data centres, then remove the old ones, and check each change"
                         .to_owned(),
@@ -139,15 +136,14 @@ impl Both<'_> {
 
     /// Riak's documentation, "Replication", "Changing the N value": only read repair and anti-entropy copy earlier objects.
     fn riak(&self, old: &Riak, new: &Riak) -> Result<Change, QuorumError> {
-        let scheme = Scheme { roles: ["read", "write"], conflicts: &[STALE_READS] };
         let quorums = |settings: &Riak| {
             let primaries = |count| choose(count as usize, 0..settings.n as usize);
             Ok::<_, QuorumError>(Quorums { reads: primaries(settings.pr)?, writes: primaries(settings.pw)? })
         };
 
-        let mixed = self.mixed(&scheme, &quorums(old)?, &quorums(new)?);
+        let mixed = self.mixed(&LEADERLESS, &quorums(old)?, &quorums(new)?);
         Ok(self.change(mixed, || {
-            plan::find(&scheme, &self.riak_controls(old, new), self.limits).unwrap_or_default()
+            plan::find(&LEADERLESS, &self.riak_controls(old, new), self.limits).unwrap_or_default()
         }))
     }
 
