@@ -74,7 +74,7 @@ pub fn evaluate(
         }
         None => None,
     };
-    let mut result = evaluate_subject(config, request, &work)?;
+    let mut result = evaluate_subject(config, change.as_ref(), request, &work)?;
     result.asks_for_staleness = configuration.get("staleness").is_some();
 
     if let Some(change) = change {
@@ -82,7 +82,6 @@ pub fn evaluate(
             result.caveats.include(&old.caveats());
         }
         result.caveats.assumptions.extend(&change.assumptions);
-        result.judgement = change.judgement.clone();
         result.change = Some(change);
     }
     Ok(result)
@@ -102,19 +101,22 @@ fn check_change(old: &Subject, new: &Subject, limits: &Limits) -> Result<Change,
     }
 }
 
-/// The result for the only configuration, or for the new one of a change.
+/// The result for the only configuration, or for the new one of a change, with the verdict of the whole change.
 fn evaluate_subject(
     config: &QuorumConfig,
+    change: Option<&Change>,
     request: Request,
     work: &Work<'_>,
 ) -> Result<QuorumResult, QuorumError> {
     // Guarantees and neighbours would ignore the old configuration.
-    let is_alone = config.old.is_none();
+    let is_alone = change.is_none();
 
     match &config.subject {
         Subject::System { system, rules } => {
-            let judgement =
-                work.step("checking that the quorums meet", |limits| judge(system, rules, limits))?;
+            let judgement = match change {
+                Some(change) => change.judgement.clone(),
+                None => work.step("checking that the quorums meet", |limits| judge(system, rules, limits))?,
+            };
             let clients = match rules.protocol {
                 Protocol::Register if is_alone => guarantees::of(system, &judgement.checks[0], &work.limits),
                 _ => Clients::default(),
@@ -148,6 +150,7 @@ fn evaluate_subject(
         Subject::Product(settings) => {
             let DialectReport { product, mut system, judgement, statements, pairs } =
                 work.step("checking the settings", |limits| dialect::judge(settings, limits))?;
+            let judgement = change.map_or(judgement, |change| change.judgement.clone());
             for (index, replica) in system.replicas_mut().iter_mut().enumerate() {
                 replica.fail_p = config.fail_p;
                 if let Some(zone) = config.zones.get(index) {
