@@ -283,9 +283,9 @@ impl Joiner {
             Piece::Text(text) => {
                 let first = std::mem::replace(&mut self.first, false);
                 match self.renderer.format {
-                    ReportFormat::Jsonl | ReportFormat::Whole => json::inert(&text) + "\n",
-                    ReportFormat::Json if first => format!("[{}", json::inert(&text)),
-                    ReportFormat::Json => format!(",\n {}", json::inert(&text)),
+                    ReportFormat::Jsonl | ReportFormat::Whole => json::inert(text) + "\n",
+                    ReportFormat::Json if first => format!("[{}", json::inert(text)),
+                    ReportFormat::Json => format!(",\n {}", json::inert(text)),
                     _ => self.text(&text),
                 }
             }

@@ -128,8 +128,11 @@ pub(crate) fn object(
 
 /// The same JSON, with escapes for what a terminal or GitHub's log would act on although JSON allows it. All that can occur only
 /// in strings.
-pub(crate) fn inert(json: &str) -> String {
+pub(crate) fn inert(json: String) -> String {
     let acts = |c: char| matches!(c, '\u{7f}'..='\u{9f}' | '\u{2028}'..='\u{202e}');
+    if !json.contains("##[") && !json.contains(acts) {
+        return json;
+    }
     let json = json.replace("##[", "##\\u005b");
 
     let mut escaped = String::with_capacity(json.len() + 1);
