@@ -77,10 +77,10 @@ pub(crate) fn human(
     let mut text = opening(records, headlines, &leading, &mut openings, look) + "\n";
 
     // The violation of a required model is the reason for the headline, so it comes first.
-    let first = lead(records, headlines);
-    let is_violated = headlines[first].is_violation();
-    if is_violated && !shows_all {
-        text += &explanation(records, first, drawing, look);
+    let is_violated = headlines[lead(records, headlines)].is_violation();
+    let violation = if shows_all { None } else { explained(records, headlines) };
+    if is_violated && let Some(at) = violation {
+        text += &explanation(records, at, drawing, look);
         text = text.trim_end().to_owned() + "\n\n";
     }
 
@@ -98,7 +98,7 @@ pub(crate) fn human(
         }
     } else {
         text += &brief::remarks(records, &leading, look);
-        if !is_violated && let Some(at) = brief::weakest_violation(records, &leading) {
+        if !is_violated && let Some(at) = violation {
             text += &explanation(records, at, drawing, look);
         }
         text += &brief::notes(records, &leading, look);
@@ -112,7 +112,6 @@ pub(crate) fn human(
 }
 
 /// The place of the violation that a profile explains by default.
-#[cfg(feature = "check")]
 pub(crate) fn explained(records: &[Record], headlines: &[Headline]) -> Option<usize> {
     let first = lead(records, headlines);
     if headlines[first].is_violation() {
