@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | `[["r",K,V],["w",K,V],…]` | a transaction, [almost whatever](takes_steps) the function is called |
 //! | of a read, dequeue, pop or poll | the result; also under `result` |
-//! | of a cas | `[old,new]`, `[key,old,new]`, `{"old":…,"new":…}`; or `old` and `new` beside `value` |
+//! | of a cas | `[old,new]`, `{"old":…,"new":…}`, Jepsen's `[key old new]`; or `old` and `new` beside `value` |
 //! | of an acquire or release | the name of the lock, if that is a text; a semaphore's number of permits |
 //! | of an acquire's answer | its fence, a number that grows; also under `fence` |
 //! | of an increment's answer | the sum, if some answer of the history differs from its amount; also under `result` |
