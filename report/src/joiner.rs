@@ -93,7 +93,8 @@ impl Renderer {
             #[cfg(feature = "check")]
             ReportFormat::Html => {
                 let cases = self.cases_of_page(&records, &headlines);
-                let unfolded = profile::explained(&records, &headlines).map(|at| results[at].model);
+                let leading = super::leading::LeadingModels::of(&records);
+                let unfolded = profile::explained(&records, &headlines, &leading).map(|at| results[at].model);
                 vec![Piece::Section(Box::new(Section::of(cases, results, unfolded, history, overview)))]
             }
         };

@@ -78,7 +78,7 @@ pub(crate) fn human(
 
     // The violation of a required model is the reason for the headline, so it comes first.
     let is_violated = headlines[lead(records, headlines)].is_violation();
-    let violation = if shows_all { None } else { explained(records, headlines) };
+    let violation = if shows_all { None } else { explained(records, headlines, &leading) };
     if is_violated && let Some(at) = violation {
         text += &explanation(records, at, drawing, look);
         text = text.trim_end().to_owned() + "\n\n";
@@ -112,12 +112,16 @@ pub(crate) fn human(
 }
 
 /// The place of the violation that a profile explains by default.
-pub(crate) fn explained(records: &[Record], headlines: &[Headline]) -> Option<usize> {
+pub(crate) fn explained(
+    records: &[Record],
+    headlines: &[Headline],
+    leading: &LeadingModels,
+) -> Option<usize> {
     let first = lead(records, headlines);
     if headlines[first].is_violation() {
         return Some(first);
     }
-    brief::weakest_violation(records, &LeadingModels::of(records))
+    brief::weakest_violation(records, leading)
 }
 
 /// Why the model at this place is violated: in a sentence, or with a diagram if there is a `drawing`.
